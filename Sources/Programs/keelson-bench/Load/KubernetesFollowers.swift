@@ -6,6 +6,8 @@ final class KubernetesFollowers: @unchecked Sendable {
   private let loop: any EventLoop
   /// Events that have come, over all watches. Used on the event loop.
   private var events = 0
+  /// Whether the server has refused or ended a watch. Used on the event loop.
+  private var hasEnded = false
 
   private init(_ connections: [KubernetesConnection], on loop: any EventLoop) {
     self.connections = connections
@@ -21,7 +23,7 @@ final class KubernetesFollowers: @unchecked Sendable {
       for watch in connections {
         // Each event is a line.
         watch.onPiece = { followers.events += $0.count { $0 == UInt8(ascii: "\n") } }
-        watch.send(KubernetesObjects.secretWatch) { _ in }
+        watch.send(KubernetesObjects.secretWatch) { _ in followers.hasEnded = true }
       }
     }.get()
     try await followers.wait(seconds: 120) { connections.allSatisfy(\.isAnswering) }
@@ -45,7 +47,13 @@ final class KubernetesFollowers: @unchecked Sendable {
   ) async throws {
     let deadline = ProcessClock.now + seconds
     while try await !loop.submit(condition).get() {
-      guard ProcessClock.now < deadline else { throw BenchError("watches lack events") }
+      // A client knows of a watch that has ended, and starts it again. It cannot know of an event that an open one lacks.
+      if try await loop.submit({ self.hasEnded }).get() {
+        throw BenchError("the server has ended a watch")
+      }
+      guard ProcessClock.now < deadline else {
+        throw BenchError("an open watch has not been told within \(Int(seconds)) s")
+      }
       try await Task.sleep(for: .milliseconds(1))
     }
   }

@@ -72,7 +72,7 @@ struct Bar: Sendable {
       demand: "below etcd's", limit: .ratioAtMost(1)),
     Bar(
       id: "compaction-ratio",
-      what: "p99 at 2,000 puts/s while 300,000 revisions are compacted, against quiet windows",
+      what: "p99 at 2,000 puts/s while 300,000 revisions are compacted, divided by the usual p99",
       demand: "at most 1.25", limit: .atMost(1.25)),
     most("compaction-rise", "the same: how much it rises", 3),
     Bar(
@@ -81,7 +81,7 @@ struct Bar: Sendable {
       demand: "at most 25 ms", limit: .atMost(25)),
     Bar(
       id: "neighbours-behind",
-      what: "the same: during how many of the seven kinds etcd's p99 is lower",
+      what: "the same: kinds of large request for which etcd's p99 is lower",
       demand: "none", limit: .atMost(0)),
     Bar(
       id: "stress",
@@ -130,7 +130,7 @@ struct Bar: Sendable {
       demand: "at most 2 election timeouts plus 0.5 s", limit: .atMost(2.5)),
     Bar(
       id: "cluster-join",
-      what: "p99 of puts while a member joins a cluster with 1 GB, against quiet windows",
+      what: "p99 of puts while a member joins a cluster with 1 GB, divided by the usual p99",
       demand: "at most 2", limit: .atMost(2)),
   ]
 

@@ -72,6 +72,7 @@ struct Report: Sendable {
       }
       let ratio =
         switch bar.limit {
+        case .ratioAtMost where found.ours == 0: "–"
         case .ratioAtMost: "1/\((found.theirs / found.ours).rounded(to: 2))"
         case .ratioAtLeast: "\((found.ours / found.theirs).rounded(to: 2))×"
         case .atMost: "–"

@@ -55,7 +55,7 @@ struct Machine: Sendable, CustomStringConvertible {
     let place =
       disk.hasPrefix("tmpfs") ? " The servers' data was in memory, so no disk delayed them." : ""
     return """
-      This part has a run of its own (`\(command)`, \(date), load average \(loadBefore) before it and \
+      This part was measured in a separate run (`\(command)`, \(date), load average \(loadBefore) before it and \
       \(Self.load) after it).\(place)
       """
   }

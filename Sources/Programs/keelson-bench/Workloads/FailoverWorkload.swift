@@ -16,7 +16,7 @@ struct FailoverWorkload: Sendable {
       title: "Failover",
       text: """
         The leader of three members is killed (SIGKILL) while \(Self.clients) clients write, and \
-        is then started again. The time is that from the kill to the first successful put that \
+        is then started again. The time is measured from the kill to the first successful put that \
         began after it. A client whose put fails tries the next member after 5 ms. The election \
         timeout is \(Int(RunningCluster.electionMilliseconds)) ms.
         """,

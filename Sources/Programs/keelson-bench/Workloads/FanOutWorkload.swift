@@ -26,7 +26,7 @@ struct FanOutWorkload: Workload {
       text: """
         \(Self.watchers) clients watch the same prefix, on 10 connections with 100 streams each. A \
         key of 1 KiB below this prefix is put \(puts) times: every 20 ms, but only when all \
-        clients have the last event. The time is that from sending the put to the arrival of the \
+        clients have the last event. The time is measured from sending the put to the arrival of the \
         event at each client. Ten more puts at the beginning are not counted.
         """,
       columns: [

@@ -101,7 +101,7 @@ extension HeavyClients {
   private func note(_ request: HeavyRequest, _ answer: KubernetesAnswer?) {
     switch answer?.status {
     case 200?, 201?: counts.noteAnswer(request)
-    case let status?: counts.note(request, refused: "\(status)")
+    case let status?: counts.note(request, refused: "status \(status)")
     case nil: counts.note(request, refused: "cut off")
     }
   }

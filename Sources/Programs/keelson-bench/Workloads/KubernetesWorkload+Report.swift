@@ -32,10 +32,10 @@ extension KubernetesWorkload {
     var section = Report.Section(
       title: Self.title,
       text: """
-        Small pods over TLS: one member of Keelson serves them, and so does a kube-apiserver (\(version)) with the etcd of \
-        this page. CPU time and memory are those of kube-apiserver and etcd together. Both servers run at the same time, and \
+        One member of Keelson and a kube-apiserver (\(version)) each serve small pods over TLS. The kube-apiserver stores \
+        them in etcd, and its figures for CPU time and memory include etcd's. Both servers run at the same time, and \
         take turns in each row. Both know their clients by certificate, decide by roles, and write no audit log. \
-        kube-apiserver and etcd have the flags that kubeadm gives them, but for those about kubelets and aggregated APIs.
+        kube-apiserver and etcd have the flags that kubeadm gives them, except those about kubelets and aggregated APIs.
         """,
       columns: ["", "keelson", "kube-apiserver and etcd", "ratio"])
     func add(_ bar: String, _ title: String, _ ours: Double, _ theirs: Double, _ unit: String) {

@@ -37,21 +37,26 @@ struct NeighboursReport {
       title: "How a large request delays other clients",
       text: """
         One client gets and puts a key of 100 bytes, every 5 ms. Meanwhile another client does one \
-        of these things: it lists \(amounts.keys) keys of 1 KiB in pages of 100,000; it opens 50 \
-        connections, asks ten times for 20 MB on each of them, and reads no answer (`silent`); it \
-        reads a snapshot; it opens \(amounts.connections) connections, and closes them; it deletes the \
-        \(amounts.keys) keys with one request; it compacts the history; it revokes a lease with \
-        \(amounts.leased) keys. In the rows `nobody`, there is no other client. Times are in \
-        milliseconds. A call that is refused, or not answered, counts as one that takes forever.
+        of these things:
 
-        After each of these things, the benchmark waits until the server answers a put and a get. \
-        Then it waits until the server is idle, but for ten seconds at most. The last column says \
-        how long the answers took. A server that does not answer within \(Int(NeighboursWorkload.patience)) s is \
-        started anew with the same data.
+        - `nobody`: nothing.
+        - `list`: it lists \(amounts.keys) keys of 1 KiB in pages of 100,000.
+        - `silent`: it opens 50 connections, asks ten times for 20 MB on each, and reads no answer.
+        - `snapshot`: it reads a snapshot.
+        - `connect`: it opens \(amounts.connections) connections, and closes them.
+        - `delete`: it deletes the \(amounts.keys) keys with one request.
+        - `compact`: it compacts the history.
+        - `revoke`: it revokes a lease with \(amounts.leased) keys.
 
-        Runs of each server: \(runs), in turn. For each kind of request, the table shows the run \
-        whose p99 is in the middle, or the worse of two runs. The p99 of a run is that of gets or \
-        of puts, whichever is higher. The greatest p99 of all runs is in parentheses.
+        Latencies are in milliseconds. A call that is refused, or not answered, counts as one that \
+        takes forever.
+
+        After each of these things, the benchmark sends a put and a get. The last column says how \
+        long the server took to answer them. A server that does not answer within \
+        \(Int(NeighboursWorkload.patience)) s is started anew with the same data. The next thing begins when \
+        the server is idle, or after ten seconds.
+
+        \(Self.method(runs: runs))
         """,
       columns: [
         "", "took s", "get p50", "p99", "p99.9", "put p50", "p99", "p99.9", "answers again after s",
@@ -59,6 +64,15 @@ struct NeighboursReport {
       rows: servers.flatMap { server in
         zip(server.medians, server.kinds).map { Self.row(server.name, $0, of: $1) }
       })
+  }
+
+  private static func method(runs: Int) -> String {
+    guard runs > 1 else { return "Each server is measured once." }
+    return """
+      The servers are measured in turn, \(runs) times each. The p99 of a run is that of gets or of \
+      puts, whichever is higher. For each kind of request, the table shows the run with the \
+      \(runs == 2 ? "higher" : "median") p99. The greatest p99 of all runs is in parentheses.
+      """
   }
 
   private static func row(

@@ -116,8 +116,8 @@ struct SizeWorkload: Workload {
         server is idle. They are divided by the number of puts. Then linearizable gets and puts \
         are measured at 10 × 10.
 
-        The time of a restart is that from the start of the program to its first answer to a read, \
-        with all keys. It is the median of several rounds. The memory after a restart is that of \
+        A restart is measured from the start of the program to its first answer to a read, \
+        with all keys. The table has the median of several rounds. The memory after a restart is that of \
         the idle server.
         """,
       columns: [

@@ -130,8 +130,8 @@ struct StressWorkload: Workload {
         and 1,000 ConfigMaps of 100 KB. For \(finding.seconds.rounded(to: 0)) s, other clients make \
         the requests of the next table, all kinds at the same time. Meanwhile, small clients make \
         the requests of this table, each 5 to 50 ms after the last answer. A request that fails is \
-        repeated, and its time goes on. Keelson's client and `etcdctl` repeat requests for \
-        \(Int(Self.retrySeconds)) s by default.
+        repeated, and its time includes all attempts. Keelson's client and `etcdctl` repeat \
+        requests for \(Int(Self.retrySeconds)) s by default.
 
         The member was not restarted, and the kernel ended \(limit.kills.map { "\($0)" } ?? "no") \
         processes for their memory. The member's own memory was at most \
@@ -151,7 +151,8 @@ struct StressWorkload: Workload {
         title: "What the other clients asked for",
         text: """
           Some clients do not read their answers, or never end their requests. They close the \
-          connection after 10 s. If the member has kept a request until then, it counts as answered.
+          connection after 10 s. A request that the member has not refused by then counts as \
+          answered.
           """,
         columns: ["", "answered", "refused or cut off"],
         rows: HeavyRequest.allCases.map { heavy.row($0) }))
