@@ -90,6 +90,57 @@ struct StoredIndexTests {
     await server.stop()
   }
 
+  /// Has something happen when the first object is read.
+  private struct OvertakenIndex: ObjectIndex {
+    static let types = SlowIndex.types
+    static let onUpdate = Mutex<(@Sendable () -> Void)?>(nil)
+
+    mutating func update(_ key: Bytes, _ value: Bytes?) {
+      let action = Self.onUpdate.withLock { action in
+        defer { action = nil }
+        return action
+      }
+      action?()
+    }
+  }
+
+  @Test("are read anew if they are few, and not all that was written since their watch fell behind")
+  func watchBehind() async throws {
+    let server = try await TestServer()
+    let (member, store) = (server.member, server.member.store)
+    let watches = WatchHub(source: store)
+    let index = StoredIndex<OvertakenIndex>(store, watches)
+    try await server.put("/registry/configmaps/shop/a", "{}")
+    // The watch begins behind this write.
+    OvertakenIndex.onUpdate.withLock {
+      $0 = {
+        let isWritten = DispatchSemaphore(value: 0)
+        let put = PutOperation(key: Bytes("/elsewhere".utf8), value: [])
+        member.propose(.store(.put(put))) { _, _ in isWritten.signal() }
+        isWritten.wait()
+      }
+    }
+    try index.refresh()
+    var writes = TransactionOperation()
+    writes.success = (0..<10_000).map { .put(PutOperation(key: Bytes("/k/\($0)".utf8), value: [])) }
+    try await server.carryOut(.transaction(writes))
+    #expect(index.isUpToDate())
+    try await server.put("/registry/configmaps/shop/b", "{}")
+    while !watches.publish(through: store.completeRevision) {}
+
+    let end = DispatchSemaphore(value: 0)
+    for _ in 0..<3 { #expect(member.runLongRead { end.wait() }) }
+    let errors = Mutex<[APIError?]>([])
+    index.afterReading(through: .zero, on: Self.threads(server)) { error in
+      errors.withLock { $0.append(error) }
+    }
+    #expect(try await Self.waits { errors.withLock { $0.count } == 1 })
+    #expect(errors.withLock { $0 } == [nil])
+    for _ in 0..<3 { end.signal() }
+    watches.close()
+    await server.stop()
+  }
+
   private static func threads(
     _ server: TestServer, isStopping: Bool = false
   ) -> IndexThreads {

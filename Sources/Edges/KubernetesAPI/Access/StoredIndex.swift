@@ -170,12 +170,23 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
 
   /// Whether `refresh` may take longer than others should wait.
   func mayTakeLong(through revision: Revision) -> Bool {
-    if isBehind.load(ordering: .acquiring) { return true }
-    let readsAll = watches.published < revision || feed.withLock { $0.stream == nil }
-    return readsAll
-      && Index.types.reduce(0) {
-        $0 + store.estimatedCost(of: RangeOperation(.prefix($1.prefix())))
-      } > ReaderThreads.longReadObjects
+    let readsMuch =
+      isBehind.load(ordering: .acquiring) || watches.published < revision
+      || feed.withLock { $0.stream == nil }
+    return readsMuch && costOfAll > ReaderThreads.longReadObjects
+  }
+
+  /// About how many objects there are.
+  private var costOfAll: Int {
+    Index.types.reduce(0) { $0 + store.estimatedCost(of: RangeOperation(.prefix($1.prefix()))) }
+  }
+
+  /// Whether a watch that is behind has less to read than all objects. It looks at the changes of all keys, and nobody has it go
+  /// on while nothing changes that matters: it may be hours behind.
+  private var isHistoryShorter: Bool {
+    let cost = costOfAll
+    let revisions = store.currentRevision.rawValue - reached.load(ordering: .acquiring)
+    return cost > ReaderThreads.longReadObjects && revisions <= Int64(cost)
   }
 
   /// Reads all that there is up to a revision, as for `isUpToDate`. It may take long, and wait for the engine, but not for
@@ -195,7 +206,12 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
         case .complete: isComplete = true
         case .partial: continue
         case .behind(let stream):
-          stream.readHistory()
+          if isHistoryShorter {
+            stream.readHistory()
+          } else {
+            feed.withLock { $0.stream = nil }
+            stream.close()
+          }
           isBehind.store(false, ordering: .releasing)
         case .lost:
           do throws(StoreError) { try readAll() } catch { throw .unreadableStore }
