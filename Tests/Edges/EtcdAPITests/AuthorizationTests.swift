@@ -262,15 +262,15 @@ final class AuthServer: Sendable {
   let address: Endpoint
   let connection: ClientConnection
 
-  init() async throws {
+  init(rules: (any KeyAuthoritySource)? = nil) async throws {
     folder = NSTemporaryDirectory() + "keelson-auth-\(UUID().uuidString)"
     member = try Member.start(configuration: MemberConfiguration(dataDirectory: folder))
     var configuration = AuthenticatorConfiguration()
     configuration.hashCost = 4
     services = EtcdServices(
       member: member, configuration: APIConfiguration(),
-      authenticator: try Authenticator(configuration, clock: clock), metrics: MetricRegistry(),
-      transport: TransportMetrics())
+      authenticator: try Authenticator(configuration, clock: clock), rules: rules,
+      metrics: MetricRegistry(), transport: TransportMetrics())
     paths = services.calls.paths
     server = HTTPServer(eventLoops: 1)
     var settings = ServerConfiguration()

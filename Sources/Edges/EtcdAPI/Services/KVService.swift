@@ -171,7 +171,11 @@ struct KVService: Sendable {
     do throws(CallStatus) {
       ongoingPermission = try context.access.allowOngoing(operation.demand, for: call)
       cost = try operation.cost(in: context.member.store)
-    } catch { return call.finish(error) }
+    } catch {
+      if error != .undecided { return call.finish(error) }
+      // Roles have changed while it waited for other members.
+      return context.readRules(for: call, error) { read(operation, call, confirmed: confirmed) }
+    }
     let inPieces = call.takesPieces
     if cost <= APIContext.shortRangeKeys {
       answer(operation, call, inPieces: inPieces, on: nil)

@@ -30,7 +30,11 @@ final class RangeStreamer: @unchecked Sendable {
   func start() {
     do throws(CallStatus) {
       ongoingPermission = try context.access.allowOngoing(.read(operation.keys), for: call)
-    } catch { return call.finish(error) }
+    } catch {
+      if error != .undecided { return call.finish(error) }
+      // Roles have changed while it waited for other members.
+      return context.readRules(for: call, error) { self.start() }
+    }
     // All keys are counted first: at an older revision that may take seconds.
     var count = operation
     count.countOnly = true

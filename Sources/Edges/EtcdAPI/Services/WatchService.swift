@@ -234,7 +234,8 @@ private final class WatchConnection: @unchecked Sendable {
         try context.access.allow(events, by: &ongoingPermission, through: revision, for: call)
       } catch {
         if error != .undecided { return cancel(id, because: error) }
-        return readRules(through: revision) {
+        // Who calls is held to the present rules, and not only to those as of the events.
+        return readRules(through: .zero) {
           self.tell(events, of: id, revision, isFragment: isFragment, since: begin)
         }
       }

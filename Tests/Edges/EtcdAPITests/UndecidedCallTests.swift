@@ -1,0 +1,75 @@
+import Access
+import EtcdProtocol
+import Foundation
+import HTTPTransport
+import Primitives
+import SwiftProtobuf
+import Synchronization
+import Testing
+
+@testable import EtcdAPI
+
+@Suite("Calls whose rules change after they were let in", .timeLimit(.minutes(1)))
+struct UndecidedCallTests {
+  /// Rules that are known as far as a call asks, but for a change that has come since.
+  private final class LateRules: KeyAuthoritySource {
+    let isRead = Atomic<Bool>(true)
+
+    var keys: KeyRange { .prefix(Bytes("/r/".utf8)) }
+
+    func isUpToDate(through revision: Revision) -> Bool { true }
+
+    func refresh(through revision: Revision) -> Bool {
+      if revision == .zero { isRead.store(true, ordering: .sequentiallyConsistent) }
+      return true
+    }
+
+    func authority(over user: String, in groups: [String]) -> any KeyAuthority {
+      Decision(keys: keys, isReady: isRead.load(ordering: .sequentiallyConsistent))
+    }
+  }
+
+  private struct Decision: KeyAuthority {
+    let keys: KeyRange
+    let isReady: Bool
+
+    func allows(_ use: KeyUse, of keys: KeyRange) -> Bool? { isReady ? true : nil }
+  }
+
+  @Test("a range waits until they are read", arguments: ["KV/Range", "KV/RangeStream"])
+  func range(method: String) async throws {
+    let rules = LateRules()
+    let server = try await AuthServer(rules: rules)
+    try await server.addUsers(AuthorizationTests.users)
+    let user = ["token": try await server.logIn("both")]
+    let request = Etcdserverpb_RangeRequest.with {
+      ($0.key, $0.rangeEnd) = (Data("/r/a".utf8), Data("/r/z".utf8))
+    }
+    rules.isRead.store(false, ordering: .sequentiallyConsistent)
+    let stream = try await server.open(method, user)
+    try await stream.send(AuthorizationTests.encoded(request))
+    stream.halfClose()
+    let answer = try await stream.receive()
+    #expect(answer != nil)
+    await server.stop()
+  }
+
+  @Test("a watch has the present ones read, and does not ask for older ones again and again")
+  func watch() async throws {
+    let rules = LateRules()
+    let server = try await AuthServer(rules: rules)
+    try await server.addUsers(AuthorizationTests.users)
+    let root = ["token": try await server.logIn("root")]
+    let stream = try await server.open("Watch/Watch", ["token": try await server.logIn("both")])
+    let request = Etcdserverpb_WatchRequest.with { $0.createRequest.key = Data("/r/a".utf8) }
+    try await stream.send(AuthorizationTests.encoded(request))
+    _ = try await stream.receive()
+    rules.isRead.store(false, ordering: .sequentiallyConsistent)
+    let put = AuthorizationTests.encoded(AuthorizationTests.put("/r/a"))
+    #expect(await server.call("KV/Put", put, root) == .ok)
+    let message = try #require(try await stream.receive())
+    let answer = try Etcdserverpb_WatchResponse(serializedBytes: message)
+    #expect(answer.events.count == 1)
+    await server.stop()
+  }
+}
