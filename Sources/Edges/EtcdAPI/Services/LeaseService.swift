@@ -69,9 +69,21 @@ struct LeaseService: Sendable {
       // How long a lease lasts tells nothing of its keys.
       subject = request.keys ? try context.subject(of: call) : nil
     } catch { return call.finish(error) }
+    guard request.keys, !context.member.isLearner else {
+      return timeToLive(of: lease, withKeys: request.keys, for: subject, call)
+    }
+    // The leader tells the time, but the keys are this member's, which may be far behind.
+    context.afterReadBarrier(for: call) {
+      timeToLive(of: lease, withKeys: true, for: subject, call)
+    }
+  }
+
+  private func timeToLive(
+    of lease: LeaseID, withKeys: Bool, for subject: Subject?, _ call: ServerCall
+  ) {
     context.member.leaseTimeToLive(lease) { result in
       switch result {
-      case .success(let status) where request.keys:
+      case .success(let status) where withKeys:
         list(call) {
           context.member.store.hasKeys(of: lease, moreThan: APIContext.longRangeKeys)
         } check: { () throws(AccessError) in
@@ -260,6 +272,8 @@ private final class KeepAliveStream: @unchecked Sendable {
   private let context: APIContext
   private var pending = 0
   private var hasEnded = false
+  /// Whether a renewal waits for a reader thread: those behind it wait too.
+  private var isDeciding = false
 
   init(_ call: ServerCall, _ context: APIContext) {
     self.call = call
@@ -299,6 +313,7 @@ private final class KeepAliveStream: @unchecked Sendable {
     _ message: Bytes, _ lease: LeaseID, _ subject: Subject, isLong: Bool = false
   ) {
     pending += 1
+    isDeciding = true
     call.pauseReading()
     context.onReaderThread(for: call, isLong: isLong) { [self] in
       var refusal: CallStatus?
@@ -309,10 +324,11 @@ private final class KeepAliveStream: @unchecked Sendable {
       } catch { refusal = error }
       call.execute { [refusal, isDecided] in
         self.pending -= 1
+        self.isDeciding = false
         if let refusal { return self.refuse(message, refusal) }
         if !isDecided { return self.decideElsewhere(message, lease, subject, isLong: true) }
         self.renew(lease.rawValue)
-        self.call.resumeReading()
+        self.readOn()
         self.finishIfDone()
       }
     }
@@ -338,13 +354,20 @@ private final class KeepAliveStream: @unchecked Sendable {
   /// Has a renewal wait for the rules that decide about it: they have to be read first.
   private func postpone(_ message: Bytes, _ status: CallStatus) {
     pending += 1
+    isDeciding = true
     call.pauseReading()
     context.readRules(for: call, status) {
       self.pending -= 1
+      self.isDeciding = false
       self.renew(message)
-      self.call.resumeReading()
+      self.readOn()
       self.finishIfDone()
     }
+  }
+
+  /// Lets renewals come again, unless there is another reason to hold them back.
+  private func readOn() {
+    if !isDeciding, pending < Limits.renewalsUnderWay { call.resumeReading() }
   }
 
   /// Reads a `LeaseKeepAliveRequest`: as a rule its one field, else whatever it is.
@@ -360,7 +383,7 @@ private final class KeepAliveStream: @unchecked Sendable {
 
   private func renewed(_ id: Int64, _ result: Result<Int64, ProposalError>) {
     pending -= 1
-    call.resumeReading()
+    readOn()
     switch result {
     case .success(let seconds):
       context.meters.leasesRenewed.add()
