@@ -44,6 +44,9 @@ public enum Limits {
   /// Bytes of its log that a leader keeps for such a member, to whole segments: two minutes of 8,000 puts/s of 1 KiB.
   /// Beyond: that member gets the next state.
   public static let bytesHeldForState = 1024 * 1024 * 1024
+  /// Bytes of its log that a follower has not applied because its engine is behind, to whole segments. Beyond: it takes
+  /// no further entries, and the leader sends them again.
+  public static let unappliedLogBytes = 1024 * 1024 * 1024
   /// Bytes of one log write. A batch that is longer is written in several.
   public static let logBatchBytes = 8 * 1024 * 1024
   /// Bytes of recent records that all watches share. Beyond: slow watches read history from the engine.

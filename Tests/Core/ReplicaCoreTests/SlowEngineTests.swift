@@ -14,10 +14,13 @@ struct SlowEngineTests {
     let slow: ReplicaGroup.Machine
     let other: ReplicaGroup.Machine
 
-    init(seed: UInt64, puts: Int = 50, valueBytes: Int = 1_000) throws {
+    init(
+      seed: UInt64, puts: Int = 50, valueBytes: Int = 1_000, unappliedLogBytes: Int = .max
+    ) throws {
       group = try ReplicaGroup(3, seed: seed)
       group.configure = {
         $0.unwrittenBytes = 10 * valueBytes
+        $0.unappliedLogBytes = unappliedLogBytes
         $0.raft.windowBytes = valueBytes
       }
       for machine in group.machines {
@@ -53,6 +56,20 @@ struct SlowEngineTests {
     #expect(slow.appliedIndex == leader.appliedIndex)
   }
 
+  @Test("takes no more entries than may wait in its log, and gets the rest when it has caught up")
+  func fullLog() throws {
+    let scene = try Scene(seed: 1, puts: 200, unappliedLogBytes: 20_000)
+    let (slow, leader) = (try #require(scene.slow.replica), try #require(scene.leader.replica))
+    let waiting = slow.logTerms.lastIndex.rawValue - slow.appliedIndex.rawValue
+    #expect((5..<100).contains(waiting))
+    #expect(slow.leader == scene.leader.id)
+    for _ in 0..<200 where slow.appliedIndex < leader.appliedIndex {
+      try slow.store.writeToEngine()
+      scene.group.tick()
+    }
+    #expect(slow.appliedIndex == leader.appliedIndex)
+  }
+
   @Test("applies them a batch at a time: others wait for signs of life meanwhile")
   func batches() throws {
     let scene = try Scene(seed: 1, puts: 24, valueBytes: 1_000_000)
@@ -77,6 +94,18 @@ struct SlowEngineTests {
     scene.group.tick(30)
     #expect(scene.group.leader?.id == scene.leader.id)
     try scene.put()
+  }
+
+  @Test("takes it over if it catches up while it is on offer")
+  func lateTransfer() throws {
+    let scene = try Scene(seed: 1)
+    scene.group.step(scene.leader, .transferLeadership(to: scene.slow.id))
+    scene.group.deliver()
+    for _ in 0..<8 {
+      try scene.slow.replica?.store.writeToEngine()
+      scene.group.tick()
+    }
+    #expect(scene.group.leader?.id == scene.slow.id)
   }
 
   @Test("leaves it to one that can serve if it had to be elected", arguments: 1...5)
@@ -126,6 +155,15 @@ struct SlowEngineTests {
     let replica = try #require(machine.replica)
     #expect(replica.appliedIndex > applied && replica.servesReadsAlone)
     #expect(replica.store.unwrittenBytes < 6_000_000)
+  }
+
+  @Test("does not keep a leader that stops from handing its leadership on")
+  func stoppingLeader() throws {
+    let scene = try Scene(seed: 1)
+    scene.group.step(scene.leader, .prepareStop(scene.group.now))
+    scene.group.step(scene.leader, .transferLeadership(to: scene.slow.id))
+    scene.group.tick(6)
+    #expect(scene.group.leader?.id == scene.other.id)
   }
 
   @Test("gives up on reads when their time is over")

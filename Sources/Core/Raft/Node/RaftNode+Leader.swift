@@ -229,6 +229,10 @@ extension RaftNode {
     if progress[place].matchIndex < lastIndex || progress[place].state == .probe {
       sendEntries(to: place, evenIfEmpty: true)
     }
+    // It may have been behind when it was told last.
+    if member == transferee, progress[place].matchIndex == lastIndex {
+      send(.campaignNow, to: member)
+    }
     confirm(round, into: &effects)
   }
 

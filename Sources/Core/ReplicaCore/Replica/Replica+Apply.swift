@@ -55,6 +55,15 @@ extension Replica {
   /// Whether nothing from the log is applied until the engine has caught up.
   var awaitsEngine: Bool { hasPeers && isEngineBehind }
 
+  /// Whether a message is taken. The log is cut only behind the engine, so one that stays slower than the leader's would
+  /// let it fill the disk. To Raft, entries that are not taken were lost on their way: the leader sends them again.
+  func hasRoom(for message: Message) -> Bool {
+    guard hasWaitingEntries, awaitsEngine, case .append(let request) = message.content,
+      !request.entries.isEmpty
+    else { return true }
+    return log.lastIndex(beforeNewest: configuration.unappliedLogBytes) <= node.lastApplied
+  }
+
   /// Has the engine take all that it lacks, where nobody waits for this member: at its start no other thread does that yet.
   /// If the engine refuses, that thread will find out.
   private func feedEngine() {

@@ -129,6 +129,9 @@ public final class Replica {
   /// Whether the replay of the start is over.
   private(set) var hasStarted = false
   private var isStopping = false
+  /// Voters that a leader which stops has not offered the leadership yet, and ticks since its last offer.
+  private var unasked: [MemberID] = []
+  private var offerTicks = 0
 
   /// Joins an opened log and an opened store; `start` is the first event to follow.
   public convenience init(
@@ -302,11 +305,14 @@ public final class Replica {
       expireForwarded(into: &effects)
       expireReads(into: &effects)
       if !hasFailed { leaveLeadership(into: &effects) }
+      if !hasFailed { offerToNext(into: &effects) }
       if !hasFailed { repairMembers(into: &effects) }
       if !hasFailed { depart(into: &effects) }
     case .messages(let messages, let now):
       advance(to: now)
-      for message in messages where !hasFailed { stepRaft(.message(message), into: &effects) }
+      for message in messages where !hasFailed && hasRoom(for: message) {
+        stepRaft(.message(message), into: &effects)
+      }
       // A member that joins is not kept waiting.
       if !hasFailed, !recoveringMembers.isEmpty { repairMembers(into: &effects) }
     case .snapshotSent(let member, let last):
@@ -315,7 +321,12 @@ public final class Replica {
     case .forwardRefused(let refusals): refuse(refusals, into: &effects)
     case .unreachable(let member): stepRaft(.unreachable(member), into: &effects)
     case .removalKnown(let member): stepRaft(.removalKnown(by: member), into: &effects)
-    case .transferLeadership(let member): stepRaft(.transfer(to: member), into: &effects)
+    case .transferLeadership(let member):
+      if isStopping {
+        unasked = node.configuration.voters.filter { $0 != member }
+        offerTicks = 0
+      }
+      stepRaft(.transfer(to: member), into: &effects)
     case .prepareStop(let now):
       advance(to: now)
       // What is renewed after its remainder was noted would end too early at the next start.
@@ -330,6 +341,20 @@ public final class Replica {
       leases.setRenewsAtOnce(renewsAtOnce)
     }
     if !hasFailed { checkInvariants() }
+  }
+
+  /// Has a leader that stops ask another member, if the last one has not taken over: who is behind does not.
+  private func offerToNext(into effects: inout [ReplicaEffect]) {
+    guard !unasked.isEmpty, node.role == .leader else { return }
+    offerTicks += 1
+    // Not at once: two that stand at the same time may both fail.
+    if offerTicks < max(2, configuration.raft.electionTicks / 3) { return }
+    let last = node.lastIndex
+    let ready = node.followers.filter { $0.matchIndex == last }.map(\.member)
+    guard let place = unasked.firstIndex(where: { ready.contains($0) }) else { return }
+    offerTicks = 0
+    let next = unasked.remove(at: place)
+    stepRaft(.transfer(to: next), into: &effects)
   }
 
   /// The clock that events carry never goes back; one that did must not lengthen leases.

@@ -184,6 +184,8 @@ public struct ReplicaConfiguration: Sendable {
   public var catchUpBytes: Int
   /// Bytes that the engine may lack before entries wait in the log to be applied, unless the member leads or is alone.
   public var unwrittenBytes = Int.max
+  /// Bytes of the log that may wait so, to whole segments. Beyond them, the member takes no further entries.
+  public var unappliedLogBytes = Limits.unappliedLogBytes
   /// Bytes of the log that stay at most for a member that is being sent a snapshot.
   public var bytesHeldForState = Limits.bytesHeldForState
   /// Raft's times and bounds.

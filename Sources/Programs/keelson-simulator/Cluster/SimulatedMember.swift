@@ -380,6 +380,7 @@ struct SimulatedSettings {
     configuration.leaseCheckpointInterval = leaseCheckpointInterval
     // Some fall behind when their engine does.
     configuration.unwrittenBytes = [Int.max, 20_000, 5_000][Int(seed % 3)]
+    configuration.unappliedLogBytes = [Int.max, 0][Int(seed / 3 % 2)]
     return configuration
   }
 }
