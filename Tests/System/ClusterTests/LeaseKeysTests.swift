@@ -1,6 +1,8 @@
 import EtcdProtocol
 import Foundation
+import HTTPTransport
 import ProcessHarness
+import SwiftProtobuf
 import Testing
 
 @Suite("The keys of a lease in a cluster", .timeLimit(.minutes(2)))
