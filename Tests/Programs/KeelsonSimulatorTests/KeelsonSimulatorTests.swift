@@ -102,12 +102,13 @@ struct KeelsonSimulatorTests {
   /// one that finds the fault at present, so that it ends soon.
   private static func search(for bug: PlantedBug) -> (first: UInt64, seeds: UInt64) {
     switch bug {
-    case .oldTermCommit: (843, 600)
-    case .forgottenVote: (154, 400)
+    case .oldTermCommit: (3, 600)
+    case .forgottenVote: (97, 400)
     case .unconfirmedRead: (154, 400)
-    case .hastyDeparture: (28, 400)
+    case .hastyDeparture: (37, 400)
     case .newDiskVoter: (3, 400)
-    case .unnotedRemainder: (3009, 400)
+    case .unnotedRemainder: (66, 400)
+    case .saltlessLog: (21, 400)
     default: (1, 40)
     }
   }
