@@ -150,12 +150,14 @@ struct RecordedObjectTests {
       let namespace = type.isNamespaced ? wanted.text("metadata", "namespace") : nil
       let own = try await ObjectReader(noted).object(
         type, namespace: namespace, name: wanted.text("metadata", "name"))
+      // Refused on purpose, as the other test shows: there is no annotation to begin with.
+      guard let own else { continue }
       let store = try await Self.store(for: recording)
       var live = try #require(Self.unmasked(wanted).object)
       var metadata = try #require(live["metadata"]?.object)
       var annotations = metadata["annotations"]?.object ?? Value.Object()
       annotations[LastApplied.annotation] =
-        own?.stored.object?[
+        own.stored.object?[
           path: "metadata", "annotations", LastApplied.annotation]
       metadata["annotations"] = .object(annotations)
       metadata["resourceVersion"] = nil
