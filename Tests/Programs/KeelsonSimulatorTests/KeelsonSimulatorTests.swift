@@ -42,11 +42,13 @@ struct KeelsonSimulatorTests {
   /// the cluster: 32. A member that had just lost its leader asked nobody about reads: 18944. A member got a state from
   /// which it had been removed: 2212900249. A watch read a deletion of many keys that a hash had just completed, and the
   /// checks did not know it yet: 2212319368. A member heard of its removal and left, and then the leader of two had forgotten
-  /// that the removal was committed: 2223010104.
+  /// that the removal was committed: 2223010104. The checks wanted a member to keep up whose engine is slower than the
+  /// clients: 13543.
   @Test(
     "finds nothing where it once found something",
     arguments: [
       (32, 20), (18_944, 10), (2_212_900_249, 10), (2_212_319_368, 10), (2_223_010_104, 10),
+      (13_543, 10),
     ] as [(UInt64, Int)])
   func found(seed: UInt64, seconds: Int) {
     let cluster = SimulatedCluster(seed: seed)

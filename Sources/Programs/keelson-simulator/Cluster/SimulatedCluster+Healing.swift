@@ -28,7 +28,7 @@ extension SimulatedCluster {
     let before = report.operations - report.refusals
     run(until: now + .seconds(3))
     for _ in 0..<24 where violation == nil && lack() != nil { run(until: now + .milliseconds(500)) }
-    if let lack = lack() {
+    if let lack = lack(excusingSlowEngines: true) {
       if membership.hasUnheardLeader, leader == nil { return mark(.strandedVoter) }
       return fail(.progress, lack)
     }
@@ -37,13 +37,15 @@ extension SimulatedCluster {
     }
     isQuiet = true
     run(until: now + .seconds(3))
-    // A lease may end at this very moment.
-    for _ in 0..<50 where violation == nil && !isLevel { run(until: now + .milliseconds(20)) }
+    // A lease may end at this very moment, and a slow engine may have much left.
+    for _ in 0..<500 where violation == nil && !isLevel { run(until: now + .milliseconds(20)) }
     if violation == nil { checkEnd() }
   }
 
   /// What is not as it should be when everything has been healed for a while.
-  private func lack() -> String? {
+  /// - Parameter excusingSlowEngines: whether a member may be behind that takes entries only as fast as its engine does.
+  ///   Clients may write faster than that. It has to catch up when they rest.
+  private func lack(excusingSlowEngines: Bool = false) -> String? {
     guard let leader, let replica = leader.replica else { return "nobody leads: \(recoveryStatus)" }
     if let (id, _) = membership.weakened { return "\(id) has not been repaired or replaced" }
     if rollback != nil { return "a disk that went back in time has not been noticed" }
@@ -58,6 +60,8 @@ extension SimulatedCluster {
       guard Int(known.id.rawValue) <= members.count, let other = member(known.id).replica else {
         return "\(known.id) does not run"
       }
+      let isSlow = other.hasWaitingEntries && other.configuration.unappliedLogBytes == 0
+      if isSlow, excusingSlowEngines { continue }
       if other.appliedIndex.rawValue + 50 < replica.appliedIndex.rawValue {
         return "\(known.id) is at \(other.appliedIndex) of \(replica.appliedIndex)"
       }
