@@ -148,7 +148,7 @@ struct RunCommand: AsyncParsableCommand {
   }
 
   private static let method = """
-    In most parts, each server has one member. In the parts about clusters, it has three. Both \
+    In most parts, Keelson and etcd each run as a single member. In the parts about clusters, each has three. Both \
     servers have the same flags, use the same disk, and sync every write. They run at the same \
     time, but take turns: the load goes to one of them for a while (a *window*), and then to the \
     other. Each window begins with requests that are not counted. The figures are medians over the \

@@ -25,9 +25,10 @@ struct FanOutWorkload: Workload {
       title: "Watch fan-out",
       text: """
         \(Self.watchers) clients watch the same prefix, on 10 connections with 100 streams each. A \
-        key of 1 KiB below this prefix is put \(puts) times: every 20 ms, but only when all \
-        clients have the last event. The time is measured from sending the put to the arrival of the \
-        event at each client. Ten more puts at the beginning are not counted.
+        key of 1 KiB below this prefix is put \(puts) times, at least 20 ms apart. Each put waits \
+        until all clients have received the previous event. The time is measured from sending the \
+        put to the arrival of the event at each client. Ten more puts at the beginning are not \
+        counted.
         """,
       columns: [
         "", "p50 ms", "p99 ms", "p99.9 ms", "server CPU µs per event",

@@ -34,7 +34,7 @@ extension KubernetesWorkload {
       text: """
         One member of Keelson and a kube-apiserver (\(version)) each serve small pods over TLS. The kube-apiserver stores \
         them in etcd, and its figures for CPU time and memory include etcd's. Both servers run at the same time, and \
-        take turns in each row. Both know their clients by certificate, decide by roles, and write no audit log. \
+        take turns in each row. Both authenticate clients by certificate, authorize with RBAC, and write no audit log. \
         kube-apiserver and etcd have the flags that kubeadm gives them, except those about kubelets and aggregated APIs.
         """,
       columns: ["", "keelson", "kube-apiserver and etcd", "ratio"])

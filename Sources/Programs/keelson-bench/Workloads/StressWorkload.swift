@@ -128,13 +128,13 @@ struct StressWorkload: Workload {
       text: """
         One member may use 512 MiB of memory (\(limit.source)). It has \(keys.count) keys of 4 KiB, \
         and 1,000 ConfigMaps of 100 KB. For \(finding.seconds.rounded(to: 0)) s, other clients make \
-        the requests of the next table, all kinds at the same time. Meanwhile, small clients make \
-        the requests of this table, each 5 to 50 ms after the last answer. A request that fails is \
+        the requests listed in the next part, all kinds at the same time. Meanwhile, small clients make \
+        the requests in the table below, and pause for 5 to 50 ms after each answer. A request that fails is \
         repeated, and its time includes all attempts. Keelson's client and `etcdctl` repeat \
         requests for \(Int(Self.retrySeconds)) s by default.
 
-        The member was not restarted, and the kernel ended \(limit.kills.map { "\($0)" } ?? "no") \
-        processes for their memory. The member's own memory was at most \
+        The member was not restarted, and the kernel's OOM killer ended \(limit.kills.map { "\($0)" } ?? "no") \
+        processes. The member's own memory was at most \
         \(finding.peakBytes >> 20) MiB, and \(finding.restBytes >> 20) MiB after the other clients \
         had gone.\(peak ?? "") At the end, all keys had the last value that was acknowledged.
         """,

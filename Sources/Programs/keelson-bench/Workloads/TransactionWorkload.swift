@@ -10,7 +10,7 @@ struct TransactionWorkload: Workload {
       text: """
         These are the transactions with which a kube-apiserver writes. Create compares the key's \
         revision with 0. Update and delete compare it with the revision of the last write, and \
-        read the key if it differs. The table calls them guarded. Each transaction must succeed. \
+        read the key if it differs. The table calls such updates and deletions guarded. Each transaction must succeed. \
         Before each deletion, a request creates the object.
         """)
     let steps: [(String, String, ObjectTraffic.Steps)] = [
