@@ -13,21 +13,20 @@ final class ReaderPool: Sendable {
     var longReads = WaitingWork()
     /// Long reads under way.
     var longAtWork = 0
+    /// The threads that found nothing to do, and that nobody has woken since. They share the lock with the queues, or a read
+    /// could wake a thread that has just taken another, and wait behind that one while the rest sleep.
+    var idle: [FutexSignal] = []
     var isClosed = false
   }
 
-  private final class Reader: Sendable {
-    let wake = FutexSignal()
-    let isIdle = Atomic<Bool>(false)
-  }
-
   private let state = Mutex(State())
-  private let readers: [Reader]
+  /// What wakes each thread.
+  private let readers: [FutexSignal]
   private let threads = Mutex<[MemberThread]>([])
 
   /// - Parameter count: how many threads; two at least, or long reads would never run.
   init(threads count: Int) throws(MemberError) {
-    readers = (0..<max(2, count)).map { _ in Reader() }
+    readers = (0..<max(2, count)).map { _ in FutexSignal() }
     for reader in readers {
       let thread = try MemberThread("keelson-read") { [self] in run(reader) }
       threads.withLock { $0.append(thread) }
@@ -40,45 +39,39 @@ final class ReaderPool: Sendable {
   func run(
     _ body: @escaping @Sendable () -> Void, isLong: Bool = false, isOwed: Bool = false
   ) -> Bool {
-    let isTaken = state.withLock { state in
+    let (isTaken, idle) = state.withLock { state -> (Bool, FutexSignal?) in
       let waiting = isLong ? state.longReads.count : state.reads.count
-      if state.isClosed || !isOwed && waiting >= Limits.waitingReads { return false }
+      if state.isClosed || !isOwed && waiting >= Limits.waitingReads { return (false, nil) }
       if isLong { state.longReads.append(body) } else { state.reads.append(body) }
-      return true
+      return (true, state.idle.popLast())
     }
-    guard isTaken else { return false }
-    // Claimed, so that the next body wakes another one.
-    let idle = readers.first {
-      $0.isIdle.compareExchange(
-        expected: true, desired: false, ordering: .sequentiallyConsistent
-      ).exchanged
-    }
-    idle?.wake.signal()
-    return true
+    idle?.signal()
+    return isTaken
   }
 
   /// Runs what waits, and ends the threads.
   func close() {
     state.withLock { $0.isClosed = true }
-    for reader in readers { reader.wake.signal() }
+    for reader in readers { reader.signal() }
     for thread in threads.withLock({ $0 }) { thread.join() }
   }
 
-  private func run(_ reader: Reader) {
+  private func run(_ reader: FutexSignal) {
     while true {
-      // Idle before the look at the queues: whoever adds after the look sees it, and signals.
-      reader.isIdle.store(true, ordering: .sequentiallyConsistent)
       let (next, isOver) = state.withLock { state in
-        (take(from: &state), state.isClosed && state.longReads.count == 0)
+        let next = take(from: &state)
+        // A wait may end without a signal.
+        state.idle.removeAll { $0 === reader }
+        if next == nil { state.idle.append(reader) }
+        return (next, state.isClosed && state.longReads.count == 0)
       }
       if let next {
-        reader.isIdle.store(false, ordering: .sequentiallyConsistent)
         next.body()
         if next.isLong { state.withLock { $0.longAtWork -= 1 } }
       } else if isOver {
         return
       } else {
-        reader.wake.wait(timeoutNanoseconds: nil)
+        reader.wait(timeoutNanoseconds: nil)
       }
     }
   }

@@ -32,6 +32,26 @@ import Testing
     #expect(!pool.run {})
   }
 
+  @Test("leave no read waiting while one of them sleeps")
+  func everyThreadIsWoken() throws {
+    let pool = try ReaderPool(threads: 4)
+    defer { pool.close() }
+    // Each round comes while the threads end the last one, and look for more.
+    for round in 0..<20_000 {
+      let (begun, end) = (DispatchSemaphore(value: 0), DispatchSemaphore(value: 0))
+      defer { for _ in 0..<4 { end.signal() } }
+      for _ in 0..<4 {
+        _ = pool.run {
+          begun.signal()
+          end.wait()
+        }
+      }
+      for _ in 0..<4 {
+        try #require(begun.wait(timeout: .now() + 30) == .success, "round \(round)")
+      }
+    }
+  }
+
   @Test("refuse what comes while too many wait, but not what a write has yet to tell")
   func bound() throws {
     let pool = try ReaderPool(threads: 2)
