@@ -55,14 +55,15 @@ package: build
 run: build
 	@scripts/run-with-samples $(RELEASE)/release $(DATA)
 
-# Tests that start real programs or hold connections to their times run two at a time after the others, so that neither
-# kind waits for the other's processors. They wait most of their time.
+# Few tests run at a time, or a test's time limit would pass while it waits for a thread behind hundreds of others. Those that
+# start real programs or hold connections to their times run last, so that neither kind waits for the other's processors.
 test: export KEELSON_TESTING = 1
 test:
 	@scripts/install-host-packages --tests
 	@$(MAKE) --no-print-directory lint
 	swift build $(TEST_FLAGS) --build-tests
-	$(RUN_TESTS) --again $(TEST_FLAGS) --skip-build --skip '$(PROCESS_TESTS)'
+	SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=6 $(RUN_TESTS) --again $(TEST_FLAGS) --skip-build \
+	  --skip '$(PROCESS_TESTS)'
 	SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=2 $(RUN_TESTS) --again $(TEST_FLAGS) --skip-build \
 	  --filter '$(PROCESS_TESTS)'
 	@scripts/check-instructions $(TESTING)/release 5
