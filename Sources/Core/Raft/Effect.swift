@@ -35,7 +35,8 @@ public enum Event: Sendable {
   case removalKnown(by: MemberID)
   /// A member that a `memberLostState` effect named has no vote any more, and that is applied.
   case demoted(MemberID, MemberInstance)
-  /// The instance of a member that a `memberLostState` effect named is recorded as its first, and that is applied.
+  /// The instance of a member that a `memberLostState` effect named is recorded as its first, and that is applied. Of
+  /// two voters, it is enough that the other has never taken part.
   case admitted(MemberID, MemberInstance)
 }
 

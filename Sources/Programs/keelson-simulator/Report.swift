@@ -25,6 +25,7 @@ enum Mark: String, CaseIterable {
   case overtaking = "leaders came back with entries that were never committed"
   case leaderTransfer = "the leadership was handed on"
   case memberAdded = "a member was added as a learner"
+  case lateSecondVoter = "a second voter started when the first had ceased to lead"
   case learnerStayed = "a learner was added that stays one"
   case memberPromoted = "a learner was promoted"
   case memberRemoved = "a member was removed"

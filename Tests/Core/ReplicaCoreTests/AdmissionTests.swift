@@ -41,6 +41,23 @@ struct AdmissionTests {
     #expect(known.takesPart && !known.isLearner)
   }
 
+  @Test("is not admitted by the other one of two if an instance of it has taken part before")
+  func secondRanBefore() throws {
+    let group = try ReplicaGroup(2)
+    try group.settle()
+    let (first, second) = (group.machines[0], group.machines[1])
+    #expect(first.replica?.cluster.members.allSatisfy(\.takesPart) == true)
+    group.crash(second)
+    group.tick(60)
+    #expect(first.replica?.role == .preCandidate)
+    let refusal = Message(
+      from: second.id, to: first.id, term: .zero,
+      content: .voteResponse(VoteResponse(isGranted: false, isPreVote: true)),
+      instance: MemberInstance(rawValue: 5))
+    group.step(first, .messages([refusal], group.now))
+    #expect(group.mail.isEmpty)
+  }
+
   @Test("loses its vote for a while if an instance of it has taken part before")
   func ranBefore() throws {
     let group = try ReplicaGroup(3)

@@ -259,6 +259,26 @@ struct ClusterMemberTests {
     #expect(try cluster["c"].value("k0") == "before")
   }
 
+  @Test(
+    "takes a second voter that starts when the first has ceased to lead", arguments: [false, true])
+  func lateSecondVoter(isFirstRestarted: Bool) async throws {
+    let cluster = try TestCluster(["a"])
+    defer { cluster.stopAll() }
+    try await cluster["a"].putEventually("before", "value")
+    try await eventually("an added member") {
+      try? await cluster["a"].add(["http://b:2380"], isLearner: false).get()
+    }
+    try await eventually("no leader") { cluster["a"].hasLeader ? nil : true }
+    if isFirstRestarted {
+      cluster.stop("a")
+      try cluster.start("a")
+    }
+    try cluster.join("b", by: "a")
+    try await cluster["b"].putEventually("after", "value")
+    #expect(try cluster["b"].value("before") == "value")
+    #expect(cluster["b"].members.allSatisfy { !$0.isLearner })
+  }
+
   @Test("takes a refusal for the answer that a removed leader waits for")
   func refusedNotice() async throws {
     let cluster = try TestCluster(["a", "b"])

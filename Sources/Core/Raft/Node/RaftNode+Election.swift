@@ -110,6 +110,7 @@ extension RaftNode {
     invariant(message.to == id, "a message for \(message.to) reached \(id)")
     if receiveTermless(message, into: &effects) { return }
     learnCommitted(from: message.content)
+    noteVoterWithoutData(message, into: &effects)
     if message.term > currentTerm {
       guard enterTerm(of: message, into: &effects) else { return }
     } else if message.term < currentTerm {

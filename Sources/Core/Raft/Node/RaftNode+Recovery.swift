@@ -79,6 +79,7 @@ extension RaftNode {
 
   /// No earlier instance of the member was recorded, and this one is by now.
   mutating func admit(_ member: MemberID, _ instance: MemberInstance) {
+    if mayAdmitAsCandidate(member) { return send(.admitted(instance), to: member) }
     guard role == .leader, let place = place(of: member), isRecovering(member, in: instance)
     else { return }
     progress[place].recovery?.isAdmitted = true
@@ -98,5 +99,29 @@ extension RaftNode {
     guard progress[place].state != .snapshot else { return }
     progress[place].becomeSnapshot()
     demands.append(.sendSnapshot(to: member))
+  }
+
+  // MARK: As the only other voter
+
+  /// Whether this member may admit another one though it does not lead. A second voter that starts late finds no leader,
+  /// and there can be none without its vote.
+  ///
+  /// Two voters decide nothing without each other, so this one has every committed entry, whatever the other has
+  /// forgotten. That holds unless a change of the voters is in force that this member has not applied. None is where this
+  /// member was the last leader: it would have noted on its disk that the change is committed.
+  public func mayAdmitAsCandidate(_ member: MemberID) -> Bool {
+    guard role == .preCandidate || role == .candidate else { return false }
+    guard configuration.voters.count == 2, member != id, configuration.isVoter(member)
+    else { return false }
+    let wasLastLeader = votedFor == id && currentTerm == log.last.term
+    return log.unappliedMembership.isEmpty || wasLastLeader
+  }
+
+  /// Tells of such a member when it refuses its vote and knows nothing to be committed. Its term may be any.
+  func noteVoterWithoutData(_ message: Message, into effects: inout [Effect]) {
+    guard case .voteResponse(let answer) = message.content, !answer.isGranted,
+      answer.committed == .zero, mayAdmitAsCandidate(message.from)
+    else { return }
+    effects.append(.memberLostState(message.from, message.instance))
   }
 }

@@ -52,7 +52,7 @@ extension Replica {
     // A member may recover with an earlier leader's snapshot before this leader serves, or before it knows that the member's
     // vote is gone. The member says nothing of its loss any more then.
     defer { recoveringMembers.removeAll { !node.awaitsDecision($0.member, in: $0.instance) } }
-    guard isServing else { return }
+    guard isServing else { return admitSecondVoter(into: &effects) }
     recordInstances(into: &effects)
     if hasFailed || !isServing { return }
     for (member, instance) in recoveringMembers where node.isRecovering(member, in: instance) {
@@ -74,6 +74,14 @@ extension Replica {
     }
     guard let member = ready else { return }
     proposeRepair(.promote(member.id), into: &effects)
+  }
+
+  /// Lets the second voter of a cluster vote, if it has never taken part and there is no leader without it.
+  private func admitSecondVoter(into effects: inout [ReplicaEffect]) {
+    for (member, instance) in recoveringMembers where node.mayAdmitAsCandidate(member) {
+      guard let known = cluster.member(member), !hasTakenPart(known) else { continue }
+      stepRaft(.admitted(member, instance), into: &effects)
+    }
   }
 
   /// Whether an instance of a member may have promised something. Before instances are recorded, nobody can tell.

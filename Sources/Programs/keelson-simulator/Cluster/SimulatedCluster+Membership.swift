@@ -38,6 +38,7 @@ extension SimulatedCluster {
 
   func operate() {
     if rollback != nil { return advanceRollback() }
+    if startSecondVoter() { return }
     let newest = members.filter { $0.replica?.role == .leader }
       .max { $0.replica?.term ?? .zero < $1.replica?.term ?? .zero }
     guard let leader = newest, leader.busyUntil <= now, let replica = leader.replica,
@@ -50,6 +51,20 @@ extension SimulatedCluster {
     retireRemoved(cluster)
     observeWeakened(cluster)
     if let change = nextChange(replica) { ask(leader, change) }
+  }
+
+  /// Starts the machine of a member that was added with a vote, now or at a later look; false if there is none. The first
+  /// voter cannot lead for long without it.
+  private func startSecondVoter() -> Bool {
+    let id = MemberID(UInt64(members.count + 1))
+    let first = members.lazy.compactMap(\.replica).first {
+      $0.cluster.member(id)?.isLearner == false
+    }
+    guard let first else { return false }
+    if first.role == .leader, below(8) != 0 { return true }
+    if first.role != .leader { mark(.lateSecondVoter) }
+    addMachine(id, first.cluster, joins: true)
+    return true
   }
 
   private func retireRemoved(_ cluster: ClusterState) {
@@ -105,6 +120,8 @@ extension SimulatedCluster {
     // Those who get their vote again are counted.
     let id = MemberID(UInt64(members.count + 1))
     if voting.count < membership.voters {
+      // As etcd's guide has it.
+      if voting.count == 1, below(3) != 0 { return .add(Self.description(id, isLearner: false)) }
       mark(.memberAdded)
       // Every other one gets its vote without being asked for it.
       return .add(Self.description(id, isLearner: true, gainsVote: id.rawValue % 2 == 0))
