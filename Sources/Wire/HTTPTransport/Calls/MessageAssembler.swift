@@ -4,6 +4,8 @@ internal import Primitives
 struct MessageAssembler {
   /// The largest message.
   let limit: Int
+  /// Room is made for at most so many times the bytes that have come. With more, a long message is copied less often.
+  private let growth: Int
   private var prefix: UInt64 = 0
   private var prefixCount = 0
   private var body: Bytes = []
@@ -14,7 +16,10 @@ struct MessageAssembler {
   /// What is reserved for a message before its bytes have come.
   private static let firstReservation = 65_536
 
-  init(limit: Int) { self.limit = limit }
+  init(limit: Int, growth: Int = 2) {
+    self.limit = limit
+    self.growth = growth
+  }
 
   /// Whether the stream could end here without cutting a message.
   var isBetweenMessages: Bool { prefixCount == 0 }
@@ -63,7 +68,7 @@ struct MessageAssembler {
     let taken = min(length - body.count, chunk.count - position)
     // An array that grows by itself takes up to twice the message's length.
     let needed = body.count + taken
-    if needed > body.capacity { body.reserveCapacity(min(length, 2 * needed)) }
+    if needed > body.capacity { body.reserveCapacity(capacity(for: needed)) }
     let piece = unsafe UnsafeRawBufferPointer(rebasing: chunk[position..<position + taken])
     unsafe body.append(contentsOf: piece)
     position += taken
@@ -72,5 +77,13 @@ struct MessageAssembler {
     let message = body
     body = []
     return (message, isCompressed)
+  }
+
+  /// The room for a message of which `needed` bytes have come. The steps are counted down from its length, so that the last
+  /// copy is never one of nearly all of it.
+  private func capacity(for needed: Int) -> Int {
+    var capacity = length
+    while capacity / growth >= needed { capacity /= growth }
+    return capacity
   }
 }

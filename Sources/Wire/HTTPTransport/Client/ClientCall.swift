@@ -51,7 +51,8 @@ final class ClientCall {
     self.onSent = onSent
     self.onMessage = onMessage
     self.onEnd = onEnd
-    assembler = MessageAssembler(limit: maxMessageBytes)
+    // A list may have hundreds of megabytes, and the client has asked for it.
+    assembler = MessageAssembler(limit: maxMessageBytes, growth: 16)
   }
 
   /// Takes note of the beginning; returns when to look at the call first.
