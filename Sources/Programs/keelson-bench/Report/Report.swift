@@ -72,7 +72,8 @@ struct Report: Sendable {
       }
       let ratio =
         switch bar.limit {
-        case .ratioAtMost where found.ours == 0: "–"
+        // What is next to nothing cannot be measured well enough for a ratio.
+        case .ratioAtMost where found.ours * 1_000 < found.theirs || found.ours == 0: "–"
         case .ratioAtMost: "1/\((found.theirs / found.ours).rounded(to: 2))"
         case .ratioAtLeast: "\((found.ours / found.theirs).rounded(to: 2))×"
         case .atMost: "–"

@@ -32,6 +32,10 @@ extension GrowthWorkload {
     bench.report.add(section)
   }
 
+  /// The thread of the clients beside the watches, so that the events of all the watches do not delay what they are told. It
+  /// is never shut down: a connection uses it once more when it is released.
+  private static let bystanders = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+
   /// When the clients beside the watches are to ask.
   private final class Progress: Sendable {
     /// Whether all watches are there. To make and to end them keeps a server busy as well, which does not count.
@@ -51,9 +55,7 @@ extension GrowthWorkload {
   ) async throws -> [String] {
     let keys = KeySpace("growth", count: 1, valueBytes: 100)
     let others = KeySpace("others", count: 1, valueBytes: 100)
-    // Their own thread, so that the events of all the watches do not delay what they are told.
-    let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
-    let loop = group.next()
+    let loop = Self.bystanders.next()
     let progress = Progress()
     let client = SteadyClient { !progress.isOver.load(ordering: .relaxed) }
     let reader = try await server.connect(on: loop)
@@ -85,7 +87,6 @@ extension GrowthWorkload {
     progress.isOver.store(true, ordering: .relaxed)
     let (answers, single) = (try await gets.value, try await events.value.latencies)
     await reader.close()
-    try await group.shutdownGracefully()
     let all = try told.get()
     func milliseconds(_ waits: Histogram, _ share: Double) -> String {
       (waits.quantile(share) / 1e3).rounded(to: 2)
