@@ -14,7 +14,7 @@ struct KeelsonSimulatorTests {
     #if DEBUG
       1...2
     #else
-      1...48
+      1...56
     #endif
   }()
   private static let randomSeeds = (fixedSeeds.count + 3) / 4
