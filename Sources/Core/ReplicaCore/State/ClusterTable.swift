@@ -80,9 +80,10 @@ public enum ClusterTable {
     only.recoveringInstance = nil
     only.gainsVote = false
     var batch = EngineBatch()
+    // Older members may have held the level back, and this one does not tell its own again.
     var reduced = ClusterState(
-      cluster: state.cluster, members: [only], alarms: state.alarms, level: state.level,
-      removed: state.removed)
+      cluster: state.cluster, members: [only], alarms: state.alarms,
+      level: max(state.level, only.level), removed: state.removed)
     reduced.noteRemoved(state.members.map(\.id).filter { $0 != member })
     put(reduced, into: &batch)
     do throws(EngineError) { try engine.apply(batch) } catch { throw .engine("\(error)") }
