@@ -21,7 +21,9 @@ extension Member {
     let member = ClusterMember(
       id: id, name: "", peerURLs: peerURLs, clientURLs: [], isLearner: isLearner,
       gainsVote: gainsVote)
-    membership.add(member, by: author) { completion($0.map { _ in member }) }
+    membership.add(member, by: author) { result in
+      completion(result.map { members in members.first { $0.id == id } ?? member })
+    }
   }
 
   /// Has a member leave for good; completes with those who stay.

@@ -1,3 +1,4 @@
+import Engine
 import MVCC
 import Primitives
 import Raft
@@ -39,6 +40,52 @@ struct AdmissionTests {
     #expect(third.replica?.isRecovering == false)
     let known = try #require(successor.replica?.cluster.member(third.id))
     #expect(known.takesPart && !known.isLearner)
+  }
+
+  @Test("is admitted by the other one of two, again and again, though a change waits for it")
+  func secondVoter() throws {
+    let group = try ReplicaGroup(1)
+    try group.settle()
+    let first = group.machines[0]
+    for number: UInt64 in [2, 3] {
+      let member = ClusterMember(
+        id: MemberID(number), name: "", peerURLs: [], clientURLs: [], isLearner: number == 3)
+      _ = group.propose(.membership(.add(member)), at: first)
+    }
+    group.tick(60)
+    #expect(first.replica?.hasUnappliedMembership == true)
+    let instance = MemberInstance(rawValue: 5)
+    func answer(isGranted: Bool, in term: Term) {
+      let vote = Message(
+        from: MemberID(2), to: first.id, term: term,
+        content: .voteResponse(VoteResponse(isGranted: isGranted, isPreVote: true)),
+        instance: instance)
+      group.step(first, .messages([vote], group.now))
+    }
+    for _ in 0..<2 {
+      answer(isGranted: false, in: .zero)
+      #expect(
+        group.mail.contains { if case .admitted(instance) = $0.content { true } else { false } })
+      // The second voter starts anew before the election itself.
+      answer(isGranted: true, in: try #require(first.replica?.term).next)
+      #expect(first.replica?.role == .candidate)
+      group.tick(60)
+    }
+  }
+
+  @Test("finds the level of the member that was left alone by force, and not that of older ones")
+  func levelAfterForce() throws {
+    var members = [1, 2].map {
+      ClusterMember(id: MemberID($0), name: "m", peerURLs: [], clientURLs: [], isLearner: false)
+    }
+    members[0].level = .newest
+    let engine = MemoryEngine()
+    var batch = EngineBatch()
+    let cluster = ClusterState(cluster: ClusterID(rawValue: 5), members: members, level: .unknown)
+    ClusterTable.bootstrap(cluster, term: .zero, into: &batch)
+    try engine.apply(batch)
+    try ClusterTable.reduce(engine, to: members[0].id)
+    #expect(try ClusterTable.load(engine).state.level == .newest)
   }
 
   @Test("is not admitted by the other one of two if an instance of it has taken part before")

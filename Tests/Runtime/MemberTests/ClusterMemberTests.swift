@@ -279,6 +279,25 @@ struct ClusterMemberTests {
     #expect(cluster["b"].members.allSatisfy { !$0.isLearner })
   }
 
+  @Test("replaces a member that is gone by adding another first, where nothing is checked")
+  func additionBeforeRemoval() async throws {
+    let cluster = try TestCluster(["a", "b", "c"]) { $0.checksReconfiguration = false }
+    defer { cluster.stopAll() }
+    _ = try await cluster.leader()
+    cluster.stop("c")
+    try await cluster["a"].putEventually("before", "value")
+    let added = try await eventually("an added member") {
+      try? await cluster["a"].add(["http://d:2380"], isLearner: false).get()
+    }
+    #expect(added.isLearner)
+    try cluster.join("d", by: "a")
+    try await eventually("its vote") {
+      cluster["d"].isReady && !cluster["d"].status.isLearner ? true : nil
+    }
+    try await cluster["d"].putEventually("after", "value")
+    #expect(try cluster["d"].value("before") == "value")
+  }
+
   @Test("takes a refusal for the answer that a removed leader waits for")
   func refusedNotice() async throws {
     let cluster = try TestCluster(["a", "b"])

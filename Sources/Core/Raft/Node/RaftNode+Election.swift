@@ -283,6 +283,7 @@ extension RaftNode {
   private mutating func becomeLeader(into effects: inout [Effect]) {
     role = .leader
     leader = id
+    lastLedTerm = currentTerm
     electionElapsed = 0
     heartbeatElapsed = 0
     transferee = .none

@@ -108,13 +108,12 @@ extension RaftNode {
   ///
   /// Two voters decide nothing without each other, so this one has every committed entry, whatever the other has
   /// forgotten. That holds unless a change of the voters is in force that this member has not applied. None is where this
-  /// member was the last leader: it would have noted on its disk that the change is committed.
+  /// member wrote its last entry as the leader: it would have noted on its disk that the change is committed.
   public func mayAdmitAsCandidate(_ member: MemberID) -> Bool {
     guard role == .preCandidate || role == .candidate else { return false }
     guard configuration.voters.count == 2, member != id, configuration.isVoter(member)
     else { return false }
-    let wasLastLeader = votedFor == id && currentTerm == log.last.term
-    return log.unappliedMembership.isEmpty || wasLastLeader
+    return log.unappliedMembership.isEmpty || lastLedTerm == log.last.term
   }
 
   /// Tells of such a member when it refuses its vote and knows nothing to be committed. Its term may be any.

@@ -88,6 +88,8 @@ public struct RaftNode: Sendable {
   var votes = VoteCount()
   /// Whether the member has left the last chance to stand for election to others.
   var standsBack = false
+  /// The last term that this member is known to have led.
+  var lastLedTerm: Term?
 
   // As a leader.
   var heartbeatElapsed = 0
@@ -154,6 +156,10 @@ public struct RaftNode: Sendable {
     bootstrap.hasBegun = currentTerm > start.terms.base.term
     persistedHardState = start.hardState
     persistedThrough = start.terms.lastIndex
+    // One of two voters that has voted for itself has not elected the other.
+    if votedFor == id, currentTerm == lastTerm, configuration.voters.count <= 2 {
+      lastLedTerm = lastTerm
+    }
     drawElectionTimeout()
     checkInvariants()
   }

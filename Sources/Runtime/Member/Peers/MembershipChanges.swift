@@ -17,6 +17,12 @@ struct MembershipChanges: Sendable {
 
   func add(_ member: ClusterMember, by author: CommandAuthor, _ completion: @escaping Completion) {
     if let refusal = refusal(toAdd: member) { return completion(.failure(refusal)) }
+    var member = member
+    if !member.isLearner, wouldNeedNewVoter {
+      member = ClusterMember(
+        id: member.id, name: member.name, peerURLs: member.peerURLs, clientURLs: member.clientURLs,
+        isLearner: true, gainsVote: true)
+    }
     propose(.membership(.add(member)), by: author, completion)
   }
 
@@ -112,6 +118,13 @@ struct MembershipChanges: Sendable {
 
   private func has(_ peerURLs: [String], except member: MemberID? = nil) -> Bool {
     cluster.members.contains { $0.id != member && !Set($0.peerURLs).isDisjoint(with: peerURLs) }
+  }
+
+  /// Whether there would be no majority without one more voter, which only the strict check prevents. That voter would not
+  /// vote before a leader has admitted it, and there would be no leader. Only the second voter of a cluster needs none.
+  private var wouldNeedNewVoter: Bool {
+    let voters = voters
+    return voters.count > 1 && reachable(voters) < (voters.count + 1) / 2 + 1
   }
 
   private func refusal(toAdd member: ClusterMember) -> ProposalError? {
