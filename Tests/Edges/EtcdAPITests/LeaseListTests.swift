@@ -75,7 +75,8 @@ struct LeaseListTests {
     for (user, isAllowed) in [("both", true), ("point", false)] {
       let stream = try await server.open(
         "Lease/LeaseKeepAlive", ["token": try await server.logIn(user)])
-      for id in [9, 77, 9] as [Int64] {
+      // Nothing can be sent behind a renewal that is refused.
+      for id in isAllowed ? [9, 77, 9] : [9] as [Int64] {
         let request = Etcdserverpb_LeaseKeepAliveRequest.with { $0.id = id }
         try await stream.send(AuthorizationTests.encoded(request))
       }
