@@ -298,6 +298,22 @@ struct ClusterMemberTests {
     #expect(try cluster["d"].value("before") == "value")
   }
 
+  @Test("removes at one member what another has just added, and the other way round")
+  func changesInTurn() async throws {
+    let cluster = try TestCluster(["a", "b", "c"]) { $0.electionTimeoutMilliseconds = 2_000 }
+    defer { cluster.stopAll() }
+    let leader = try await cluster.leader()
+    let follower = try #require(try await cluster.followers().first)
+    for (adding, removing) in repeatElement([(leader, follower), (follower, leader)], count: 5)
+      .joined()
+    {
+      for _ in 0..<2 {
+        let added = try await adding.add(["http://d:2380"], isLearner: true).get()
+        _ = try await removing.remove(added.id).get()
+      }
+    }
+  }
+
   @Test("takes a refusal for the answer that a removed leader waits for")
   func refusedNotice() async throws {
     let cluster = try TestCluster(["a", "b"])

@@ -16,27 +16,46 @@ struct MembershipChanges: Sendable {
   // MARK: Changes
 
   func add(_ member: ClusterMember, by author: CommandAuthor, _ completion: @escaping Completion) {
-    if let refusal = refusal(toAdd: member) { return completion(.failure(refusal)) }
-    var member = member
-    if !member.isLearner, wouldNeedNewVoter {
-      member = ClusterMember(
-        id: member.id, name: member.name, peerURLs: member.peerURLs, clientURLs: member.clientURLs,
-        isLearner: true, gainsVote: true)
+    decide({ refusal(toAdd: member) }, completion) {
+      var member = member
+      if !member.isLearner, wouldNeedNewVoter {
+        member = ClusterMember(
+          id: member.id, name: member.name, peerURLs: member.peerURLs,
+          clientURLs: member.clientURLs, isLearner: true, gainsVote: true)
+      }
+      propose(.membership(.add(member)), by: author, completion)
     }
-    propose(.membership(.add(member)), by: author, completion)
   }
 
   func remove(_ member: MemberID, by author: CommandAuthor, _ completion: @escaping Completion) {
-    if let refusal = refusal(toRemove: member) { return completion(.failure(refusal)) }
-    propose(.membership(.remove(member)), by: author, completion)
+    decide({ refusal(toRemove: member) }, completion) {
+      propose(.membership(.remove(member)), by: author, completion)
+    }
   }
 
   func update(
     _ member: MemberID, peerURLs: [String], by author: CommandAuthor,
     _ completion: @escaping Completion
   ) {
-    if has(peerURLs, except: member) { return completion(.failure(.peerURLExists)) }
-    propose(.memberPeerURLs(member, peerURLs), by: author, completion)
+    decide({ has(peerURLs, except: member) ? .peerURLExists : nil }, completion) {
+      propose(.memberPeerURLs(member, peerURLs), by: author, completion)
+    }
+  }
+
+  /// Carries out a change, or completes with its refusal. A follower may not have applied the change that another member has
+  /// just acknowledged, so it catches up before it refuses.
+  private func decide(
+    _ refusal: @escaping @Sendable () -> ProposalError?, _ completion: @escaping Completion,
+    carryOut: @escaping @Sendable () -> Void
+  ) {
+    guard let first = refusal() else { return carryOut() }
+    if shared.isLeading || shared.leader.load(ordering: .relaxed) == 0 {
+      return completion(.failure(first))
+    }
+    let notQueued = shared.queue.add(read: { _ in
+      if let second = refusal() { completion(.failure(second)) } else { carryOut() }
+    })
+    if notQueued == nil { shared.queue.signal() } else { completion(.failure(first)) }
   }
 
   /// Gives a learner its vote. Only the leader knows whether it has caught up.
