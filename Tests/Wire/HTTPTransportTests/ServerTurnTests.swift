@@ -109,6 +109,24 @@ struct ServerTurnTests {
     #expect(taken == [1, 2])
   }
 
+  @Test("is closed in a later turn than others, however long it takes to clear those away")
+  func closings() {
+    let loop = EmbeddedEventLoop()
+    let turns = ClosingTurns(loop)
+    var closed = 0
+    for _ in 0..<2 * ClosingTurns.closingsAtOnce {
+      turns.wait {
+        closed += 1
+        // NIO takes a closed connection apart in a task of its own.
+        if closed == 1 { loop.execute { loop.advanceTime(by: .milliseconds(1)) } }
+      }
+    }
+    loop.run()
+    #expect(closed == ClosingTurns.closingsAtOnce)
+    loop.advanceTime(by: .milliseconds(2))
+    #expect(closed == 2 * ClosingTurns.closingsAtOnce)
+  }
+
   @Test("ends after many small things, and after fewer if they have led to much to flush")
   func ending() {
     final class Connection: Flushable {

@@ -13,8 +13,6 @@ final class ClosingTurns: @unchecked Sendable {
 
   /// Connections that are closed in one turn: about half a millisecond.
   static let closingsAtOnce = 16
-  /// Before the next turn. An event loop does all that is due before it looks at its sockets again, so it must be some time.
-  private static let pause = TimeAmount.microseconds(20)
 
   private let eventLoop: (any EventLoop)?
   /// What waits, in order.
@@ -36,6 +34,6 @@ final class ClosingTurns: @unchecked Sendable {
   private func take() {
     for _ in 0..<min(waiting.count, Self.closingsAtOnce) { waiting.removeFirst().run() }
     isScheduled = !waiting.isEmpty
-    if isScheduled { eventLoop?.scheduleTask(in: Self.pause) { self.take() } }
+    if isScheduled { eventLoop?.scheduleTurn { self.take() } }
   }
 }

@@ -13,8 +13,6 @@ final class WriteTurns: @unchecked Sendable {
   static let writeBytes = 131_072
   /// Bytes that are written in one turn.
   static let turnBytes = 524_288
-  /// Before a turn. An event loop does all that is due before it looks at its sockets again, so it must be some time.
-  private static let pause = TimeAmount.microseconds(20)
 
   private let eventLoop: (any EventLoop)?
   /// Who waits, in order.
@@ -36,7 +34,7 @@ final class WriteTurns: @unchecked Sendable {
   private func schedule() {
     if isScheduled || waiting.isEmpty { return }
     isScheduled = true
-    eventLoop?.scheduleTask(in: Self.pause) {
+    eventLoop?.scheduleTurn {
       self.waiting.removeFirst().take()
       // Only now: the time before the next turn begins when this one has ended.
       self.isScheduled = false
