@@ -94,6 +94,7 @@ let package = Package(
     // C, and the system's libraries.
     codeInC("C/CChecksum"),
     codeInC("C/CFutex"),
+    codeInC("C/CPrefetch"),
     codeInC("C/CWebPage", exclude: ["overview.html"]),
     systemLibrary("C/CRocksDB", "rocksdb", package: "librocksdb-dev"),
     codeInC("C/CRocksFlush", ["CRocksDB"]),
@@ -189,7 +190,7 @@ let package = Package(
       "Edges/KubernetesAPI",
       [
         "Primitives", "Environment", "LinuxEnvironment", "Access", "MVCC", "ReplicaCore", "Member",
-        "Identity", "Registry", "Objects", "HTTPTransport", "Telemetry",
+        "Identity", "Registry", "Objects", "HTTPTransport", "Telemetry", "CPrefetch",
       ]),
     module(
       "Edges/KeelsonClient",

@@ -37,6 +37,7 @@ struct ImportDirectionTests {
     "CZlib": ["HTTPTransport"],
     "COpenSSL": ["SnapshotFile", "Identity", "Certificates"], "CYAML": ["Registry"],
     "CChecksum": ["Primitives"],
+    "CPrefetch": ["KubernetesAPI"],
     "CFutex": ["Member"], "CCrypt": ["Identity"], "CResolver": ["ServiceRecords"],
     "CWebPage": ["EtcdAPI"],
   ]

@@ -1,3 +1,4 @@
+internal import CPrefetch
 internal import MVCC
 internal import Objects
 internal import Primitives
@@ -84,7 +85,8 @@ struct ListPieces: AnswerPieces {
       return try list.append(
         selector.isEverything ? stored : stored.filter(selector.matches), to: &piece)
     }
-    for record in records {
+    for (place, record) in records.enumerated() {
+      records.prefetch(at: place + 2, bytes: 4_096)
       let isDone = unsafe record.withValue {
         unsafe list.append(
           $0.assumingMemoryBound(to: UInt8.self).span, at: record.revision.main, to: &piece)
@@ -110,10 +112,24 @@ struct ListPieces: AnswerPieces {
   private mutating func measure() throws(APIError) -> Bool {
     for _ in 0..<PieceSize.chunksPerTurn {
       guard let (records, isLast) = try unmeasured?.next() else { return true }
-      for record in records { byteCount += try itemByteCount(of: record) }
+      for (place, record) in records.enumerated() {
+        records.prefetch(at: place + 4, bytes: 256)
+        byteCount += try itemByteCount(of: record)
+      }
       if isLast { unmeasured = nil }
     }
     return unmeasured == nil
+  }
+}
+
+extension [Record] {
+  /// Has the beginning of a value loaded that is needed soon, if there is a record at that place. Values lie all over the heap,
+  /// and a list that only copies them would spend much of its time waiting for memory.
+  fileprivate func prefetch(at place: Int, bytes: Int) {
+    guard place < count else { return }
+    unsafe self[place].withValue {
+      unsafe keelson_prefetch($0.baseAddress, Swift.min($0.count, bytes))
+    }
   }
 }
 
