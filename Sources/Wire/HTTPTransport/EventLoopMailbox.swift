@@ -14,10 +14,12 @@ final class EventLoopMailbox: @unchecked Sendable {
   /// Only touched on the loop.
   private var touched: [any Flushable] = []
   private var isDraining = false
+  /// For all long work; only touched on the loop.
+  private lazy var turns = LoopTurns(eventLoop)
   /// For connections that write much; only touched on the loop.
-  private(set) lazy var writeTurns = WriteTurns(eventLoop)
+  private(set) lazy var writeTurns = WriteTurns(turns)
   /// For connections whose clients have gone; only touched on the loop.
-  private(set) lazy var closingTurns = ClosingTurns(eventLoop)
+  private(set) lazy var closingTurns = ClosingTurns(turns)
   /// For answers in pieces; only touched on the loop.
   let chunks = ChunkFraming()
   /// For connections; only touched on the loop.

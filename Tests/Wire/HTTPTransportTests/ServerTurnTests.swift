@@ -96,7 +96,7 @@ struct ServerTurnTests {
   @Test("waits for the next turn from the end of the last one on, however long that took")
   func pauses() {
     let loop = EmbeddedEventLoop()
-    let turns = WriteTurns(loop)
+    let turns = WriteTurns(LoopTurns(loop))
     var taken: [Int] = []
     turns.wait {
       turns.wait { taken.append(2) }
@@ -112,7 +112,7 @@ struct ServerTurnTests {
   @Test("is closed in a later turn than others, however long it takes to clear those away")
   func closings() {
     let loop = EmbeddedEventLoop()
-    let turns = ClosingTurns(loop)
+    let turns = ClosingTurns(LoopTurns(loop))
     var closed = 0
     for _ in 0..<2 * ClosingTurns.closingsAtOnce {
       turns.wait {
@@ -125,6 +125,25 @@ struct ServerTurnTests {
     #expect(closed == ClosingTurns.closingsAtOnce)
     loop.advanceTime(by: .milliseconds(2))
     #expect(closed == 2 * ClosingTurns.closingsAtOnce)
+  }
+
+  @Test("writes in a later turn than others are closed in, however long that takes")
+  func writesBesideClosings() {
+    let loop = EmbeddedEventLoop()
+    let mailbox = EventLoopMailbox(eventLoop: loop)
+    var isWritten = false
+    var isWrittenWithClosings: Bool?
+    for _ in 0..<ClosingTurns.closingsAtOnce { mailbox.closingTurns.wait {} }
+    mailbox.closingTurns.wait {
+      loop.advanceTime(by: .milliseconds(1))
+      isWrittenWithClosings = isWritten
+    }
+    loop.run()
+    loop.advanceTime(by: .microseconds(1))
+    mailbox.writeTurns.wait { isWritten = true }
+    loop.advanceTime(by: .milliseconds(2))
+    #expect(isWrittenWithClosings == false)
+    #expect(isWritten)
   }
 
   @Test("ends after many small things, and after fewer if they have led to much to flush")

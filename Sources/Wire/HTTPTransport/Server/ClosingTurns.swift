@@ -14,13 +14,12 @@ final class ClosingTurns: @unchecked Sendable {
   /// Connections that are closed in one turn: about half a millisecond.
   static let closingsAtOnce = 16
 
-  private let eventLoop: (any EventLoop)?
+  private let turns: LoopTurns
   /// What waits, in order.
   private var waiting = CircularBuffer<Closing>()
   private var isScheduled = false
 
-  /// Turns on a loop; without one nothing is closed.
-  init(_ eventLoop: (any EventLoop)?) { self.eventLoop = eventLoop }
+  init(_ turns: LoopTurns) { self.turns = turns }
 
   /// Calls `close` once the loop has looked at the sockets that are ready now, and when those that wait already have had
   /// their turns.
@@ -28,12 +27,12 @@ final class ClosingTurns: @unchecked Sendable {
     waiting.append(Closing(run: close))
     if isScheduled { return }
     isScheduled = true
-    eventLoop?.execute { self.take() }
+    turns.eventLoop?.execute { self.take() }
   }
 
   private func take() {
     for _ in 0..<min(waiting.count, Self.closingsAtOnce) { waiting.removeFirst().run() }
     isScheduled = !waiting.isEmpty
-    if isScheduled { eventLoop?.scheduleTurn { self.take() } }
+    if isScheduled { turns.wait { self.take() } }
   }
 }

@@ -14,13 +14,12 @@ final class WriteTurns: @unchecked Sendable {
   /// Bytes that are written in one turn.
   static let turnBytes = 524_288
 
-  private let eventLoop: (any EventLoop)?
+  private let turns: LoopTurns
   /// Who waits, in order.
   private var waiting = CircularBuffer<Turn>()
   private var isScheduled = false
 
-  /// Turns on a loop; without one nobody may wait.
-  init(_ eventLoop: (any EventLoop)?) { self.eventLoop = eventLoop }
+  init(_ turns: LoopTurns) { self.turns = turns }
 
   /// What a connection may write without waiting: a turn's bytes, or where others wait for theirs a single write.
   var bytesAtOnce: Int { waiting.isEmpty ? Self.turnBytes : Self.writeBytes }
@@ -34,9 +33,8 @@ final class WriteTurns: @unchecked Sendable {
   private func schedule() {
     if isScheduled || waiting.isEmpty { return }
     isScheduled = true
-    eventLoop?.scheduleTurn {
+    turns.wait {
       self.waiting.removeFirst().take()
-      // Only now: the time before the next turn begins when this one has ended.
       self.isScheduled = false
       self.schedule()
     }
