@@ -314,6 +314,24 @@ struct ClusterMemberTests {
     }
   }
 
+  @Test("refuses at a follower the URL of a member that the leader has just added")
+  func sameURLTwice() async throws {
+    let cluster = try TestCluster(["a", "b", "c"]) {
+      $0.electionTimeoutMilliseconds = 2_000
+      $0.maxLearners = 2
+    }
+    defer { cluster.stopAll() }
+    let leader = try await cluster.leader()
+    let follower = try #require(try await cluster.followers().first)
+    for number in 0..<20 {
+      let urls = ["http://d\(number):2380"]
+      let added = try await leader.add(urls, isLearner: true).get()
+      let again = await follower.add(urls, isLearner: true)
+      #expect(throws: ProposalError.peerURLExists) { try again.get() }
+      _ = try await leader.remove(added.id).get()
+    }
+  }
+
   @Test("takes a refusal for the answer that a removed leader waits for")
   func refusedNotice() async throws {
     let cluster = try TestCluster(["a", "b"])

@@ -43,19 +43,25 @@ struct MembershipChanges: Sendable {
   }
 
   /// Carries out a change, or completes with its refusal. A follower may not have applied the change that another member has
-  /// just acknowledged, so it catches up before it refuses.
+  /// just acknowledged, so it catches up before it decides.
   private func decide(
     _ refusal: @escaping @Sendable () -> ProposalError?, _ completion: @escaping Completion,
     carryOut: @escaping @Sendable () -> Void
   ) {
-    guard let first = refusal() else { return carryOut() }
-    if shared.isLeading || shared.leader.load(ordering: .relaxed) == 0 {
-      return completion(.failure(first))
+    let conclude: SubmissionQueue.ReadCompletion = { catchingUp in
+      switch (catchingUp, refusal()) {
+      case (.success, nil): carryOut()
+      case (.success, let refusal?): completion(.failure(refusal))
+      // That members are away says more than that they gave no answer. Other refusals may be out of date.
+      case (.failure, .unhealthy?): completion(.failure(.unhealthy))
+      case (.failure(let error), _): completion(.failure(error))
+      }
     }
-    let notQueued = shared.queue.add(read: { _ in
-      if let second = refusal() { completion(.failure(second)) } else { carryOut() }
-    })
-    if notQueued == nil { shared.queue.signal() } else { completion(.failure(first)) }
+    if shared.isLeading || shared.leader.load(ordering: .relaxed) == 0 {
+      return conclude(.success(()))
+    }
+    if let error = shared.queue.add(read: conclude) { return conclude(.failure(error)) }
+    shared.queue.signal()
   }
 
   /// Gives a learner its vote. Only the leader knows whether it has caught up.
