@@ -180,9 +180,10 @@ final class APIContext: Sendable {
   static let longRangeKeys = 100_000
 
   /// Runs `body` on a reader thread; when too much waits there already, or the server stops before, the call is refused. What
-  /// may take longer than others should wait is `isLong`. What a write did that is done `isOwed`, however much waits.
+  /// may take longer than others should wait is `isLong`, and one of many parts of a stream `isPiece`. What a write did that is
+  /// done `isOwed`, however much waits.
   func onReaderThread(
-    for call: ServerCall, isLong: Bool = false, isOwed: Bool = false,
+    for call: ServerCall, isLong: Bool = false, isPiece: Bool = false, isOwed: Bool = false,
     _ body: @escaping @Sendable () -> Void
   ) {
     let read: @Sendable () -> Void = {
@@ -193,7 +194,8 @@ final class APIContext: Sendable {
     let isTaken =
       isOwed
       ? member.runOwedRead(read, isLong: isLong)
-      : isLong ? member.runLongRead(read) : member.runRead(read)
+      : isLong
+        ? member.runLongRead(read) : isPiece ? member.runStreamRead(read) : member.runRead(read)
     if isTaken { return }
     let status = isOwed || streams.isStopping ? CallStatus.stopped : .tooManyRequests
     call.execute { call.finish(status) }
@@ -202,5 +204,10 @@ final class APIContext: Sendable {
   /// Runs what looks at so many records on a reader thread; false if too much waits there already.
   func runRead(ofRecords count: Int, _ body: @escaping @Sendable () -> Void) -> Bool {
     count > Self.longRangeKeys ? member.runLongRead(body) : member.runRead(body)
+  }
+
+  /// The same for one of many pieces of a stream.
+  func runStreamRead(ofRecords count: Int, _ body: @escaping @Sendable () -> Void) -> Bool {
+    count > Self.longRangeKeys ? member.runLongRead(body) : member.runStreamRead(body)
   }
 }

@@ -232,14 +232,19 @@ public final class Member: Sendable {
   /// already.
   public func runRead(_ body: @escaping @Sendable () -> Void) -> Bool { readers.run(body) }
 
+  /// The same for one of many pieces of a stream. Those take turns with other reads, however many wait.
+  public func runStreamRead(_ body: @escaping @Sendable () -> Void) -> Bool {
+    readers.run(body, as: .piece)
+  }
+
   /// The same for what may take seconds: it never has all threads.
   public func runLongRead(_ body: @escaping @Sendable () -> Void) -> Bool {
-    readers.run(body, isLong: true)
+    readers.run(body, as: .long)
   }
 
   /// Runs a read that tells what a write did which is done, however many others wait; false only if the member stops.
   public func runOwedRead(_ body: @escaping @Sendable () -> Void, isLong: Bool) -> Bool {
-    readers.run(body, isLong: isLong, isOwed: true)
+    readers.run(body, as: isLong ? .long : .short, isOwed: true)
   }
 
   // MARK: Leases

@@ -6,17 +6,33 @@ internal import Synchronization
 /// for them.
 ///
 /// Reads that may take seconds never have all of the threads: history for watches, and lists of some thousand keys, find
-/// one however many clients want everything.
+/// one however many clients want everything. Pieces of streams take turns with the other short reads, so a get does not wait
+/// for a piece of each of a hundred watches.
 final class ReaderPool: Sendable {
+  /// What a read is; each kind waits in a queue of its own.
+  enum Kind: Int, CaseIterable {
+    case short
+    /// One of many short pieces of an answer, or of what a watch has missed.
+    case piece
+    /// It may take seconds.
+    case long
+  }
+
   private struct State {
-    var reads = WaitingWork()
-    var longReads = WaitingWork()
+    private var queues = Kind.allCases.map { _ in WaitingWork() }
+    /// Whether a piece goes before the next short read.
+    var isPieceDue = false
     /// Long reads under way.
     var longAtWork = 0
     /// The threads that found nothing to do, and that nobody has woken since. They share the lock with the queues, or a read
     /// could wake a thread that has just taken another, and wait behind that one while the rest sleep.
     var idle: [FutexSignal] = []
     var isClosed = false
+
+    subscript(kind: Kind) -> WaitingWork {
+      get { queues[kind.rawValue] }
+      _modify { yield &queues[kind.rawValue] }
+    }
   }
 
   private let state = Mutex(State())
@@ -37,12 +53,13 @@ final class ReaderPool: Sendable {
   /// - Parameter isOwed: whether it tells what a write did that is done. Those are as few as writes, and are not refused
   ///   because others wait.
   func run(
-    _ body: @escaping @Sendable () -> Void, isLong: Bool = false, isOwed: Bool = false
+    _ body: @escaping @Sendable () -> Void, as kind: Kind = .short, isOwed: Bool = false
   ) -> Bool {
     let (isTaken, idle) = state.withLock { state -> (Bool, FutexSignal?) in
-      let waiting = isLong ? state.longReads.count : state.reads.count
-      if state.isClosed || !isOwed && waiting >= Limits.waitingReads { return (false, nil) }
-      if isLong { state.longReads.append(body) } else { state.reads.append(body) }
+      if state.isClosed || !isOwed && state[kind].count >= Limits.waitingReads {
+        return (false, nil)
+      }
+      state[kind].append(body)
       return (true, state.idle.popLast())
     }
     idle?.signal()
@@ -63,7 +80,7 @@ final class ReaderPool: Sendable {
         // A wait may end without a signal.
         state.idle.removeAll { $0 === reader }
         if next == nil { state.idle.append(reader) }
-        return (next, state.isClosed && state.longReads.count == 0)
+        return (next, state.isClosed && state[.long].count == 0)
       }
       if let next {
         next.body()
@@ -79,10 +96,14 @@ final class ReaderPool: Sendable {
   /// The next read: who ended a long one looks for the next of them.
   private func take(from state: inout State) -> (body: @Sendable () -> Void, isLong: Bool)? {
     // One thread is for long reads if there are any: there may always be some of the others.
-    let isLongDue = state.longAtWork == 0 && state.longReads.count > 0
-    if !isLongDue, let body = state.reads.popFirst() { return (body, false) }
+    let isLongDue = state.longAtWork == 0 && state[.long].count > 0
+    let isPiece = state[.piece].count > 0 && (state.isPieceDue || state[.short].count == 0)
+    if !isLongDue, let body = state[isPiece ? .piece : .short].popFirst() {
+      state.isPieceDue = !isPiece
+      return (body, false)
+    }
     guard state.longAtWork < readers.count - 1 || state.isClosed,
-      let body = state.longReads.popFirst()
+      let body = state[.long].popFirst()
     else { return nil }
     state.longAtWork += 1
     return (body, true)

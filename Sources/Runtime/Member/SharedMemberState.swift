@@ -158,7 +158,7 @@ final class SharedMemberState: Sendable {
 
   /// Runs something that may take seconds on a reader thread; false if too much of that waits already.
   func runLongRead(_ body: @escaping @Sendable () -> Void) -> Bool {
-    readers.withLock { $0 }?.run(body, isLong: true) ?? false
+    readers.withLock { $0 }?.run(body, as: .long) ?? false
   }
 
   func tellOfAccess(_ notice: TokenInvalidation) {

@@ -47,6 +47,30 @@ struct ReaderThreadsTests {
     await server.stop()
   }
 
+  @Test("let the lines take turns, and keep the order in each")
+  func lines() async throws {
+    let server = try await TestServer()
+    let readers = ReaderThreads(server.member)
+    let held = HeldThreads()
+    for _ in 0..<3 { #expect(readers.run { held.hold() }) }
+    #expect(try await held.waits(for: 3))
+    let done = Notices()
+    for (line, count) in [(ReaderThreads.Line.stream, 4), (.bulk, 2), (.single, 1)] {
+      for number in 1...count {
+        #expect(readers.run(in: line) { done.append("\(line) \(number)") })
+      }
+    }
+    let last = HeldThreads()
+    #expect(readers.run(in: .stream) { last.hold() })
+    held.release(1)
+    #expect(try await last.waits(for: 1))
+    #expect(
+      done.all == ["bulk 1", "stream 1", "single 1", "bulk 2", "stream 2", "stream 3", "stream 4"])
+    last.release(1)
+    held.release(2)
+    await server.stop()
+  }
+
   @Test("have kubelets wait for what is on their nodes, and nobody else")
   func pods() async throws {
     let server = try await TestServer()

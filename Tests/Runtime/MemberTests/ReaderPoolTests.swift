@@ -16,7 +16,7 @@ import Testing
         {
           end.wait()
           done.add(1, ordering: .relaxed)
-        }, isLong: true)
+        }, as: .long)
       #expect(isTaken)
     }
     // More of the others than there are threads.
@@ -30,6 +30,33 @@ import Testing
     pool.close()
     #expect(done.load(ordering: .relaxed) == 8)
     #expect(!pool.run {})
+  }
+
+  @Test("let pieces of streams take turns with other reads")
+  func pieces() throws {
+    let pool = try ReaderPool(threads: 2)
+    let (begun, end) = (DispatchSemaphore(value: 0), DispatchSemaphore(value: 0))
+    for _ in 0..<2 {
+      _ = pool.run {
+        begun.signal()
+        end.wait()
+      }
+      try #require(begun.wait(timeout: .now() + 60) == .success)
+    }
+    let done = Mutex<[String]>([])
+    for name in ["piece 1", "piece 2", "piece 3", "piece 4", "get 1", "get 2"] {
+      let read: @Sendable () -> Void = {
+        done.withLock { $0.append(name) }
+        begun.signal()
+      }
+      #expect(pool.run(read, as: name.hasPrefix("piece") ? .piece : .short))
+    }
+    end.signal()
+    for _ in 0..<6 { #expect(begun.wait(timeout: .now() + 60) == .success) }
+    end.signal()
+    pool.close()
+    let order = done.withLock { $0 }
+    #expect(order == ["piece 1", "get 1", "piece 2", "get 2", "piece 3", "piece 4"])
   }
 
   @Test("leave no read waiting while one of them sleeps")
@@ -92,7 +119,7 @@ import Testing
     let traffic = Traffic(pool)
     for _ in 0..<8 { traffic.add() }
     let long = DispatchSemaphore(value: 0)
-    let isTaken = pool.run({ long.signal() }, isLong: true)
+    let isTaken = pool.run({ long.signal() }, as: .long)
     #expect(isTaken)
     #expect(long.wait(timeout: .now() + 5) == .success)
     traffic.isOver.store(true, ordering: .relaxed)

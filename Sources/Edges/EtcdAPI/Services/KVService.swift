@@ -81,7 +81,7 @@ struct KVService: Sendable {
     // One that is too long is refused before anybody makes it.
     if length > (inPieces ? Limits.wholeAnswerBytes : Limits.answerBytes) {
       let answer = StreamedAnswer(
-        result, header: header, length: length, elsewhere: context.runRead)
+        result, header: header, length: length, elsewhere: context.runStreamRead)
       hop { call.finish(answer) }
     } else if length > Limits.wholeAnswerBytes, !call.hasRoom(forWholeAnswer: length) {
       let text = "too much memory for \(length) bytes: ask for fewer keys, or over gRPC"

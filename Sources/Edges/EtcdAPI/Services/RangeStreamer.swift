@@ -43,7 +43,7 @@ final class RangeStreamer: @unchecked Sendable {
   }
 
   private func readChunk(isLong: Bool = false) {
-    context.onReaderThread(for: call, isLong: isLong) {
+    context.onReaderThread(for: call, isLong: isLong, isPiece: true) {
       do throws(StoreError) {
         var cursor: RangeCursor
         if let begun = self.cursor {

@@ -278,7 +278,7 @@ private final class WatchConnection: @unchecked Sendable {
           self.pump()
         }
       }
-      if context.runRead(ofRecords: count, encode) { return }
+      if context.runStreamRead(ofRecords: count, encode) { return }
       isEncoding = false
     }
     send(response(events, of: id, revision, isFragment: isFragment), events.count, since: begin)
@@ -307,7 +307,7 @@ private final class WatchConnection: @unchecked Sendable {
     if length > Limits.wholeAnswerBytes {
       let head = response(id, revision) { $0.appendBoolField(7, isFragment) }
       return .streamed(
-        StreamedEvents(shown, head: head, length: length, elsewhere: context.runRead))
+        StreamedEvents(shown, head: head, length: length, elsewhere: context.runStreamRead))
     }
     func write() -> Bytes {
       self.response(id, revision) { writer in
@@ -353,7 +353,8 @@ private final class WatchConnection: @unchecked Sendable {
         if isDone { self.pump() } else { self.readHistory(stream, mayTakeLong: true) }
       }
     }
-    let isTaken = mayTakeLong ? context.member.runLongRead(read) : context.member.runRead(read)
+    let isTaken =
+      mayTakeLong ? context.member.runLongRead(read) : context.member.runStreamRead(read)
     if isTaken { return }
     // Very many streams want to read: this one waits, rather than make its client begin anew.
     call.eventLoop?.scheduleTask(in: Self.retryDelay) { [weak self] in

@@ -42,7 +42,7 @@ extension KubernetesCall {
     all.append(headers)
     if body.count >= Self.compressedBytes, acceptsGzip {
       let plain = all
-      let isTaken = context.readers.run(isLong: body.count >= Self.longCompressedBytes) {
+      let isTaken = context.readers.run(in: .bulk, isLong: body.count >= Self.longCompressedBytes) {
         var fields = plain
         fields.append(Self.compressionHeaders)
         self.send(status, fields, GzipStream().compress(body, isLast: true))

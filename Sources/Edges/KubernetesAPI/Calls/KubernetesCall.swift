@@ -61,6 +61,8 @@ final class KubernetesCall: @unchecked Sendable {
   static let shortBytes = 8_192
   /// The same for changes, whose rules, defaults and owners take longer: a node's lease is shorter, a pod is not.
   static let shortChangeBytes = 1_536
+  /// Bodies beyond this length take many times as long as that of a pod.
+  private static let bulkBytes = 65_536
 
   init(_ context: KubernetesContext, _ request: HTTPRequest, _ responder: HTTPResponder) {
     self.context = context
@@ -269,10 +271,16 @@ final class KubernetesCall: @unchecked Sendable {
     afterReadBarrier(body)
   }
 
+  /// Where work on the request's body waits for a thread.
+  var readerLine: ReaderThreads.Line { request.body.count > Self.bulkBytes ? .bulk : .single }
+
   /// Runs `body` on a thread that may wait for the engine; when too much waits there already, the request is refused.
-  func onReaderThread(isLong: Bool = false, _ body: @escaping @Sendable () -> Void) {
+  /// - Parameter line: nil: the one for the request's body.
+  func onReaderThread(
+    in line: ReaderThreads.Line? = nil, isLong: Bool = false, _ body: @escaping @Sendable () -> Void
+  ) {
     let asked = RequestTimes.now
-    let isTaken = context.readers.run(isLong: isLong) {
+    let isTaken = context.readers.run(in: line ?? readerLine, isLong: isLong) {
       self.times.add(.queue, since: asked)
       // A server that stops waits for all that is in the queue.
       self.context.streams.isClosed ? self.refuse(.stopping) : body()

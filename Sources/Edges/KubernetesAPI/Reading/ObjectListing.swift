@@ -31,7 +31,9 @@ final class ObjectListing: Sendable {
 
   func start() {
     let read: @Sendable () -> Void = {
-      self.call.onReaderThread(isLong: self.hasLongPage || self.countsMany) { self.read() }
+      self.call.onReaderThread(in: .bulk, isLong: self.hasLongPage || self.countsMany) {
+        self.read()
+      }
     }
     switch options.state {
     case .newest: call.afterReadBarrier(read)

@@ -85,7 +85,7 @@ final class ObjectWatching: @unchecked Sendable {
       case .notOlderThan(let revision), .exactly(let revision): revision
       }
     if options.sendsInitialEvents {
-      let list: @Sendable () -> Void = { self.call.onReaderThread { self.list() } }
+      let list: @Sendable () -> Void = { self.call.onReaderThread(in: .bulk) { self.list() } }
       if let asked { call.afterReaching(asked, list) } else { call.afterReadBarrier(list) }
     } else if let asked, asked != .zero {
       revision = asked
@@ -217,7 +217,7 @@ final class ObjectWatching: @unchecked Sendable {
   }
 
   private func readOn(_ stream: WatchStream, mayTakeLong: Bool) {
-    let isTaken = call.context.readers.run(isLong: mayTakeLong) {
+    let isTaken = call.context.readers.run(in: .stream, isLong: mayTakeLong) {
       let isDone = stream.readHistory(mayTakeLong: mayTakeLong)
       self.call.responder.execute {
         if isDone { self.goOn() } else { self.readOn(stream, mayTakeLong: true) }
@@ -282,7 +282,7 @@ final class ObjectWatching: @unchecked Sendable {
       return send(events)
     }
     (isEncoding, isConverting) = (true, true)
-    let isTaken = call.context.readers.run {
+    let isTaken = call.context.readers.run(in: .stream) {
       self.call.context.convertedChanges.convert(shown.records, by: converter) { outcome in
         self.call.responder.execute {
           if self.stream == nil { return }
@@ -330,7 +330,7 @@ final class ObjectWatching: @unchecked Sendable {
       }
     if isLong {
       isEncoding = true
-      let isTaken = call.context.readers.run {
+      let isTaken = call.context.readers.run(in: .stream) {
         let pieces = Result { () throws(APIError) in try self.changes.pieces(events) }
         self.call.responder.execute {
           self.isEncoding = false

@@ -88,7 +88,7 @@ final class PieceStream<Pieces: AnswerPieces>: @unchecked Sendable {
 
   /// Has a reader thread do that; false if too much waits for one.
   private func makePieceInTurn() -> Bool {
-    call.context.readers.run(isLong: isLong) { self.makePiece() }
+    call.context.readers.run(in: .stream, isLong: isLong) { self.makePiece() }
   }
 
   private func makePiece() {

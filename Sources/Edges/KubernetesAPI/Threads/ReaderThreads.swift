@@ -6,6 +6,17 @@ internal import Synchronization
 ///
 /// What may take longer than others should wait has places of its own, which are fewer: the rest goes on whatever becomes of it.
 final class ReaderThreads: Sendable {
+  /// Where work waits for a place. The lines take turns, so a request for one object does not wait for a piece of each of a
+  /// hundred lists.
+  enum Line: Int, CaseIterable {
+    /// One object, a login, a decision.
+    case single
+    /// The beginning of a list or a watch, and whatever has a very long body.
+    case bulk
+    /// The further pieces of lists and watches.
+    case stream
+  }
+
   private let short: ReaderPlaces
   private let long: ReaderPlaces
 
@@ -21,8 +32,10 @@ final class ReaderThreads: Sendable {
 
   /// Runs something that may wait for the engine, or takes long; false if too much waits already.
   /// - Parameter isLong: whether others should not wait for it.
-  func run(isLong: Bool = false, _ body: @escaping @Sendable () -> Void) -> Bool {
-    (isLong ? long : short).run(body)
+  func run(
+    in line: Line = .single, isLong: Bool = false, _ body: @escaping @Sendable () -> Void
+  ) -> Bool {
+    (isLong ? long : short).run(in: line, body)
   }
 }
 
@@ -31,7 +44,21 @@ private final class ReaderPlaces: Sendable {
   private struct State {
     /// Threads at work.
     var busy = 0
-    var waiting = WaitingWork()
+    /// By the lines' numbers.
+    var waiting = ReaderThreads.Line.allCases.map { _ in WaitingWork() }
+    /// The line whose turn it was last.
+    var lastLine = 0
+
+    var waitingCount: Int { waiting.reduce(0) { $0 + $1.count } }
+
+    /// Takes the first of the next line in which something waits.
+    mutating func popNext() -> (@Sendable () -> Void)? {
+      for _ in waiting.indices {
+        lastLine = (lastLine + 1) % waiting.count
+        if let body = waiting[lastLine].popFirst() { return body }
+      }
+      return nil
+    }
   }
 
   private let busyMax: Int
@@ -45,14 +72,14 @@ private final class ReaderPlaces: Sendable {
     self.begin = begin
   }
 
-  func run(_ body: @escaping @Sendable () -> Void) -> Bool {
+  func run(in line: ReaderThreads.Line, _ body: @escaping @Sendable () -> Void) -> Bool {
     let begins = state.withLock { state -> Bool? in
       if state.busy < busyMax {
         state.busy += 1
         return true
       }
-      if state.waiting.count >= Limits.waitingObjectReads { return nil }
-      state.waiting.append(body)
+      if state.waitingCount >= Limits.waitingObjectReads { return nil }
+      state.waiting[line.rawValue].append(body)
       return false
     }
     guard let begins else { return false }
@@ -74,7 +101,7 @@ private final class ReaderPlaces: Sendable {
   /// The next thing to do; nil if there is none, and one thread fewer is at work.
   private func takeNext() -> (@Sendable () -> Void)? {
     state.withLock { state in
-      let next = state.waiting.popFirst()
+      let next = state.popNext()
       if next == nil { state.busy -= 1 }
       return next
     }

@@ -36,7 +36,7 @@ final class CollectionDeletion: @unchecked Sendable {
   func start() {
     call.afterReadBarrier {
       self.call.responder.onCancel = { self.isAbandoned.store(true, ordering: .relaxed) }
-      self.call.onReaderThread(isLong: self.isLong) { self.read() }
+      self.call.onReaderThread(in: .bulk, isLong: self.isLong) { self.read() }
     }
   }
 

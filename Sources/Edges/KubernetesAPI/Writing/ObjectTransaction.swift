@@ -380,7 +380,7 @@ extension KubernetesCall {
   var threads: ObjectTransaction.Threads {
     ObjectTransaction.Threads(
       execute: { [responder] in responder.execute($0) },
-      read: { [readers = context.readers] in readers.run($0) })
+      read: { [readers = context.readers, readerLine] in readers.run(in: readerLine, $0) })
   }
 }
 
