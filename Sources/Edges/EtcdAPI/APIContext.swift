@@ -176,14 +176,16 @@ final class APIContext: Sendable {
     }
   }
 
+  /// Ranges of a higher cost take turns with the rest. The engine alone counts as much as `shortRangeKeys`.
+  static let bulkRangeKeys = 2 * shortRangeKeys
   /// Ranges of more keys take long even on a reader thread: about 50 ms.
   static let longRangeKeys = 100_000
 
   /// Runs `body` on a reader thread; when too much waits there already, or the server stops before, the call is refused. What
-  /// may take longer than others should wait is `isLong`, and one of many parts of a stream `isPiece`. What a write did that is
-  /// done `isOwed`, however much waits.
+  /// may take longer than others should wait is `isLong`, and thousands of keys or a piece of a stream `isBulk`. What a write did
+  /// that is done `isOwed`, however much waits.
   func onReaderThread(
-    for call: ServerCall, isLong: Bool = false, isPiece: Bool = false, isOwed: Bool = false,
+    for call: ServerCall, isLong: Bool = false, isBulk: Bool = false, isOwed: Bool = false,
     _ body: @escaping @Sendable () -> Void
   ) {
     let read: @Sendable () -> Void = {
@@ -195,7 +197,7 @@ final class APIContext: Sendable {
       isOwed
       ? member.runOwedRead(read, isLong: isLong)
       : isLong
-        ? member.runLongRead(read) : isPiece ? member.runStreamRead(read) : member.runRead(read)
+        ? member.runLongRead(read) : isBulk ? member.runBulkRead(read) : member.runRead(read)
     if isTaken { return }
     let status = isOwed || streams.isStopping ? CallStatus.stopped : .tooManyRequests
     call.execute { call.finish(status) }
@@ -203,11 +205,6 @@ final class APIContext: Sendable {
 
   /// Runs what looks at so many records on a reader thread; false if too much waits there already.
   func runRead(ofRecords count: Int, _ body: @escaping @Sendable () -> Void) -> Bool {
-    count > Self.longRangeKeys ? member.runLongRead(body) : member.runRead(body)
-  }
-
-  /// The same for one of many pieces of a stream.
-  func runStreamRead(ofRecords count: Int, _ body: @escaping @Sendable () -> Void) -> Bool {
-    count > Self.longRangeKeys ? member.runLongRead(body) : member.runStreamRead(body)
+    count > Self.longRangeKeys ? member.runLongRead(body) : member.runBulkRead(body)
   }
 }

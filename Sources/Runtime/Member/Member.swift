@@ -232,9 +232,9 @@ public final class Member: Sendable {
   /// already.
   public func runRead(_ body: @escaping @Sendable () -> Void) -> Bool { readers.run(body) }
 
-  /// The same for one of many pieces of a stream. Those take turns with other reads, however many wait.
-  public func runStreamRead(_ body: @escaping @Sendable () -> Void) -> Bool {
-    readers.run(body, as: .piece)
+  /// The same for thousands of keys, or one of many pieces of a stream. Those take turns with other reads, however many wait.
+  public func runBulkRead(_ body: @escaping @Sendable () -> Void) -> Bool {
+    readers.run(body, as: .bulk)
   }
 
   /// The same for what may take seconds: it never has all threads.

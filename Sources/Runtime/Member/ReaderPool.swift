@@ -6,22 +6,22 @@ internal import Synchronization
 /// for them.
 ///
 /// Reads that may take seconds never have all of the threads: history for watches, and lists of some thousand keys, find
-/// one however many clients want everything. Pieces of streams take turns with the other short reads, so a get does not wait
-/// for a piece of each of a hundred watches.
+/// one however many clients want everything. Bulk reads take turns with the short ones, so a get does not wait for a hundred
+/// lists, or for a piece of each of a hundred watches.
 final class ReaderPool: Sendable {
   /// What a read is; each kind waits in a queue of its own.
   enum Kind: Int, CaseIterable {
     case short
-    /// One of many short pieces of an answer, or of what a watch has missed.
-    case piece
+    /// Thousands of keys, or one of many pieces of a stream.
+    case bulk
     /// It may take seconds.
     case long
   }
 
   private struct State {
     private var queues = Kind.allCases.map { _ in WaitingWork() }
-    /// Whether a piece goes before the next short read.
-    var isPieceDue = false
+    /// Whether a bulk read goes before the next short read.
+    var isBulkDue = false
     /// Long reads under way.
     var longAtWork = 0
     /// The threads that found nothing to do, and that nobody has woken since. They share the lock with the queues, or a read
@@ -97,9 +97,9 @@ final class ReaderPool: Sendable {
   private func take(from state: inout State) -> (body: @Sendable () -> Void, isLong: Bool)? {
     // One thread is for long reads if there are any: there may always be some of the others.
     let isLongDue = state.longAtWork == 0 && state[.long].count > 0
-    let isPiece = state[.piece].count > 0 && (state.isPieceDue || state[.short].count == 0)
-    if !isLongDue, let body = state[isPiece ? .piece : .short].popFirst() {
-      state.isPieceDue = !isPiece
+    let isBulk = state[.bulk].count > 0 && (state.isBulkDue || state[.short].count == 0)
+    if !isLongDue, let body = state[isBulk ? .bulk : .short].popFirst() {
+      state.isBulkDue = !isBulk
       return (body, false)
     }
     guard state.longAtWork < readers.count - 1 || state.isClosed,

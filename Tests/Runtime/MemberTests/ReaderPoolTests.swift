@@ -32,8 +32,8 @@ import Testing
     #expect(!pool.run {})
   }
 
-  @Test("let pieces of streams take turns with other reads")
-  func pieces() throws {
+  @Test("let bulk reads take turns with short ones")
+  func bulk() throws {
     let pool = try ReaderPool(threads: 2)
     let (begun, end) = (DispatchSemaphore(value: 0), DispatchSemaphore(value: 0))
     for _ in 0..<2 {
@@ -49,7 +49,7 @@ import Testing
         done.withLock { $0.append(name) }
         begun.signal()
       }
-      #expect(pool.run(read, as: name.hasPrefix("piece") ? .piece : .short))
+      #expect(pool.run(read, as: name.hasPrefix("piece") ? .bulk : .short))
     }
     end.signal()
     for _ in 0..<6 { #expect(begun.wait(timeout: .now() + 60) == .success) }

@@ -81,7 +81,7 @@ struct KVService: Sendable {
     // One that is too long is refused before anybody makes it.
     if length > (inPieces ? Limits.wholeAnswerBytes : Limits.answerBytes) {
       let answer = StreamedAnswer(
-        result, header: header, length: length, elsewhere: context.runStreamRead)
+        result, header: header, length: length, elsewhere: context.runRead)
       hop { call.finish(answer) }
     } else if length > Limits.wholeAnswerBytes, !call.hasRoom(forWholeAnswer: length) {
       let text = "too much memory for \(length) bytes: ask for fewer keys, or over gRPC"
@@ -184,7 +184,9 @@ struct KVService: Sendable {
       }
     } else {
       let abandonment = Abandonment(of: call)
-      context.onReaderThread(for: call, isLong: cost > APIContext.longRangeKeys) {
+      context.onReaderThread(
+        for: call, isLong: cost > APIContext.longRangeKeys, isBulk: cost > APIContext.bulkRangeKeys
+      ) {
         // Clients that ask again and again would otherwise keep the readers from everybody else.
         if abandonment.hasHappened { return }
         var steps = ReadTimings(operation, confirmed: confirmed)

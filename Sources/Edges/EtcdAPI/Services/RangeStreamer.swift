@@ -43,7 +43,7 @@ final class RangeStreamer: @unchecked Sendable {
   }
 
   private func readChunk(isLong: Bool = false) {
-    context.onReaderThread(for: call, isLong: isLong, isPiece: true) {
+    context.onReaderThread(for: call, isLong: isLong, isBulk: true) {
       do throws(StoreError) {
         var cursor: RangeCursor
         if let begun = self.cursor {

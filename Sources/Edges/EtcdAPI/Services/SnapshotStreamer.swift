@@ -44,7 +44,7 @@ final class SnapshotStreamer: @unchecked Sendable {
 
   /// The first chunk has everything written to the engine before.
   private func readChunk(isFirst: Bool = false) {
-    context.onReaderThread(for: call, isLong: isFirst, isPiece: true) {
+    context.onReaderThread(for: call, isLong: isFirst, isBulk: true) {
       do {
         let writer = try self.snapshot ?? self.context.member.makeSnapshot()
         if self.snapshot == nil { self.remaining = writer.byteCount }

@@ -278,7 +278,7 @@ private final class WatchConnection: @unchecked Sendable {
           self.pump()
         }
       }
-      if context.runStreamRead(ofRecords: count, encode) { return }
+      if context.runRead(ofRecords: count, encode) { return }
       isEncoding = false
     }
     send(response(events, of: id, revision, isFragment: isFragment), events.count, since: begin)
@@ -307,7 +307,7 @@ private final class WatchConnection: @unchecked Sendable {
     if length > Limits.wholeAnswerBytes {
       let head = response(id, revision) { $0.appendBoolField(7, isFragment) }
       return .streamed(
-        StreamedEvents(shown, head: head, length: length, elsewhere: context.runStreamRead))
+        StreamedEvents(shown, head: head, length: length, elsewhere: context.runRead))
     }
     func write() -> Bytes {
       self.response(id, revision) { writer in
@@ -354,7 +354,7 @@ private final class WatchConnection: @unchecked Sendable {
       }
     }
     let isTaken =
-      mayTakeLong ? context.member.runLongRead(read) : context.member.runStreamRead(read)
+      mayTakeLong ? context.member.runLongRead(read) : context.member.runBulkRead(read)
     if isTaken { return }
     // Very many streams want to read: this one waits, rather than make its client begin anew.
     call.eventLoop?.scheduleTask(in: Self.retryDelay) { [weak self] in
