@@ -92,8 +92,7 @@ final class APIContext: Sendable {
       // Only now: how many keys there are is not for everybody.
       let keys = try command.checkReads(in: member.store)
       if keys > Self.shortRangeKeys {
-        let isLong = keys > Self.longRangeKeys
-        return proposeLong(command, by: author, for: call, isLong: isLong, answer)
+        return proposeLong(command, by: author, for: call, keys: keys, answer)
       }
     } catch { return call.finish(error) }
     propose(command, by: author, for: call, answer)
@@ -101,12 +100,13 @@ final class APIContext: Sendable {
 
   /// Proposes a command that looks at many keys: reader threads see what there is before, and read afterwards what it reports.
   private func proposeLong(
-    _ command: Command, by author: CommandAuthor, for call: ServerCall, isLong: Bool,
+    _ command: Command, by author: CommandAuthor, for call: ServerCall, keys: Int,
     _ answer: @escaping @Sendable (CommandResult) -> Void
   ) {
     let store = member.store
     let abandonment = Abandonment(of: call)
-    onReaderThread(for: call, isLong: isLong) {
+    let isLong = keys > Self.longRangeKeys
+    onReaderThread(for: call, isLong: isLong, isBulk: keys > Self.bulkRangeKeys) {
       if abandonment.hasHappened { return }
       let reads: LateReads?
       do {
@@ -176,7 +176,8 @@ final class APIContext: Sendable {
     }
   }
 
-  /// Ranges of a higher cost take turns with the rest. The engine alone counts as much as `shortRangeKeys`.
+  /// Reads of a higher cost wait in a queue of their own. It is twice `shortRangeKeys`, since a read of one key that needs the
+  /// engine costs a little more than those.
   static let bulkRangeKeys = 2 * shortRangeKeys
   /// Ranges of more keys take long even on a reader thread: about 50 ms.
   static let longRangeKeys = 100_000

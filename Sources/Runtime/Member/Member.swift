@@ -15,7 +15,7 @@ internal import Synchronization
 /// never call `stop`.
 public final class Member: Sendable {
   /// The keys, leases and history. Reads go to it directly: those that must be linearizable after
-  /// `linearizableRead`, long ones by `runRead`.
+  /// `linearizableRead`, and those that take time by `runRead`, `runBulkRead` or `runLongRead`.
   public let store: Store
   /// The watches of the store.
   public let watches: WatchHub

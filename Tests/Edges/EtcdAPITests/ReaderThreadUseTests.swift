@@ -64,10 +64,10 @@ struct ReaderThreadUseTests {
     }
     try await stream.send(try request.serializedBytes())
     stream.halfClose()
-    // What comes later on the connection is answered later, and one thread does what is short in its order.
+    // What comes later on the connection is answered later, and one thread does the pieces of streams in their order.
     await Self.put(server, "b")
     let short = DispatchSemaphore(value: 0)
-    #expect(server.member.runRead { short.signal() })
+    #expect(server.member.runBulkRead { short.signal() })
     #expect(short.wait(timeout: .now() + 60) == .success)
     #expect(server.member.store.statistics.ranges == ranges)
     for _ in 0..<3 { end.signal() }

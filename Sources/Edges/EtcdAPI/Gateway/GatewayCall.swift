@@ -156,7 +156,7 @@ final class GatewayCall: @unchecked Sendable {
     }
     let member = context.member
     let isTaken =
-      message.count > Self.longAnswerBytes ? member.runLongRead(encode) : member.runRead(encode)
+      message.count > Self.longAnswerBytes ? member.runLongRead(encode) : member.runBulkRead(encode)
     if isTaken { return }
     call.eventLoop?.scheduleTask(in: Self.retryDelay) {
       self.isEncoding = false

@@ -66,7 +66,7 @@ struct RecordConverter: Sendable {
       if rest.isEmpty { return completion(.success(done)) }
       let isTaken =
         isWanted()
-        && context.readers.run {
+        && context.readers.run(in: .stream) {
           convert(rest, behind: done, while: isWanted, completion: completion)
         }
       if !isTaken { completion(.failure(.tooManyRequests)) }

@@ -93,7 +93,7 @@ final class CollectionDeletion: @unchecked Sendable {
 
   private func answer() {
     let source = ListSource.records(records[...], at: revision)
-    call.onReaderThread {
+    call.onReaderThread(in: .bulk) {
       PieceStream(
         self.call, ListPieces(RecordSource(source, nil), self.selector, self.writer)
       ).start()
