@@ -42,19 +42,28 @@ struct AdmissionTests {
     #expect(known.takesPart && !known.isLearner)
   }
 
-  @Test("is admitted by the other one of two, again and again, though a change waits for it")
-  func secondVoter() throws {
+  @Test(
+    "is admitted by the other one of two, again and again, though a further change was asked for",
+    arguments: [false, true])
+  func secondVoter(hasAcknowledged: Bool) throws {
     let group = try ReplicaGroup(1)
     try group.settle()
     let first = group.machines[0]
+    let instance = MemberInstance(rawValue: 5)
     for number: UInt64 in [2, 3] {
+      if number == 3, hasAcknowledged {
+        let acknowledgement = Message(
+          from: MemberID(2), to: first.id, term: try #require(first.replica?.term),
+          content: .appendResponse(.accepted(try #require(first.replica?.appliedIndex))),
+          instance: instance)
+        group.step(first, .messages([acknowledgement], group.now))
+      }
       let member = ClusterMember(
         id: MemberID(number), name: "", peerURLs: [], clientURLs: [], isLearner: number == 3)
       _ = group.propose(.membership(.add(member)), at: first)
     }
     group.tick(60)
-    #expect(first.replica?.hasUnappliedMembership == true)
-    let instance = MemberInstance(rawValue: 5)
+    #expect(first.replica?.hasUnappliedMembership == hasAcknowledged)
     func answer(isGranted: Bool, in term: Term) {
       let vote = Message(
         from: MemberID(2), to: first.id, term: term,
@@ -69,6 +78,10 @@ struct AdmissionTests {
       // The second voter starts anew before the election itself.
       answer(isGranted: true, in: try #require(first.replica?.term).next)
       #expect(first.replica?.role == .candidate)
+      if !hasAcknowledged {
+        group.crash(first)
+        try group.start(first)
+      }
       group.tick(60)
     }
   }

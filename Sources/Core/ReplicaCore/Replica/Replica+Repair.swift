@@ -84,6 +84,16 @@ extension Replica {
     }
   }
 
+  /// Whether the only other voter has acknowledged nothing to this leader. A change of the members could not be committed. It
+  /// would stay in the log, and after a restart keep this member from admitting the other.
+  var awaitsSecondVoter: Bool {
+    let voters = cluster.voters
+    return voters.count == 2
+      && node.followers.contains {
+        $0.member != configuration.member && voters.contains($0.member) && $0.matchIndex == .zero
+      }
+  }
+
   /// Whether an instance of a member may have promised something. Before instances are recorded, nobody can tell.
   private func hasTakenPart(_ member: ClusterMember) -> Bool {
     cluster.level < .instances || member.takesPart || !member.clientURLs.isEmpty

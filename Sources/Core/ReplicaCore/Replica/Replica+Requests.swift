@@ -100,7 +100,7 @@ extension Replica {
   /// Whether Raft would take a command now.
   private func mayPropose(_ proposal: Proposal, after admission: Admission) -> Bool {
     guard proposal.changesMembership else { return true }
-    return node.acceptsMembershipChange && !admission.changesMembership
+    return acceptsMembershipChange && !admission.changesMembership
   }
 
   /// Carries out renewals that a majority has confirmed.

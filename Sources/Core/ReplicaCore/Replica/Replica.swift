@@ -228,7 +228,9 @@ public final class Replica {
   /// before it.
   package var lastWrite: (path: String, offset: Int)? { log.lastWrite }
   /// Whether a membership change proposed now would reach the log.
-  package var acceptsMembershipChange: Bool { isServing && node.acceptsMembershipChange }
+  package var acceptsMembershipChange: Bool {
+    isServing && node.acceptsMembershipChange && !awaitsSecondVoter
+  }
   /// Whether the log has a membership change that is not applied.
   package var hasUnappliedMembership: Bool { node.hasUnappliedMembership }
   /// Whether a leader that was removed has still to be heard by the others.
