@@ -30,7 +30,7 @@ public enum Limits {
   public static let queuedProposals = 5_000
   /// Bytes of writes that wait for the engine, each counted twice; less where there is little memory. Beyond: the same.
   public static let delayedWriteBytes = 256 * 1024 * 1024
-  /// Reads that wait for a thread: short ones, and as many of those that may take seconds. Beyond: the same.
+  /// Reads that wait for a thread, in each of three queues: short, bulk and long. Beyond: the same.
   public static let waitingReads = 1_024
   /// Renewals of leases that are under way on one stream. Beyond: its client is held back.
   public static let renewalsUnderWay = 256
