@@ -86,6 +86,33 @@ struct AdmissionTests {
     }
   }
 
+  @Test("is waited for by the other one of two, before that promotes a learner")
+  func promotionWaits() throws {
+    let group = try ReplicaGroup(1)
+    try group.settle()
+    let first = group.machines[0]
+    let (voter, learner) = (MemberID(2), MemberID(3))
+    for id in [learner, voter] {
+      let member = ClusterMember(
+        id: id, name: "m", peerURLs: [], clientURLs: [], isLearner: id == learner, gainsVote: true)
+      _ = group.propose(.membership(.add(member)), at: first)
+    }
+    func acknowledge(as member: MemberID) throws {
+      let replica = try #require(first.replica)
+      let message = Message(
+        from: member, to: first.id, term: replica.term,
+        content: .appendResponse(.accepted(replica.appliedIndex)),
+        instance: MemberInstance(rawValue: member.rawValue))
+      group.step(first, .messages([message], group.now))
+      group.tick(2)
+    }
+    try acknowledge(as: learner)
+    #expect(first.replica?.role == .leader)
+    #expect(first.replica?.hasUnappliedMembership == false)
+    try acknowledge(as: voter)
+    #expect(first.replica?.hasUnappliedMembership == true)
+  }
+
   @Test("finds the level of the member that was left alone by force, and not that of older ones")
   func levelAfterForce() throws {
     var members = [1, 2].map {

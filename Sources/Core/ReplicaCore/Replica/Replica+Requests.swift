@@ -205,9 +205,9 @@ extension Replica {
     return true
   }
 
-  /// Proposes a membership change of this leader's own; nothing if another is under way.
+  /// Proposes a membership change of this leader's own; nothing while a client's would be refused.
   func proposeRepair(_ change: MembershipChange, into effects: inout [ReplicaEffect]) {
-    guard node.acceptsMembershipChange else { return }
+    guard acceptsMembershipChange else { return }
     var admission = Admission()
     let command = Command.membership(change)
     admission.append(.own, command, by: .member)
