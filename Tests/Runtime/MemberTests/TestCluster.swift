@@ -160,6 +160,14 @@ extension Member {
     }
   }
 
+  func update(_ member: MemberID, peerURLs: [String]) async -> Result<
+    [ClusterMember], ProposalError
+  > {
+    await withCheckedContinuation { continuation in
+      updateMember(member, peerURLs: peerURLs) { continuation.resume(returning: $0) }
+    }
+  }
+
   func promote(_ member: MemberID) async -> Result<[ClusterMember], ProposalError> {
     await withCheckedContinuation { continuation in
       promoteMember(member) { continuation.resume(returning: $0) }

@@ -112,6 +112,15 @@ extension Command {
     default: false
     }
   }
+
+  /// The member that the command gives peer URLs, and those.
+  var newPeerURLs: (member: MemberID, urls: [String])? {
+    switch self {
+    case .membership(.add(let member)): (member.id, member.peerURLs)
+    case .memberPeerURLs(let member, let urls): (member, urls)
+    default: nil
+    }
+  }
 }
 
 extension TransactionOperation {

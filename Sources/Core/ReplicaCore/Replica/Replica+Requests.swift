@@ -121,7 +121,9 @@ extension Replica {
   /// Why a proposal is refused before it reaches the log, or nil.
   private func refusal(of proposal: Proposal, _ admission: inout Admission) -> ProposalError? {
     if alarms.corrupt, proposal.command.isClientWrite { return .corrupt }
-    guard proposal.mayGrow else { return nil }
+    guard proposal.mayGrow else {
+      return wantsTakenPeerURL(proposal.command, after: admission) ? .peerURLExists : nil
+    }
     if alarms.noSpace { return .noSpace }
     let size = Int64(proposal.payload.count) + Self.recordOverheadBytes
     let bytes = store.logicalBytes + admission.growth
@@ -134,6 +136,19 @@ extension Replica {
     }
     admission.growth += size
     return nil
+  }
+
+  /// Whether a command gives a member a peer URL that another one has, or gets with a command that is on its way into the log.
+  /// The member that the client asked has looked already, but cannot know what was asked of others at the same moment.
+  private func wantsTakenPeerURL(_ command: Command, after admission: Admission) -> Bool {
+    guard let wanted = command.newPeerURLs else { return false }
+    let earlier = pending[pendingHead...].map(\.proposal) + admission.origins.map(\.proposal)
+    let taken =
+      cluster.members.map { (member: $0.id, urls: $0.peerURLs) }
+      + earlier.compactMap(\.command.newPeerURLs)
+    return taken.contains {
+      $0.member != wanted.member && $0.urls.contains(where: wanted.urls.contains)
+    }
   }
 
   private func renew(

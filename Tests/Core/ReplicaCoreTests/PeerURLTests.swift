@@ -1,0 +1,31 @@
+import Primitives
+import Testing
+
+@testable import ReplicaCore
+
+@Suite("A leader gives a peer URL to one member only")
+struct PeerURLTests {
+  @Test(
+    "whether the first command that asks for it is applied, or on its way",
+    arguments: [false, true], [false, true])
+  func once(isApplied: Bool, isAdded: Bool) throws {
+    let group = try ReplicaGroup(3)
+    try group.settle()
+    let leader = try #require(group.leader)
+    let urls = ["http://x:2380"]
+    let newcomer = ClusterMember(
+      id: MemberID(9), name: "", peerURLs: ["http://y:2380"] + urls, clientURLs: [], isLearner: true
+    )
+    group.loses = { _ in !isApplied }
+    group.propose(.memberPeerURLs(group.machines[0].id, urls), at: leader)
+    let second = group.propose(
+      isAdded ? .membership(.add(newcomer)) : .memberPeerURLs(group.machines[1].id, urls),
+      at: leader)
+    let same = group.propose(.memberPeerURLs(group.machines[0].id, urls), at: leader)
+    group.loses = { _ in false }
+    group.tick(5)
+    #expect(throws: ProposalError.peerURLExists) { try leader.answers[second]?.get() }
+    _ = try #require(leader.answers[same]).get()
+    #expect(leader.replica?.cluster.members.count { $0.peerURLs.contains(urls[0]) } == 1)
+  }
+}
