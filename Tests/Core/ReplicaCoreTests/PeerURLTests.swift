@@ -28,4 +28,20 @@ struct PeerURLTests {
     _ = try #require(leader.answers[same]).get()
     #expect(leader.replica?.cluster.members.count { $0.peerURLs.contains(urls[0]) } == 1)
   }
+
+  @Test("also if both commands come in one batch")
+  func together() throws {
+    let group = try ReplicaGroup(3)
+    try group.settle()
+    let leader = try #require(group.leader)
+    let proposals = group.machines.prefix(2).map { machine in
+      let command = Command.memberPeerURLs(machine.id, ["http://x:2380"])
+      let id = RequestID(rawValue: 1_000 + machine.id.rawValue)
+      return Proposal(id: id, command: command, payload: command.encoded())
+    }
+    group.step(leader, .requests(proposals.map(ReplicaRequest.propose), group.now))
+    group.tick(2)
+    _ = try #require(leader.answers[proposals[0].id]).get()
+    #expect(throws: ProposalError.peerURLExists) { try leader.answers[proposals[1].id]?.get() }
+  }
 }
