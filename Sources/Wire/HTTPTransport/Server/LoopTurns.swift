@@ -29,9 +29,11 @@ final class LoopTurns: @unchecked Sendable {
   private func schedule() {
     guard let eventLoop, !isScheduled, !waiting.isEmpty else { return }
     isScheduled = true
-    // The turn must not be due yet when the last task ends. So its pause begins behind the tasks that wait now: a connection
-    // that was closed has left one, for example.
-    eventLoop.execute { eventLoop.scheduleTask(in: .microseconds(20)) { self.take() } }
+    // The turn must not be due yet when the loop asks for more tasks. swift-nio takes all tasks that wait, runs them, and only
+    // then frees what they held: a connection that was closed, for example. So the pause begins in the batch after the next.
+    eventLoop.execute {
+      eventLoop.execute { eventLoop.scheduleTask(in: .microseconds(20)) { self.take() } }
+    }
   }
 
   private func take() {

@@ -1,0 +1,57 @@
+import Glibc
+import NIOCore
+import NIOPosix
+import Testing
+
+@testable import HTTPTransport
+
+/// With a real event loop: an embedded one has no sockets, and frees each task before it runs the next.
+@Suite("Long work on an event loop", .timeLimit(.minutes(1)))
+struct LoopTurnsTests {
+  /// Takes as long to free as some connections.
+  private final class Remains: Sendable {
+    deinit { usleep(200) }
+  }
+
+  /// Writes a byte to a socket in each turn, and counts how often the loop comes to read at its other end.
+  private final class Work: ChannelInboundHandler, @unchecked Sendable {
+    typealias InboundIn = ByteBuffer
+
+    let reads: EventLoopPromise<Int>
+    private let turns: LoopTurns
+    private let socket: Int32
+    private var count = 0
+
+    init(on loop: any EventLoop, socket: Int32) {
+      reads = loop.makePromise()
+      turns = LoopTurns(loop)
+      self.socket = socket
+    }
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) { count += 1 }
+
+    func take(turns left: Int) {
+      if left == 0 { return reads.succeed(count) }
+      _ = unsafe write(socket, "x", 1)
+      turns.eventLoop?.execute { [remains = Remains()] in withExtendedLifetime(remains) {} }
+      turns.wait { self.take(turns: left - 1) }
+    }
+  }
+
+  @Test("leaves time for the sockets, also if what a turn leaves behind takes long to free")
+  func slowToFree() async throws {
+    let loop = MultiThreadedEventLoopGroup.singleton.next()
+    var sockets: [Int32] = [-1, -1]
+    let result = unsafe socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue), 0, &sockets)
+    try #require(result == 0)
+    defer { close(sockets[1]) }
+    let work = Work(on: loop, socket: sockets[1])
+    let channel = try await ClientBootstrap(group: loop)
+      .channelInitializer { $0.pipeline.addHandler(work) }
+      .withConnectedSocket(sockets[0]).get()
+    loop.execute { work.take(turns: 100) }
+    // Not all of them: a thread that is interrupted finds the next turn due.
+    #expect(try await work.reads.futureResult.get() >= 50)
+    try await channel.close()
+  }
+}
