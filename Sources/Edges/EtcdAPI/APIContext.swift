@@ -105,8 +105,8 @@ final class APIContext: Sendable {
   ) {
     let store = member.store
     let abandonment = Abandonment(of: call)
-    let isLong = keys > Self.longRangeKeys
-    onReaderThread(for: call, isLong: isLong, isBulk: keys > Self.bulkRangeKeys) {
+    let (isLong, isBulk) = (keys > Self.longRangeKeys, keys > Self.bulkRangeKeys)
+    onReaderThread(for: call, isLong: isLong, isBulk: isBulk) {
       if abandonment.hasHappened { return }
       let reads: LateReads?
       do {
@@ -121,7 +121,7 @@ final class APIContext: Sendable {
         if call.isFinished { return }
         guard let reads else { return self.propose(command, by: author, for: call, answer) }
         self.propose(reads.command, by: author, for: call) { result in
-          self.onReaderThread(for: call, isLong: isLong, isOwed: true) {
+          self.onReaderThread(for: call, isLong: isLong, isBulk: isBulk, isOwed: true) {
             if abandonment.hasHappened { return }
             do throws(StoreError) {
               let whole = try reads.complete(result, from: store)
@@ -196,7 +196,7 @@ final class APIContext: Sendable {
     }
     let isTaken =
       isOwed
-      ? member.runOwedRead(read, isLong: isLong)
+      ? member.runOwedRead(read, isLong: isLong, isBulk: isBulk)
       : isLong
         ? member.runLongRead(read) : isBulk ? member.runBulkRead(read) : member.runRead(read)
     if isTaken { return }

@@ -243,8 +243,10 @@ public final class Member: Sendable {
   }
 
   /// Runs a read that tells what a write did which is done, however many others wait; false only if the member stops.
-  public func runOwedRead(_ body: @escaping @Sendable () -> Void, isLong: Bool) -> Bool {
-    readers.run(body, as: isLong ? .long : .short, isOwed: true)
+  public func runOwedRead(
+    _ body: @escaping @Sendable () -> Void, isLong: Bool, isBulk: Bool
+  ) -> Bool {
+    readers.run(body, as: isLong ? .long : isBulk ? .bulk : .short, isOwed: true)
   }
 
   // MARK: Leases
