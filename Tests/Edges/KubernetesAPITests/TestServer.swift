@@ -276,7 +276,7 @@ final class TestServer: Sendable {
   }
 
   private static func connection(port: Int) throws -> FileHandle {
-    let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
+    let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
     let connection = FileHandle(fileDescriptor: descriptor, closeOnDealloc: true)
     var address = sockaddr_in()
     address.sin_family = sa_family_t(AF_INET)

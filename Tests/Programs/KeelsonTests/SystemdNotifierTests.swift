@@ -9,7 +9,7 @@ struct SystemdNotifierTests {
   func tell() throws {
     let name = "keelson-\(UUID().uuidString)"
     for path in [NSTemporaryDirectory() + name, "@" + name] {
-      let socket = socket(AF_UNIX, Int32(SOCK_DGRAM.rawValue), 0)
+      let socket = socket(AF_UNIX, Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
       defer { close(socket) }
       var address = sockaddr_un()
       address.sun_family = sa_family_t(AF_UNIX)

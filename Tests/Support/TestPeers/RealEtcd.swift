@@ -99,7 +99,7 @@ enum TCPPort {
   static func unused() throws -> Int {
     for _ in 0..<200 {
       let port = Int.random(in: 22_000...22_999)
-      let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
+      let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
       defer { close(descriptor) }
       var address = sockaddr_in()
       address.sin_family = sa_family_t(AF_INET)

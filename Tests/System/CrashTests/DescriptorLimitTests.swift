@@ -37,7 +37,7 @@ struct DescriptorLimitTests {
 
 /// A client that connects and says nothing.
 private final class IdleConnection {
-  private let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
+  private let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
 
   init(port: Int) {
     var address = sockaddr_in()

@@ -13,7 +13,7 @@ final class ScriptedServer: Sendable {
 
   /// - Parameter connections: the answers on each connection, which ends behind the last one.
   init(_ connections: [[String]]) {
-    let listener = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
+    let listener = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
     var address = sockaddr_in()
     address.sin_family = sa_family_t(AF_INET)
     address.sin_addr.s_addr = inet_addr("127.0.0.1")
