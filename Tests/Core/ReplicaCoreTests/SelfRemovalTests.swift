@@ -8,8 +8,8 @@ import Testing
 struct SelfRemovalTests {
   @Test(
     "stays until the one that is left knows, which then leads",
-    arguments: 1...20 as ClosedRange<UInt64>)
-  func leavesOne(seed: UInt64) throws {
+    arguments: 1...20 as ClosedRange<UInt64>, [false, true])
+  func leavesOne(seed: UInt64, restarts: Bool) throws {
     let group = try ReplicaGroup(2, seed: seed)
     try group.settle()
     let leader = try #require(group.leader)
@@ -20,7 +20,12 @@ struct SelfRemovalTests {
     }
     group.propose(.membership(.remove(leader.id)), at: leader)
     #expect(other.replica?.cluster.members.count == 2)
-    group.tick(30)
+    if restarts {
+      // Its engine has lost the removal, so it applies that again as a follower.
+      group.crash(leader)
+      try group.start(leader)
+    }
+    group.tick(40)
     #expect(!leader.hasRetired)
     group.loses = { _ in false }
     for _ in 0..<30 where !leader.hasRetired { group.tick() }

@@ -9,8 +9,12 @@ internal import Primitives
 /// election before it has applied it.
 extension RaftNode {
   mutating func reconfigure(_ new: Configuration, into effects: inout [Effect]) {
+    let isRemoved = configuration.isVoter(id) && !new.contains(id)
     configuration = new
     guard role == .leader else {
+      // It may have committed this as the leader, and stepped down or restarted before it came to apply it. What it keeps of
+      // having led is the vote for itself.
+      if isRemoved, votedFor == id { beginRemovalNotice() }
       if role != .follower, !new.isVoter(id) {
         becomeFollower(term: currentTerm, leader: .none, &effects)
       }

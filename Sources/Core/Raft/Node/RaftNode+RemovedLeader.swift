@@ -4,8 +4,8 @@ internal import Primitives
 struct RemovalNotice: Sendable {
   /// The last entry that was committed when it left; the change that removes it lies there or before.
   let committed: EntryID
-  /// Who is to lead next: the one that has most of the log.
-  let successor: MemberID
+  /// Who is to lead next: the one that has most of the log. Nil if the member had ceased to lead, and does not know.
+  let successor: MemberID?
   /// Those that know.
   var heard: [MemberID] = []
 }
@@ -20,8 +20,8 @@ extension RaftNode {
 
   mutating func beginRemovalNotice() {
     let voters = progress.filter { configuration.isVoter($0.member) }
-    guard let successor = voters.max(by: { $0.matchIndex < $1.matchIndex }) else { return }
-    removalNotice = RemovalNotice(committed: log.lastCommitted, successor: successor.member)
+    let successor = role == .leader ? voters.max { $0.matchIndex < $1.matchIndex } : nil
+    removalNotice = RemovalNotice(committed: log.lastCommitted, successor: successor?.member)
     sendRemovalNotice()
   }
 
