@@ -26,6 +26,12 @@ import Testing
     let clientCount = 3
     let hasBegun = WatchClient.Counter()
 
+    @Sendable func hasAll(_ client: WatchClient) -> Bool {
+      client.watches.values.allSatisfy {
+        $0.received.count >= client.expected($0, through: model.currentRevision).count
+      }
+    }
+
     Thread.detachNewThread {
       var random = WatchRandom(seed: 1)
       while hasBegun.value.load(ordering: .acquiring) < clientCount { usleep(100) }
@@ -84,7 +90,8 @@ import Testing
           if isDrained {
             let statistics = client.stream.statistics
             let isQuiet = statistics.slowWatches == 0 && statistics.pendingEvents == 0
-            if !isWriting, isQuiet, client.wakes.value.load(ordering: .acquiring) == 0 { break }
+            // The statistics do not count the events of a long response that the reader is just making.
+            if !isWriting, isQuiet, hasAll(client) { break }
             usleep(50)
           } else if place == 2 {
             usleep(500)
