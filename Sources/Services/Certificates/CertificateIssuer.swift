@@ -86,14 +86,17 @@ public enum CertificateIssuer {
     return (issuer, issuerKey)
   }
 
-  /// When a certificate in PEM begins to count, in seconds since 1970; nil if it is none.
-  public static func begin(of certificate: Bytes) -> Int64? {
-    (try? Certificate(pem: certificate))?.begin
-  }
-
   /// When a certificate in PEM ends, in seconds since 1970; nil if it is none.
   public static func end(of certificate: Bytes) -> Int64? {
     (try? Certificate(pem: certificate))?.end
+  }
+
+  /// The validity period of a certificate in PEM, in Unix time; nil if it cannot be parsed or the period is empty.
+  public static func validity(of certificate: Bytes) -> Range<Int64>? {
+    guard let parsed = try? Certificate(pem: certificate), let begin = parsed.begin,
+      let end = parsed.end, begin < end
+    else { return nil }
+    return begin..<end
   }
 
   /// Makes a certificate that vouches for itself: traffic is encrypted, and nobody knows with whom.

@@ -1,6 +1,5 @@
 import Certificates
 import Foundation
-import Member
 import Testing
 
 @testable import keelson
@@ -28,7 +27,7 @@ struct KubernetesFilesTests {
     func prepare(
       _ authority: KubernetesAuthority, _ hosts: [String] = ["10.0.0.1"], port: Int = 6443
     ) throws -> [String] {
-      _ = try files.prepare(authority, hosts: hosts, url: "https://10.0.0.1:\(port)")
+      try files.prepare(authority, hosts: hosts, url: "https://10.0.0.1:\(port)")
       return try ["server.crt", "admin.kubeconfig", "ca.crt"].map(text)
     }
     let first = try prepare(authority)
@@ -69,7 +68,7 @@ struct KubernetesFilesTests {
     let authority = try Self.authority(days: days)
     var told: [Int64] = []
     func prepare() throws -> [String] {
-      _ = try files.prepare(authority, hosts: [], url: "https://10.0.0.1:6443") { told.append($0) }
+      try files.prepare(authority, hosts: [], url: "https://10.0.0.1:6443") { told.append($0) }
       return try ["server.crt", "admin.kubeconfig"].map(text)
     }
     let first = try prepare()
@@ -80,14 +79,14 @@ struct KubernetesFilesTests {
     #expect(try prepare() == first && told.count == 1)
   }
 
-  @Test("come of another authority once the first one has ended")
-  func newAuthority() async throws {
-    let member = try Member.start(configuration: MemberConfiguration(dataDirectory: files.folder))
-    let short = try await KubernetesAuthority.of(member, validSeconds: 1_800)
-    let first = try await KubernetesAuthority.of(member)
-    #expect(first.pair != short.pair)
-    #expect(try await KubernetesAuthority.of(member).pair == first.pair)
-    member.stop()
-    try FileManager.default.removeItem(atPath: files.folder)
+  @Test("are not reissued at each check after a revocation by a clock that was ahead")
+  func futureRevocation() throws {
+    defer { try? FileManager.default.removeItem(atPath: files.folder) }
+    var authority = try Self.authority()
+    authority.administratorBegin = Int64(Date().timeIntervalSince1970) + 86_400
+    try files.prepare(authority, hosts: [], url: "https://10.0.0.1:6443")
+    let first = try text("admin.kubeconfig")
+    try files.prepare(authority, hosts: [], url: "https://10.0.0.1:6443")
+    #expect(try text("admin.kubeconfig") == first)
   }
 }

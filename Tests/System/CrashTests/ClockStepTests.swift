@@ -70,37 +70,3 @@ struct ClockStepTests {
     return answer.ttl
   }
 }
-
-/// A wall clock of its own for one process.
-private struct SteppedClock {
-  /// Where the Debian package puts the library; nil if it is not installed.
-  static let library = (try? FileManager.default.contentsOfDirectory(atPath: "/usr/lib"))?
-    .map { "/usr/lib/\($0)/faketime/libfaketimeMT.so.1" }
-    .first { FileManager.default.fileExists(atPath: $0) }
-
-  private let file: String
-
-  init(in folder: String) throws {
-    file = folder + "/wall-clock"
-    try set(secondsAhead: 0)
-  }
-
-  /// Sets the clock; the process sees it at its next look.
-  func set(secondsAhead seconds: Int) throws {
-    try Data((seconds < 0 ? "\(seconds)" : "+\(seconds)").utf8)
-      .write(to: URL(filePath: file), options: .atomic)
-  }
-
-  /// Starts a program under this clock. `env` comes in twice: in the first program that it is loaded into the library
-  /// moves the environment, and Swift finds a program's arguments beside its environment.
-  var wrapper: [String] {
-    [
-      "/usr/bin/env", "LD_PRELOAD=\(Self.library ?? "")", "FAKETIME_TIMESTAMP_FILE=\(file)",
-      "FAKETIME_NO_CACHE=1", "FAKETIME_DONT_FAKE_MONOTONIC=1", "DONT_FAKE_MONOTONIC=1",
-      "/usr/bin/env",
-    ]
-  }
-
-  /// The date by the machine's own clock, in UTC.
-  var today: String { String(Date().ISO8601Format().prefix(10)) }
-}

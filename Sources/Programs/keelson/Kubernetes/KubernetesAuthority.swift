@@ -23,17 +23,14 @@ struct KubernetesAuthority: Sendable {
   private static let key = StoredAuthority.key
   /// Ten years.
   static let usualSeconds: Int64 = 10 * 365 * 86_400
-  /// One that ends sooner can sign nothing of use.
-  private static let leastSecondsLeft: Int64 = 3_600
 
-  /// The cluster's authority: another one if that in the store has ended, since nobody gets in by it any more.
-  /// - Parameter validSeconds: how long a new one lasts.
+  /// The cluster's CA, which is created if the store has none.
+  ///
+  /// A stored CA is never replaced, even if it seems expired: the clock may be wrong, and a new CA invalidates every kubeconfig.
   /// - Throws: `ProposalError` if the store cannot be asked now, or takes no new one; `KubernetesError` if it holds
   ///   something else there.
-  static func of(
-    _ member: Member, validSeconds: Int64 = usualSeconds
-  ) async throws -> KubernetesAuthority {
-    var authority = try await find(in: member, validSeconds: validSeconds)
+  static func of(_ member: Member) async throws -> KubernetesAuthority {
+    var authority = try await find(in: member)
     try authority.readRevocations(in: member)
     return authority
   }
@@ -60,25 +57,18 @@ struct KubernetesAuthority: Sendable {
     }
   }
 
-  private static func find(
-    in member: Member, validSeconds: Int64
-  ) async throws -> KubernetesAuthority {
+  private static func find(in member: Member) async throws -> KubernetesAuthority {
     // A store that is full still tells what it has.
     let isUpToDate = await withCheckedContinuation { continuation in
       member.linearizableRead { continuation.resume(returning: $0) }
     }
     try isUpToDate.get()
-    let stored = try member.store.range(RangeOperation(KeyRange(key))).records.first
-    if let stored {
-      let authority = try read(stored)
-      if try authority.secondsLeft >= leastSecondsLeft { return authority }
+    if let stored = try member.store.range(RangeOperation(KeyRange(key))).records.first {
+      return try read(stored)
     }
-    let new = try make(validSeconds: validSeconds)
-    let revision = stored?.revision.main ?? .zero
+    let new = try make()
     var transaction = TransactionOperation()
-    transaction.comparisons = [
-      Comparison(KeyRange(key), .equal, .modRevision(revision.rawValue))
-    ]
+    transaction.comparisons = [Comparison(KeyRange(key), .equal, .modRevision(0))]
     transaction.success = [.put(PutOperation(key: key, value: new.encoded))]
     transaction.failure = [.range(RangeOperation(KeyRange(key)))]
     let author: CommandAuthor =
@@ -104,16 +94,11 @@ struct KubernetesAuthority: Sendable {
     throw KubernetesError("what lies under \(String(decoding: key, as: UTF8.self)) cannot be read")
   }
 
-  /// The time until its certificate ends, and with it all that it signs.
-  var secondsLeft: Int64 {
-    get throws { try CertificateIssuer.secondsLeft(of: pair.certificate) }
-  }
-
-  private static func make(validSeconds: Int64) throws -> KubernetesAuthority {
+  private static func make() throws -> KubernetesAuthority {
     let entropy = LinuxEntropy()
     return KubernetesAuthority(
       pair: try CertificateIssuer.makeAuthority(
-        commonName: "keelson-kubernetes", validSeconds: validSeconds),
+        commonName: "keelson-kubernetes", validSeconds: usualSeconds),
       token: StoredAuthority.makeToken { entropy.next() })
   }
 
@@ -131,6 +116,19 @@ struct KubernetesAuthority: Sendable {
   private var encoded: Bytes {
     StoredAuthority(certificate: pair.certificate, privateKey: pair.privateKey, token: token)
       .encoded
+  }
+}
+
+/// The CA is expired or not yet valid according to this member's clock, so the member issues no certificates.
+struct InvalidAuthorityError: Error, CustomStringConvertible {
+  /// The validity period of the CA, in Unix time.
+  let validity: Range<Int64>
+
+  var description: String {
+    "the CA is valid from \(CertificateDetails.moment(validity.lowerBound)) to"
+      + " \(CertificateDetails.moment(validity.upperBound)), and this machine's clock is outside that period."
+      + " Correct the clock. If the clock is right, replace the CA, which invalidates every kubeconfig: run"
+      + " 'keelsonctl del \(String(decoding: StoredAuthority.key, as: UTF8.self))' and restart each member"
   }
 }
 

@@ -25,17 +25,37 @@ struct KubernetesFiles: Sendable {
   /// Where the administrator's file lies.
   var administratorFile: String { folder + "/admin.kubeconfig" }
 
-  /// Writes what is missing, was made by another authority or for other names, was revoked, or ends soon.
+  /// TLS for the server, with the files of this folder.
+  var tls: TLSConfiguration {
+    .server(
+      certificateFile: folder + "/server.crt", privateKeyFile: folder + "/server.key",
+      clientAuthorityFile: folder + "/ca.crt", clientCertificates: .report)
+  }
+
+  /// Whether the folder has a serving certificate from this CA, valid or not.
+  func hasServingCertificate(from authority: KubernetesAuthority) -> Bool {
+    stored("ca.crt") == authority.pair.certificate && stored("server.crt") != nil
+      && stored("server.key") != nil
+  }
+
+  /// Writes the files that are missing, from another CA, for other names, revoked, not yet valid, or about to expire.
   /// - Parameters:
   ///   - hosts: what the server is called besides its usual names.
   ///   - url: where the administrator reaches it.
   ///   - onShortLife: hears how many days new certificates last that end with their authority, before their usual time.
-  /// - Returns: TLS for the server.
+  /// - Throws: `InvalidAuthorityError` if the CA is not valid now. The files are then unchanged.
   func prepare(
     _ authority: KubernetesAuthority, hosts: [String], url: String,
     onShortLife: (_ days: Int64) -> Void = { _ in }
-  ) throws -> TLSConfiguration {
-    let seconds = min(Self.usualSeconds, try authority.secondsLeft - Self.marginSeconds)
+  ) throws {
+    guard let validity = CertificateIssuer.validity(of: authority.pair.certificate) else {
+      throw KubernetesError("the certificate of the CA cannot be read")
+    }
+    let now = Int64(time(nil))
+    let seconds = min(Self.usualSeconds, validity.upperBound - now - Self.marginSeconds)
+    guard validity.contains(now), seconds > 0 else {
+      throw InvalidAuthorityError(validity: validity)
+    }
     // Half of what a new one has: certificates are not made again each day of their authority's last month.
     let least = min(Self.leastSecondsLeft, seconds / 2)
     var isAnyMade = false
@@ -57,9 +77,6 @@ struct KubernetesFiles: Sendable {
     if isAnyMade, seconds < Self.usualSeconds { onShortLife(seconds / 86_400) }
     // At the end: if something fails before, the next start makes all of them again.
     if isNew { try write(authority.pair.certificate, "ca.crt", mode: 0o644) }
-    return .server(
-      certificateFile: folder + "/server.crt", privateKeyFile: folder + "/server.key",
-      clientAuthorityFile: folder + "/ca.crt", clientCertificates: .report)
   }
 
   /// A file of the folder; nil if it cannot be read.
@@ -68,13 +85,16 @@ struct KubernetesFiles: Sendable {
   }
 
   /// - Parameter least: how many seconds it must have left.
+  /// - Parameter earliest: certificates that start before this time are revoked. It may be in the future.
   private func isGood(
-    _ certificate: Bytes?, _ least: Int64, for names: [String] = []
+    _ certificate: Bytes?, _ least: Int64, for names: [String] = [], earliest: Int64 = 0
   ) -> Bool {
-    guard let certificate, let left = try? CertificateIssuer.secondsLeft(of: certificate),
+    guard let certificate, let validity = CertificateIssuer.validity(of: certificate),
       let isForAll = try? CertificateIssuer.isCertificate(certificate, for: names)
     else { return false }
-    return left >= least && isForAll
+    let now = Int64(time(nil))
+    return (earliest...max(now, earliest)).contains(validity.lowerBound)
+      && validity.upperBound - now >= least && isForAll
   }
 
   /// Whether the administrator's file leads to the server with a certificate and a token that count. People add to it, with
@@ -87,10 +107,9 @@ struct KubernetesFiles: Sendable {
     let label = "client-certificate-data: "
     guard lines.contains("server: \(url)"), lines.contains("token: \(authority.token)"),
       let text = lines.first(where: { $0.hasPrefix(label) })?.dropFirst(label.count),
-      let certificate = Base64.decoded(String(text)),
-      let begin = CertificateIssuer.begin(of: certificate)
+      let certificate = Base64.decoded(String(text))
     else { return false }
-    return begin >= authority.administratorBegin && isGood(certificate, least)
+    return isGood(certificate, least, earliest: authority.administratorBegin)
   }
 
   private func writeAdministrator(

@@ -31,9 +31,9 @@ final class KubernetesServer: Sendable {
   private let metrics = RequestMetrics()
   private let auditLog: AuditLog?
   private let slowRequestNanoseconds: Int64
+  private let revisionWindow: Duration?
   private let state = Mutex(State())
-  private static let renewalSeconds = 86_400
-  /// Between two attempts to learn the cluster's authority.
+  /// Between two reads of the cluster's CA.
   private static let pause = Duration.seconds(1)
 
   /// - Parameter keyRoles: follows the roles already, for etcd's clients; nil: nobody does.
@@ -47,6 +47,7 @@ final class KubernetesServer: Sendable {
     controllers = settings.kubernetesControllers
     access = settings.kubernetesAccess
     self.auditLog = auditLog
+    revisionWindow = settings.revisionWindow
     slowRequestNanoseconds = settings.api.slowRequestNanoseconds
     self.log = log
     urls = settings.kubernetesURLs
@@ -61,13 +62,24 @@ final class KubernetesServer: Sendable {
   /// Opens the listeners, if there are any, and calls `completion`, unless the server is stopped before that. Once. The
   /// process ends if they cannot be opened.
   ///
-  /// A store that is full or has no leader is no reason for that: etcd's clients are served, the completion is called, and
-  /// the Kubernetes API follows when it can.
+  /// A store that is full or has no leader is no reason for that, nor is a CA that cannot sign now: etcd's clients are served,
+  /// the completion is called, and the Kubernetes API follows when it can.
   func open(
     _ member: Member, on server: HTTPServer, completion: @escaping @Sendable () -> Void
   ) async {
     if urls.isEmpty { return completion() }
     var isDelayed = false
+    var reported: Set<String> = []
+    func wait(for cause: String, _ level: Logger.Level, _ error: any Error) async {
+      if reported.insert(cause).inserted {
+        logger.log(
+          level: level, "the Kubernetes API is waiting for \(cause)",
+          metadata: ["error": "\(error)"])
+      }
+      if !isDelayed { completion() }
+      isDelayed = true
+      try? await Task.sleep(for: Self.pause)
+    }
     while !isStopped {
       do {
         let authority = try await KubernetesAuthority.of(member)
@@ -75,13 +87,9 @@ final class KubernetesServer: Sendable {
         break
       } catch let error as ProposalError {
         if error == .stopped { return }
-        if !isDelayed {
-          logger.warning(
-            "the Kubernetes API is waiting for the store", metadata: ["error": "\(error)"])
-          completion()
-        }
-        isDelayed = true
-        try? await Task.sleep(for: Self.pause)
+        await wait(for: "the store", .warning, error)
+      } catch let error as InvalidAuthorityError {
+        await wait(for: "a valid CA", .error, error)
       } catch {
         // What the member and the server close under it fails.
         if isStopped { return }
@@ -110,7 +118,12 @@ final class KubernetesServer: Sendable {
   ) async throws {
     guard let first = urls.first else { return }
     let hosts = names + (Self.machine.map { [$0] } ?? [])
-    var tls = try prepareFiles(authority, hosts: hosts, url: first.reachable)
+    do {
+      try prepareFiles(authority, hosts: hosts, url: first.reachable)
+    } catch is InvalidAuthorityError where files.hasServingCertificate(from: authority) {
+      // If only this clock is wrong, clients still accept the existing certificate. `follow` logs the error.
+    }
+    var tls = files.tls
     tls.otherAuthorityFile = access.clientAuthorityFile
     tls.revocationFile = access.revocationFile
     let address = first.reachable.split(separator: "/").last.map(String.init) ?? ""
@@ -122,7 +135,7 @@ final class KubernetesServer: Sendable {
     let new = KubernetesAPI(
       member: member, clients: clients, authorization: access.authorization, keyRoles: keyRoles,
       serverAddress: address, metrics: metrics, auditLog: auditLog,
-      slowRequestNanoseconds: slowRequestNanoseconds, log: log)
+      slowRequestNanoseconds: slowRequestNanoseconds, revisionWindow: revisionWindow, log: log)
     // From here on `stop` knows whom to stop.
     let isWanted = state.withLock { state in
       if !state.isStopped { state.api = new }
@@ -172,8 +185,8 @@ final class KubernetesServer: Sendable {
     }
   }
 
-  /// Looks each second whether somebody has revoked certificates, and each day whether some end soon. The listeners read new
-  /// ones by themselves. What fails is tried again each second, and told once.
+  /// Reissues the member's certificates after a revocation, and when they are not valid now or expire soon. The listeners reload
+  /// them. A failure is retried each second, and logged once.
   private func follow(
     _ first: KubernetesAuthority, of member: Member, for clients: ClientAuthenticator,
     of api: KubernetesAPI, hosts: [String], url: String
@@ -181,42 +194,46 @@ final class KubernetesServer: Sendable {
     var authority = first
     // What was revoked since it was read is found in the first round.
     var (seen, done): ([Revision], [Revision]) = ([], [])
-    var secondsLeft = Self.renewalSeconds
+    var schedule = RenewalSchedule()
     var problem = ""
     while !isStopped {
-      try await Task.sleep(for: .seconds(1))
-      secondsLeft -= 1
+      let now = Int64(time(nil))
       let present = KubernetesAuthority.revisions(in: member)
-      if present == done, secondsLeft > 0 { continue }
-      do {
-        // Another authority counts from the next start on.
-        if let new = try KubernetesAuthority.stored(in: member), new.pair == authority.pair {
-          authority = new
-          clients.replaceAdministratorToken(new.token)
+      if present != done || schedule.isDue(at: now) {
+        do {
+          // Another authority counts from the next start on.
+          if let new = try KubernetesAuthority.stored(in: member), new.pair == authority.pair {
+            authority = new
+            clients.replaceAdministratorToken(new.token)
+          }
+          try prepareFiles(authority, hosts: hosts, url: url)
+          (done, schedule.lastCheck, problem) = (present, now, "")
+        } catch {
+          if problem != "\(error)" {
+            logger.error(
+              "the certificates of the Kubernetes API can't be renewed; it is tried again each second",
+              metadata: ["error": "\(error)"])
+          }
+          (schedule.lastCheck, problem) = (nil, "\(error)")
         }
-        _ = try prepareFiles(authority, hosts: hosts, url: url)
-        (done, secondsLeft, problem) = (present, Self.renewalSeconds, "")
-      } catch {
-        if problem != "\(error)" {
-          logger.warning(
-            "the certificates of the Kubernetes API can't be renewed; it is tried again each second",
-            metadata: ["error": "\(error)"])
-        }
-        problem = "\(error)"
+        // Those of the former token, too, which has ended by now.
+        if present != seen { api.endRevokedWatches() }
+        seen = present
       }
-      // Those of the former token, too, which has ended by now.
-      if present != seen { api.endRevokedWatches() }
-      seen = present
+      try await Task.sleep(for: Self.pause)
     }
   }
 
   private func prepareFiles(
     _ authority: KubernetesAuthority, hosts: [String], url: String
-  ) throws -> TLSConfiguration {
+  ) throws {
     try files.prepare(authority, hosts: hosts, url: url) { days in
       logger.warning(
         "the authority of the Kubernetes API expires soon, and no certificate is valid for longer",
-        metadata: ["days": "\(days)", "then": "a restart makes another authority"])
+        metadata: [
+          "days": "\(days)",
+          "advice": "check the clock; if it is right, replace the CA (docs/certificates.md)",
+        ])
     }
   }
 

@@ -1,5 +1,7 @@
 internal import Certificates
+internal import Glibc
 internal import HTTPTransport
+internal import Logging
 
 /// The certificate that `--auto-tls` makes: it vouches for itself, so that traffic is encrypted, and no client can
 /// know with whom it speaks.
@@ -13,21 +15,50 @@ struct AutomaticTLS: Sendable {
   /// TLS as the flags have it, but for the files.
   var options: TLSConfiguration
 
-  /// A certificate that ends within 30 days is replaced.
+  /// At the start, a certificate that expires within 30 days is replaced.
   private static let leastSecondsLeft: Int64 = 30 * 86_400
   private static let names = ["localhost", "127.0.0.1", "::1"]
 
   /// Where the certificate lies once it is made.
   var certificateFile: String { folder + "/cert.pem" }
 
-  /// Makes the certificate unless it is there.
+  /// Issues the certificate, unless there is one that is valid now and does not expire soon.
   func prepare() throws(CertificateError) -> TLSConfiguration {
+    try renew(unlessValidFor: Self.leastSecondsLeft)
+    return configuration
+  }
+
+  /// Keeps the certificate valid until the task is cancelled. The listeners reload it.
+  ///
+  /// Clients may have pinned the certificate, so a running member replaces it as late as possible.
+  func follow(_ logger: Logger) async throws {
+    var schedule = RenewalSchedule()
+    while true {
+      try await Task.sleep(for: .seconds(1))
+      let now = Int64(time(nil))
+      guard schedule.isDue(at: now) else { continue }
+      schedule.lastCheck = now
+      do throws(CertificateError) {
+        if try renew(unlessValidFor: 2 * RenewalSchedule.intervalSeconds) {
+          logger.info(
+            "reissued a self-signed certificate", metadata: ["file": "\(certificateFile)"])
+        }
+      } catch {
+        logger.error("a self-signed certificate can't be reissued", metadata: ["error": "\(error)"])
+      }
+    }
+  }
+
+  /// - Returns: whether it issued a certificate.
+  @discardableResult
+  private func renew(unlessValidFor seconds: Int64) throws(CertificateError) -> Bool {
     let directory = CertificateFolder(folder)
+    let now = Int64(time(nil))
     if let stored = try? directory.read("cert.pem", "key.pem"),
-      let left = try? CertificateIssuer.secondsLeft(of: stored.certificate),
-      left >= Self.leastSecondsLeft
+      let validity = CertificateIssuer.validity(of: stored.certificate), validity.contains(now),
+      validity.contains(now + seconds)
     {
-      return configuration
+      return false
     }
     let others = Self.names.filter { !hosts.contains($0) }
     let made = try CertificateIssuer.makeSelfSigned(
@@ -36,7 +67,7 @@ struct AutomaticTLS: Sendable {
         alternativeNames: hosts + others, usage: [.server, .client],
         validSeconds: max(1, years) * 365 * 86_400))
     try directory.replace(made, "cert.pem", "key.pem")
-    return configuration
+    return true
   }
 
   private var configuration: TLSConfiguration {

@@ -39,12 +39,15 @@ struct CertificateCalendar: Sendable {
   }
 
   let entries: [Entry]
+  /// The self-signed certificates, which `follow` keeps valid.
+  private var automatic: [AutomaticTLS] = []
 
   private static let warningSeconds: Int64 = 30 * 86_400
   private static let renewal =
     "put the renewed file in its place, which needs no restart; keelsonctl cluster renew makes those of keelsonctl"
     + " cluster bootstrap"
-  private static let another = "start the member again: it makes another"
+  private static let another =
+    "restart the member to replace it now; otherwise it is replaced just before it expires"
 
   init(_ entries: [Entry]) { self.entries = entries }
 
@@ -79,6 +82,7 @@ struct CertificateCalendar: Sendable {
         holdsAuthorities: true),
     ]
     entries = all.compactMap { $0 }
+    automatic = [settings.automaticTLS, peers.automaticTLS].compactMap { $0 }
   }
 
   /// The certificate by whose end a file has to be renewed; nil if it cannot be read now.
@@ -118,9 +122,10 @@ struct CertificateCalendar: Sendable {
     }
   }
 
-  /// Logs when they end, and each day which of them do so soon.
+  /// Logs when they end, and each day which of them do so soon. Reissues the self-signed ones when necessary.
   func follow(_ logger: Logger) {
     if entries.isEmpty { return }
+    for certificate in automatic { Task { try await certificate.follow(logger) } }
     let now = Int64(time(nil))
     var ends: Logger.Metadata = [:]
     for entry in entries {

@@ -1,0 +1,12 @@
+/// Decides when a member checks its own certificates: every hour, and at once after the wall clock was set.
+struct RenewalSchedule {
+  static let intervalSeconds: Int64 = 3_600
+
+  /// The Unix time of the last successful check.
+  var lastCheck: Int64?
+
+  /// A step backwards always counts, because it can make a certificate not yet valid.
+  func isDue(at now: Int64) -> Bool {
+    lastCheck.map { !($0..<$0 + Self.intervalSeconds).contains(now) } ?? true
+  }
+}

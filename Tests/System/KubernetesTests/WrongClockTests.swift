@@ -1,0 +1,112 @@
+import Foundation
+import ProcessHarness
+import Testing
+
+@Suite(
+  "a wrong clock does not lock clients out",
+  .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)),
+  .enabled(if: SteppedClock.library != nil, "faketime is not installed"))
+struct WrongClockTests {
+  private static let year = 365 * 86_400
+  private static let remedy = "keelsonctl del /keelson/kubernetes/authority"
+  private static let certificates = [
+    "kube/server.crt", "kube/admin.kubeconfig", "fixtures/client/cert.pem",
+    "fixtures/peer/cert.pem",
+  ]
+
+  private let server: ServerProcess
+  private let clock: SteppedClock
+
+  init() throws {
+    func url() -> String { "https://127.0.0.1:\(LoopbackPorts.next())" }
+    server = try ServerProcess(
+      .keelson,
+      flags: [
+        "--listen-kube-urls", url(), "--auto-tls", "--listen-client-http-urls", url(),
+        "--peer-auto-tls", "--listen-peer-urls", url(),
+      ])
+    clock = try SteppedClock(in: server.folder.path)
+  }
+
+  private func restart(yearsAhead years: Int) async throws {
+    server.kill()
+    try clock.set(secondsAhead: years * Self.year)
+    try await server.start(wrapper: years == 0 ? [] : clock.wrapper)
+  }
+
+  private func file(_ name: String) -> String? {
+    try? String(contentsOfFile: server.dataDirectory + "/" + name, encoding: .utf8)
+  }
+
+  private func wait(until condition: () -> Bool) async throws -> Bool {
+    try await #require(server.process).wait(seconds: 30) { _ in condition() }
+  }
+
+  private func kubectl(_ config: String = "kube/admin.kubeconfig") async throws -> Finished {
+    try await run(
+      try Programs.peer("bin/kubectl"), ["get", "--raw", "/api/v1/namespaces"],
+      environment: ["KUBECONFIG": server.dataDirectory + "/" + config, "HOME": server.folder.path])
+  }
+
+  /// Expects that all certificates of the member are valid according to the real clock.
+  private func expectValidCertificates() async throws {
+    let response = try await kubectl()
+    #expect(response.code == 0, "\(response.errors)")
+    for name in Self.certificates.suffix(2) {
+      let path = server.dataDirectory + "/" + name
+      let check = try await run(
+        "/usr/bin/openssl", ["verify", "-partial_chain", "-CAfile", path, path])
+      #expect(check.code == 0, "\(check.errors)")
+    }
+  }
+
+  @Test("after one start with it, the CA is the same", arguments: [2, 11, -2])
+  func oneStart(years: Int) async throws {
+    defer { server.kill() }
+    try await restart(yearsAhead: 0)
+    let authority = try #require(file("kube/ca.crt"))
+    try FileManager.default.copyItem(
+      atPath: server.dataDirectory + "/kube/admin.kubeconfig",
+      toPath: server.dataDirectory + "/copy")
+    try await restart(yearsAhead: years)
+    if years != 2 { #expect(try await wait { server.log.contains(Self.remedy) }, "\(server.log)") }
+    try await restart(yearsAhead: 0)
+    #expect(file("kube/ca.crt") == authority)
+    try await expectValidCertificates()
+    #expect(try await kubectl("copy").code == 0)
+  }
+
+  @Test("a running member reissues its certificates each time the clock is set")
+  func running() async throws {
+    defer { server.kill() }
+    try await server.start(wrapper: clock.wrapper)
+    for years in [2, 0] {
+      let before = Self.certificates.map(file)
+      try clock.set(secondsAhead: years * Self.year)
+      let areReissued = try await wait {
+        zip(before, Self.certificates.map(file)).allSatisfy { $1?.isEmpty == false && $0 != $1 }
+      }
+      try #require(areReissued, "\(server.log)")
+    }
+    try await expectValidCertificates()
+  }
+
+  @Test(
+    "a CA that is expired or not yet valid is replaced by the command that the log names",
+    arguments: [-11, 2])
+  func remedy(yearsAtFirstStart years: Int) async throws {
+    defer { server.kill() }
+    try await restart(yearsAhead: years)
+    // Without a serving certificate the Kubernetes API waits, but the etcd API must work for the remedy.
+    if years > 0 { try FileManager.default.removeItem(atPath: server.dataDirectory + "/kube") }
+    try await restart(yearsAhead: 0)
+    #expect(try await wait { server.log.contains(Self.remedy) }, "\(server.log)")
+    #expect(try await kubectl().code != 0)
+    let deletion = try await server.control(
+      Self.remedy.split(separator: " ").dropFirst().map(String.init),
+      program: try Programs.ours("keelsonctl"))
+    #expect(deletion.output == "1\n", "\(deletion.errors)")
+    try await restart(yearsAhead: 0)
+    try await expectValidCertificates()
+  }
+}
