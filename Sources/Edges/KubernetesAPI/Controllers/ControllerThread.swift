@@ -1,5 +1,6 @@
 internal import Environment
 internal import LinuxEnvironment
+internal import MVCC
 internal import Member
 internal import Objects
 internal import Primitives
@@ -67,6 +68,12 @@ final class ControllerThread: Sendable {
 
   private var goesOn: Bool { !isStopping.load(ordering: .acquiring) }
 
+  private var isPaused: Bool {
+    let key = ControllerPause.key
+    return context.member.store.get(key, in: 0..<key.count).record.map { $0.lease != .none }
+      ?? false
+  }
+
   private func run(_ onReady: @escaping @Sendable () -> Void) {
     var onReady: (@Sendable () -> Void)? = onReady
     func noteReady() {
@@ -74,8 +81,16 @@ final class ControllerThread: Sendable {
       onReady = nil
     }
     var leases = ControlPlaneLeases()
+    var wasPaused = false
     while goesOn {
-      if context.member.isLeader {
+      if wasPaused != isPaused {
+        wasPaused.toggle()
+        log(
+          MemberNotice(
+            .information,
+            wasPaused ? "the controllers are paused for a migration" : "the controllers resume"))
+      }
+      if context.member.isLeader, !wasPaused {
         do throws(StoreFailure) { try lead(&leases, noteReady) } catch {
           log(
             MemberNotice(
@@ -100,7 +115,7 @@ final class ControllerThread: Sendable {
 
   // MARK: Leading
 
-  /// Works until another member leads, or the thread is stopped.
+  /// Works until another member leads, the controllers are paused, or the thread is stopped.
   /// - Throws: if the store cannot be read, or has dropped changes that nobody has heard of here.
   private func lead(
     _ leases: inout ControlPlaneLeases, _ noteReady: () -> Void
@@ -128,7 +143,7 @@ final class ControllerThread: Sendable {
     var hurryEnd = heardAt + Self.hurry
     var steps = 0
     var due = 0 as Int64?
-    while goesOn, context.member.isLeader {
+    while goesOn, context.member.isLeader, !isPaused {
       work()
       if Moment.currentSeconds != lookedAt {
         lookedAt = Moment.currentSeconds
@@ -215,6 +230,8 @@ final class ControllerThread: Sendable {
   // MARK: Writing
 
   private func carryOut(_ write: ControllerWrite, _ completion: @escaping () -> Void) {
+    // The pause is stored before the first copied key, so this drops every write that was decided on a partial copy.
+    if isPaused { return completion() }
     let threads = ObjectTransaction.Threads(
       execute: { self.perform($0) },
       read: { body in

@@ -13,7 +13,7 @@ struct MakeMirror: AsyncParsableCommand {
     discussion: """
       The command first copies all keys. Then it copies every change, until you interrupt it. If \
       the other store is down, it waits. Every 30 seconds it prints how many keys it has written. \
-      It does not copy leases.
+      It does not copy leases, and it keeps the other store's own keys under /keelson/.
 
       If a key is deleted while the command is not running, it stays in the copy. To remove such \
       keys, start the command again with --prune. Or use --rev with the revision that the command \
@@ -109,7 +109,7 @@ struct MakeMirror: AsyncParsableCommand {
     let source = ArgumentText.bytes(prefix)
     let target =
       noDestPrefix ? [] : destPrefix.isEmpty ? source : ArgumentText.bytes(destPrefix)
-    let mirror = Mirror(
+    let mirror = try await Mirror(
       source: session.client, destination: destination, prefix: source, newPrefix: target,
       operationsMax: maxTxnOps)
     let reporter = Task {

@@ -27,6 +27,9 @@ struct MigrateFrom: AsyncParsableCommand {
       equal to the old one, and deletes keys that the old one does not have. So you can also \
       continue an interrupted migration.
 
+      If the new store serves the Kubernetes API, it keeps its CA and its other keys under \
+      /keelson/, and its controllers pause while the command runs.
+
       Example:
         keelsonctl --endpoints NEW migrate-from --cut-over OLD-1,OLD-2,OLD-3
         keelsonctl --endpoints NEW migrate-from --overwrite --cut-over OLD
@@ -117,6 +120,10 @@ struct MigrateFrom: AsyncParsableCommand {
     let migration = Migration(
       source: source, destination: session.client, operationsMax: maxTxnOps)
     try await migration.prepare(overwrites: overwrite)
+    try await migration.pausingControllers { try await copy(with: migration) }
+  }
+
+  private func copy(with migration: Migration) async throws {
     if !withoutUsers { try await migration.copyUsers() }
     try await migration.bringUp()
     guard cutOver else {

@@ -142,8 +142,8 @@ extension Migration {
   /// Reads both stores side by side.
   private func compare() async throws -> MigrationVerdict {
     var verdict = MigrationVerdict()
-    var there = RecordIterator(source)
-    var here = RecordIterator(destination)
+    var there = RecordIterator(source, skipping: reserved)
+    var here = RecordIterator(destination, skipping: reserved)
     var (left, right) = (try await there.next(), try await here.next())
     while left != nil || right != nil {
       let order =
@@ -195,15 +195,19 @@ private struct RecordIterator {
   private var pages: StorePages
   private var records: [KeyValue] = []
   private var place = 0
+  private let reserved: ReservedKeys
 
   var revision: Revision { pages.revision }
 
-  init(_ store: StoreClient) { pages = StorePages(store, bytes: 2 << 20) }
+  init(_ store: StoreClient, skipping reserved: ReservedKeys) {
+    pages = StorePages(store, bytes: 2 << 20)
+    self.reserved = reserved
+  }
 
   mutating func next() async throws(KeelsonError) -> KeyValue? {
     while place == records.count {
       guard let page = try await pages.next() else { return nil }
-      (records, place) = (page.records, 0)
+      (records, place) = (page.records.filter { !reserved.contains($0.key) }, 0)
     }
     defer { place += 1 }
     return records[place]

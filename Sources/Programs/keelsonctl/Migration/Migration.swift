@@ -22,6 +22,7 @@ final class Migration {
   private(set) var position = Revision.zero
   /// Whether the destination may hold keys, so that it has to be looked at.
   private var reconciles = false
+  private(set) var reserved = ReservedKeys()
 
   init(source: StoreClient, destination: StoreClient, operationsMax: Int) {
     self.source = source
@@ -32,10 +33,11 @@ final class Migration {
   /// Refuses a destination that is not what it is taken for.
   func prepare(overwrites: Bool) async throws {
     let (there, here) = (try await count(source), try await count(destination))
-    guard overwrites || here.count == 0 else {
+    let held = here.count - (try await count(destination, .prefix(ReservedKeys.prefix)).count)
+    guard overwrites || held <= 0 else {
       throw Failure(
         .error,
-        "the destination holds \(here.count) keys: give --overwrite to make it the same as the source, "
+        "the destination holds \(held) keys: give --overwrite to make it the same as the source, "
           + "which deletes what the source has not")
     }
     reconciles = overwrites
@@ -43,10 +45,24 @@ final class Migration {
       "source: revision \(there.header.revision), \(there.count) keys; "
         + "destination: revision \(here.header.revision), \(here.count) keys")
     meter.expect(keys: there.count)
+    reserved = try await ReservedKeys(source: source, destination: destination)
+    var request = RangeRequest(.prefix(ReservedKeys.prefix))
+    request.keysOnly = true
+    let skipped = try await source.range(request).records.count { reserved.contains($0.key) }
+    if skipped > 0 {
+      meter.say("not copied: \(skipped) keys of the source under /keelson/, which is reserved")
+    }
+    if reserved.haveDifferentAuthorities {
+      meter.say(
+        "the destination keeps its own CA: it will refuse the source's kubeconfigs and service account tokens"
+      )
+    }
   }
 
-  private func count(_ store: StoreClient) async throws(KeelsonError) -> RangeResponse {
-    var request = RangeRequest(.all)
+  private func count(_ store: StoreClient, _ keys: KeySelection = .all) async throws(KeelsonError)
+    -> RangeResponse
+  {
+    var request = RangeRequest(keys)
     request.countOnly = true
     return try await store.range(request)
   }
@@ -117,11 +133,12 @@ final class Migration {
     return changes
   }
 
-  /// Writes changes of distinct keys whose order does not matter, in transactions as large as they may be.
+  /// Writes changes of distinct keys whose order does not matter, in transactions as large as they may be. Skips
+  /// reserved keys.
   func write(_ changes: [Operation]) async throws {
     var transaction = Transaction()
     var bytes = 0
-    for change in changes {
+    for change in changes where !reserved.areChanged(by: change) {
       let more = change.byteCount
       if !transaction.success.isEmpty,
         transaction.success.count == operationsMax || bytes + more > Self.transactionBytes

@@ -1,5 +1,6 @@
 internal import KeelsonClient
 internal import Primitives
+internal import Registry
 internal import Synchronization
 
 /// Copies keys from one store to another, and every change of them from then on. While the destination is away it waits.
@@ -9,6 +10,7 @@ final class Mirror: Sendable {
   private let prefix: Bytes
   private let newPrefix: Bytes
   private let operationsMax: Int
+  private let reserved: ReservedKeys
   /// Keys that were put there.
   let written = Atomic<Int>(0)
   private struct State {
@@ -26,7 +28,11 @@ final class Mirror: Sendable {
   init(
     source: StoreClient, destination: StoreClient, prefix: Bytes, newPrefix: Bytes,
     operationsMax: Int
-  ) {
+  ) async throws(KeelsonError) {
+    let includesCredentials = prefix == newPrefix && StoredAuthority.key.starts(with: prefix)
+    reserved =
+      includesCredentials
+      ? try await ReservedKeys(source: source, destination: destination) : ReservedKeys()
     self.source = source
     self.destination = destination
     self.prefix = prefix
@@ -42,7 +48,7 @@ final class Mirror: Sendable {
   func copyAll(prunes: Bool) async throws(KeelsonError) -> Revision {
     var pages = StorePages(source, bytes: Self.pageBytes, keys: .prefix(prefix))
     while let page = try await pages.next() {
-      for record in page.records {
+      for record in page.records where !reserved.contains(renamed(record.key)) {
         try await write(Transaction().then(.put(PutRequest(renamed(record.key), record.value))))
         written.add(1, ordering: .relaxed)
       }
@@ -68,7 +74,8 @@ final class Mirror: Sendable {
       let found = try await patiently { () async throws(KeelsonError) in
         try await self.destination.range(asked)
       }
-      for record in found.records where !wanted.contains(record.key) {
+      for record in found.records
+      where !wanted.contains(record.key) && !reserved.contains(record.key) {
         try await write(Transaction().then(.delete(DeleteRequest(.key(record.key)))))
       }
       guard found.hasMore, let last = found.records.last else { return }
@@ -95,6 +102,7 @@ final class Mirror: Sendable {
         }
         last = next
         let key = renamed(event.record.key)
+        if reserved.contains(key) { continue }
         if event.kind == .delete {
           transaction.success.append(.delete(DeleteRequest(.key(key))))
         } else {

@@ -1,0 +1,36 @@
+internal import KeelsonClient
+internal import Objects
+internal import Primitives
+
+extension Migration {
+  /// How long the pause outlives a command that was killed.
+  private static let pauseSeconds: Int64 = 10
+
+  /// Runs `body` while the destination's controllers are paused.
+  func pausingControllers(_ body: () async throws -> Void) async throws {
+    let lease = try await destination.grantLease(seconds: Self.pauseSeconds).lease
+    let pause = Transaction().then(.put(PutRequest(ControllerPause.key, Bytes(), lease: lease)))
+    try await commit(pause)
+    let destination = destination
+    let renewal = Task { try await Migration.renew(pause, lease, on: destination) }
+    var failure: (any Error)?
+    do { try await body() } catch { failure = error }
+    renewal.cancel()
+    _ = await renewal.result
+    _ = try? await destination.revokeLease(lease)
+    if let failure { throw failure }
+  }
+
+  private static func renew(
+    _ pause: Transaction, _ lease: LeaseID, on destination: StoreClient
+  ) async throws {
+    while !Task.isCancelled {
+      do { for try await _ in destination.keepAlive(lease) {} } catch {}
+      // The migration outlasts an outage of the destination, so the pause must too. The final comparison finds whatever the
+      // controllers wrote in between.
+      try await Task.sleep(for: .milliseconds(500))
+      _ = try? await destination.grantLease(seconds: Self.pauseSeconds, lease: lease)
+      _ = try? await destination.commit(pause)
+    }
+  }
+}
