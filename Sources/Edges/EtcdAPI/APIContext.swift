@@ -25,6 +25,8 @@ public struct APIConfiguration: Sendable {
   public var slowRequestNanoseconds: Int64 = 300_000_000
   /// Told of a slow request.
   public var onSlowRequest: @Sendable (SlowRequest) -> Void = { _ in }
+  /// Called on the replica thread after users or roles have changed, or authentication was switched on or off.
+  public var onAccessChange: @Sendable () -> Void = {}
   /// Told who calls what; nil: nobody is, and it costs nothing.
   public var audit: (any CallAudit)?
 
@@ -62,7 +64,8 @@ final class APIContext: Sendable {
     self.configuration = configuration
     self.authenticator = authenticator
     let access = Authorizer(
-      member: member, authenticator: authenticator, streams: streams, rules: rules)
+      member: member, authenticator: authenticator, streams: streams, rules: rules,
+      onChange: configuration.onAccessChange)
     self.access = access
     auditing = configuration.audit.map {
       CallAuditing(

@@ -26,7 +26,7 @@ final class StatusPages: HTTPHandler {
 
   func handle(_ request: HTTPRequest, responder: HTTPResponder) {
     let query = Query(request.query)
-    guard isPage(request.path) else {
+    guard Self.isPage(request.path) else {
       return responder.respond(
         status: 404,
         headers: [
@@ -61,9 +61,7 @@ final class StatusPages: HTTPHandler {
     "/health", "/livez", "/readyz", "/version", "/metrics", "/metrics/recent", "/debug/vars",
   ]
 
-  private func isPage(_ path: String) -> Bool {
-    Self.paths.contains(path) || Self.check(path) != nil
-  }
+  static func isPage(_ path: String) -> Bool { paths.contains(path) || check(path) != nil }
 
   /// The check that a path asks for alone: each has a page of its own, such as /readyz/linearizable_read.
   private static func check(_ path: String) -> Check? {

@@ -87,4 +87,37 @@ struct RecentMetricsTests {
       peer: PeerIdentity(remoteAddress: "", isSecure: isSecure))
     #expect((handler.strangeOrigin(of: request) == nil) == isAllowed)
   }
+
+  @Test(
+    "strict rules refuse unknown hosts and origins, except for probes and what is listed",
+    arguments: [
+      ("POST /v3/kv/put", "127.0.0.1:2379", nil, "", true),
+      ("POST /v3/kv/put", "[fd00::1]:2379", nil, "", true),
+      ("POST /v3/kv/put", "localhost", "http://localhost", "", true),
+      ("POST /v3/kv/put", "Store.example:2379", nil, "store.example", true),
+      ("POST /v3/kv/put", "any.example", "http://any.example", "*", true),
+      ("POST /v3/kv/put", "localhost", "https://console.example", "", true),
+      ("GET /metrics", "any.example", nil, "", true),
+      ("GET /readyz/non_learner", "any.example", nil, "", true),
+      ("POST /v3/kv/put", "any.example", nil, "", false),
+      ("POST /v3/kv/put", "127.0.0.1.example", nil, "", false),
+      ("POST /v3/kv/put", "localhost.example", nil, "store.example", false),
+      ("POST /v3/kv/put", "localhost:2379", "http://localhost:8080", "*", false),
+      ("POST /v3/kv/put", "localhost", "null", "", false),
+      ("OPTIONS /v3/kv/put", "localhost", "http://any.example", "", false),
+      ("GET /metrics", "localhost", "http://any.example", "", false),
+    ] as [(String, String, String?, String, Bool)])
+  func strict(line: String, host: String, origin: String?, listed: String, isAllowed: Bool) {
+    var rules = AccessRules()
+    rules.isStrict = true
+    rules.origins = ["https://console.example"]
+    rules.hosts = listed.isEmpty ? [] : [listed]
+    let handler = ClientHTTPHandler(rules: rules, gateway: nil, pages: NoPages())
+    let words = line.split(separator: " ").map(String.init)
+    let request = HTTPRequest(
+      method: words[0], path: words[1],
+      headers: origin.map { [("host", host), ("origin", $0)] } ?? [("host", host)])
+    let refused = handler.refusedHost(of: request) ?? handler.strangeOrigin(of: request)
+    #expect((refused == nil) == isAllowed)
+  }
 }

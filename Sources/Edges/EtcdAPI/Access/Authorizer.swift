@@ -25,7 +25,7 @@ final class Authorizer: Sendable {
 
   init(
     member: Member, authenticator: Authenticator, streams: OpenStreams,
-    rules: (any KeyAuthoritySource)? = nil
+    rules: (any KeyAuthoritySource)?, onChange: @escaping @Sendable () -> Void
   ) {
     self.member = member
     self.rules = rules
@@ -45,6 +45,7 @@ final class Authorizer: Sendable {
         // After the tokens are gone, so that none that still counted is taken for a later one.
         voidedTokens.note(void)
         streams.accessChanged()
+        onChange()
       }
     }
   }

@@ -7,6 +7,9 @@ public struct AccessRules: Sendable, Hashable {
   public var origins: Set<String> = ["*"]
   /// Host names that requests without TLS may be addressed to; `*` for all.
   public var hosts: Set<String> = ["*"]
+  /// Set when the store holds the Kubernetes API's credentials. `hosts` then adds to the names that DNS rebinding cannot
+  /// use, and every request from an origin that is not allowed is refused.
+  public var isStrict = false
 
   /// Everybody, as is etcd's default.
   public init() {}
@@ -14,7 +17,15 @@ public struct AccessRules: Sendable, Hashable {
   func allows(origin: String) -> Bool { origins.contains("*") || origins.contains(origin) }
 
   func allows(host: String) -> Bool {
-    hosts.isEmpty || hosts.contains("*") || hosts.contains(host)
+    if hosts.contains("*") || hosts.contains(host) { return true }
+    guard isStrict else { return hosts.isEmpty }
+    return Self.needsNoDNS(host) || hosts.contains { $0.lowercased() == host.lowercased() }
+  }
+
+  /// Whether a host is `localhost` or an IP literal. Browsers read a host of digits and dots as an IPv4 address.
+  static func needsNoDNS(_ host: String) -> Bool {
+    host.lowercased() == "localhost" || host.contains(":")
+      || host.allSatisfy { "0123456789.".contains($0) }
   }
 }
 
@@ -26,16 +37,13 @@ struct ClientHTTPHandler: HTTPHandler {
   let pages: any HTTPHandler
 
   func handle(_ request: HTTPRequest, responder: HTTPResponder) {
-    let host = Self.hostName(of: request)
-    guard request.peer.isSecure || rules.allows(host: host) else {
-      return refuse(host, responder)
-    }
-    responder.commonHeaders = crossOriginHeaders(for: request)
-    if request.method == "OPTIONS" { return responder.respond(status: 200) }
-    if let stranger = strangeOrigin(of: request) { return refuse(origin: stranger, responder) }
     var request = request
     let older = "/v3beta/"
     if request.path.hasPrefix(older) { request.path = "/v3/" + request.path.dropFirst(older.count) }
+    if let host = refusedHost(of: request) { return refuse(host, responder) }
+    responder.commonHeaders = crossOriginHeaders(for: request)
+    if let stranger = strangeOrigin(of: request) { return refuse(origin: stranger, responder) }
+    if request.method == "OPTIONS" { return responder.respond(status: 200) }
     if let gateway, request.path.hasPrefix("/v3/") {
       gateway.handle(request, responder: responder)
     } else if OverviewPage.isWanted(by: request) {
@@ -43,6 +51,14 @@ struct ClientHTTPHandler: HTTPHandler {
     } else {
       pages.handle(request, responder: responder)
     }
+  }
+
+  /// The request's host name if it is not allowed.
+  func refusedHost(of request: HTTPRequest) -> String? {
+    // Probes and scrapes arrive under names that a member cannot know, and their pages show no keys.
+    let isExempt = request.peer.isSecure || rules.isStrict && StatusPages.isPage(request.path)
+    let host = Self.hostName(of: request)
+    return isExempt || rules.allows(host: host) ? nil : host
   }
 
   private func crossOriginHeaders(for request: HTTPRequest) -> Headers {
@@ -60,7 +76,7 @@ struct ClientHTTPHandler: HTTPHandler {
   /// A browser asks beforehand for some requests alone: a form, or text, is sent from any page at once, and only the
   /// answer is kept from it.
   func strangeOrigin(of request: HTTPRequest) -> String? {
-    if request.method == "GET" || request.method == "HEAD" { return nil }
+    if !rules.isStrict, ["GET", "HEAD", "OPTIONS"].contains(request.method) { return nil }
     return request.headers.all(named: "origin").first {
       !rules.allows(origin: $0) && !isOwn(origin: $0, request)
     }
@@ -74,8 +90,9 @@ struct ClientHTTPHandler: HTTPHandler {
     let scheme = request.peer.isSecure ? "https://" : "http://"
     guard origin == scheme + Self.authority(of: request) else { return false }
     let host = Self.hostName(of: request)
-    return request.peer.isSecure || rules.hosts.contains(host) || host == "localhost"
-      || host.contains(":") || host.allSatisfy { "0123456789.".contains($0) }
+    if request.peer.isSecure || AccessRules.needsNoDNS(host) { return true }
+    // Unless the rules are strict, `*` is only the default, and says nothing about the name.
+    return rules.isStrict ? rules.allows(host: host) : rules.hosts.contains(host)
   }
 
   private func refuse(origin: String, _ responder: HTTPResponder) {

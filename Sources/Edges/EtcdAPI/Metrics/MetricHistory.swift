@@ -23,17 +23,21 @@ struct MetricHistory: Sendable {
     series = series.filter { !$0.value.allSatisfy(\.isNaN) }
   }
 
-  /// The samples after a time as JSON: `{"latest":…,"times":[…],"series":{NAME:[…],…}}`.
+  /// The samples after a time as JSON: `{"latest":…,"times":[…],"series":{NAME:[…],…},"current":{NAME:…,…}}`.
   ///
   /// `latest` is the time of the last sample of all. A series whose values are all the same has that value in place of a list.
-  func text(after time: Int64) -> String {
+  /// - Parameter current: values without a history.
+  func text(after time: Int64, current: [String: Double]) -> String {
     let first = times.firstIndex { $0 > time } ?? times.count
     let columns = series.sorted { $0.key < $1.key }.map { name, values in
       JSONText.quoted(name) + ":" + Self.text(values[first...])
     }
+    let latest = current.sorted { $0.key < $1.key }.map {
+      JSONText.quoted($0.key) + ":" + Self.text($0.value)
+    }
     let shown = times[first...].map { String($0) }.joined(separator: ",")
     return "{\"latest\":\(times.last ?? 0),\"times\":[\(shown)],\"series\":{"
-      + columns.joined(separator: ",") + "}}"
+      + columns.joined(separator: ",") + "},\"current\":{\(latest.joined(separator: ","))}}"
   }
 
   private static func text(_ values: ArraySlice<Double>) -> String {

@@ -15,12 +15,18 @@ final class RecentMetrics: Sendable {
     "etcd_network_active_peers", "etcd_network_peer_round_trip_time_seconds",
     "etcd_server_has_leader", "etcd_server_id", "etcd_server_is_leader", "etcd_server_is_learner",
     "etcd_server_leader_changes_seen_total", "etcd_server_quota_backend_bytes",
+    "keelson_backup_failures_total", "keelson_backup_successes_total",
     "keelson_build_info", "keelson_slow_requests_by_step_total", "keelson_slow_requests_total",
     "process_cpu_seconds_total", "process_resident_memory_bytes", "process_start_time_seconds",
   ]
   /// Histograms of which each bucket is kept, but only the sum over all labels.
   private static let summed: Set = [
     "etcd_disk_wal_fsync_duration_seconds", "etcd_server_request_duration_seconds",
+  ]
+  /// Metrics of which the page needs no history. They are read on request, because some of them read files.
+  private static let current: Set = [
+    "keelson_backup_interval_seconds", "keelson_backup_last_success_timestamp_seconds",
+    "keelson_certificate_end_timestamp_seconds", "keelson_etcd_port_unauthenticated",
   ]
 
   private let metrics: MetricRegistry
@@ -52,7 +58,10 @@ final class RecentMetrics: Sendable {
   }
 
   /// The samples after a time, as `MetricHistory` tells them.
-  func text(after time: Int64) -> String { history.withLock { $0 }.text(after: time) }
+  func text(after time: Int64) -> String {
+    history.withLock { $0 }
+      .text(after: time, current: Self.values(in: metrics.exposition(of: Self.current)))
+  }
 
   /// The values of an exposition, by their series. By bytes: characters would take most of an idle member's time.
   private static func values(in exposition: String) -> [String: Double] {

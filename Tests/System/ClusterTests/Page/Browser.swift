@@ -25,7 +25,8 @@ final class Browser: Sendable {
     let arguments = [
       "--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage",
       "--disable-background-networking", "--disable-component-update", "--no-first-run",
-      "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+      // Names below .test stand for those that a web page has rebound to loopback.
+      "--host-resolver-rules=MAP *.test 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
       "--user-data-dir=\(folder.path)/profile",
     ]
     let wanted: [String: Any] = [
@@ -36,6 +37,16 @@ final class Browser: Sendable {
       throw HarnessError("no session: \(String(describing: answer))")
     }
     return Browser(driver, port: port, session: session, folder: folder)
+  }
+
+  /// Starts a browser, and closes it whatever happens in `body`.
+  static func with(_ body: (Browser) async throws -> Void) async throws {
+    let browser = try await start()
+    do { try await body(browser) } catch {
+      await browser.close()
+      throw error
+    }
+    await browser.close()
   }
 
   /// Ends the browser, and then what drives it.

@@ -8,15 +8,6 @@ import Testing
   "the page for people", .serialized,
   .enabled(if: Browser.isInstalled, "there is no chromedriver: run `make test` on Debian"))
 struct OverviewPageTests {
-  private func withBrowser(_ body: (Browser) async throws -> Void) async throws {
-    let browser = try await Browser.start()
-    do { try await body(browser) } catch {
-      await browser.close()
-      throw error
-    }
-    await browser.close()
-  }
-
   @Test(
     "shows three members, which of them is down, and that nobody answers; it goes on by itself",
     .timeLimit(.minutes(3)))
@@ -25,7 +16,7 @@ struct OverviewPageTests {
     try cluster.start()
     let leader = try await cluster.leader()
     let (asked, other, third) = (cluster.nodes[0], cluster.nodes[1], cluster.nodes[2])
-    try await withBrowser { browser in
+    try await Browser.with { browser in
       try await browser.show(width: 1_280)
       try await browser.open("http://127.0.0.1:\(asked.clientPort)/")
       try await browser.waits(for: "All 3 members are connected, and \(leader.name) leads.")
@@ -107,7 +98,7 @@ struct OverviewPageTests {
     let watch = try ChildProcess(
       control, ["--endpoints", server.endpoint, "watch", "greeting"], in: server.folder.path)
     defer { watch.kill() }
-    try await withBrowser { browser in
+    try await Browser.with { browser in
       try await browser.open("http://\(server.endpoint)/")
       try await browser.waits(for: "All is well")
       #expect(try await browser.value("return document.querySelector('h1').textContent") == name)
@@ -144,7 +135,7 @@ struct OverviewPageTests {
         let words = line.split(separator: " ").map(String.init)
         #expect(try await server.control(words, program: control).code == 0)
       }
-      try await withBrowser { browser in
+      try await Browser.with { browser in
         try await browser.show(width: 390, isDark: true)
         try await browser.open("http://\(server.endpoint)/")
         try await browser.waits(for: "Log in to see")
@@ -168,6 +159,70 @@ struct OverviewPageTests {
           "document.getElementById('logout').click(); return true", as: Bool.self)
         try await browser.waits(for: "You have logged out.")
         #expect(try await !browser.text.contains("http://"))
+      }
+    }
+  }
+
+  @Test("reports failed backups, certificates that expire, an open etcd port and a full store")
+  func problems() async throws {
+    let control = try Programs.ours("keelsonctl")
+    let folder = try TemporaryDirectory()
+    for words in [["ca"], ["server", "127.0.0.1", "--days", "3"]] {
+      #expect(try await run(control, ["pki"] + words + ["--dir", folder.path]).code == 0)
+    }
+    // No folder can be made below a file.
+    let obstacle = folder.path + "/backups"
+    try Data().write(to: URL(filePath: obstacle))
+    let flags = [
+      "--backup-dir", obstacle + "/m1", "--backup-interval=1s", "--quota-backend-bytes=200000",
+      "--cert-file", folder.path + "/server.crt", "--key-file", folder.path + "/server.key",
+    ]
+    try await withServer(.keelson, flags: flags) { server in
+      for key in ["a", "b", "c", "d"] {
+        _ = try await server.control(
+          ["put", key], program: control, input: String(repeating: "x", count: 60_000))
+      }
+      try await Browser.with { browser in
+        try await browser.open("http://\(server.endpoint)/")
+        try await browser.waits(for: "The last backup failed")
+        try await browser.waits(for: "The server certificate expires in 3\u{a0}days")
+        try await browser.waits(for: "raise --quota-backend-bytes")
+        #expect(try await !browser.text.contains("All is well"))
+
+        // These states would take long to reach, so the page is given their metrics.
+        func titles(_ change: String) async throws -> [String] {
+          try await browser.value(
+            """
+            const now = Date.now() / 1000;
+            const backups = (successes, failures) => {
+              series.set("keelson_backup_successes_total", successes);
+              series.set("keelson_backup_failures_total", failures);
+            };
+            [times, health] = [[10, 5, 0].map(back => (now - back) * 1000), null];
+            series = new Map([["etcd_server_has_leader", [1, 1, 1]]]);
+            current = {
+              keelson_backup_interval_seconds: 60, keelson_backup_last_success_timestamp_seconds: now,
+            };
+            \(change);
+            const titles = problems([]).map(problem => problem[1]);
+            [times, series] = [[], new Map()];
+            return titles;
+            """)
+        }
+        let end = #"current['keelson_certificate_end_timestamp_seconds{certificate="peer"}']"#
+        for (change, expected) in [
+          ("backups([0, 0, 1], [1, 2, 2])", []),
+          ("backups([0, 1, 1], [0, 0, 1])", ["The last backup failed"]),
+          ("current.keelson_backup_last_success_timestamp_seconds -= 721", ["Backups are overdue"]),
+          ("\(end) = now + 29 * 86400", []),
+          ("\(end) = now - 1", ["The peer certificate has expired"]),
+          (
+            "backups([0, 0, 0], [1, 1, 1]); current.keelson_etcd_port_unauthenticated = 1",
+            ["The etcd API has no authentication", "The last backup failed"]
+          ),
+        ] as [(String, [String])] {
+          #expect(try await titles(change) == expected, "\(change)")
+        }
       }
     }
   }
