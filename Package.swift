@@ -183,7 +183,7 @@ let package = Package(
       "Edges/EtcdAPI",
       nio + [
         "Primitives", "MVCC", "ReplicaCore", "Member", "HTTPTransport", "EtcdProtocol",
-        "SnapshotFile", "Telemetry", "Access", "Identity", "CWebPage",
+        "SnapshotFile", "Telemetry", "Access", "Identity", "CWebPage", "Environment",
         .product(name: "SwiftProtobuf", package: "swift-protobuf"),
       ]),
     module(
@@ -223,7 +223,7 @@ let package = Package(
       [
         "Primitives", "KeelsonClient", "EtcdProtocol", "Registry", "Objects", "ObjectClient",
         "SnapshotFile", "Member", "Certificates", "EtcdReplay", "ServiceRecords", "Descriptors",
-        "Identity",
+        "Identity", "Jobs",
         .product(name: "SwiftProtobuf", package: "swift-protobuf"),
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ], settings: shipped + quick),
@@ -324,7 +324,7 @@ let package = Package(
       [
         "keelson", "Member", "HTTPTransport", "Telemetry", "Jobs", "ServiceRecords", "Certificates",
         "KubernetesAPI", "Objects", "MVCC", "Primitives", "ProcessHarness", "Registry",
-        "ReplicaCore", .product(name: "Logging", package: "swift-log"),
+        "ReplicaCore", "EtcdAPI", .product(name: "Logging", package: "swift-log"),
       ]),
     tests("Services/Registry", ["Registry", "Primitives"]),
     tests(

@@ -62,6 +62,12 @@ public struct WallTime: Hashable, Comparable, Sendable {
     return remainder < 0 ? quotient - 1 : quotient
   }
 
+  /// The time that lies a duration back; stops at the ends of the range.
+  public func earlier(by duration: Duration) -> WallTime {
+    let difference = Int128(nanoseconds) - Int128(duration.saturatingNanoseconds)
+    return WallTime(nanoseconds: Int64(clamping: difference))
+  }
+
   @inlinable
   public static func < (left: WallTime, right: WallTime) -> Bool {
     left.nanoseconds < right.nanoseconds

@@ -13,8 +13,10 @@ public struct FeatureLevel: RawRepresentable, Hashable, Comparable, Sendable {
   public static let first = FeatureLevel(rawValue: 1)
   /// The first at which the instances of members are recorded, so that one that has lost its data is known.
   public static let instances = FeatureLevel(rawValue: 2)
+  /// The first with a timeline, with the times of revisions, and with cleanup transactions.
+  public static let timelines = FeatureLevel(rawValue: 3)
   /// What this release understands.
-  public static let newest = instances
+  public static let newest = timelines
 
   public static func < (left: FeatureLevel, right: FeatureLevel) -> Bool {
     left.rawValue < right.rawValue

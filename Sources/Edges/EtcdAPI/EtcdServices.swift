@@ -32,6 +32,7 @@ public struct EtcdServices: Sendable {
     ClusterService(context: context).register(in: &router)
     AuthService(context: context).register(in: &router)
     MaintenanceService(context: context).register(in: &router)
+    HistoryService(context: context).register(in: &router)
     // Made of the methods above, so they come last.
     LockService(context: context).register(in: &router)
     ElectionService(context: context).register(in: &router)

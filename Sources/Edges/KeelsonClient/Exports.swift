@@ -21,6 +21,7 @@
 @_exported public import struct Primitives.Revision
 @_exported public import struct Primitives.SubRevision
 @_exported public import struct Primitives.Term
+@_exported public import struct Primitives.TimelineID
 @_exported public import enum Primitives.Version
 @_exported public import func Primitives.compare
 @_exported public import func Primitives.hexadecimal

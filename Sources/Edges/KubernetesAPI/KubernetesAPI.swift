@@ -13,6 +13,9 @@ internal import Synchronization
 public struct KubernetesAPI: HTTPHandler {
   let context: KubernetesContext
 
+  /// How long old revisions stay readable, as with a kube-apiserver's compaction interval.
+  public static let defaultRevisionWindow = Duration.seconds(300)
+
   /// Serves the objects of `member`.
   /// - Parameter clients: knows who sends requests.
   /// - Parameter authorization: who may do what.
@@ -21,18 +24,22 @@ public struct KubernetesAPI: HTTPHandler {
   /// - Parameter metrics: count the requests.
   /// - Parameter auditLog: is told who does what; nil: nobody is.
   /// - Parameter slowRequestNanoseconds: requests that take longer are logged.
+  /// - Parameter revisionWindow: lists and watches get 410 for a revision that was superseded longer ago; nil: only for
+  ///   compacted ones.
   /// - Parameter log: hears of them, and why tokens are refused.
   public init(
     member: Member, clients: ClientAuthenticator, authorization: AuthorizationMode = .roles,
     keyRoles: ObjectKeyRoles? = nil, serverAddress: String,
     metrics: RequestMetrics = RequestMetrics(), auditLog: AuditLog? = nil,
     slowRequestNanoseconds: Int64 = .max,
+    revisionWindow: Duration? = KubernetesAPI.defaultRevisionWindow,
     log: @escaping @Sendable (MemberNotice) -> Void = { _ in }
   ) {
     context = KubernetesContext(
       member: member, clients: clients, authorization, keyRoles, serverAddress: serverAddress,
       metrics: metrics, auditLog,
-      SlowRequestLog(nanosecondsMax: slowRequestNanoseconds, log), log: log)
+      SlowRequestLog(nanosecondsMax: slowRequestNanoseconds, log), revisionWindow: revisionWindow,
+      log: log)
   }
 
   public func handle(_ request: HTTPRequest, responder: HTTPResponder) {
@@ -163,14 +170,22 @@ final class KubernetesContext: Sendable {
   let controllers = Mutex(ControllerState.idle)
   /// For changes of services, which may take something.
   let serviceTurns = TurnQueue(waitingMax: Limits.waitingServiceChanges)
+  private let revisionWindow: Duration?
+
+  /// The oldest revision that clients may read.
+  ///
+  /// The store keeps more, but RBAC knows only today's permissions: the owner of a re-created namespace must not read
+  /// the Secrets of the former one.
+  var oldestReadableRevision: Revision { revisionWindow.flatMap(member.revision(ago:)) ?? .zero }
 
   init(
     member: Member, clients: ClientAuthenticator, _ authorization: AuthorizationMode,
     _ keyRoles: ObjectKeyRoles?, serverAddress: String, metrics: RequestMetrics,
-    _ auditLog: AuditLog?, _ slowRequests: SlowRequestLog,
+    _ auditLog: AuditLog?, _ slowRequests: SlowRequestLog, revisionWindow: Duration?,
     log: @escaping @Sendable (MemberNotice) -> Void
   ) {
     self.member = member
+    self.revisionWindow = revisionWindow
     self.auditLog = auditLog
     self.slowRequests = slowRequests
     self.metrics = metrics

@@ -66,6 +66,9 @@ struct RunningServer: Sendable {
     api.onSlowRequest = { slow in
       logger.warning("a request took long", metadata: slow.metadata)
     }
+    let exposure = EtcdPortExposure(settings, access: member.access, logger)
+    exposure.register(in: metrics)
+    api.onAccessChange = { exposure.update() }
     let auditLog = settings.audit.map {
       AuditLog($0.policy, to: $0.file, log: configuration.log)
     }
@@ -105,6 +108,7 @@ struct RunningServer: Sendable {
     }
     member.observeJoining { [weak member] hasJoined in
       guard let member, hasJoined else { return }
+      exposure.start()
       if keyRoles != nil, !member.access.isEnabled {
         logger.warning(
           "authentication is off: everybody who can reach a client port can become root",
@@ -118,6 +122,7 @@ struct RunningServer: Sendable {
               "member": "\(member.id)", "cluster": "\(member.cluster)",
               "revision": "\(member.store.currentRevision)",
             ])
+          backups.noteServerReady()
           onJoined()
         }
       }

@@ -4,14 +4,18 @@ internal import SnapshotFile
 
 /// Whether a file is what a store held.
 enum BackupCheck {
-  /// Reads a file as a restore will: its SHA-256, its pages, and the hash of its history, which must be the store's.
-  static func check(_ path: String, against expected: StoreHash) throws(BackupFailure) {
-    let found: SnapshotHash
+  /// Checks a file's SHA-256 and its pages, and hashes its history.
+  static func read(_ path: String) throws(BackupFailure) -> SnapshotHash {
     do {
-      found = try SnapshotHash(of: SnapshotReader(FileAccess(path: path)))
+      return try SnapshotHash(of: SnapshotReader(FileAccess(path: path)))
     } catch {
       throw BackupFailure(description: "what was written cannot be read: \(error)")
     }
+  }
+
+  /// Reads a file as a restore will: its SHA-256, its pages, and the hash of its history, which must be the store's.
+  static func check(_ path: String, against expected: StoreHash) throws(BackupFailure) {
+    let found = try read(path)
     // A store without any write has no record of its revision.
     guard found.hash == expected.hash, found.revision <= expected.hashRevision,
       found.compacted == max(.zero, expected.compactRevision)

@@ -3,11 +3,11 @@ internal import Glibc
 
 /// The folder of a member's backups: what lies in it, and whether there is room.
 struct BackupFolder: Sendable {
-  let settings: BackupSettings
+  let path: String
+  /// The part of the file names that tells the writers of a shared folder apart.
+  let memberName: String
   /// Bytes that stay free for the store where its data lies on the same file system.
   static let reserveBytes: Int64 = 64 << 20
-
-  var path: String { settings.folder }
 
   /// Makes the folder if it is missing, and removes what an earlier process left half-written.
   func prepare() throws(BackupFailure) {
@@ -18,42 +18,41 @@ struct BackupFolder: Sendable {
         throw Self.failure("make the folder", made)
       }
     }
-    for file in try files() where BackupName.isUnfinished(file, of: settings.memberName) {
+    for file in try files() where BackupName.isUnfinished(file, of: memberName) {
       unsafe unlink(path + "/" + file)
     }
   }
 
-  /// The member's backups, from the oldest to the newest.
+  /// The member's backups, of all timelines.
   func backups() throws(BackupFailure) -> [BackupName] {
-    try files().compactMap { BackupName($0, of: settings.memberName) }.sorted {
-      ($0.time, $0.revision) < ($1.time, $1.revision)
-    }
+    try files().compactMap { BackupName($0, of: memberName) }
   }
 
-  /// Removes what the retention does not keep; to be called after a good file was added.
-  /// - Returns: how many were removed.
-  func removeOld(now: Int64) throws(BackupFailure) -> Int {
-    let all = try backups().dropLast()
-    let old =
-      switch settings.retention {
-      case .all: [BackupName]()
-      case .files(let count): Array(all.dropLast(max(0, count - 1)))
-      case .seconds(let seconds): all.filter { $0.time < now - seconds }
-      }
-    for backup in old {
-      let file = path + "/" + backup.file(of: settings.memberName)
+  /// The path of a backup.
+  func path(of backup: BackupName) -> String { path + "/" + backup.file(of: memberName) }
+
+  /// Removes what the retention does not keep; to be called after `new` was verified and published.
+  /// - Returns: how many were removed, and how many stay because they belong to another timeline or to none.
+  func prune(
+    _ retention: BackupRetention, after new: BackupName
+  ) throws(BackupFailure) -> (removed: Int, foreign: Int) {
+    let all = try backups()
+    let expired = retention.expired(among: all, after: new)
+    for file in expired.map(path(of:)) {
       if unsafe unlink(file) != 0, errno != ENOENT { throw Self.failure("remove", file) }
     }
-    return old.count
+    return (
+      expired.count, all.count { $0 != new && (new.timeline == nil || $0.timeline != new.timeline) }
+    )
   }
 
   /// Makes sure that so many bytes can be written. Where the store's data lies on the same file system,
   /// `reserveBytes` must be left to it.
-  func checkRoom(for byteCount: Int64) throws(BackupFailure) {
+  func checkRoom(for byteCount: Int64, dataDirectory: String) throws(BackupFailure) {
     var system = statvfs()
     guard unsafe statvfs(path, &system) == 0 else { throw Self.failure("look at", path) }
     let free = Int64(clamping: UInt64(system.f_bavail) * UInt64(system.f_frsize))
-    let reserve = sharesFileSystem ? Self.reserveBytes : 0
+    let reserve = sharesFileSystem(with: dataDirectory) ? Self.reserveBytes : 0
     if free - reserve < byteCount {
       throw BackupFailure(
         description: "no room in \(path): the snapshot has \(byteCount) bytes, \(free) are free"
@@ -61,9 +60,9 @@ struct BackupFolder: Sendable {
     }
   }
 
-  private var sharesFileSystem: Bool {
+  private func sharesFileSystem(with dataDirectory: String) -> Bool {
     var (own, data) = (stat(), stat())
-    return unsafe stat(path, &own) == 0 && stat(settings.dataDirectory, &data) == 0
+    return unsafe stat(path, &own) == 0 && stat(dataDirectory, &data) == 0
       && own.st_dev == data.st_dev
   }
 

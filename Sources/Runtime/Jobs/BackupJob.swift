@@ -1,4 +1,5 @@
 internal import Glibc
+internal import MVCC
 public import Member
 internal import Primitives
 internal import Synchronization
@@ -14,6 +15,9 @@ public final class BackupJob: Sendable {
   private let log: @Sendable (MemberNotice) -> Void
   private let wake = FutexSignal()
   private let isStopping = Atomic<Bool>(false)
+  private let isServerReady = Atomic<Bool>(false)
+  /// How long a member with data waits to be ready before it backs up what it has.
+  private static let startPatience = Duration.seconds(10)
   private let thread = Mutex<MemberThread?>(nil)
   /// Why the last backup failed, if it did.
   private let failure = Mutex<BackupFailure?>(nil)
@@ -31,8 +35,26 @@ public final class BackupJob: Sendable {
   /// Begins; once.
   public func start() throws(MemberError) {
     guard let settings else { return }
-    let started = try MemberThread("keelson-backup") { [self] in run(settings) }
+    let isEmpty = member.store.currentRevision <= Revision(1)
+    let started = try MemberThread("keelson-backup") { [self] in
+      awaitServer(isEmpty: isEmpty)
+      run(settings)
+    }
     thread.withLock { $0 = started }
+  }
+
+  /// Tells that the server has created what a new store needs, such as the CA. The first backup waits for this.
+  public func noteServerReady() { isServerReady.store(true, ordering: .releasing) }
+
+  /// A store that has data is worth a backup even if its cluster has no leader or no timeline. An empty one is not.
+  private func awaitServer(isEmpty: Bool) {
+    let deadline = ContinuousClock.now + Self.startPatience
+    while !isStopped() {
+      let isReady = isServerReady.load(ordering: .acquiring)
+      if isReady, member.timeline != nil { return }
+      if isReady || !isEmpty, ContinuousClock.now >= deadline { return }
+      wake.wait(timeoutNanoseconds: 50_000_000)
+    }
   }
 
   /// Gives up a backup that is being written, and waits for the thread. To be called before the member stops.
@@ -43,9 +65,8 @@ public final class BackupJob: Sendable {
   }
 
   private func run(_ settings: BackupSettings) {
-    let folder = BackupFolder(settings: settings)
     var schedule = BackupSchedule(
-      interval: settings.intervalSeconds, last: noteNewest(in: folder)?.time)
+      interval: settings.intervalSeconds, last: noteNewest(in: settings.backupFolder)?.time)
     while !isStopping.load(ordering: .acquiring) {
       let wait = schedule.secondsUntilDue(now: Self.now())
       if wait > 0 {
@@ -55,7 +76,7 @@ public final class BackupJob: Sendable {
       }
       let begin = Self.now()
       do throws(BackupFailure) {
-        try carryOut(folder, at: begin)
+        try carryOut(settings, at: begin)
         schedule.noteSuccess(at: begin)
       } catch {
         if isStopping.load(ordering: .acquiring) { return }
@@ -70,12 +91,12 @@ public final class BackupJob: Sendable {
   }
 
   /// Has a thread make a backup, and waits for it.
-  private func carryOut(_ folder: BackupFolder, at begin: Int64) throws(BackupFailure) {
+  private func carryOut(_ settings: BackupSettings, at begin: Int64) throws(BackupFailure) {
     let thread: MemberThread
     do throws(MemberError) {
       thread = try MemberThread("keelson-backup") { [self] in
         do throws(BackupFailure) {
-          try BackupRun(folder: folder, member: member, isStopping: isStopped, log: log)
+          try BackupRun(settings: settings, member: member, isStopping: isStopped, log: log)
             .carryOut(at: begin, noting: record)
         } catch {
           failure.withLock { $0 = error }
@@ -90,10 +111,13 @@ public final class BackupJob: Sendable {
 
   /// What an earlier process left counts: neither a restart nor a crash makes a backup too many.
   private func noteNewest(in folder: BackupFolder) -> BackupName? {
-    guard let newest = try? folder.backups().last else { return nil }
+    let (timeline, now) = (member.timeline, Self.now())
+    let own = try? folder.backups().filter { $0.timeline == timeline && $0.time <= now }
+    guard let newest = own?.max(by: { ($0.revision, $0.time) < ($1.revision, $1.time) }) else {
+      return nil
+    }
     var status = stat()
-    let path = folder.path + "/" + newest.file(of: folder.settings.memberName)
-    guard unsafe stat(path, &status) == 0 else { return nil }
+    guard unsafe stat(folder.path(of: newest), &status) == 0 else { return nil }
     let bytes = Int64(status.st_size)
     record.update {
       $0.lastTime = newest.time

@@ -1,13 +1,14 @@
 internal import Descriptors
 internal import Primitives
 
-/// The name of a backup: `keelson-MEMBER-20260131T235959Z-r1234.db`. Names of one member are in the order of their
-/// times.
+/// The name of a backup: `keelson-MEMBER-20260131T235959Z-tTIMELINE-r1234.db`.
 struct BackupName: Hashable, Sendable {
   /// Unix time at which it was begun.
   var time: Int64
   /// The revision that it holds.
   var revision: Revision
+  /// The history that it belongs to; nil for a backup of a store that had no timeline yet.
+  var timeline: TimelineID?
 
   private static let stampCount = 16
 
@@ -22,10 +23,12 @@ struct BackupName: Hashable, Sendable {
 
   /// The file's name.
   func file(of member: String) -> String {
-    "\(Self.prefix(member))\(Self.stamp(time))-r\(revision.rawValue).db"
+    let timeline = timeline.map { "-t\($0)" } ?? ""
+    return "\(Self.prefix(member))\(Self.stamp(time))\(timeline)-r\(revision.rawValue).db"
   }
 
-  init(time: Int64, revision: Revision) {
+  init(time: Int64, revision: Revision, timeline: TimelineID? = nil) {
+    self.timeline = timeline
     self.time = time
     self.revision = revision
   }
@@ -35,11 +38,14 @@ struct BackupName: Hashable, Sendable {
     let prefix = Self.prefix(member)
     guard file.hasPrefix(prefix), file.hasSuffix(".db") else { return nil }
     let body = file.dropFirst(prefix.count).dropLast(3)
-    let (stamp, rest) = (body.prefix(Self.stampCount), body.dropFirst(Self.stampCount))
+    let stamp = body.prefix(Self.stampCount)
+    var rest = body.dropFirst(Self.stampCount)
+    let timeline = rest.hasPrefix("-t") ? TimelineID(String(rest.dropFirst(2).prefix(16))) : nil
+    if timeline != nil { rest = rest.dropFirst(18) }
     guard rest.hasPrefix("-r"), let revision = Int64(rest.dropFirst(2)), revision >= 0,
       let time = Self.time(stamp)
     else { return nil }
-    self.init(time: time, revision: Revision(revision))
+    self.init(time: time, revision: Revision(revision), timeline: timeline)
   }
 
   /// Whether a file is an unfinished backup of this member's: a dot, its name, mostly a random part, and an ending.

@@ -7,7 +7,7 @@ internal import Synchronization
 
 /// One backup, from the pinned store to a checked file under its name.
 struct BackupRun {
-  let folder: BackupFolder
+  let settings: BackupSettings
   let member: Member
   /// Asked between pieces of the file.
   let isStopping: () -> Bool
@@ -23,18 +23,21 @@ struct BackupRun {
   func carryOut(at begin: Int64, noting record: BackupStatus) throws(BackupFailure) {
     let clock = ContinuousClock()
     let started = clock.now
+    let folder = settings.backupFolder
     try folder.prepare()
     let isCurrent = catchUp()
     guard member.hasState else {
       throw BackupFailure(description: "the member has no data yet, and waits for its cluster")
     }
+    // Before the pin: a timeline must never name data from before its start.
+    let timeline = member.timeline
     let (pinned, expected) = try pin()
     // Requests go first; on Linux this is of the thread alone. Not before: with a low priority it could be kept from
     // running while it has a lock of the store's.
     _ = setpriority(Int32(PRIO_PROCESS.rawValue), 0, 10)
-    try folder.checkRoom(for: pinned.writer.byteCount)
-    let member = folder.settings.memberName
-    let name = BackupName(time: begin, revision: pinned.revision).file(of: member)
+    try folder.checkRoom(for: pinned.writer.byteCount, dataDirectory: settings.dataDirectory)
+    let backup = BackupName(time: begin, revision: pinned.revision, timeline: timeline)
+    let name = backup.file(of: folder.memberName)
     let file = try BackupFile(name, in: folder.path)
     try write(pinned.writer, to: file)
     try BackupCheck.check(file.partPath, against: expected)
@@ -48,7 +51,7 @@ struct BackupRun {
       $0.successes += 1
     }
     // Only now: whatever went wrong before has cost no older file.
-    let removed = try folder.removeOld(now: begin)
+    let (removed, foreign) = try folder.prune(settings.retention, after: backup)
     log(
       MemberNotice(
         isCurrent ? .information : .warning,
@@ -59,6 +62,7 @@ struct BackupRun {
           .init("file", folder.path + "/" + name), .init("revision", "\(pinned.revision)"),
           .init("bytes", "\(pinned.writer.byteCount)"),
           .init("hash", "\(expected.hash)"), .init("removed", "\(removed)"),
+          .init("kept-of-other-timelines", "\(foreign)"),
         ]))
   }
 

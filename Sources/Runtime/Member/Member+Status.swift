@@ -1,5 +1,5 @@
 internal import Engine
-internal import Environment
+public import Environment
 internal import MVCC
 public import Primitives
 public import ReplicaCore
@@ -34,6 +34,29 @@ extension Member {
 
   /// How much of what members write for each other all of them understand.
   public var level: FeatureLevel { shared.cluster.withLock { $0.level } }
+
+  /// The identity of the store's history; nil until all members run a release that has timelines.
+  public var timeline: TimelineID? { shared.history.timeline }
+
+  /// The newest revision that was written by a time, which may be compacted; nil if the store has no times that early.
+  public func revision(at time: WallTime) -> Revision? {
+    shared.history.revision(at: time, current: store.currentRevision)
+  }
+
+  /// The newest revision that is at least so old, as `revision(at:)` finds it.
+  public func revision(ago age: Duration) -> Revision? {
+    revision(at: clock.wallTime().earlier(by: age))
+  }
+
+  /// When a revision was written, by the leader's clock; nil if that is unknown.
+  public func time(of revision: Revision) -> WallTime? {
+    revision <= store.currentRevision ? shared.history.time(of: revision) : nil
+  }
+
+  /// Bytes that count towards the quota.
+  public var quotaUsedBytes: Int64 {
+    configuration.autoCompaction.quotaCountsHistory ? store.logicalBytes : store.liveBytes
+  }
 
   /// The alarms that stand, in order.
   public var alarms: [Alarm] { shared.cluster.withLock { $0.alarms } }

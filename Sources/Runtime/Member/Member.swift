@@ -82,14 +82,15 @@ public final class Member: Sendable {
       logSyncs: logSyncs)
     try replica.start()
     shared.noteAttributes()
+    shared.reportQuotaAlarm(wasRaised: false)
     let periodicTasks = PeriodicTasks(shared: shared, clock: clock)
     let engine = EngineThread(shared: shared, clock: clock, periodic: { periodicTasks.look($0) }) {
       revision in
-      // One member's compaction is everybody's.
-      guard shared.isLeading else { return }
       Self.submit(
         .store(.compact(revision)), by: .member, at: clock.now(), within: .seconds(60), to: shared
       ) { result, _ in
+        shared.engineWork.noteCompaction()
+        // Another compactor, such as a kube-apiserver's, may have been faster.
         guard case .failure(let error) = result, error != .store(.compacted) else { return }
         shared.configuration.log(
           MemberNotice(

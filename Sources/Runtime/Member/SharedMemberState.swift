@@ -45,6 +45,7 @@ final class SharedMemberState: Sendable {
   let joinsAsLearner: Bool
   let cluster: Mutex<ClusterState>
   let access: AccessStore
+  let history: StoreHistory
   /// Who wants to know of changes of users and roles.
   let accessObserver = Mutex<(@Sendable (TokenInvalidation) -> Void)?>(nil)
   /// The way to the other members; nil without any, and once the member has stopped.
@@ -95,7 +96,7 @@ final class SharedMemberState: Sendable {
   init(
     configuration: MemberConfiguration, id: MemberID, store: Store, watches: WatchHub,
     cluster: ClusterState, contacts: [ClusterMember] = [],
-    access: AccessStore, trimming: HeapTrimming
+    access: AccessStore, history: StoreHistory, trimming: HeapTrimming
   ) {
     self.configuration = configuration
     engineWork = EngineWork(backlogBytes: configuration.engineBacklogBytes)
@@ -112,6 +113,7 @@ final class SharedMemberState: Sendable {
     isQuarantined = Atomic(
       configuration.comparesHistoryAtStart && mayCompare || cluster.hasAlarm(.corrupt, of: id))
     self.access = access
+    self.history = history
   }
 
   /// Shows other threads how far the replica has come.
@@ -145,6 +147,23 @@ final class SharedMemberState: Sendable {
           && $0.level == .newest
       } ?? false
     needsPublication.store(!isKnown, ordering: .relaxed)
+  }
+
+  /// Logs the NOSPACE alarm when it is raised or cleared.
+  func reportQuotaAlarm(wasRaised: Bool) {
+    guard cluster.withLock({ $0.hasAlarm(.noSpace) }) != wasRaised else { return }
+    let details: [MemberNotice.Detail] = [
+      .init("quota-bytes", "\(configuration.quotaBytes)"),
+      .init("live-bytes", "\(store.liveBytes)"),
+      .init("history-bytes", "\(max(0, store.logicalBytes - store.liveBytes))"),
+    ]
+    configuration.log(
+      wasRaised
+        ? MemberNotice(.information, "the NOSPACE alarm is cleared; writes are accepted", details)
+        : MemberNotice(
+          .warning,
+          "the store is full (alarm NOSPACE), so writes are refused: \(configuration.fullStoreRemedy)",
+          details))
   }
 
   /// Tells whoever cares that the member has joined, once, or that it still waits.

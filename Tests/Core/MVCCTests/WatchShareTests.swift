@@ -110,9 +110,9 @@ import Testing
       try addBehind(
         KeyRange(Bytes(key.utf8)), through: Revision(5), to: &state, of: stream, hub)
     }
-    typealias Interests = WatchStreamState.Interests
     /// Reads one revision for those who are behind, as `readHistory` does.
-    func read() throws -> (before: Interests?, after: Interests?) {
+    func read() throws -> (before: WatchStreamState.Interests?, after: WatchStreamState.Interests?)
+    {
       let behind = state.catchUp()
       var plan = try #require(behind)
       let before = plan.ranges.isEmpty ? plan.interests : nil

@@ -157,7 +157,13 @@ struct CommandGenerator {
     case 14:
       .memberInstance(
         MemberID(entropy.next()), MemberInstance(rawValue: entropy.next()), takesPart: flag())
-    default: .leaseExpire(LeaseID(number()), term: Term(entropy.next()))
+    default:
+      [
+        .leaseExpire(LeaseID(number()), term: Term(entropy.next())),
+        .timeMark(WallTime(nanoseconds: number())),
+        .startTimeline(TimelineID(rawValue: entropy.next()), at: Revision(number())),
+        .cleanup(transaction(depth: 0)),
+      ][below(4)]
     }
   }
 }

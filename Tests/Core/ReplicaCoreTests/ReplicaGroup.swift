@@ -39,18 +39,20 @@ final class ReplicaGroup {
   /// Changes how replicas behave that start from now on.
   var configure: (inout ReplicaConfiguration) -> Void = { _ in }
   private(set) var now = MonotonicTime(nanoseconds: 1_000_000_000)
+  /// The wall clock of all machines; nil: they record no times and no timeline.
+  var wallTime: WallTime?
   private var requests: UInt64 = 0
   private var starts: UInt64
 
   /// Begins a cluster of new members.
-  init(_ count: Int, seed: UInt64 = 0) throws {
+  init(_ count: Int, seed: UInt64 = 0, level: FeatureLevel = .newest) throws {
     starts = seed << 16
     let members = (1...count).map {
       ClusterMember(
         id: MemberID(UInt64($0)), name: "m\($0)", peerURLs: [], clientURLs: [], isLearner: false)
     }
     machines = members.map { Machine($0.id) }
-    let cluster = ClusterState(cluster: ClusterID(rawValue: 5), members: members, level: .newest)
+    let cluster = ClusterState(cluster: ClusterID(rawValue: 5), members: members, level: level)
     let begin = count == 1 ? EntryID.zero : ClusterTable.bootstrapEntry
     for machine in machines {
       var batch = EngineBatch()
@@ -110,6 +112,7 @@ final class ReplicaGroup {
     guard let replica = machine.replica, machine.end == nil else { return }
     // `beforeSync` is called only where effects wait for the disk.
     var effects = [ReplicaEffect.writeToEngine]
+    replica.wallTime = wallTime
     replica.step(event, into: &effects)
     for effect in effects {
       switch effect {

@@ -272,6 +272,23 @@ struct FlagTests {
     }
   }
 
+  @Test("a member with the Kubernetes API compacts unless a retention is given")
+  func defaultCompaction() throws {
+    let kube = "--listen-kube-urls=https://127.0.0.1:6443"
+    let adaptive = "--auto-compaction-mode=adaptive"
+    for (flags, expected) in [
+      ([], AutoCompaction.off), ([kube], .adaptive(seconds: 3_600)),
+      ([adaptive], .adaptive(seconds: 3_600)), ([kube, "--auto-compaction-retention=0"], .off),
+      ([kube, "--auto-compaction-retention=2"], .periodic(seconds: 7_200)),
+      ([adaptive, "--auto-compaction-retention=2"], .adaptive(seconds: 7_200)),
+      ([adaptive, "--auto-compaction-retention=0"], .off),
+    ] {
+      #expect(try settings(flags).member.autoCompaction == expected, "\(flags)")
+    }
+    #expect(try settings([kube]).revisionWindow == .seconds(300))
+    #expect(try settings([kube, "--kube-revision-window=0"]).revisionWindow == nil)
+  }
+
   @Test("variables that are no flag's are told, and the paths of log files keep their spaces")
   func strayVariables() throws {
     let values = try FlagValues(

@@ -15,7 +15,7 @@ struct BackupTests {
 
   private func settings(
     folder: String = "backups", every seconds: Int64 = 1,
-    keeping retention: BackupSettings.Retention
+    keeping retention: BackupRetention
   ) -> BackupSettings {
     BackupSettings(
       folder: directory.path + "/" + folder, intervalSeconds: seconds, retention: retention,
@@ -33,6 +33,7 @@ struct BackupTests {
     let notices = Notices()
     let job = BackupJob(settings, of: member) { notices.add($0) }
     try job.start()
+    job.noteServerReady()
     for _ in 0..<3_000 {
       if isDone(job.record.current) { break }
       try await Task.sleep(for: .milliseconds(10))
@@ -94,12 +95,15 @@ struct BackupTests {
     let member = try start()
     defer { member.stop() }
     _ = mkdir(directory.path + "/backups", 0o700)
+    let timeline = try #require(member.timeline)
     let others = [
       ".keelson-m1-b-20260101T000000Z-r5.db.1x.part",
-      ".keelson-m2-20260101T000000Z-r5.db.part", "keelson-m2-20260101T000000Z-r5.db", "notes.txt",
+      ".keelson-m2-20260101T000000Z-r5.db.part", "keelson-m1-20260101T000000Z-r1.db",
+      "keelson-m1-20260101T000000Z-t0123456789abcdef-r1.db",
+      "keelson-m2-20260101T000000Z-t\(timeline)-r1.db", "notes.txt",
     ]
     let own = [
-      "keelson-m1-20260101T000000Z-r5.db", ".keelson-m1-20260101T000000Z-r5.db.part",
+      "keelson-m1-20260101T000000Z-t\(timeline)-r1.db", ".keelson-m1-20260101T000000Z-r5.db.part",
       ".keelson-m1-20260101T000000Z-r5.db.1x.part",
     ]
     for name in others + own { directory.write("x", to: "backups/" + name) }

@@ -1,60 +1,149 @@
+import Engine
 import Environment
+import MVCC
 import Primitives
+import ReplicaCore
 import Testing
 
 @testable import Member
 
 @Suite("Automatic compaction")
 struct AutoCompactorTests {
-  /// Runs for a number of seconds at ten revisions a second, and collects what is to be compacted,
-  /// and when.
-  private func run(
-    _ mode: AutoCompaction, seconds: Int64
-  ) -> [(second: Int64, revision: Int64)] {
-    let start = MonotonicTime(nanoseconds: 5_000_000_000)
-    var compactor = AutoCompactor(mode, now: start)
-    var found: [(second: Int64, revision: Int64)] = []
-    for second in 0...seconds {
-      let now = start + .seconds(second)
-      if let revision = compactor.due(now: now, revision: Revision(second * 10)) {
-        found.append((second, revision.rawValue))
+  /// A store, its revision times and a compactor, on a simulated clock.
+  private final class Leader {
+    let store: Store
+    var compactor: AutoCompactor
+    var second: Int64 = 0
+    /// How far the wall clock is ahead, in seconds.
+    var skew: Int64 = 0
+    private(set) var compactions: [(second: Int64, revision: Int64)] = []
+    private var times = RevisionTimes()
+    private var index = LogIndex.zero
+
+    init(_ mode: AutoCompaction, quotaBytes: Int64 = 1 << 30) throws {
+      store = try Store(engine: MemoryEngine())
+      compactor = AutoCompactor(mode, quotaBytes: quotaBytes)
+    }
+
+    var historyBytes: Int64 { store.logicalBytes - store.liveBytes }
+    private var wallTime: WallTime {
+      WallTime(nanoseconds: (1_800_000_000 + second + skew) * 1_000_000_000)
+    }
+
+    func put(_ key: String = "key", bytes: Int = 1) throws {
+      var unused = EngineBatch()
+      times.mark(wallTime, after: store.currentRevision, into: &unused)
+      try apply(.put(PutOperation(key: Bytes(key.utf8), value: Bytes(repeating: 0, count: bytes))))
+    }
+
+    /// Lets time pass, and carries out the compaction that is due.
+    func advance(_ seconds: Int64 = 1) throws {
+      second += seconds
+      let now = MonotonicTime(nanoseconds: 0).later(bySeconds: second)
+      let due = compactor.due(now: now, wallTime: wallTime, store: store) {
+        [times, store] in times.revision(at: $0, current: store.currentRevision)
+      }
+      guard let due else { return }
+      compactions.append((second, due.rawValue))
+      try apply(.compact(due))
+      while store.compactSlice() {}
+    }
+
+    /// Writes one revision every ten seconds.
+    func run(seconds: Int64) throws {
+      for _ in 0..<seconds / 10 {
+        try put()
+        try advance(10)
       }
     }
-    return found
-  }
 
-  @Test("by time keeps what was current within the retention, and compacts once in that time")
-  func periodic() {
-    let found = run(.periodic(seconds: 600), seconds: 3_000)
-    #expect(found.count == 4)
-    for (second, revision) in found {
-      #expect(revision <= (second - 600) * 10)
-      #expect(revision >= (second - 720) * 10)
+    private func apply(_ command: StoreCommand) throws {
+      index = index.next
+      _ = try store.apply(command, at: index).get()
+      store.finishBatch(appliedIndex: index)
     }
   }
 
-  @Test("by time compacts every hour where the retention is longer")
-  func longRetention() {
-    let found = run(.periodic(seconds: 4 * 3_600), seconds: 8 * 3_600)
-    #expect((4...5).contains(found.count))
-    for (second, revision) in found { #expect(revision <= (second - 4 * 3_600) * 10) }
+  @Test(
+    "by age keeps exactly the retention, and compacts once in each interval",
+    arguments: [
+      (AutoCompaction.periodic(seconds: 600), 600, 600), (.periodic(seconds: 7_200), 7_200, 3_600),
+      (.adaptive(seconds: 3_600), 3_600, 300),
+    ] as [(AutoCompaction, Int64, Int64)])
+  func byAge(mode: AutoCompaction, retention: Int64, interval: Int64) throws {
+    let leader = try Leader(mode)
+    try leader.run(seconds: retention + 2 * interval + 10)
+    #expect(leader.compactions.map(\.second) == (0...2).map { retention + 10 + $0 * interval })
+    for (second, revision) in leader.compactions {
+      #expect(revision == (second - retention) / 10 + 1)
+    }
   }
 
   @Test("by revision keeps the latest ones")
-  func revisions() {
-    let found = run(.revision(1_000), seconds: 900)
-    #expect(found.map(\.revision) == [2_000, 5_000, 8_000])
+  func byRevision() throws {
+    let leader = try Leader(.revision(20))
+    try leader.run(seconds: 900)
+    #expect(leader.compactions.map(\.revision) == [2, 32, 62])
   }
 
-  @Test("that is off asks for nothing, and one without writes for nothing twice")
-  func quiet() {
-    #expect(run(.off, seconds: 10_000).isEmpty)
-    var compactor = AutoCompactor(.periodic(seconds: 10), now: MonotonicTime(nanoseconds: 0))
-    var found = 0
-    for second in 0..<100 as Range<UInt64> {
-      let now = MonotonicTime(nanoseconds: second * 1_000_000_000)
-      if compactor.due(now: now, revision: Revision(7)) != nil { found += 1 }
+  @Test(
+    "happens although the member restarts more often than the retention",
+    arguments: [AutoCompaction.periodic(seconds: 600), .adaptive(seconds: 600), .revision(60)])
+  func restarts(mode: AutoCompaction) throws {
+    let leader = try Leader(mode)
+    for _ in 0..<20 {
+      leader.compactor = AutoCompactor(mode, quotaBytes: 1 << 30)
+      try leader.run(seconds: 100)
     }
-    #expect(found == 1)
+    let kept = leader.store.currentRevision.rawValue - leader.store.compactedRevision.rawValue
+    #expect((60...70).contains(kept))
+  }
+
+  @Test("does nothing if it is off, and compacts an idle store once")
+  func quiet() throws {
+    let off = try Leader(.off)
+    try off.run(seconds: 10_000)
+    #expect(off.compactions.isEmpty)
+    let idle = try Leader(.periodic(seconds: 10))
+    try idle.put()
+    for _ in 0..<100 { try idle.advance() }
+    #expect(idle.compactions.map(\.revision) == [2])
+  }
+
+  @Test("keeps the retention when the clock jumps ahead")
+  func clockStep() throws {
+    let leader = try Leader(.adaptive(seconds: 600))
+    try leader.run(seconds: 100)
+    leader.skew = 86_400
+    try leader.run(seconds: 590)
+    #expect(leader.compactions.isEmpty)
+    try leader.run(seconds: 30)
+    #expect(leader.compactions.count == 1)
+  }
+
+  @Test(
+    "by size keeps history within what the live data leaves of the quota",
+    arguments: [(0, 400_000), (1_400_000, 200_000), (1_590_000, 100_000)])
+  func bySize(liveBytes: Int, budget: Int64) throws {
+    let leader = try Leader(.adaptive(seconds: 3_600), quotaBytes: 1_600_000)
+    try leader.put("live", bytes: liveBytes)
+    var largest: Int64 = 0
+    for _ in 0..<1_500 {
+      try leader.put(bytes: 1_000)
+      try leader.advance()
+      largest = max(largest, leader.historyBytes)
+    }
+    #expect((budget * 95 / 100...budget).contains(largest))
+    #expect(leader.historyBytes > budget * 70 / 100)
+    leader.store.checkInvariants()
+  }
+
+  @Test("by size reaches its budget when a few large versions follow many small ones")
+  func unevenSizes() throws {
+    let leader = try Leader(.adaptive(seconds: 3_600), quotaBytes: 1_600_000)
+    for _ in 0..<2_000 { try leader.put() }
+    for _ in 0..<10 { try leader.put(bytes: 100_000) }
+    for _ in 0..<10 { try leader.advance() }
+    #expect((1...400_000).contains(leader.historyBytes))
   }
 }

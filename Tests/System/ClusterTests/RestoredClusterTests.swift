@@ -35,17 +35,19 @@ struct RestoredClusterTests {
     for (node, state) in zip(cluster.nodes, ["new", "existing", "new"]) {
       try cluster.start(node, extra: ["--initial-cluster-state", state])
     }
+    var revisions: Set<Int64> = []
     for node in cluster.nodes {
       try await waits("\(node.name) to be ready", cluster) { node.isReady }
       let client = try await node.client()
       let range = Etcdserverpb_RangeRequest.with { $0.key = Data("a".utf8) }
       let answer = try await client.range(range)
       #expect(answer.kvs.first?.value == Data("old".utf8))
-      #expect(answer.header.revision == 1_000_000_003)
+      revisions.insert(answer.header.revision)
       await client.connection.close()
     }
     let client = try await cluster.nodes[2].client()
-    #expect(try await client.put("new", "1").header.revision == 1_000_000_004)
+    let next = try await client.put("new", "1").header.revision
+    #expect(revisions == [next - 1] && next > 2_000_000_000)
     await client.connection.close()
 
     // One that is restored with other options, and one without data, do not come into it.

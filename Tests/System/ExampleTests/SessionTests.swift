@@ -24,8 +24,8 @@ struct SessionTests {
     "the session happens as it is shown",
     arguments: [
       ("README.md", "## A session", [kubernetes, "https://127.0.0.1:\(LoopbackPorts.next())"]),
-      ("docs/operating.md", "## Backups", []),
-      ("docs/operating.md", "## When the store is full", ["--quota-backend-bytes", "200000"]),
+      ("docs/backups.md", "## Snapshots", []),
+      ("docs/compaction.md", "## When the store is full", ["--quota-backend-bytes", "200000"]),
       ("docs/recipes/barriers.md", "## A session", []),
       ("docs/recipes/discovery.md", "## A session", []),
       ("docs/recipes/sequences.md", "## A session", []),

@@ -7,7 +7,7 @@ struct APIServer: Sendable {
   private let kubeconfig: String
 
   /// Starts it, and waits until it is ready.
-  init(on cluster: KubernetesCluster) async throws {
+  init(on cluster: KubernetesCluster, flags: [String] = []) async throws {
     let port = LoopbackPorts.next()
     let key = cluster.folder.path + "/accounts.key"
     _ = try await run(
@@ -30,7 +30,7 @@ struct APIServer: Sendable {
         "--authorization-mode=RBAC", "--service-account-issuer=https://kubernetes.default.svc",
         "--service-account-key-file=\(key)", "--service-account-signing-key-file=\(key)",
         "--service-cluster-ip-range=10.96.0.0/12", "--endpoint-reconciler-type=none",
-      ], in: cluster.folder.path)
+      ] + flags, in: cluster.folder.path)
     let deadline = ContinuousClock.now + .seconds(60)
     while try await kubectl(["get", "--raw", "/readyz"]).output != "ok" {
       guard !process.hasEnded, ContinuousClock.now < deadline else { throw HarnessError(log) }

@@ -50,12 +50,22 @@ final class KubernetesCluster: Sendable {
   /// Ends a member as a failure of its machine does.
   func kill(member: Int) { members.withLock { $0[member] }.kill() }
 
+  /// What the member's latest process has logged.
+  func log(member: Int = 0) -> String { members.withLock { $0[member] }.errors }
+
   /// Ends a member with a signal, starts it again, and waits until it serves.
-  func restart(by signal: Int32, member: Int = 0) async throws {
+  /// - Parameter flags: additional flags for this start.
+  /// - Parameter whileDown: runs in between.
+  func restart(
+    by signal: Int32, member: Int = 0, flags: [String] = [],
+    whileDown: () async throws -> Void = {}
+  ) async throws {
     let old = members.withLock { $0[member] }
     old.signal(signal)
     try await old.wait(seconds: 30)
-    let new = try ChildProcess(try Programs.ours("keelson"), commands[member], in: folder.path)
+    try await whileDown()
+    let new = try ChildProcess(
+      try Programs.ours("keelson"), commands[member] + flags, in: folder.path)
     members.withLock { $0[member] = new }
     try await Self.waitUntilReady(new)
   }

@@ -10,8 +10,6 @@ public typealias ConcurrentLoop =
   ) -> Void
 
 /// The records of an engine, decoded in chunks of as many revisions each, so that chunks can be decoded at once.
-///
-/// Where revisions leap, as after a restored snapshot, the chunks differ in size: that costs time, nothing else.
 final class LoadedChunks: Sendable {
   /// What one chunk holds of one part of the keys, in the order of revisions.
   struct Share: Sendable {
@@ -38,7 +36,8 @@ final class LoadedChunks: Sendable {
 
   private let engine: any Engine
   private let leastLeft: Int
-  private let revisions: Int64
+  /// The first key of each chunk.
+  private let starts: [Bytes]
   private let atOnce: Int
   private let results: Mutex<[Result<Chunk, EngineError>?]>
 
@@ -63,22 +62,25 @@ final class LoadedChunks: Sendable {
     self.atOnce = max(1, atOnce)
     self.engine = engine
     self.leastLeft = leastLeft
-    revisions = last.rawValue
-    count = Int(max(1, min(Self.mostChunks, revisions / Self.leastRevisions)))
+    starts =
+      try [[]]
+      + OccupiedRevisions(engine, through: last).boundaries(
+        maxParts: Self.mostChunks, minRevisions: Self.leastRevisions)
+    count = starts.count
     results = Mutex(Array(repeating: nil, count: count))
-    pivots = try Self.pivots(engine, revisions: revisions, chunks: count)
+    pivots = try Self.pivots(engine, starts: starts)
   }
 
   /// Divides the keys of the chunks' first records evenly. Keys that are no sample of all make parts of unlike
   /// sizes: that costs time, nothing else.
   private static func pivots(
-    _ engine: any Engine, revisions: Int64, chunks: Int
+    _ engine: any Engine, starts: [Bytes]
   ) throws(EngineError) -> [Bytes] {
+    let chunks = starts.count
     if chunks == 1 { return [] }
     var keys: [Bytes] = []
     for number in stride(from: 0, to: chunks, by: (chunks - 1) / mostSamples + 1) {
-      let from = boundary(number, of: chunks, revisions) ?? []
-      try unsafe engine.visit(.records, from: from, to: nil) { key, value in
+      try unsafe engine.visit(.records, from: starts[number], to: nil) { key, value in
         // One that cannot be decoded is reported when its chunk is.
         if let record = try? unsafe StoreLayout.decodeRecord(key: key, value: value) {
           keys.append(record.key)
@@ -144,20 +146,11 @@ final class LoadedChunks: Sendable {
     }
   }
 
-  /// The first key of a chunk; the first and the last chunk take what lies outside as well.
-  private static func boundary(_ number: Int, of count: Int, _ revisions: Int64) -> Bytes? {
-    if number == 0 { return [] }
-    if number == count { return nil }
-    let (high, low) = revisions.multipliedFullWidth(by: Int64(number))
-    return StoreLayout.firstKey(Revision(Int64(count).dividingFullWidth((high, low)).quotient))
-  }
-
   private func decode(_ number: Int) throws(EngineError) -> Chunk {
     var chunk = Chunk(shares: Array(repeating: Share(), count: parts))
     var failure: EngineError?
-    let from = Self.boundary(number, of: count, revisions) ?? []
-    let to = Self.boundary(number + 1, of: count, revisions)
-    try unsafe engine.visit(.records, from: from, to: to) { key, value in
+    let to = number + 1 < count ? starts[number + 1] : nil
+    try unsafe engine.visit(.records, from: starts[number], to: to) { key, value in
       do throws(EngineError) {
         let record = try unsafe StoreLayout.decodeRecord(
           key: key, value: value, leavingValuesFrom: leastLeft)

@@ -23,6 +23,16 @@ struct PlaceholderQueue<Element: Sendable>: Sendable {
   /// The oldest element that is there.
   var first: Element? { segments.lazy.compactMap(\.elements.first).first }
 
+  /// The element with `position` older ones before it, or nil.
+  func element(at position: Int) -> Element? {
+    var position = position
+    for segment in segments {
+      if position < segment.elements.count { return segment.elements[position] }
+      position -= segment.elements.count
+    }
+    return nil
+  }
+
   mutating func append(_ element: Element) {
     segments[segments.count - 1].elements.append(element)
     count += 1

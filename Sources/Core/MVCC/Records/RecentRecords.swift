@@ -110,6 +110,9 @@ final class RecentRecords: Sendable {
     }
   }
 
+  /// Sends watches that need earlier revisions to the store's history, which knows the compaction floor.
+  func markIncomplete(before revision: Revision) { state.withLock { $0.completeFrom = revision } }
+
   /// Notes what the engine has, and lets go of what is too much. `mayGoOn` is asked without a lock held after each 32 MiB of
   /// replaced versions; if it refuses, the next call asks again.
   func setWritten(_ revision: Revision, mayGoOn: () -> Bool) {
@@ -153,7 +156,7 @@ final class RecentRecords: Sendable {
       left -= 1
       bytesLeft -= oldest.previous?.byteCount ?? 0
       state.count(oldest, -1)
-      state.completeFrom = oldest.revision.main.next
+      state.completeFrom = max(state.completeFrom, oldest.revision.main.next)
       state.events.removeFirst()
       take(oldest)
     }

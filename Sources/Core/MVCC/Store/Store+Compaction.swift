@@ -1,4 +1,4 @@
-internal import Primitives
+public import Primitives
 internal import Synchronization
 
 /// Dropping history below the floor, in the background.
@@ -7,6 +7,19 @@ internal import Synchronization
 /// versions dropped. The engine is told of them later, in `purge`; a crash loses nothing, because the next start finds what
 /// is left.
 extension Store {
+  /// The revision to compact so that about `bytes` of history remain; nil if there is no more than that.
+  ///
+  /// The estimate takes all old versions to be of equal size, so callers ask again after the compaction. Cost: O(1).
+  public func compactionRevision(keepingHistoryBytes bytes: Int64) -> Revision? {
+    state.withLock { state in
+      let history = state.logicalBytes - state.newest.liveBytes
+      guard history > bytes, state.superseded.count > 0 else { return nil }
+      let kept = Int(Double(state.superseded.count) * Double(bytes) / Double(history))
+      let last = state.superseded.element(at: max(0, state.superseded.count - kept - 1))
+      return last.map { min(Revision($0.by), state.publishedRevision) }
+    }
+  }
+
   /// Drops up to `compactionSliceVersions` versions that only revisions below the floor can see, and tells whether
   /// there is more to do. The writer is held up for one slice: about 0.05 ms.
   ///

@@ -21,6 +21,8 @@ extension Store {
   public func hashKV(at revision: Revision = .zero) throws(StoreError) -> StoreHash {
     for _ in 0..<8 {
       if let hash = try attemptHash(at: revision) { return hash }
+      // After a jump, the hash needs the engine to be up to date. The engine thread reports write errors.
+      try? writeToEngine()
     }
     throw .compacted
   }

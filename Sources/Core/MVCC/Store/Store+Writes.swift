@@ -61,13 +61,17 @@ extension Store {
   func compact(_ revision: Revision, _ state: inout StoreState) throws(StoreError) -> StoreResult {
     if revision.rawValue <= state.floor { throw .compacted }
     if revision > state.revision { throw .futureRevision }
+    setFloor(revision, &state)
+    return .compacted(revision: state.revision)
+  }
+
+  func setFloor(_ revision: Revision, _ state: inout StoreState) {
     state.floor = revision.rawValue
     change(&state) {
       $0.put(
         .meta, key: StoreLayout.scheduledCompactionKey,
         value: StoreLayout.bigEndian(revision.rawValue))
     }
-    return .compacted(revision: state.revision)
   }
 
   func grant(

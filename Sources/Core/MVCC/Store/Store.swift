@@ -62,6 +62,9 @@ public final class Store: Sendable {
   /// The revision of the last finished batch. Reads may see a batch under way, one revision or more later.
   public var currentRevision: Revision { Revision(published.load(ordering: .acquiring)) }
 
+  /// The revision of the last command that was applied, even if its batch is not finished.
+  public var appliedRevision: Revision { state.withLock { $0.revision } }
+
   /// The compaction floor: reads below it are refused; 0 before the first compaction.
   public var compactedRevision: Revision { Revision(max(0, state.withLock { $0.floor })) }
 
@@ -76,8 +79,11 @@ public final class Store: Sendable {
   /// The log entry up to which the engine has everything.
   public var fedIndex: LogIndex { state.withLock { $0.fedIndex } }
 
-  /// Bytes of all versions that compaction has not dropped, engine keys included: the quota's figure.
+  /// Bytes of all versions that compaction has not dropped, engine keys included.
   public var logicalBytes: Int64 { state.withLock { $0.logicalBytes } }
+
+  /// The part of `logicalBytes` that no compaction can drop: the current versions of existing keys.
+  public var liveBytes: Int64 { state.withLock { $0.newest.liveBytes } }
 
   /// Bytes of memory for keys and their newest values, about.
   public var memoryBytes: Int { state.withLock { $0.memoryBytes } }
@@ -195,6 +201,17 @@ public final class Store: Sendable {
         })
     } catch {
       return .failure(error)
+    }
+  }
+
+  /// Jumps ahead to a revision and compacts there, so that reads and watches from any earlier revision fail with
+  /// `compacted`. Does nothing if the store has reached the revision. Like `apply`, it is part of the open batch.
+  public func jump(to revision: Revision) {
+    state.withLock { state in
+      guard revision > state.revision else { return }
+      state.revision = revision
+      setFloor(revision, &state)
+      recent.markIncomplete(before: revision)
     }
   }
 

@@ -1,4 +1,5 @@
 internal import Access
+internal import Environment
 internal import MVCC
 public import Primitives
 internal import Raft
@@ -33,6 +34,9 @@ extension Command {
     case memberDemote = 23
     case memberAttributes = 24
     case memberInstance = 25
+    case timeMark = 26
+    case startTimeline = 27
+    case cleanup = 8
   }
 
   private enum AuthorTag: UInt8 {
@@ -136,6 +140,16 @@ extension Command {
       writer.append(Kind.leaseExpire.rawValue)
       writer.append(lease.rawValue)
       writer.appendVarint(term.rawValue)
+    case .timeMark(let time):
+      writer.append(Kind.timeMark.rawValue)
+      writer.append(time.nanoseconds)
+    case .startTimeline(let id, let revision):
+      writer.append(Kind.startTimeline.rawValue)
+      writer.appendVarint(id.rawValue)
+      writer.append(revision.rawValue)
+    case .cleanup(let transaction):
+      writer.append(Kind.cleanup.rawValue)
+      writer.append(transaction)
     }
   }
 
@@ -243,6 +257,11 @@ extension Command {
           MemberID(try reader.readVarint()), MemberInstance(rawValue: try reader.readVarint())))
     case .leaseExpire:
       .leaseExpire(LeaseID(try reader.readNumber()), term: Term(try reader.readVarint()))
+    case .timeMark: .timeMark(WallTime(nanoseconds: try reader.readNumber()))
+    case .startTimeline:
+      .startTimeline(
+        TimelineID(rawValue: try reader.readVarint()), at: Revision(try reader.readNumber()))
+    case .cleanup: .cleanup(try reader.readTransaction(depth: 0))
     }
   }
 }

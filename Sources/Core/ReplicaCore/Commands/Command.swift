@@ -1,4 +1,5 @@
 public import Access
+public import Environment
 public import MVCC
 public import Primitives
 public import Raft
@@ -25,6 +26,13 @@ public enum Command: Hashable, Sendable {
   /// Ends a lease whose time is over, as the leader of `term` saw it; in another term it does
   /// nothing.
   case leaseExpire(LeaseID, term: Term)
+  /// Records the leader's wall clock for the revisions that follow. From the level `timelines` on.
+  case timeMark(WallTime)
+  /// Gives the store a new identity, and jumps to a revision if that is ahead. From the level `timelines` on.
+  case startTimeline(TimelineID, at: Revision)
+  /// A transaction that is a step of a deletion, such as the removal of a finalizer. A full store accepts its puts, or
+  /// such objects could never be deleted. From the level `timelines` on.
+  case cleanup(TransactionOperation)
 }
 
 /// One member joins, leaves, or gains or loses its vote.
@@ -57,6 +65,8 @@ public enum CommandResult: Sendable {
   case tokenIssued(Bytes)
   /// The lease ended, or was not there any more.
   case leaseExpired
+  /// The time or the timeline was recorded.
+  case historyUpdated
 }
 
 /// What is done to an alarm.
@@ -108,7 +118,16 @@ extension Command {
   public var isClientWrite: Bool {
     switch self {
     case .store(.checkpointLeases): false
-    case .store: true
+    case .store, .cleanup: true
+    default: false
+    }
+  }
+
+  /// Whether applying the command can raise the revision.
+  var mayMakeRevision: Bool {
+    switch self {
+    case .store(.checkpointLeases), .store(.grantLease), .store(.compact): false
+    case .store, .cleanup, .leaseExpire, .startTimeline: true
     default: false
     }
   }

@@ -12,8 +12,9 @@ extension Subject {
     if isUnrestricted { return }
     switch command {
     case .store(let change): try check(change, in: store)
+    case .cleanup(let transaction): try check(transaction, in: store)
     case .alarm: try check(.maintenance(.alarm))
-    case .access, .memberPeerURLs, .membership: try check(.root)
+    case .access, .memberPeerURLs, .membership, .timeMark, .startTimeline: try check(.root)
     // What members do by themselves; and who asks for a token has shown a password instead.
     case .issueToken, .memberAttributes, .memberInstance, .leaseExpire: break
     }
@@ -187,7 +188,7 @@ extension Command {
     case .store(.checkpointLeases), .alarm, .memberAttributes, .memberInstance, .leaseExpire,
       .issueToken:
       false
-    case .store, .access, .memberPeerURLs, .membership: true
+    case .store, .access, .memberPeerURLs, .membership, .timeMark, .startTimeline, .cleanup: true
     }
   }
 }

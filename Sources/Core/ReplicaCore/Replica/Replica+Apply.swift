@@ -156,6 +156,15 @@ extension Replica {
       case .success(let result): return .success(.store(result))
       case .failure(let error): return .failure(.store(error))
       }
+    case .cleanup(let transaction):
+      return applyToStore(.transaction(transaction), by: author, at: index, into: &effects)
+        .map(CommandResult.store).mapError(ProposalError.store)
+    case .timeMark(let time):
+      applyTimeMark(time)
+      return .success(.historyUpdated)
+    case .startTimeline(let id, let revision):
+      startTimeline(id, at: revision, index: index)
+      return .success(.historyUpdated)
     case .alarm(let action, let member, let kind):
       hasQuotaProposal = kind == .noSpace ? false : hasQuotaProposal
       let alarm = Alarm(member: member, kind: kind)
@@ -216,6 +225,7 @@ extension Replica {
       .failure(.engineFailed(let detail)):
       // Other members, or a replay, may not meet the same failure: going on would let them differ.
       fail("entry \(index) could not be applied: \(detail)", into: &effects)
+    case .success(.compacted): compactTimes(store.compactedRevision)
     case .success(let outcome) where isServing: follow(change, outcome)
     default: break
     }
@@ -278,6 +288,7 @@ extension Replica {
       isInitialMember = false
       ClusterTable.forgetBootstrap(&batch)
     }
+    if !hasReplicatedTimes { estimateTime() }
     let revisions = store.finishBatch(appliedIndex: applied, with: batch)
     batch.removeAll()
     if !revisions.isEmpty { effects.append(.publish(store.completeRevision)) }

@@ -198,6 +198,8 @@ extension Replica {
     if has(.oldLeaseClock) { leases.setRenewsAtOnce(false) } else { leases.reset() }
     hasQuotaProposal = false
     refusedBytes = 0
+    hasTimelineProposal = false
+    lastTimeMark = nil
     for entry in pending[pendingHead...] {
       switch entry.origin {
       case .client(let id), .renewal(let id, _):

@@ -74,6 +74,8 @@ extension Replica {
 
   /// Serves what was confirmed and is applied.
   func completeReads(into effects: inout [ReplicaEffect]) {
+    // The revision is about to jump, and clients may have seen a higher one than the present.
+    if timeline.forkIndex != nil { return }
     for purpose in reads.takeServable(applied: node.lastApplied) {
       switch purpose {
       case .answer(let id): effects.append(.answer(id, .success(.readable)))

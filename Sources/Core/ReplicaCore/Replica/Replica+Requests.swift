@@ -23,6 +23,13 @@ extension Replica {
       append(origin, Proposal(id: id, command: command, by: author, payload: payload))
     }
 
+    /// Adds a command of the leader's own in front of all others.
+    mutating func prepend(_ command: Command) {
+      append(.own, command, by: .member)
+      entries.insert(entries.removeLast(), at: 0)
+      origins.insert(origins.removeLast(), at: 0)
+    }
+
     mutating func append(_ origin: Origin, _ proposal: Proposal) {
       var kind = LogEntry.Kind.command
       if proposal.changesMembership {
@@ -36,6 +43,8 @@ extension Replica {
 
   /// A record's bytes beside key and value, about: what a put adds to the quota's count.
   private static let recordOverheadBytes: Int64 = 32
+  /// Bytes that cleanup transactions may add even if the quota is small.
+  private static let cleanupBytesMin: Int64 = 16 << 20
 
   func take(_ requests: [ReplicaRequest], into effects: inout [ReplicaEffect]) {
     var admission = Admission()
@@ -122,11 +131,12 @@ extension Replica {
   private func refusal(of proposal: Proposal, _ admission: inout Admission) -> ProposalError? {
     if alarms.corrupt, proposal.command.isClientWrite { return .corrupt }
     guard proposal.mayGrow else {
+      if case .cleanup = proposal.command { return refusal(ofCleanup: proposal) }
       return wantsTakenPeerURL(proposal.command, after: admission) ? .peerURLExists : nil
     }
     if alarms.noSpace { return .noSpace }
     let size = Int64(proposal.payload.count) + Self.recordOverheadBytes
-    let bytes = store.logicalBytes + admission.growth
+    let bytes = usedBytes + admission.growth
     if bytes + size > configuration.quotaBytes {
       if isFull(for: size, with: bytes) {
         refusedBytes = max(refusedBytes, size)
@@ -135,6 +145,7 @@ extension Replica {
       return .noSpace
     }
     admission.growth += size
+    cleanupBytes = 0
     return nil
   }
 
@@ -231,6 +242,19 @@ extension Replica {
 
   // MARK: The quota
 
+  /// Bytes that count towards the quota.
+  private var usedBytes: Int64 {
+    configuration.quotaCountsHistory ? store.logicalBytes : store.liveBytes
+  }
+
+  /// Bounds what cleanup transactions add to a full store, so that a client cannot use them to fill the disk.
+  private func refusal(ofCleanup proposal: Proposal) -> ProposalError? {
+    let bytes = cleanupBytes + Int64(proposal.payload.count)
+    guard bytes <= max(configuration.quotaBytes / 4, Self.cleanupBytesMin) else { return .noSpace }
+    cleanupBytes = bytes
+    return nil
+  }
+
   private func raiseQuotaAlarm(_ admission: inout Admission) {
     guard !alarms.noSpace, !hasQuotaProposal else { return }
     hasQuotaProposal = true
@@ -254,7 +278,7 @@ extension Replica {
         $0.kind == .noSpace && cluster.member($0.member) != nil
       })
     else { return }
-    if isFull(for: refusedBytes, with: store.logicalBytes) { return }
+    if isFull(for: refusedBytes, with: usedBytes) { return }
     hasQuotaProposal = true
     refusedBytes = 0
     var admission = Admission()
@@ -263,9 +287,12 @@ extension Replica {
     propose(admission, into: &effects)
   }
 
-  private func propose(_ admission: Admission, into effects: inout [ReplicaEffect]) {
+  private func propose(_ admission: consuming Admission, into effects: inout [ReplicaEffect]) {
     if admission.entries.isEmpty || hasFailed { return }
     guard node.acceptsProposals else { return refuse(admission, into: &effects) }
+    if let mark = takeTimeMark(before: admission.origins.lazy.map(\.proposal.command)) {
+      admission.prepend(mark)
+    }
     var index = node.lastIndex
     pending.reserveCapacity(pending.count + admission.origins.count)
     var bytes = 0

@@ -3,6 +3,7 @@ public import Environment
 public import MVCC
 public import Primitives
 public import Raft
+internal import Synchronization
 public import WriteAheadLog
 
 /// One member's deterministic core: Raft, the log and the store, joined. Events in, effects out.
@@ -50,6 +51,10 @@ public final class Replica {
   }
   /// The replicated users and roles.
   public let access: AccessStore
+  /// The replicated timeline and times of revisions.
+  public let history: StoreHistory
+  /// The wall clock, which the owner sets before each step. Without it, the replica records no times and no timeline.
+  public var wallTime: WallTime?
   /// When leases end, as long as this member leads.
   public let leases: SharedLessor
   /// Whether the log or the store failed; nothing is done any more.
@@ -105,6 +110,16 @@ public final class Replica {
   /// Bytes of the largest put that found no room since the alarm was raised: what must be free to
   /// clear it.
   var refusedBytes: Int64 = 0
+  /// Bytes of cleanup transactions that were accepted since a write last fitted into the quota.
+  var cleanupBytes: Int64 = 0
+  var timeline: Timeline
+  /// Whether this leader has proposed a timeline.
+  var hasTimelineProposal = false
+  /// The last time mark that this leader has proposed.
+  var lastTimeMark: WallTime?
+  /// Whether `history` has times from the log, and not this member's estimates.
+  var hasReplicatedTimes: Bool
+  var lastTimeEstimate: WallTime?
   var raftEffects: [Raft.Effect] = []
   /// Members that told this leader that they may have lost their logs.
   var recoveringMembers: [(member: MemberID, instance: MemberInstance)] = []
@@ -140,6 +155,7 @@ public final class Replica {
     let access = AccessStore(try AccessTable.load(engine))
     try self.init(
       configuration: configuration, log: log, store: store, engine: engine, access: access,
+      history: StoreHistory(),
       leases: SharedLessor(checkpointInterval: configuration.leaseCheckpointInterval))
   }
 
@@ -154,12 +170,13 @@ public final class Replica {
     last.access.replace(with: try AccessTable.load(engine))
     try self.init(
       configuration: configuration, log: last.log, store: last.store, engine: engine,
-      access: last.access, leases: last.leases)
+      access: last.access, history: last.history, leases: last.leases)
+    wallTime = last.wallTime
   }
 
   private init(
     configuration: ReplicaConfiguration, log: WriteAheadLog, store: Store, engine: any Engine,
-    access: AccessStore, leases: SharedLessor
+    access: AccessStore, history: StoreHistory, leases: SharedLessor
   ) throws(ReplicaError) {
     let (cluster, appliedTerm) = try ClusterTable.load(engine)
     // A member that joins begins without a cluster; one that was removed has nothing to do.
@@ -179,6 +196,12 @@ public final class Replica {
     alarms = StandingAlarms(cluster)
     self.access = access
     self.leases = leases
+    let (timeline, times) = (try Timeline(engine), try RevisionTimes(engine))
+    history.id.withLock { $0 = timeline.id }
+    history.times.withLock { $0 = times }
+    self.history = history
+    self.timeline = timeline
+    hasReplicatedTimes = !times.spans.isEmpty
     forwarded = ForwardedRequests(seed: configuration.seed)
     replayEnd = log.lastIndex
     self.appliedTerm = appliedTerm
@@ -242,7 +265,9 @@ public final class Replica {
   /// Whether a read sees every acknowledged write without asking other members first: only in a
   /// group of one voter, and only once the start-up replay and the term's first entry are applied.
   public var servesReadsAlone: Bool {
-    guard isServing, !hasFailed, let index = node.readIndex else { return false }
+    guard isServing, !hasFailed, timeline.forkIndex == nil, let index = node.readIndex else {
+      return false
+    }
     return index <= node.lastApplied
   }
 
@@ -338,6 +363,7 @@ public final class Replica {
       proposeRemainders(into: &effects)
       markLog(atOnce: true, into: &effects)
     }
+    proposeTimeline(into: &effects)
     if (servesReadsAlone && !isStopping) != renewsAtOnce {
       renewsAtOnce.toggle()
       leases.setRenewsAtOnce(renewsAtOnce)

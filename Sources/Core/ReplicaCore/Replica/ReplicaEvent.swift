@@ -173,6 +173,8 @@ public struct ReplicaConfiguration: Sendable {
   public var instance = MemberInstance.unknown
   /// Bytes that keys and values may take.
   public var quotaBytes: Int64
+  /// Whether old versions count towards the quota. If not, the owner must bound them by compaction.
+  public var quotaCountsHistory = true
   /// Applied entries after which a flush of the engine is asked for.
   public var snapshotCount: UInt64
   /// Bytes of log payload after which a flush of the engine is asked for.

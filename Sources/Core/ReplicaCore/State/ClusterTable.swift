@@ -72,8 +72,10 @@ public enum ClusterTable {
     }
   }
 
-  /// Makes a member the only one of its cluster, with a vote, whoever belonged to it.
-  public static func reduce(_ engine: any Engine, to member: MemberID) throws(ReplicaError) {
+  /// Makes a member the only one of its cluster, with a vote, and has it fork its timeline after its log's last entry.
+  public static func reduce(
+    _ engine: any Engine, to member: MemberID, lastIndex: LogIndex
+  ) throws(ReplicaError) {
     let state = try load(engine).state
     guard var only = state.member(member) else { throw .notAMember(member) }
     only.isLearner = false
@@ -83,10 +85,16 @@ public enum ClusterTable {
     // Older members may have held the level back, and this one does not tell its own again.
     var reduced = ClusterState(
       cluster: state.cluster, members: [only], alarms: state.alarms,
-      level: max(state.level, only.level), removed: state.removed)
+      level: max(state.level, .newest), removed: state.removed)
     reduced.noteRemoved(state.members.map(\.id).filter { $0 != member })
     put(reduced, into: &batch)
+    Timeline.fork(after: lastIndex, into: &batch)
     do throws(EngineError) { try engine.apply(batch) } catch { throw .engine("\(error)") }
+  }
+
+  /// Has a restored store jump above the revisions of all earlier timelines when its cluster starts.
+  public static func forkTimeline(into batch: inout EngineBatch) {
+    Timeline.fork(after: .zero, into: &batch)
   }
 
   static func put(_ state: ClusterState, into batch: inout EngineBatch) {

@@ -9,7 +9,8 @@ extension APIContext {
   /// What a learner answers, as etcd's learners do: a range only if it may be stale, which the range itself looks at.
   private static let learnerMethods: Set<String> = [
     "/etcdserverpb.KV/Range", "/etcdserverpb.KV/RangeStream", "/etcdserverpb.Maintenance/Status",
-    "/etcdserverpb.Maintenance/Snapshot", "/grpc.health.v1.Health/Check",
+    "/etcdserverpb.Maintenance/Snapshot", "/keelson.v1.History/Timeline",
+    "/grpc.health.v1.Health/Check",
     "/grpc.health.v1.Health/Watch",
   ]
 

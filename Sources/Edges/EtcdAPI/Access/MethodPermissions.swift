@@ -55,6 +55,9 @@ enum MethodPermissions {
     "/etcdserverpb.Auth/RoleRevokePermission": .demand(.root),
     "/etcdserverpb.Auth/RoleList": .demand(.root),
     "/etcdserverpb.Auth/RoleGet": .content,
+    "/keelson.v1.History/Timeline": .demand(.login),
+    "/keelson.v1.History/RevisionAt": .demand(.login),
+    "/keelson.v1.History/TimeOf": .demand(.login),
     // Made of other methods, which decide about the keys.
     "/v3lockpb.Lock/Lock": .demand(.login),
     "/v3lockpb.Lock/Unlock": .demand(.login),

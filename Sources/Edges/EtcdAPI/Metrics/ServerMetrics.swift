@@ -31,6 +31,12 @@ struct ServerMetrics {
     registry.computed("etcd_server_is_leader", help: "Whether the member leads.") {
       member.status.leader == member.id ? 1 : 0
     }
+    registry.collected("keelson_timeline_info", help: "The identity of the store's history.") {
+      member.timeline.map { [([("timeline", "\($0)")], 1)] } ?? []
+    }
+    registry.computed("keelson_quota_used_bytes", help: "Bytes that count towards the quota.") {
+      Double(member.quotaUsedBytes)
+    }
     registry.computed("etcd_server_is_learner", help: "Whether the member is a learner.") {
       member.status.isLearner ? 1 : 0
     }

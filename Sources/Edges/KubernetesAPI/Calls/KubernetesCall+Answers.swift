@@ -1,4 +1,5 @@
 internal import HTTPTransport
+internal import Member
 internal import Objects
 internal import Primitives
 internal import Registry
@@ -146,6 +147,15 @@ extension APIError {
     504, "Timeout",
     "Timeout: request did not complete within requested timeout - context deadline exceeded",
     Details())
+
+  /// The store is full. As with a kube-apiserver, the code is 500 and the message starts with etcd's.
+  static func storeFull(_ member: Member) -> APIError {
+    let cause =
+      member.status.errors.first
+      ?? "the request does not fit into the store's quota of \(member.configuration.quotaBytes) bytes: "
+      + member.configuration.fullStoreRemedy
+    return APIError(500, "InternalError", "etcdserver: mvcc: database space exceeded: \(cause)")
+  }
 
   /// Why the store took no write.
   init(_ error: ProposalError) {

@@ -8,6 +8,9 @@ struct ChangeWriter {
   private(set) var writer: AnswerWriter
   /// Whether a change has been told: of tables only the first one says the columns.
   var hasTold = false
+  /// Set if the watch starts before the oldest readable revision. It fails only if it would show a change from that
+  /// time, so that a quiet watch can resume.
+  var expired: (start: Revision, oldestReadable: Revision)?
   private let version: String
   private let selector: ObjectSelector
   private let events: SharedEvents
@@ -38,6 +41,9 @@ struct ChangeWriter {
     var gathered: Bytes = []
     for change in changes {
       guard let (kind, record) = try meaning(of: change) else { continue }
+      if let expired, change.revision.main <= expired.oldestReadable {
+        throw .expiredWatch(expired.start, oldest: expired.oldestReadable)
+      }
       let event = try events.encoded(kind, change.revision, writer, isFirst: !hasTold) {
         // What is gone is told as it was, at the revision at which it went.
         var object = StoredRecord(record)

@@ -66,6 +66,9 @@ final class ObjectListing: Sendable {
       case .notOlderThan(let asked): try check(asked)
       case .exactly(let asked):
         try check(asked)
+        if asked < call.context.oldestReadableRevision {
+          throw APIError(reading: .compacted, goesOn: options.start != nil)
+        }
         operation.revision = asked
       }
       let cursor: RangeCursor

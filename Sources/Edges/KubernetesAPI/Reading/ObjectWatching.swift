@@ -89,6 +89,8 @@ final class ObjectWatching: @unchecked Sendable {
       if let asked { call.afterReaching(asked, list) } else { call.afterReadBarrier(list) }
     } else if let asked, asked != .zero {
       revision = asked
+      let oldest = call.context.oldestReadableRevision
+      if asked < oldest { changes.expired = (asked, oldest) }
       follow()
     } else {
       call.afterReadBarrier {

@@ -41,6 +41,8 @@ final class ObjectTransaction: @unchecked Sendable {
   /// Where it is noted what the change waits for; nil: nobody wants to know.
   private let times: RequestTimes?
   private let completion: (Outcome) -> Void
+  /// Whether the store is full, and the write is repeated as a step of a deletion.
+  private var isCleanup = false
   /// Whether others wait for this one to take its addresses.
   private var hasTurn = false
   /// The namespace whose quotas this one may use up, while others wait for that; nil: it is held to none.
@@ -324,11 +326,12 @@ final class ObjectTransaction: @unchecked Sendable {
     hasTurn = false
     let number = endsTurn ? context.services.begin(plan) : nil
     context.member.propose(
-      .store(.transaction(transaction)), by: context.member.administrator
+      isCleanup ? .cleanup(transaction) : .store(.transaction(transaction)),
+      by: context.member.administrator
     ) { result, timings in
       self.threads.execute {
         if let timings { self.times?.add(timings) }
-        self.finish(plan, result, number)
+        self.finish(plan, current, result, number)
       }
     }
     // Whoever takes something next goes by what this one takes, and comes behind it.
@@ -345,7 +348,8 @@ final class ObjectTransaction: @unchecked Sendable {
 
   /// - Parameter number: by which the services' index knows what the plan takes.
   private func finish(
-    _ plan: WritePlan, _ result: Result<CommandResult, ProposalError>, _ number: Int?
+    _ plan: WritePlan, _ current: StoredRecord?, _ result: Result<CommandResult, ProposalError>,
+    _ number: Int?
   ) {
     if let number {
       let isWritten =
@@ -370,6 +374,11 @@ final class ObjectTransaction: @unchecked Sendable {
       }
       begin(.found(range.records.first.map(StoredRecord.init)))
     case .success(let other): fatalError("a transaction was answered with \(other)")
+    case .failure(.noSpace):
+      guard !isCleanup, context.member.level >= .timelines, write.isPartOfDeletion(of: current)
+      else { return end(.failure(.storeFull(context.member))) }
+      isCleanup = true
+      begin()
     case .failure(let error): end(.failure(APIError(error)))
     }
   }

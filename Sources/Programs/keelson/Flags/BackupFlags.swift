@@ -26,15 +26,13 @@ enum BackupFlags {
       dataDirectory: member.dataDirectory)
   }
 
-  private static func retention(_ text: String) throws(FlagError) -> BackupSettings.Retention {
-    if let count = Int(text), (0...1_000_000).contains(count) {
-      return count == 0 ? .all : .files(count)
-    }
-    guard let nanoseconds = GoDuration.nanoseconds(text), nanoseconds >= 1_000_000_000 else {
+  private static func retention(_ text: String) throws(FlagError) -> BackupRetention {
+    let seconds = GoDuration.nanoseconds(text).map { $0 / 1_000_000_000 }
+    guard let retention = BackupRetention(text, seconds: seconds) else {
       throw FlagError(
         description: "--backup-retention is \"\(text)\"; a number of files such as 28, or a time"
           + " such as 336h is expected")
     }
-    return .seconds(nanoseconds / 1_000_000_000)
+    return retention
   }
 }

@@ -175,11 +175,19 @@ extension FlagDefinition {
     works(
       "snapshot-count", .number, "10000", .storage,
       "Number of log entries that are applied before old entries are deleted. 0 means 10000."),
-    works("auto-compaction-mode", .text, "periodic", .storage, "\"periodic\" or \"revision\"."),
+    works(
+      "auto-compaction-mode", .text, "periodic", .storage,
+      "\"periodic\", \"revision\", or \"adaptive\": like periodic, but with less history if it would take"
+        + " more than a quarter of the quota. With --listen-kube-urls and no retention, it is adaptive."
+    ),
     works(
       "auto-compaction-retention", .text, "0", .storage,
       "How much history to keep: a time (a number without a unit means hours), or a number of"
-        + " revisions. 0 keeps everything."),
+        + " revisions. 0 keeps everything. In adaptive mode the default is 1h."),
+    works(
+      "kube-revision-window", .duration, "5m", .storage,
+      "How long the Kubernetes API serves a revision after a newer one was written. 0 serves all"
+        + " that are not compacted."),
     works(
       "wal-dir", .text, "", .storage,
       "Directory for the log. By default it is in the data directory."),
@@ -195,8 +203,8 @@ extension FlagDefinition {
     works("backup-interval", .duration, "6h", .backups, "Time between two backups."),
     works(
       "backup-retention", .text, "28", .backups,
-      "How many backups to keep, or for how long, such as 336h. 0 keeps all. The newest is never"
-        + " deleted."),
+      "How many backups to keep, or for how long, such as 336h. 0 keeps all. Backups of other"
+        + " timelines, and the newest one, are never deleted."),
   ]
 
   private static let transport = [
@@ -296,10 +304,13 @@ extension FlagDefinition {
     works("bcrypt-cost", .number, "10", .security, "Cost of the passwords' hashes, from 4 to 31."),
     works(
       "cors", .list, "*", .security,
-      "Origins of web pages that may use the client port, separated by commas. * allows all."),
+      "Origins of web pages that may use the client port, separated by commas. * allows all."
+        + " With --listen-kube-urls the default is none."),
     works(
       "host-whitelist", .list, "*", .security,
-      "Host names that HTTP requests without TLS may contain, separated by commas. * allows all."),
+      "Host names that HTTP requests without TLS may contain, separated by commas. * allows all."
+        + " With --listen-kube-urls the default is none besides IP addresses, localhost and the"
+        + " hosts of the member's own URLs."),
     works(
       "client-crl-file", .text, "", .security,
       "Revocation lists for client certificates, PEM or DER, one from each authority. A changed"

@@ -45,6 +45,8 @@ struct ServerSettings: Sendable {
   var automaticTLS: AutomaticTLS?
   /// How other members are met.
   var peers: PeerSettings
+  /// How long the Kubernetes API serves superseded revisions; nil: until they are compacted.
+  var revisionWindow: Duration?
   /// Full snapshots on a schedule; nil: none.
   var backups: BackupSettings?
   var keepalive = KeepalivePolicy()
@@ -73,6 +75,22 @@ struct ServerSettings: Sendable {
     try readStorage(values)
     backups = try BackupFlags.read(values, member)
     try readTransport(values)
+    readWebAccess(values)
+  }
+
+  /// etcd lets every web page use its gateway. With the Kubernetes API on, that would give the page the CA's key.
+  private mutating func readWebAccess(_ values: FlagValues) {
+    let isStrict = !kubernetesURLs.isEmpty
+    func allowed(_ flag: String) -> Set<String> {
+      isStrict && !values.isGiven(flag) ? [] : Set(values.list(flag))
+    }
+    api.access.isStrict = isStrict
+    api.access.origins = allowed("cors")
+    api.access.hosts = allowed("host-whitelist")
+    guard isStrict else { return }
+    let urls =
+      (clientURLs + httpURLs + kubernetesURLs).map(\.text) + member.clientURLs + member.peerURLs
+    api.access.hosts.formUnion(urls.compactMap { (try? MemberURL($0))?.host })
   }
 
   private mutating func readCluster(_ values: FlagValues) throws(FlagError) {
@@ -149,8 +167,19 @@ struct ServerSettings: Sendable {
     member.snapshotCount = snapshotCount == 0 ? 10_000 : UInt64(snapshotCount)
     member.requestBytes = Int(values.number("max-request-bytes"))
     member.syncsLog = !values.flag("unsafe-no-fsync")
-    member.autoCompaction = try autoCompaction(
-      values.text("auto-compaction-mode"), values.text("auto-compaction-retention"))
+    let mode = values.text("auto-compaction-mode")
+    member.autoCompaction = try autoCompaction(mode, values.text("auto-compaction-retention"))
+    // There is no kube-apiserver to compact the store of a member that serves the Kubernetes API.
+    if !values.isGiven("auto-compaction-retention"),
+      mode == "adaptive" || !values.list("listen-kube-urls").isEmpty
+    {
+      member.autoCompaction = .adaptive(seconds: 3_600)
+    }
+    let window = values.nanoseconds("kube-revision-window")
+    guard window >= 0 else {
+      throw FlagError(description: "--kube-revision-window must not be negative")
+    }
+    revisionWindow = window == 0 ? nil : .nanoseconds(window)
   }
 
   private func autoCompaction(
@@ -158,7 +187,7 @@ struct ServerSettings: Sendable {
   ) throws(FlagError) -> AutoCompaction {
     let number = Int64(retention)
     switch mode {
-    case "periodic":
+    case "periodic", "adaptive":
       let nanoseconds =
         number.map { Double($0) * 3_600e9 } ?? GoDuration.nanoseconds(retention).map(Double.init)
       // The upper bound is that of durations in Go, 292 years.
@@ -168,7 +197,8 @@ struct ServerSettings: Sendable {
             + " nor a duration such as 30m")
       }
       let seconds = Int64((nanoseconds / 1e9).rounded(.up))
-      return seconds == 0 ? .off : .periodic(seconds: seconds)
+      if seconds == 0 { return .off }
+      return mode == "periodic" ? .periodic(seconds: seconds) : .adaptive(seconds: seconds)
     case "revision":
       guard let number, number >= 0 else {
         throw FlagError(
@@ -177,7 +207,8 @@ struct ServerSettings: Sendable {
       return number == 0 ? .off : .revision(number)
     default:
       throw FlagError(
-        description: "--auto-compaction-mode is \"\(mode)\"; periodic or revision is expected")
+        description:
+          "--auto-compaction-mode is \"\(mode)\"; periodic, revision or adaptive is expected")
     }
   }
 
@@ -187,8 +218,6 @@ struct ServerSettings: Sendable {
     api.slowRequestNanoseconds = values.nanoseconds("warning-unary-request-duration")
     member.slowSyncNanoseconds = api.slowRequestNanoseconds
     api.servesGateway = values.flag("enable-grpc-gateway")
-    api.access.origins = Set(values.list("cors"))
-    api.access.hosts = Set(values.list("host-whitelist"))
     let progress = values.nanoseconds("watch-progress-notify-interval")
     if progress > 0 { member.watchProgressSeconds = max(1, progress / 1_000_000_000) }
     keepalive.minimumPingIntervalSeconds =

@@ -26,6 +26,9 @@ struct SnapshotRestore: AsyncParsableCommand {
       that is newer than the snapshot, you can keep revisions and history with \
       --bump-revision 0 --mark-compacted=false.
 
+      Credentials that were revoked after the snapshot was taken are valid again. The command \
+      lists what to repeat.
+
       Example:
         keelsonctl snapshot restore backup.db --data-dir ./data
         keelsonctl snapshot restore /var/lib/etcd --data-dir /var/lib/keelson
@@ -80,8 +83,10 @@ struct SnapshotRestore: AsyncParsableCommand {
 
   @Option(
     parsing: .unconditional,
-    help: ArgumentHelp("By how much to raise the revision.", valueName: "count"))
-  var bumpRevision = RestoreOptions().bumpRevision
+    help: ArgumentHelp(
+      "Raise the revision by exactly this much (default: above all earlier revisions).",
+      valueName: "count"))
+  var bumpRevision: Int64?
 
   @Flag(inversion: .prefixedNo, help: "Mark everything up to the new revision as compacted.")
   var markCompacted = RestoreOptions().marksCompacted
@@ -110,7 +115,21 @@ struct SnapshotRestore: AsyncParsableCommand {
       "restored \(result.records) records\(replayed) at revision \(result.revision) to"
         + " \(directory), "
         + "member \(result.member) of cluster \(result.cluster)\n")
+    if options.jumpsAtStart {
+      Output.writeError(
+        "note: the cluster raises the revision again at its first start, above that of earlier restores\n"
+      )
+    }
+    Output.writeError(Self.revocationWarning)
   }
+
+  private static let revocationWarning = """
+    warning: credentials that were revoked after this data was saved are valid again. Before clients connect, repeat:
+      - keelsonctl kube revoke, and keelsonctl kube rotate-token-key --keep 0
+      - deletions of ServiceAccounts, token Secrets and RBAC bindings, and changes of roles
+      - changes of etcd users, passwords and roles, and keelsonctl auth enable
+
+    """
 
   /// What is restored from.
   private func source() throws -> RestoreSource {
@@ -146,7 +165,7 @@ struct SnapshotRestore: AsyncParsableCommand {
     options.clusterToken = initialClusterToken
     options.logDirectory = walDir
     options.marksCompacted = markCompacted
-    guard bumpRevision >= 0 else {
+    guard bumpRevision ?? 0 >= 0 else {
       throw .badArguments("--bump-revision must not be negative")
     }
     options.bumpRevision = bumpRevision

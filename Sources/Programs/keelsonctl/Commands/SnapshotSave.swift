@@ -1,27 +1,49 @@
 internal import ArgumentParser
 internal import Glibc
+internal import Jobs
 internal import KeelsonClient
+internal import Primitives
 
 /// `keelsonctl snapshot save`
 struct SnapshotSave: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "save",
     abstract: "Saves the store of one endpoint to a file.",
-    usage: "keelsonctl snapshot save <filename>",
+    usage: "keelsonctl snapshot save <filename> | --backup-dir <dir> [--backup-retention <keep>]",
     discussion: """
       While the file is incomplete, its name is <filename>.<random>.part. There is no time limit, \
       unless you set --command-timeout.
 
+      With --backup-dir, the command takes the snapshot from the first endpoint that works, \
+      verifies it, names it by time, timeline and revision, and then deletes old backups of the \
+      same timeline.
+
       Example:
         keelsonctl snapshot save backup.db
+        keelsonctl snapshot save --backup-dir /var/backups/keelson --backup-retention 336h
       """)
 
   @Argument(help: ArgumentHelp("The file.", valueName: "filename"))
   var words: [String] = []
 
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp("Add a verified backup to this folder.", valueName: "dir"))
+  var backupDir: String?
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp(
+      "How many backups to keep, or for how long, such as 336h (default: all).", valueName: "keep"))
+  var backupRetention: String?
+
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
+    if let backupDir { return try await addBackup(to: backupDir) }
+    if backupRetention != nil {
+      throw Failure.badArguments("--backup-retention needs --backup-dir")
+    }
     guard words.count == 1 else {
       throw Failure.badArguments("snapshot save expects one argument")
     }
@@ -36,9 +58,7 @@ struct SnapshotSave: AsyncParsableCommand {
     let version: String
     do throws(KeelsonError) {
       version = try await session.client.saveSnapshot(
-        to: path,
-        timeout: global.connection.commandTimeout == nil
-          ? .unlimited : .after(session.settings.commandTimeout)
+        to: path, timeout: timeout(session)
       ) { meter.show($0) }
     } catch {
       meter.clear()
@@ -47,6 +67,54 @@ struct SnapshotSave: AsyncParsableCommand {
     meter.clear()
     Output.write("Snapshot saved at \(path)\n")
     if !version.isEmpty { Output.write("Server version \(version)\n") }
+  }
+
+  private func timeout(_ session: Session) -> Timeout {
+    global.connection.commandTimeout == nil ? .unlimited : .after(session.settings.commandTimeout)
+  }
+
+  private func addBackup(to folder: String) async throws {
+    guard words.isEmpty, !folder.isEmpty else {
+      throw Failure.badArguments("--backup-dir expects a folder, and no file name beside it")
+    }
+    let text = backupRetention ?? "0"
+    guard
+      let retention = BackupRetention(text, seconds: GoSyntax.duration(text)?.components.seconds)
+    else {
+      throw Failure.badArguments(
+        "--backup-retention \"\(text)\" is neither a number of files nor a duration such as 336h")
+    }
+    let session = try Session(global, tables: true)
+    var failures: [String] = []
+    for endpoint in session.settings.endpoints {
+      do {
+        let client = try session.settings.client(of: [endpoint])
+        let backup = try DownloadedBackup(in: folder)
+        let timeline = try await Self.timeline(of: client)
+        for try await chunk in client.snapshot(timeout: timeout(session)) {
+          try backup.write(chunk.bytes)
+        }
+        // A restore between the two calls would give the file the wrong identity.
+        let isSame = try await Self.timeline(of: client) == timeline
+        let saved = try backup.finish(timeline: isSame ? timeline : nil, retention: retention)
+        return Output.write(
+          "Snapshot saved at \(saved.path)\n"
+            + "Deleted \(saved.removed) old backups, and kept \(saved.foreign) of other timelines\n"
+        )
+      } catch let error as KeelsonError {
+        failures.append("\(endpoint): \(error.message)")
+      } catch let error as BackupFailure {
+        throw Failure(.inputOutput, error.description)
+      }
+    }
+    throw Failure(.interrupted, failures.joined(separator: "\n"))
+  }
+
+  private static func timeline(of client: StoreClient) async throws(KeelsonError) -> TimelineID? {
+    do throws(KeelsonError) { return try await client.timeline() } catch {
+      if error.code == .unimplemented { return nil }
+      throw error
+    }
   }
 }
 

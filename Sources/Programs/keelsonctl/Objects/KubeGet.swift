@@ -21,6 +21,7 @@ struct KubeGet: AsyncParsableCommand {
         keelsonctl kube get pods -A -l 'app in (web,db)' -o wide
         keelsonctl kube get pods --field-selector status.phase!=Running
         keelsonctl kube get configmap/settings -o yaml --revision 1200
+        keelsonctl kube get all -n shop --at 10m
         keelsonctl kube get nodes -o jsonpath='{.items[*].metadata.name}'
         keelsonctl kube get pods -o custom-columns=NODE:.spec.nodeName
         keelsonctl kube get pods -w
@@ -50,6 +51,13 @@ struct KubeGet: AsyncParsableCommand {
     parsing: .unconditional,
     help: ArgumentHelp("Show the objects as they were at this revision.", valueName: "revision"))
   var revision: Int64?
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp(
+      "Show the objects as they were this long ago (10m), or at this time (2026-01-31T12:00:00Z).",
+      valueName: "time"))
+  var at: String?
 
   @Option(
     parsing: .unconditional,
@@ -89,7 +97,12 @@ struct KubeGet: AsyncParsableCommand {
     let order = try orderOfObjects()
     try scope.check()
     if let revision, revision <= 0 { throw Failure.badArguments("--revision begins at 1") }
+    if revision != nil, at != nil {
+      throw Failure.badArguments("--revision and --at cannot be used together")
+    }
+    let time = try at.map { try PastTime($0) }
     let session = try Session(global)
+    let revision = try await time?.revision(in: session.client) ?? Revision(revision ?? 0)
     let catalogue = ObjectReader(KeelsonStore(client: session.client))
     let query = try await KubeQuery(words, command: "get", in: catalogue)
     try check(query, filter)
@@ -103,10 +116,10 @@ struct KubeGet: AsyncParsableCommand {
       var watch = ObjectWatch(
         client: session.client, catalogue: catalogue, request: query.requests[0], filter: filter,
         namespace: scope.namespace(of: query.requests[0].type), printer: ObjectPrinter(options))
-      try await watch.run(from: Revision(revision ?? 0), listsFirst: !watchOnly)
+      try await watch.run(from: revision, listsFirst: !watchOnly)
       return
     }
-    try await show(query, filter, catalogue, ObjectPrinter(options))
+    try await show(query, filter, catalogue, ObjectPrinter(options), at: revision)
   }
 
   private func orderOfObjects() throws(Failure) -> ObjectOrder? {
@@ -147,13 +160,13 @@ struct KubeGet: AsyncParsableCommand {
 
   private func show(
     _ query: KubeQuery, _ filter: ObjectFilter, _ catalogue: ObjectReader<KeelsonStore>,
-    _ printer: ObjectPrinter
+    _ printer: ObjectPrinter, at revision: Revision
   ) async throws {
     var printer = printer
     var missing: [String] = []
     var leftOut = 0
     // All kinds are shown as they are at the revision at which the first was read.
-    var revision = Revision(revision ?? 0)
+    var revision = revision
     for request in query.requests {
       let namespace = scope.namespace(of: request.type)
       if request.names.isEmpty {

@@ -11,8 +11,8 @@ struct KubeHistory: AsyncParsableCommand {
     usage: "keelsonctl kube history [options] <kind> <name> | <kind>/<name>",
     discussion: """
       The command shows all versions since the last compaction, the oldest first, and what \
-      changed between them. This also works for deleted objects. The time comes from the object \
-      itself: from metadata.managedFields, or from its creationTimestamp.
+      changed between them. This also works for deleted objects. The times are the leader's. \
+      If the store has none, as etcd, they come from the object's metadata.
 
       Example:
         keelsonctl kube history deployment web -n shop
@@ -62,7 +62,9 @@ struct KubeHistory: AsyncParsableCommand {
     var printer = VersionPrinter(
       style: style, type: type, keepsManagedFields: showManagedFields, now: WallClock.seconds)
     let history = ObjectHistory(client: session.client, key: key)
-    let compacted = try await history.each { printer.print($0) }
+    let compacted = try await history.each { version in
+      printer.print(version, writtenAt: try await history.seconds(of: version.revision))
+    }
     printer.finish()
     if printer.count == 0 {
       throw Failure(
@@ -103,7 +105,7 @@ struct ObjectHistory {
 
   /// Hands the versions out, oldest first, up to the one that is the newest at the beginning.
   /// - Returns: the revision up to which history is compacted; nil if nothing is missing.
-  func each(_ body: (ObjectVersion) throws -> Void) async throws -> Revision? {
+  func each(_ body: (ObjectVersion) async throws -> Void) async throws -> Revision? {
     let now = try await client.range(RangeRequest(.key(key)))
     let current = now.records.first
     do {
@@ -112,7 +114,7 @@ struct ObjectHistory {
     } catch let error as KeelsonError where error.code == .compacted {
       let compacted = error.compactRevision
       if let base = try await client.get(key, revision: compacted) {
-        try body(
+        try await body(
           ObjectVersion(
             change: .existing, revision: base.modRevision, number: base.version,
             record: StoredRecord(base)))
@@ -123,9 +125,18 @@ struct ObjectHistory {
     }
   }
 
+  /// When a revision was written, in Unix time; nil if the store does not know.
+  func seconds(of revision: Revision) async throws(KeelsonError) -> Int64? {
+    do throws(KeelsonError) { return try await client.time(of: revision)?.components.seconds } catch
+    {
+      if error.code == .unimplemented { return nil }
+      throw error
+    }
+  }
+
   private func follow(
     from revision: Revision, to last: Revision, _ current: KeyValue?,
-    _ body: (ObjectVersion) throws -> Void
+    _ body: (ObjectVersion) async throws -> Void
   ) async throws {
     if revision > last { return }
     var request = WatchRequest(.key(key), startRevision: revision)
@@ -140,7 +151,7 @@ struct ObjectHistory {
         if record.modRevision > last { return }
         let change: ObjectVersion.Change =
           event.kind == .delete ? .deleted : record.version == 1 ? .created : .modified
-        try body(
+        try await body(
           ObjectVersion(
             change: change, revision: record.modRevision, number: record.version,
             record: StoredRecord(record)))
@@ -167,10 +178,11 @@ private struct VersionPrinter {
     self.now = now
   }
 
-  mutating func print(_ version: ObjectVersion) {
+  mutating func print(_ version: ObjectVersion, writtenAt seconds: Int64?) {
     count += 1
     let object = version.change == .deleted ? nil : StoredObject(version.record, type: type)
-    let time = object?.stored.object?.changeTime(isFirst: version.number == 1)
+    let time =
+      seconds.map(Timestamp.text) ?? object?.stored.object?.changeTime(isFirst: version.number == 1)
     var text = ""
     if let object {
       text =

@@ -56,7 +56,7 @@ enum FlagTable {
     "ca", "san", "install", "participants", "instance", "source-wal-dir", "source-cacert",
     "source-cert",
     "source-key", "source-user", "source-password", "quiet", "cut-over-timeout",
-    "load", "duration", "keep",
+    "load", "duration", "keep", "at", "backup-dir", "backup-retention",
   ]
 
   /// Flags that take a value in one command and are switches in others.

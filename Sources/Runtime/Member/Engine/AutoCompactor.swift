@@ -1,63 +1,76 @@
 internal import Environment
+internal import MVCC
 internal import Primitives
 
-/// Which revisions to compact when nobody asks: etcd's two modes.
+/// Decides when the leader compacts, and up to which revision.
 ///
-/// Periodic: the revision of each tenth of an interval is noted, the interval being the retention
-/// or an hour, whichever is shorter; once a revision is older than the retention it is compacted,
-/// once an interval. Revision: every five minutes, all but the latest so many.
+/// Ages come from the replicated table of revision times, so restarts and leader changes postpone nothing.
 struct AutoCompactor {
-  private struct Sample {
-    var time: MonotonicTime
-    var revision: Revision
-  }
-
-  private static let revisionModeInterval = Duration.seconds(300)
-  private static let longestInterval: Int64 = 3_600
+  /// The wall clock is not trusted for a while after it has jumped ahead by more than this.
+  private static let clockStepMax = Duration.seconds(60)
+  /// How long a compaction by size may take before it is proposed again.
+  private static let retryInterval = Duration.seconds(1)
 
   private let mode: AutoCompaction
-  private var samples: [Sample] = []
-  private var nextLook: MonotonicTime
-  private var nextCompaction: MonotonicTime
-  private var lastCompacted = Revision.zero
+  private let quotaBytes: Int64
+  /// The earliest time for the next compaction by age or by count.
+  private var nextScheduled = MonotonicTime(nanoseconds: 0)
+  private var proposedBySize: (revision: Revision, retry: MonotonicTime)?
+  private var lastLook: (monotonic: MonotonicTime, wall: WallTime)?
 
-  init(_ mode: AutoCompaction, now: MonotonicTime) {
+  init(_ mode: AutoCompaction, quotaBytes: Int64) {
     self.mode = mode
-    nextLook = now
-    nextCompaction = now
-    switch mode {
-    case .off: break
-    case .periodic(let seconds): nextCompaction = now + .seconds(seconds)
-    case .revision: nextLook = now + Self.revisionModeInterval
-    }
+    self.quotaBytes = quotaBytes
   }
 
-  /// The revision to compact now, or nil. To be asked at least every second.
-  mutating func due(now: MonotonicTime, revision: Revision) -> Revision? {
-    guard mode != .off, now >= nextLook else { return nil }
+  /// The revision to compact now, or nil.
+  ///
+  /// - Parameter revisionAt: returns the newest revision that was written by a time.
+  mutating func due(
+    now: MonotonicTime, wallTime: WallTime, store: Store, revisionAt: (WallTime) -> Revision?
+  ) -> Revision? {
+    let interval: Int64
+    let revision: Revision?
     switch mode {
     case .off: return nil
     case .revision(let kept):
-      nextLook = now + Self.revisionModeInterval
-      return announce(Revision(revision.rawValue - kept))
-    case .periodic(let seconds):
-      let interval = Duration.seconds(min(seconds, Self.longestInterval))
-      nextLook = now + interval / 10
-      samples.append(Sample(time: now, revision: revision))
-      guard now >= nextCompaction else { return nil }
-      // The latest sample that is as old as the retention; older ones have served.
-      let limit = now + .seconds(-seconds)
-      guard let last = samples.lastIndex(where: { $0.time <= limit }) else { return nil }
-      let old = samples[last].revision
-      samples.removeFirst(last + 1)
-      nextCompaction = now + interval
-      return announce(old)
+      (interval, revision) = (300, Revision(store.currentRevision.rawValue - kept))
+    case .periodic(let seconds), .adaptive(let seconds):
+      postponeAfterClockStep(now, wallTime, by: seconds)
+      interval = min(seconds, mode.quotaCountsHistory ? 3_600 : 300)
+      revision = revisionAt(wallTime.earlier(by: .seconds(seconds)))
+    }
+    if now >= nextScheduled, let revision, revision > max(store.compactedRevision, Revision(1)) {
+      nextScheduled = now + .seconds(interval)
+      return revision
+    }
+    return mode.quotaCountsHistory ? nil : dueBySize(now: now, store: store)
+  }
+
+  /// After the clock has jumped ahead, all history looks old although it is not.
+  private mutating func postponeAfterClockStep(
+    _ now: MonotonicTime, _ wallTime: WallTime, by seconds: Int64
+  ) {
+    defer { lastLook = (now, wallTime) }
+    guard let lastLook else { return }
+    if wallTime.earlier(by: now - lastLook.monotonic + Self.clockStepMax) > lastLook.wall {
+      nextScheduled = now.later(bySeconds: seconds)
     }
   }
 
-  private mutating func announce(_ revision: Revision) -> Revision? {
-    guard revision > lastCompacted, revision.rawValue > 0 else { return nil }
-    lastCompacted = revision
+  /// History may take a quarter of the quota, and less if the live data leaves less. It always gets a sixteenth, because
+  /// watches and paginated lists fail without any.
+  private mutating func dueBySize(now: MonotonicTime, store: Store) -> Revision? {
+    let floor = store.compactedRevision
+    // The sizes are out of date until the last compaction has finished.
+    if store.finishedCompactRevision < floor { return nil }
+    if let last = proposedBySize, last.revision > floor, now < last.retry { return nil }
+    let live = store.liveBytes
+    let budget = min(quotaBytes / 4, max(quotaBytes / 16, quotaBytes - live))
+    guard store.logicalBytes - live > budget,
+      let revision = store.compactionRevision(keepingHistoryBytes: budget / 4 * 3), revision > floor
+    else { return nil }
+    proposedBySize = (revision, now + Self.retryInterval)
     return revision
   }
 }

@@ -2,6 +2,7 @@ internal import Engine
 internal import Environment
 internal import MVCC
 internal import Primitives
+internal import ReplicaCore
 internal import Synchronization
 internal import Telemetry
 
@@ -41,7 +42,8 @@ final class EngineThread: @unchecked Sendable {
     self.shared = shared
     self.clock = clock
     self.propose = propose
-    compactor = AutoCompactor(shared.configuration.autoCompaction, now: clock.now())
+    compactor = AutoCompactor(
+      shared.configuration.autoCompaction, quotaBytes: shared.configuration.quotaBytes)
   }
 
   /// Runs until the work's `stop`; then everything that was applied has been flushed, if the disk
@@ -74,9 +76,7 @@ final class EngineThread: @unchecked Sendable {
     periodic(now)
     shared.trimming.look(shared.store.heldBytes)
     shared.store.releaseValues()
-    if let revision = compactor.due(now: now, revision: shared.store.currentRevision) {
-      propose(revision)
-    }
+    proposeCompaction(now)
     if shared.store.unwrittenBytes > 0 {
       let begin = clock.now()
       guard feed() else { return false }
@@ -101,6 +101,15 @@ final class EngineThread: @unchecked Sendable {
         nanoseconds: (clock.now() - begin).saturatingNanoseconds)
     }
     return true
+  }
+
+  /// Only the leader decides: its compaction applies to all members.
+  private func proposeCompaction(_ now: MonotonicTime) {
+    guard shared.isLeading, shared.serves.load(ordering: .acquiring) else { return }
+    let revision = compactor.due(now: now, wallTime: clock.wallTime(), store: shared.store) {
+      [shared] in shared.history.revision(at: $0, current: shared.store.currentRevision)
+    }
+    if let revision { propose(revision) }
   }
 
   /// Leaves values to the engine where memory is short. Writes make them as quickly as this thread takes them away, or are
@@ -200,12 +209,14 @@ final class EngineThread: @unchecked Sendable {
       try shared.store.purgeAll { shared.engineWork.runPreparation() }
     }
     guard isPurged else { return false }
-    let floor = shared.store.finishedCompactRevision.rawValue
-    let step = max(50_000, floor / 64 + 1)
-    for from in stride(from: Int64(0), through: floor, by: Int64.Stride(step)) {
+    let floor = shared.store.finishedCompactRevision
+    // If the engine cannot be read, the reclaim below reports it.
+    let boundaries =
+      (try? OccupiedRevisions(shared.store.engine, through: floor))?
+      .boundaries(maxParts: 64, minRevisions: 50_000) ?? []
+    let last = StoreLayout.firstKey(Revision(min(floor.rawValue, .max - 50_000) + 50_000))
+    for (first, end) in zip([StoreLayout.firstKey(.zero)] + boundaries, boundaries + [last]) {
       if shared.engineWork.isStopping { return true }
-      let first = StoreLayout.firstKey(Revision(from))
-      let end = StoreLayout.firstKey(Revision(from + step))
       guard reclaim(.records, from: first, to: end) else { return false }
       shared.engineWork.runPreparation()
       guard feed() else { return false }

@@ -23,10 +23,19 @@ public struct RestoreOptions: Sendable {
   public var logDirectory: String?
   /// How far the revision jumps ahead, so that caches filled from a later state than the snapshot's
   /// do not take new writes for old ones (`--bump-revision`).
-  public var bumpRevision: Int64 = 1_000_000_000
+  ///
+  /// Nil: by `defaultBump` now, and, if the history is marked as compacted, above the revisions of all earlier restores
+  /// when the cluster starts.
+  public var bumpRevision: Int64?
   /// Marks everything up to the new revision as compacted, so that watches from before begin anew
   /// (`--mark-compacted`).
   public var marksCompacted = true
+
+  /// How far the revision is raised at once if `bumpRevision` is nil.
+  public static let defaultBump: Int64 = 1_000_000_000
+
+  /// Whether the revision jumps again when the cluster starts.
+  public var jumpsAtStart: Bool { bumpRevision == nil && marksCompacted }
 
   /// etcdutl's names and Keelson's care for caches.
   public init() {}
@@ -75,7 +84,7 @@ public struct RestoreResult: Hashable, Sendable {
   public var cluster: ClusterID
   /// The member.
   public var member: MemberID
-  /// The revision that the store begins with.
+  /// The revision in the new data directory.
   public var revision: Revision
   /// The number of records, without those of replayed commands.
   public var records = 0
@@ -118,6 +127,7 @@ extension DataDirectory {
         try restore(source, options, into: engine, &result)
         if !initial.isAlone { identity = initial.identity(content: try digest(of: engine)) }
         var batch = EngineBatch()
+        if options.jumpsAtStart { ClusterTable.forkTimeline(into: &batch) }
         let begin = put(
           beginning: initial.state(identity.cluster), at: result.revision, into: &batch)
         try engine.apply(batch)
@@ -170,7 +180,7 @@ extension DataDirectory {
         result.replayed = replay.count
       }
       let (bumped, overflow) = newest.rawValue.addingReportingOverflow(
-        max(0, options.bumpRevision))
+        max(0, options.bumpRevision ?? RestoreOptions.defaultBump))
       if overflow { throw MemberError.damaged(reason: "the revision cannot be raised that far") }
       result.revision = Revision(bumped)
       result.records = copy.count

@@ -37,6 +37,11 @@ public enum AutoCompaction: Hashable, Sendable {
   case periodic(seconds: Int64)
   /// Keeps this many of the latest revisions.
   case revision(Int64)
+  /// Like `periodic`, but keeps less if history takes too much space. History then does not count towards the quota.
+  case adaptive(seconds: Int64)
+
+  /// Whether old versions count towards the quota.
+  var quotaCountsHistory: Bool { if case .adaptive = self { false } else { true } }
 }
 
 /// What a member is started with. Durations are in milliseconds, sizes in bytes.
@@ -144,6 +149,13 @@ extension MemberConfiguration {
   /// timeouts.
   public var requestTimeout: Duration {
     patience + .milliseconds(2 * electionTimeoutMilliseconds)
+  }
+
+  /// What an operator can do when the quota is reached.
+  public var fullStoreRemedy: String {
+    autoCompaction.quotaCountsHistory
+      ? "delete data and compact the history (keelsonctl compaction), or raise --quota-backend-bytes"
+      : "delete data, or raise --quota-backend-bytes"
   }
 
   /// Raft's times, in heartbeats.

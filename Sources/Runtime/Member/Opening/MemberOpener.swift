@@ -70,6 +70,7 @@ struct MemberOpener {
       raft: configuration.raftSettings, seed: LinuxEntropy().next())
     settings.forwardTimeout = configuration.requestTimeout
     settings.instance = stored.instance
+    settings.quotaCountsHistory = configuration.autoCompaction.quotaCountsHistory
     // Later than for clients' writes: where all disks are as fast, the leader holds those back before.
     settings.unwrittenBytes = 3 * configuration.engineBacklogBytes
     do throws(ReplicaError) {
@@ -92,7 +93,8 @@ struct MemberOpener {
       source: store, progressInterval: .seconds(configuration.watchProgressSeconds))
     shared = SharedMemberState(
       configuration: configuration, id: identity.member, store: store, watches: watches,
-      cluster: replica.cluster, contacts: contacts, access: replica.access, trimming: trimming)
+      cluster: replica.cluster, contacts: contacts, access: replica.access,
+      history: replica.history, trimming: trimming)
   }
 
   /// What a person is told of what is stored, where no replica can be made of it.
@@ -161,7 +163,7 @@ struct MemberOpener {
   ) throws(ReplicaError) {
     var settings = settings
     settings.ignoresMembership = true
-    try ClusterTable.reduce(store.engine, to: settings.member)
+    try ClusterTable.reduce(store.engine, to: settings.member, lastIndex: log.lastIndex)
     let replica = try Replica(
       configuration: settings, log: log, store: store, engine: store.engine)
     var effects: [ReplicaEffect] = []

@@ -64,7 +64,7 @@ struct RestoreReplay {
         alarms.remove(Alarm(member: member, kind: kind))
       // The restored member is the only one of a new cluster.
       case .memberAttributes, .memberInstance, .memberPeerURLs, .membership, .issueToken,
-        .leaseExpire:
+        .leaseExpire, .timeMark, .startTimeline, .cleanup:
         break
       }
     }

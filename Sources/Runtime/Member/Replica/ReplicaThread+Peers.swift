@@ -145,6 +145,7 @@ extension ReplicaThread {
     }
     note(cluster)
     reportLostData(cluster, before)
+    shared.reportQuotaAlarm(wasRaised: before.hasAlarm(.noSpace))
     if cluster.hasAlarm(.corrupt, of: shared.id) {
       shared.isQuarantined.store(true, ordering: .releasing)
       shared.publishPosition(of: replica)

@@ -86,6 +86,7 @@ final class ReplicaThread: @unchecked Sendable {
   func start() throws(MemberError) {
     let now = clock.now()
     setHook()
+    replica.wallTime = clock.wallTime()
     replica.step(.start(now), into: &effects)
     for case .fatal(let line) in effects { throw .file(reason: line) }
     carryOut()
@@ -134,6 +135,7 @@ final class ReplicaThread: @unchecked Sendable {
   func turn(_ now: MonotonicTime) -> Bool {
     marks = ReplicaTurnTimes(taken: now)
     shared.queue.take(into: &contents)
+    replica.wallTime = clock.wallTime()
     if let flushed = contents.flushedIndex {
       replica.step(.engineFlushed(through: flushed), into: &effects)
     }

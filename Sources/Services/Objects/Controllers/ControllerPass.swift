@@ -154,6 +154,7 @@ struct ControllerPass {
       name: identity.name, subresource: part, body: body, patch: patch, options: options,
       kinds: kinds, at: moment.numbered(writes.count))
     write.isInternal = isServer && verb == .delete
+    write.isByController = true
     write.keepsVersion = true
     return write
   }

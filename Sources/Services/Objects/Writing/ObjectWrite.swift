@@ -37,6 +37,8 @@ public struct ObjectWrite: Sendable {
   var quotaCounter: QuotaCounter?
   /// Whether a server takes something out of its own store: neither policies nor webhooks have a say in that.
   public internal(set) var isInternal = false
+  /// Whether one of the built-in controllers makes the request.
+  var isByController = false
   /// Who knows what the requester may hand on to others; nil: everything.
   public var authority: (any AccessAuthority)?
   /// Reads the object of a record that `needs` asks for; nil if it cannot be read.
@@ -193,6 +195,14 @@ public struct ObjectWrite: Sendable {
   /// Whether it makes no difference what else is written at the same time: bindings may name roles that are not there yet.
   public var isIndependent: Bool {
     verb == .delete && !isAboutService || quotaCounter != nil || RoleIndex.follows(target.type)
+  }
+
+  /// Whether a full store must accept the write so that a deletion can finish: a deletion sets `deletionTimestamp`,
+  /// clients remove finalizers, and the garbage collector removes owner references.
+  public func isPartOfDeletion(of record: StoredRecord?) -> Bool {
+    guard let record else { return false }
+    return verb == .delete || subresource == "eviction" || isByController
+      || read(record)?[path: "metadata", "deletionTimestamp"]?.text != nil
   }
 
   private var isAboutService: Bool { target.kind == "/Service" }

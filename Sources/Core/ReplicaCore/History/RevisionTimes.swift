@@ -1,0 +1,147 @@
+package import Engine
+public import Environment
+public import Primitives
+
+/// When revisions were written, by the leader's wall clock.
+///
+/// The table is built from time marks in the log, so it is the same on all members and survives restarts. In the
+/// engine's meta table each span is `replica/time/FIRST` with the value `START END`, all 64 bits, big-endian.
+public struct RevisionTimes: Hashable, Sendable {
+  /// The revisions from `first` up to the next span's `first`, all proposed between `start` and `end`.
+  struct Span: Hashable, Sendable {
+    var first: Revision
+    var start: WallTime
+    var end: WallTime
+  }
+
+  /// How long a time mark is valid: the leader writes a new one before any later write.
+  static let resolutionNanoseconds: Int64 = 100_000_000
+  /// At this many spans, old ones are merged. Constant writes reach it after 109 minutes without a compaction.
+  static let spansMax = 65_536
+  /// A merged span is at most this fraction of its age long. That leaves at most 40,000 spans for any clock.
+  private static let agePerLength: Int64 = 1_024
+  private static let keyPrefix = Bytes("replica/time/".utf8)
+
+  /// Ascending by revision and by time. A span at revision 0 holds everything from before the first mark.
+  private(set) var spans: [Span] = []
+
+  /// An empty table.
+  public init() {}
+
+  /// Reads the table of an engine.
+  init(_ engine: any Engine) throws(ReplicaError) {
+    var isDamaged = false
+    do throws(EngineError) {
+      try engine.scan(.meta, from: Self.keyPrefix, to: KeyRange.prefix(Self.keyPrefix).end) {
+        key, value in
+        var reader = ByteReader(Bytes(key.dropFirst(Self.keyPrefix.count)) + value)
+        let span = try? Span(
+          first: Revision(reader.readBigEndian()),
+          start: WallTime(nanoseconds: reader.readBigEndian()),
+          end: WallTime(nanoseconds: reader.readBigEndian()))
+        if let span, reader.isAtEnd { spans.append(span) } else { isDamaged = true }
+        return !isDamaged
+      }
+    } catch { throw .engine("\(error)") }
+    if isDamaged { throw .unreadableClusterState }
+  }
+
+  /// The newest revision known to be written by `time`, given the store's `current` one. Cost: O(log n).
+  ///
+  /// The result may be compacted. It is nil if `time` is before the first mark.
+  public func revision(at time: WallTime, current: Revision) -> Revision? {
+    if spans.isEmpty { return nil }
+    let later = firstSpan { $0.end > time }
+    if later == spans.count { return current }
+    let revision = Revision(spans[later].first.rawValue - 1)
+    return revision > .zero ? min(revision, current) : nil
+  }
+
+  /// The earliest time for which `revision(at:current:)` includes a revision; nil if no mark precedes it, or if it is
+  /// compacted. Cost: O(log n).
+  public func time(of revision: Revision) -> WallTime? {
+    let next = firstSpan { $0.first > revision }
+    return next > 0 && spans[next - 1].first > .zero ? spans[next - 1].end : nil
+  }
+
+  /// The index of the first span that satisfies a condition which, once true, stays true.
+  private func firstSpan(where holds: (Span) -> Bool) -> Int {
+    var (low, high) = (0, spans.count)
+    while low < high {
+      let middle = (low + high) / 2
+      if holds(spans[middle]) { high = middle } else { low = middle + 1 }
+    }
+    return low
+  }
+
+  /// Whether a write at `now` needs a new mark.
+  static func needsMark(at now: WallTime, last: WallTime?) -> Bool {
+    guard let last else { return true }
+    return now < last || now.nanoseconds - resolutionNanoseconds >= last.nanoseconds
+  }
+
+  /// Records that the revisions after `revision` were proposed at `time`, and adds the engine's changes to `batch`.
+  package mutating func mark(
+    _ time: WallTime, after revision: Revision, into batch: inout EngineBatch
+  ) {
+    let latest = Int64.max - Self.resolutionNanoseconds
+    let time = WallTime(nanoseconds: min(max(0, time.nanoseconds), latest))
+    if spans.isEmpty { append(Span(first: .zero, start: time, end: time), &batch) }
+    // A span without revisions is overwritten below.
+    if spans.last?.first == revision.next { spans.removeLast() }
+    // The clock went back. Earlier revisions cannot be younger than this mark, or they would never expire.
+    let future = firstSpan { $0.end > time }
+    if future < spans.count {
+      let merged = Span(
+        first: spans[future].first, start: min(spans[future].start, time), end: time)
+      for span in spans[(future + 1)...] { batch.delete(.meta, key: Self.key(span)) }
+      spans.removeSubrange(future...)
+      append(merged, &batch)
+    }
+    let end = WallTime(nanoseconds: time.nanoseconds + Self.resolutionNanoseconds)
+    append(Span(first: revision.next, start: time, end: end), &batch)
+    if spans.count >= Self.spansMax { thin(now: time, &batch) }
+  }
+
+  /// Drops the spans that hold only revisions below the compaction floor.
+  mutating func compact(_ floor: Revision, into batch: inout EngineBatch) {
+    let count = max(0, firstSpan { $0.first > floor } - 1)
+    for span in spans[..<count] { batch.delete(.meta, key: Self.key(span)) }
+    spans.removeFirst(count)
+  }
+
+  /// Merges neighbours, so that the precision of a time is proportional to its age.
+  private mutating func thin(now: WallTime, _ batch: inout EngineBatch) {
+    var rest = spans[...]
+    spans = []
+    while var span = rest.popFirst() {
+      let unmerged = span
+      while span.first > .zero, rest.count > 1, let next = rest.first,
+        next.end.nanoseconds - span.start.nanoseconds
+          <= max(
+            Self.resolutionNanoseconds, (now.nanoseconds - next.end.nanoseconds) / Self.agePerLength
+          )
+      {
+        span.end = next.end
+        batch.delete(.meta, key: Self.key(next))
+        rest.removeFirst()
+      }
+      if span == unmerged { spans.append(span) } else { append(span, &batch) }
+    }
+  }
+
+  private mutating func append(_ span: Span, _ batch: inout EngineBatch) {
+    spans.append(span)
+    var value = ByteWriter(capacity: 16)
+    value.appendBigEndian(span.start.nanoseconds)
+    value.appendBigEndian(span.end.nanoseconds)
+    batch.put(.meta, key: Self.key(span), value: value.bytes)
+  }
+
+  private static func key(_ span: Span) -> Bytes {
+    var key = ByteWriter(capacity: keyPrefix.count + 8)
+    key.append(keyPrefix)
+    key.appendBigEndian(span.first.rawValue)
+    return key.bytes
+  }
+}

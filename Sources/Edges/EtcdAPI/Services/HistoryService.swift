@@ -1,0 +1,39 @@
+internal import Environment
+internal import HTTPTransport
+internal import Member
+internal import Primitives
+internal import ReplicaCore
+internal import SwiftProtobuf
+
+/// `keelson.v1.History`: the store's timeline, and the times of its revisions.
+struct HistoryService: Sendable {
+  let context: APIContext
+
+  func register(in router: inout CallRouter) {
+    router.unary("/keelson.v1.History/Timeline", timeline)
+    router.unary("/keelson.v1.History/RevisionAt", revision)
+    router.unary("/keelson.v1.History/TimeOf", time)
+  }
+
+  private func timeline(_ request: Google_Protobuf_Empty, _ call: ServerCall) {
+    call.answer(Google_Protobuf_UInt64Value(context.member.timeline?.rawValue ?? 0))
+  }
+
+  private func revision(_ request: Google_Protobuf_Timestamp, _ call: ServerCall) {
+    let nanoseconds = Int128(request.seconds) * 1_000_000_000 + Int128(request.nanos)
+    let time = WallTime(nanoseconds: Int64(clamping: nanoseconds))
+    context.member.linearizableRead { result in
+      call.execute {
+        if case .failure(let error) = result { return call.finish(CallStatus(error)) }
+        call.answer(Google_Protobuf_Int64Value(context.member.revision(at: time)?.rawValue ?? 0))
+      }
+    }
+  }
+
+  private func time(_ request: Google_Protobuf_Int64Value, _ call: ServerCall) {
+    let nanoseconds = context.member.time(of: Revision(request.value))?.nanoseconds ?? 0
+    call.answer(
+      Google_Protobuf_Timestamp(
+        seconds: nanoseconds / 1_000_000_000, nanos: Int32(nanoseconds % 1_000_000_000)))
+  }
+}

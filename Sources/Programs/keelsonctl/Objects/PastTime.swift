@@ -1,0 +1,50 @@
+internal import Glibc
+internal import KeelsonClient
+internal import Primitives
+internal import Registry
+
+/// The value of `--at`: a duration before now, or an RFC 3339 time.
+struct PastTime {
+  private let text: String
+  /// The time since the start of 1970.
+  let time: Duration
+
+  /// - Parameter now: the time since the start of 1970.
+  init(_ text: String, now: Duration = PastTime.now) throws(Failure) {
+    self.text = text
+    if let age = GoSyntax.duration(text), age >= .zero {
+      time = now - age
+    } else if let seconds = Timestamp.seconds(text) {
+      guard .seconds(seconds) <= now else { throw .badArguments("--at \(text) is in the future") }
+      // A whole second includes all of its changes, so that a time from `kube history` shows that version.
+      let digits = text.dropFirst(19).prefix { $0 == "." || $0.isNumber }
+      let fraction = digits.isEmpty ? nil : GoSyntax.duration("0\(digits)s")
+      time = .seconds(seconds) + (fraction ?? .nanoseconds(999_999_999))
+    } else {
+      throw .badArguments(
+        "--at \"\(text)\" is neither a duration such as 10m nor a time such as 2026-01-31T12:00:00Z"
+      )
+    }
+  }
+
+  /// The revision that was current at this time.
+  func revision(in client: StoreClient) async throws -> Revision {
+    let tooOld = Failure(.error, "--at \(text): the store's history does not reach back that far")
+    do {
+      guard let revision = try await client.revision(at: time) else { throw tooOld }
+      // A compacted revision fails here, where the error can name the time.
+      _ = try await client.get(Bytes("/registry/".utf8), revision: revision)
+      return revision
+    } catch let error as KeelsonError where error.code == .compacted {
+      throw tooOld
+    } catch let error as KeelsonError where error.code == .unimplemented {
+      throw Failure(.error, "--at: the server does not record times; use --revision")
+    }
+  }
+
+  private static var now: Duration {
+    var time = timespec()
+    unsafe clock_gettime(CLOCK_REALTIME, &time)
+    return .seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)
+  }
+}

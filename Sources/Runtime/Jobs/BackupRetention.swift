@@ -1,0 +1,46 @@
+internal import Primitives
+
+/// Which older backups are kept when a new one has been verified.
+public enum BackupRetention: Hashable, Sendable {
+  /// All of them.
+  case all
+  /// This many, the new one included.
+  case files(Int)
+  /// Those of the last so many seconds.
+  case seconds(Int64)
+
+  /// Backups that expire by age at once. A clock that is far ahead, or a long downtime, must not cost all of them.
+  static let expiredAtOnce = 2
+
+  /// Parses a number of files, where 0 means all, or a duration of at least a second.
+  /// - Parameter seconds: `text` as a duration; nil if it is none.
+  public init?(_ text: String, seconds: Int64?) {
+    if let count = Int(text), (0...1_000_000).contains(count) {
+      self = count == 0 ? .all : .files(count)
+    } else if let seconds, seconds >= 1 {
+      self = .seconds(seconds)
+    } else {
+      return nil
+    }
+  }
+
+  /// The backups to delete now that `new` is verified.
+  ///
+  /// Only a backup of the same timeline, at the same or a lower revision, is superseded by the new one. Revisions give
+  /// the order, because the clock may have been wrong.
+  func expired(among backups: [BackupName], after new: BackupName) -> [BackupName] {
+    guard let timeline = new.timeline else { return [] }
+    func order(_ backup: BackupName) -> (Revision, Int64) {
+      (backup.revision, backup.time > new.time ? .min : backup.time)
+    }
+    let older = backups.filter {
+      $0.timeline == timeline && $0.revision <= new.revision && $0 != new
+    }.sorted { order($0) < order($1) }
+    return switch self {
+    case .all: []
+    case .files(let count): older.dropLast(max(0, count - 1))
+    case .seconds(let seconds):
+      Array(older.filter { $0.time < new.time - seconds }.prefix(Self.expiredAtOnce))
+    }
+  }
+}

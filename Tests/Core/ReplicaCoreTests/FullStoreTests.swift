@@ -1,0 +1,54 @@
+import MVCC
+import Primitives
+import ReplicaCore
+import Testing
+
+@Suite("A store near its quota")
+struct FullStoreTests {
+  private let group: ReplicaGroup
+
+  init() throws { group = try ReplicaGroup(1) }
+
+  private func start(countsHistory: Bool) throws {
+    group.configure = {
+      $0.quotaBytes = 100_000
+      $0.quotaCountsHistory = countsHistory
+    }
+    group.crash(group.machines[0])
+    try group.start(group.machines[0])
+  }
+
+  private func put(_ key: UInt8, bytes: Int = 30_000) -> PutOperation {
+    PutOperation(key: [key], value: Bytes(repeating: 0, count: bytes))
+  }
+
+  private func refusal(of command: Command) -> ProposalError? {
+    let machine = group.machines[0]
+    let id = group.propose(command, at: machine)
+    switch machine.answers[id] {
+    case .success: return nil
+    case .failure(let error): return error
+    case nil: return .timeout
+    }
+  }
+
+  @Test("refuses updates of one key only if history counts", arguments: [true, false])
+  func history(countsHistory: Bool) throws {
+    try start(countsHistory: countsHistory)
+    let refusals = (0..<10).compactMap { _ in refusal(of: .store(.put(put(1)))) }
+    #expect(refusals == (countsHistory ? Array(repeating: .noSpace, count: 7) : []))
+  }
+
+  @Test("accepts cleanup transactions under the alarm, up to a bound")
+  func cleanup() throws {
+    try start(countsHistory: false)
+    #expect((1...4).map { refusal(of: .store(.put(put($0)))) } == [nil, nil, nil, .noSpace])
+    var transaction = TransactionOperation()
+    transaction.success = [.put(put(1, bytes: 1 << 20))]
+    #expect(refusal(of: .store(.transaction(transaction))) == .noSpace)
+    let refusals = (0..<16).map { _ in refusal(of: .cleanup(transaction)) }
+    #expect(refusals == Array(repeating: nil, count: 15) + [.noSpace])
+    #expect(refusal(of: .store(.deleteRange(DeleteRangeOperation(KeyRange([1]))))) == nil)
+    #expect(refusal(of: .store(.put(put(4)))) == nil)
+  }
+}

@@ -1,0 +1,131 @@
+import Engine
+import Environment
+import MVCC
+import Primitives
+import Raft
+import Testing
+
+@testable import ReplicaCore
+
+@Suite("Timelines and time marks in a cluster")
+struct TimelineTests {
+  private static let put = Command.store(.put(PutOperation(key: [1], value: [2])))
+
+  private static func time(_ seconds: Int64) -> WallTime {
+    WallTime(nanoseconds: (1_800_000_000 + seconds) * 1_000_000_000)
+  }
+
+  @Test("are the same on all members, and survive the loss of power and a new leader")
+  func replicated() throws {
+    let group = try ReplicaGroup(3)
+    group.wallTime = Self.time(0)
+    try group.settle()
+    let timeline = try #require(group.leader?.replica?.history.timeline)
+    for second in 1...3 as ClosedRange<Int64> {
+      group.wallTime = Self.time(10 * second)
+      group.propose(Self.put, at: try #require(group.leader))
+      group.tick()
+      if second == 2 { _ = try group.machines[0].replica?.store.flush() }
+      for machine in group.machines { group.crash(machine) }
+      for machine in group.machines { try group.start(machine) }
+      try group.settle()
+    }
+    for machine in group.machines {
+      let replica = try #require(machine.replica)
+      #expect(replica.history.timeline == timeline)
+      let found = [5, 15, 25, 35].map {
+        replica.history.revision(at: Self.time($0), current: replica.store.currentRevision)
+      }
+      #expect(found == [1, 2, 3, 4].map { Revision($0) })
+    }
+  }
+
+  @Test("cost one entry in 100 ms of writes, and none while the store is idle")
+  func cost() throws {
+    let group = try ReplicaGroup(3)
+    group.wallTime = Self.time(0)
+    try group.settle()
+    let leader = try #require(group.leader)
+    let before = try #require(leader.replica?.appliedIndex)
+    for second in 1...20 as ClosedRange<Int64> {
+      group.wallTime = Self.time(second)
+      group.tick()
+    }
+    #expect(leader.replica?.appliedIndex == before)
+    for _ in 0..<5 { group.propose(Self.put, at: leader) }
+    #expect(leader.replica?.appliedIndex.rawValue == before.rawValue + 6)
+  }
+
+  @Test("are not written while a member of an older release may read the log")
+  func olderLevel() throws {
+    let group = try ReplicaGroup(3, level: .instances)
+    group.wallTime = Self.time(0)
+    try group.settle()
+    let leader = try #require(group.leader)
+    let replica = try #require(leader.replica)
+    let before = replica.appliedIndex
+    group.wallTime = Self.time(10)
+    group.propose(Self.put, at: leader)
+    #expect(replica.appliedIndex == before.next && replica.history.timeline == nil)
+    // The member's own estimates stand in for the marks.
+    #expect(replica.history.revision(at: Self.time(5), current: Revision(2)) == Revision(1))
+    #expect(try RevisionTimes(leader.engine).spans.isEmpty)
+    for machine in group.machines {
+      let attributes = Command.memberAttributes(
+        machine.id, name: "m", clientURLs: [], level: .timelines)
+      group.propose(attributes, at: leader)
+    }
+    #expect(replica.history.timeline != nil)
+    #expect(replica.store.currentRevision == Revision(2))
+  }
+
+  @Test("after a restore, no read is served before the revision has jumped")
+  func fork() throws {
+    let group = try ReplicaGroup(3)
+    for machine in group.machines {
+      group.crash(machine)
+      var batch = EngineBatch()
+      ClusterTable.forkTimeline(into: &batch)
+      try machine.engine.apply(batch)
+      try machine.engine.flush()
+      try group.start(machine)
+    }
+    // Without a clock the leader cannot choose the revision yet.
+    try group.settle()
+    let reads = group.machines.map { group.request(at: $0, ReplicaRequest.read) }
+    group.tick()
+    #expect(group.machines.allSatisfy { $0.answers.isEmpty })
+    group.wallTime = Self.time(0)
+    group.tick(2)
+    let jump = Revision(1_800_000_000_000_000)
+    for (machine, read) in zip(group.machines, reads) {
+      #expect(throws: Never.self) { try #require(machine.answers[read]).get() }
+      #expect(machine.replica?.store.currentRevision == jump)
+      #expect(machine.replica?.store.compactedRevision == jump)
+    }
+    // The jump is replayed, and does not happen a second time.
+    group.wallTime = Self.time(60)
+    for machine in group.machines { group.crash(machine) }
+    for machine in group.machines { try group.start(machine) }
+    try group.settle()
+    #expect(group.machines.allSatisfy { $0.replica?.store.currentRevision == jump })
+  }
+
+  @Test("a forced new cluster forks although its log still has the start of the old timeline")
+  func forced() throws {
+    let group = try ReplicaGroup(3)
+    group.wallTime = Self.time(0)
+    try group.settle()
+    let machine = group.machines[0]
+    let old = try #require(machine.replica?.history.timeline)
+    let last = try #require(machine.replica?.appliedIndex)
+    for machine in group.machines { group.crash(machine) }
+    try ClusterTable.reduce(machine.engine, to: machine.id, lastIndex: last)
+    group.wallTime = Self.time(1)
+    try group.start(machine)
+    let replica = try #require(machine.replica)
+    #expect(replica.servesReadsAlone)
+    #expect(replica.history.timeline != nil && replica.history.timeline != old)
+    #expect(replica.store.currentRevision == Revision(1_800_000_001_000_000))
+  }
+}
