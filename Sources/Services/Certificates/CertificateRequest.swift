@@ -6,45 +6,54 @@ public import Primitives
 public final class CertificateRequest {
   let pointer: OpaquePointer
 
-  /// Reads a request in PEM.
-  /// - Throws: for what is none, and where it is not signed with its own key.
+  /// Reads a request from a text that is exactly one PEM block, so that no other reader can see a different request.
+  /// - Throws: for any other text, and where the request is not signed with its own key.
   /// - Cost: a signature to verify, a tenth of a millisecond.
   public init(pem: Bytes) throws(CertificateError) {
-    let request = unsafe PEMText.read(pem) { bio in
-      unsafe PEM_read_bio_X509_REQ(bio, nil, nil, nil)
+    guard let block = PEMBlock(only: pem), block.type == "CERTIFICATE REQUEST" else {
+      throw CertificateError(
+        "must be exactly one PEM block of type CERTIFICATE REQUEST, without headers or other text")
+    }
+    defer { ERR_clear_error() }
+    let request = unsafe block.bytes.withUnsafeBufferPointer { bytes in
+      var start = bytes.baseAddress
+      return unsafe d2i_X509_REQ(nil, &start, bytes.count)
     }
     guard let request = unsafe request else {
       throw CertificateError("there is no certificate request in it")
     }
     unsafe pointer = request
-    defer { ERR_clear_error() }
+    // Go refuses trailing data, so kubectl could not show such a request.
+    guard unsafe i2d_X509_REQ(request, nil) == block.bytes.count else {
+      throw CertificateError("the PEM block is not exactly one request in DER")
+    }
     guard let key = unsafe X509_REQ_get0_pubkey(request), unsafe X509_REQ_verify(request, key) == 1
     else { throw CertificateError("the request is not signed with its own key") }
   }
 
   deinit { unsafe X509_REQ_free(pointer) }
 
-  /// The first common name of its subject: the user.
-  public var commonName: String? {
-    let subject = unsafe X509_REQ_get_subject_name(pointer)
-    return unsafe SubjectText.text(
-      at: X509_NAME_get_index_by_NID(subject, NID_commonName, -1), of: subject)
-  }
+  /// The common name of its subject: the user. Of several it is the last one, as in Go.
+  public var commonName: String? { subject(NID_commonName).last }
 
   /// The organizations of its subject: for Kubernetes the groups that the user is in.
-  public var organizations: [String] {
+  public var organizations: [String] { subject(NID_organizationName) }
+
+  private func subject(_ attribute: Int32) -> [String] {
     let subject = unsafe X509_REQ_get_subject_name(pointer)
-    var organizations: [String] = []
-    var place: Int32 = -1
+    var values: [String] = []
+    var index: Int32 = -1
     while true {
-      place = unsafe X509_NAME_get_index_by_NID(subject, NID_organizationName, place)
-      if place < 0 { return organizations }
-      if let text = unsafe SubjectText.text(at: place, of: subject) { organizations.append(text) }
+      index = unsafe X509_NAME_get_index_by_NID(subject, attribute, index)
+      if index < 0 { return values }
+      if let text = unsafe SubjectText.text(at: index, of: subject) { values.append(text) }
     }
   }
 
   /// The names that it asks for beside its subject.
   public var alternativeNames: [AlternativeName] {
+    // libcrypto would fall back to Microsoft's attribute for extensions, which kubectl does not show.
+    guard unsafe X509_REQ_get_attr_by_NID(pointer, NID_ext_req, -1) >= 0 else { return [] }
     let extensions = unsafe X509_REQ_get_extensions(pointer)
     defer {
       while let entry = unsafe OPENSSL_sk_pop(extensions) {

@@ -18,7 +18,7 @@ struct SigningRequestTests {
     -----END CERTIFICATE REQUEST-----
     """
   /// Eve's, who wants to be in system:masters.
-  private static let eve = """
+  static let eve = """
     -----BEGIN CERTIFICATE REQUEST-----
     MIHxMIGZAgEAMDcxDjAMBgNVBAoMBXN0YWZmMRcwFQYDVQQKDA5zeXN0ZW06bWFz
     dGVyczEMMAoGA1UEAwwDZXZlMFkwEwYHKoZIzj0CAQYIKoZIzj0DAQcDQgAEXg6B
@@ -73,6 +73,61 @@ struct SigningRequestTests {
     #expect(try refusal(broken).contains("spec.request: Invalid value: "))
     // Others decide themselves whom they make what.
     #expect(try refusal(Self.eve, signer: "example.com/s") == "")
+  }
+
+  @Test("are refused unless the text is exactly one PEM block")
+  func oneBlock() throws {
+    func refusal(_ text: String) throws -> String? {
+      var server = ObjectServer()
+      return server.post(try yaml(Self.request(text, signer: "example.com/s"))).refusal?.message
+    }
+    let (jane, eve) = (Self.jane, Self.eve)
+    for text in [
+      "\u{feff}\(eve)\n\(jane)", "\(eve)\n\(jane)", "text\n\(jane)", "\n\(jane)", "\(jane)\ntext",
+      eve.replacing("CERTIFICATE", with: "NEW CERTIFICATE") + "\n" + jane,
+      jane.replacing("-----\nMIHY", with: "-----\nKey: value\n\nMIHY"),
+      jane.replacing("ee8\n", with: "ee8AAAA\n"),
+    ] {
+      #expect(try refusal(text)?.contains("spec.request: Invalid value: ") == true, "\(text)")
+    }
+    #expect(try refusal(jane.replacing("\n", with: "\r\n") + " \n\n") == nil)
+  }
+
+  @Test("have the common name and the alternative names that kubectl shows")
+  func sameNames() throws {
+    // CN=first, CN=last, and the name hidden.example in Microsoft's attribute for extensions.
+    let text = """
+      -----BEGIN CERTIFICATE REQUEST-----
+      MIIBBzCBrgIBADAfMQ4wDAYDVQQDDAVmaXJzdDENMAsGA1UEAwwEbGFzdDBZMBMG
+      ByqGSM49AgEGCCqGSM49AwEHA0IABO6EuDBxXdVZzEHjpsPp+ypn9ETMUxZd4jRV
+      QtzTUvd7d2EFdvt3wem/QVUauUzwlVUF1ST7JuM9Wxw/81yvbTSgLTArBgorBgEE
+      AYI3AgEOMR0wGzAZBgNVHREEEjAQgg5oaWRkZW4uZXhhbXBsZTAKBggqhkjOPQQD
+      AgNIADBFAiAgE0ArjfJDJxn6QbwTuQ3IumyCeX1m6mRB8o1iruTtjQIhAOohH4II
+      n0ulC8+7MUA3SvziD70Rfrvm+Pvt1oNQUyFQ
+      -----END CERTIFICATE REQUEST-----
+      """
+    let request = try CertificateRequest(pem: Bytes(text.utf8))
+    #expect(request.commonName == "last")
+    #expect(request.alternativeNames.isEmpty)
+  }
+
+  @Test("take only certificates that Go can read as their result")
+  func certificates() throws {
+    let made = try CertificateIssuer.makeAuthority(commonName: "ca", validSeconds: 60)
+    let (certificate, key) = (text(made.certificate), text(made.privateKey))
+    for (sent, complaint) in [
+      ("text\n\(certificate)text\n\(certificate)", nil),
+      ("\u{feff}" + certificate, "at least one CERTIFICATE"),
+      (certificate + key, "only CERTIFICATE PEM blocks"),
+      (certificate.replacing("-----\nM", with: "-----\nKey: value\n\nM"), "no PEM block headers"),
+      (certificate + Self.jane.replacing(" REQUEST", with: ""), "malformed"),
+    ] as [(String, String?)] {
+      var server = ObjectServer()
+      _ = server.post(try yaml(Self.request(Self.jane)))
+      let status = Value.object(["certificate": .string(Base64.encoded(Bytes(sent.utf8)))])
+      let refusal = try Self.put("status", status, on: &server)
+      #expect(complaint.map { refusal?.contains($0) == true } ?? (refusal == nil), "\(sent)")
+    }
   }
 
   @Test("are approved through their own part alone, by those who may")
@@ -214,14 +269,16 @@ struct SigningRequestTests {
     #expect(try cluster.get(request) == nil)
   }
 
-  @Test("that came in by another door make no administrator either")
-  func otherDoor() throws {
+  @Test(
+    "that were stored through the etcd API are checked by the signer",
+    arguments: [eve, "\u{feff}\(jane)\n\(jane)"])
+  func otherDoor(request sent: String) throws {
     var cluster = try Self.cluster()
     let request = try cluster.create(Self.request(Self.jane))
     try Self.decide("Approved", request, in: &cluster)
     let key = Bytes("/registry/certificatesigningrequests/r".utf8)
     let stored = try #require(try cluster.get(request))
-    let spec = stored["spec"]?.with("request", .string(Base64.encoded(Bytes(Self.eve.utf8))))
+    let spec = stored["spec"]?.with("request", .string(Base64.encoded(Bytes(sent.utf8))))
     cluster.store.put(key, stored.with("spec", spec).json)
     try cluster.settle()
     let failed = SigningRequest(try #require(try cluster.get(request)))

@@ -1,4 +1,5 @@
 internal import Certificates
+internal import Primitives
 internal import Registry
 
 /// What a `CertificateSigningRequest` may say beyond its fields, and who may decide what about it.
@@ -88,14 +89,24 @@ enum SigningRequestRules {
       errors.append(
         .forbidden("status.certificate", "updates may not modify existing certificate content"))
     } else if before.certificate != after.certificate,
-      CertificateIssuer.end(of: after.certificate) == nil
+      let complaint = complaint(aboutCertificates: after.certificate)
     {
-      errors.append(
-        .invalid(
-          "status.certificate", "<certificate data>",
-          "must contain at least one CERTIFICATE PEM block"))
+      errors.append(.invalid("status.certificate", "<certificate data>", complaint))
     }
     return errors
+  }
+
+  /// Why a text is no chain of certificates. The messages about PEM are those of a kube-apiserver.
+  private static func complaint(aboutCertificates text: Bytes) -> String? {
+    let blocks = PEMBlock.all(in: text)
+    for block in blocks {
+      guard block.type == "CERTIFICATE" else {
+        return "only CERTIFICATE PEM blocks are allowed, found \(GoText.quoted(block.type))"
+      }
+      if block.hasHeaders { return "no PEM block headers are permitted" }
+      if !block.isCertificate { return "x509: malformed certificate" }
+    }
+    return blocks.isEmpty ? "must contain at least one CERTIFICATE PEM block" : nil
   }
 
   private static func conditionErrors(_ conditions: [Value]) -> [FieldError] {

@@ -1,3 +1,4 @@
+internal import Certificates
 internal import Primitives
 internal import Registry
 
@@ -67,7 +68,7 @@ enum ObjectWarnings {
       ]
     case "/Secret" where object["type"] == "kubernetes.io/tls":
       let certificate = Base64.decoded(object.text("data", "tls.crt")) ?? []
-      let hasData = String(decoding: certificate, as: UTF8.self).contains("-----BEGIN ")
+      let hasData = !PEMBlock.all(in: certificate).isEmpty
       return hasData ? [] : ["tls: failed to find any PEM data in certificate input"]
     case "/PersistentVolume": return volume(object["spec"] ?? .emptyObject, "spec")
     default: return []

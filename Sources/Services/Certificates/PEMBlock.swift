@@ -1,0 +1,80 @@
+internal import COpenSSL
+public import Primitives
+
+/// A block of PEM text (RFC 7468), found where Go's `encoding/pem` finds one.
+///
+/// libcrypto finds blocks that Go skips, such as one behind a byte-order mark. Text from API clients is read with this type,
+/// so that a member acts on what kubectl shows.
+public struct PEMBlock: Sendable {
+  /// The label, such as `CERTIFICATE`.
+  public let type: String
+  /// Whether `Key: value` lines precede the data.
+  public let hasHeaders: Bool
+  /// The decoded data.
+  public let bytes: Bytes
+
+  private static let (begin, end) = (Bytes("-----BEGIN ".utf8), Bytes("-----END ".utf8))
+  private static let dashes = Bytes("-----".utf8)
+
+  /// All well-formed blocks of a text. Whatever else it contains is skipped.
+  public static func all(in text: Bytes) -> [PEMBlock] {
+    let lines = lines(of: text)
+    let starts = lines.indices.filter { lines[$0].starts(with: begin) }
+    return zip(starts, starts.dropFirst() + [lines.count]).compactMap { start, next in
+      lines[start..<next].firstIndex { $0.starts(with: end) }
+        .flatMap { PEMBlock(lines[start...$0]) }
+    }
+  }
+
+  /// Reads a text that is one block, with nothing before it and only blank lines after it.
+  init?(only text: Bytes) {
+    let lines = Self.lines(of: text)
+    guard let last = lines.lastIndex(where: { !$0.isEmpty }) else { return nil }
+    self.init(lines[...last])
+    // A header line could hold the start of another block.
+    if hasHeaders { return nil }
+  }
+
+  /// Reads the lines from BEGIN to END.
+  private init?(_ lines: ArraySlice<ArraySlice<UInt8>>) {
+    guard let first = lines.first, let last = lines.last, first.starts(with: Self.begin)
+    else { return nil }
+    let label = first.dropFirst(Self.begin.count)
+    guard label.suffix(Self.dashes.count).elementsEqual(Self.dashes),
+      last.elementsEqual(Self.end + label)
+    else { return nil }
+    let body = lines.dropFirst().dropLast()
+    let data = body.drop { $0.contains(UInt8(ascii: ":")) }
+    guard let bytes = Self.decoded(data.joined().filter { !Self.isBlank($0) }) else { return nil }
+    type = String(decoding: label.dropLast(Self.dashes.count), as: UTF8.self)
+    hasHeaders = data.count < body.count
+    self.bytes = bytes
+  }
+
+  /// Whether the data is an X.509 certificate.
+  public var isCertificate: Bool { Certificate(der: bytes) != nil }
+
+  private static func isBlank(_ byte: UInt8) -> Bool { byte == 0x20 || byte == 0x09 }
+
+  /// The lines without their endings and trailing blanks.
+  private static func lines(of text: Bytes) -> [ArraySlice<UInt8>] {
+    text.split(separator: 0x0A, omittingEmptySubsequences: false).map { line in
+      var line = line.last == 0x0D ? line.dropLast() : line
+      while line.last.map(isBlank) ?? false { line.removeLast() }
+      return line
+    }
+  }
+
+  /// Decodes padded base64. libcrypto alone would accept misplaced padding and trailing dashes.
+  private static func decoded(_ text: Bytes) -> Bytes? {
+    let padding = text.reversed().prefix { $0 == UInt8(ascii: "=") }.count
+    let hasOnlyDigits = text.dropLast(padding).allSatisfy { byte in
+      (0x61...0x7A).contains(byte | 0x20) || (0x2F...0x39).contains(byte) || byte == 0x2B
+    }
+    guard hasOnlyDigits, padding <= 2, text.count.isMultiple(of: 4) else { return nil }
+    if text.isEmpty { return [] }
+    var bytes = Bytes(repeating: 0, count: text.count / 4 * 3)
+    let count = unsafe EVP_DecodeBlock(&bytes, text, Int32(clamping: text.count))
+    return count == bytes.count ? bytes.dropLast(padding) : nil
+  }
+}
