@@ -99,7 +99,7 @@ struct MemoryStore: StoreView {
   private mutating func readKinds() {
     let prefix = ResourceType.known("customresourcedefinitions").prefix()
     let definitions = keys.filter { $0.starts(with: prefix) }
-      .compactMap { records[$0].flatMap { StoredValue($0.value).object } }
+      .compactMap { key in records[key].map { (key, StoredValue($0.value)) } }
     kinds = .kubernetes
     for definition in StoredDefinitions.served(definitions) { kinds.define(definition) }
   }

@@ -85,7 +85,7 @@ struct ControllerConcernTests {
     #expect(!none.concerns(Bytes("/registry/namespaces/default".utf8)) { [] })
   }
 
-  @Test("their kinds are found by keys as everywhere, also where one kind lies within another")
+  @Test("their kinds are found by keys as everywhere, and no kind lies within another")
   func kinds() throws {
     var kinds = ResourceTable.kubernetes
     kinds.define(Samples.definition)
@@ -95,7 +95,7 @@ struct ControllerConcernTests {
         {group: pods, scope: Cluster, names: {plural: default, kind: Inner},
         versions: [{name: v1, served: true, storage: true}]}
       """)
-    #expect(kinds.define(inner)?.storagePath == "pods/default")
+    #expect(kinds.define(inner) == nil)
     let followers = KindFollowers(kinds) { _ in [] }
     let ends = ["", "a", "a/b", "default/a", "default", "zeta/a", "specs/a"]
     let keys =

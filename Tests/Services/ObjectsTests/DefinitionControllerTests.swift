@@ -191,6 +191,86 @@ struct DefinitionControllerTests {
     #expect(cluster.store.records[service] != nil)
   }
 
+  /// A CRD as a client of the etcd API can store it.
+  private static func raw(
+    _ name: String, group: String, plural: String, metadata: String = "", accepted: String? = nil
+  ) throws -> Value {
+    try yaml(
+      """
+      apiVersion: apiextensions.k8s.io/v1
+      kind: CustomResourceDefinition
+      metadata: {name: \(name), uid: "1", creationTimestamp: "2000-01-01T00:00:00Z"\(metadata)}
+      spec:
+        group: \(group)
+        scope: Namespaced
+        names: {plural: \(plural), kind: Other}
+        versions:
+        - {name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}
+      status: {acceptedNames: {plural: \(accepted ?? plural), kind: Other}, storedVersions: [v1]}
+      """)
+  }
+
+  @Test("a stored CRD is served only with valid names and keys of its own")
+  func served() throws {
+    func isServed(
+      _ group: String, _ plural: String, name: String? = nil, key: String? = nil,
+      accepted: String? = nil
+    ) throws -> Bool {
+      let name = name ?? "\(plural).\(group)"
+      let definition = try Self.raw(name, group: group, plural: plural, accepted: accepted)
+      return !StoredDefinitions.served([(Self.key(key ?? name), .json(definition))]).isEmpty
+    }
+    #expect(try isServed("shop.example", "boxes"))
+    #expect(try isServed("networking.k8s.io", "boxes"))
+    #expect(try !isServed("secrets", "kube-system"))
+    #expect(try !isServed("ranges", "serviceips"))
+    #expect(try !isServed("shop.example/boxes", "default"))
+    #expect(try !isServed("shop.example", "boxes/default"))
+    #expect(try !isServed("apiregistration.k8s.io", "apiservices"))
+    #expect(try !isServed("rbac.authorization.k8s.io", "roles"))
+    #expect(try !isServed("shop.example", "boxes", name: "jars.shop.example"))
+    #expect(try !isServed("shop.example", "boxes", key: "jars.shop.example"))
+    #expect(try !isServed("shop.example", "jars", accepted: "boxes"))
+  }
+
+  @Test(
+    "a CRD with another CRD's group and plural takes neither its names nor its objects",
+    arguments: ["jars.shop.example", "boxes.shop.example"], [false, true])
+  func impostor(name: String, isDeleted: Bool) throws {
+    var cluster = try ControlledCluster()
+    let definition = try cluster.create(Self.definition("boxes", kind: "Box"))
+    let box = try cluster.create(
+      "{apiVersion: shop.example/v1, kind: Box, metadata: {name: a, namespace: default}}")
+    try cluster.settle()
+    let deletion =
+      ", finalizers: [customresourcecleanup.apiextensions.k8s.io], "
+      + "deletionTimestamp: \"2026-01-02T03:04:05Z\""
+    let impostor = try Self.raw(
+      name, group: "shop.example", plural: "boxes", metadata: isDeleted ? deletion : "")
+    cluster.store.put(Self.key("jars.shop.example"), impostor.json)
+    try cluster.settle(seconds: 20)
+    #expect(Self.conditions(try cluster.get(definition)) == Self.established)
+    #expect(try cluster.get(box) != nil)
+    #expect(cluster.refusals == [])
+  }
+
+  @Test("a CRD that is not served says why, and can be deleted")
+  func invalid() throws {
+    var cluster = try ControlledCluster()
+    let secret = try cluster.create(
+      "{apiVersion: v1, kind: Secret, metadata: {name: a, namespace: kube-system}}")
+    let definition = try Self.raw("kube-system.secrets", group: "secrets", plural: "kube-system")
+    cluster.store.put(Self.key("kube-system.secrets"), definition.json)
+    try cluster.settle()
+    let condition = Self.conditions(try cluster.get(definition)).first
+    #expect(condition?.hasPrefix("NamesAccepted False InvalidNames: spec.group") == true)
+    try cluster.delete(definition)
+    try cluster.settle(seconds: 20)
+    #expect(try cluster.get(definition) == nil)
+    #expect(try cluster.get(secret) != nil)
+    #expect(cluster.refusals == [])
+  }
+
   @Test("a definition that is to be deleted is marked as kube-apiserver marks it")
   func marked() {
     let marked = DefinitionController.marked(Samples.definition, time: "2026-01-02T03:04:05Z")

@@ -69,7 +69,7 @@ final class ServedKinds: Sendable {
       let current = version.withLock { $0 }
       if current.definitions.areCurrent(in: store) { return current }
       var records = ReadRecords(Self.definitions)
-      let definitions = try records.read(from: store).compactMap { StoredValue($0.value).object }
+      let definitions = try records.read(from: store).map { ($0.key, StoredValue($0.value)) }
       var table = ResourceTable.kubernetes
       for definition in StoredDefinitions.served(definitions) { table.define(definition) }
       // Who compares the two then need not look into them.

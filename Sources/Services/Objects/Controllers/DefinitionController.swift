@@ -31,8 +31,11 @@ struct DefinitionController: ObjectController {
     }
     queue.add(object.key)
     let definition = object.record.flatMap { StoredValue($0.value).object } ?? .emptyObject
+    // An invalid CRD must not take names away from a valid one.
+    let isValid = StoredDefinitions.problem(with: definition, at: object.key) == nil
     let names = Self.names(
-      definition[path: "status", "acceptedNames"], in: definition.text("spec", "group"))
+      isValid ? definition[path: "status", "acceptedNames"] : nil,
+      in: definition.text("spec", "group"))
     let isFree = givenNames.set(
       names, since: definition.text("metadata", "creationTimestamp"), of: object.key)
     guard isFree, let name = Self.type.identity(ofKey: object.key)?.name else { return }
@@ -58,7 +61,9 @@ struct DefinitionController: ObjectController {
     // Before all definitions have been heard of, a name may look free that is not.
     guard pass.scan.hasSeen(Self.type) else { return pass.lookAgain(after: 0) }
     guard let record = try view.record(key),
-      let definition = try? record.object(Self.type, in: Self.type.apiVersion("v1"))
+      let definition = try? record.object(Self.type, in: Self.type.apiVersion("v1")),
+      // Otherwise the writes below would be refused, or go to another CRD.
+      StoredDefinitions.isAtOwnKey(definition, key)
     else {
       removals[key] = nil
       return
@@ -74,6 +79,12 @@ struct DefinitionController: ObjectController {
 
   /// A definition that says which of its names it has, and whether its objects are served.
   private mutating func accepted(_ definition: Value, _ key: Bytes, _ time: Value) -> Value {
+    if let problem = StoredDefinitions.problem(with: definition, at: key) {
+      var conditions = StatusConditions(of: definition, time: time)
+      conditions.set("NamesAccepted", false, "InvalidNames", problem)
+      conditions.set("Established", false, "NotAccepted", "not all names are accepted")
+      return conditions.applied(to: definition)
+    }
     let group = definition.text("spec", "group")
     let wanted = definition[path: "spec", "names"]?.object ?? Value.Object()
     let given = definition[path: "status", "acceptedNames"]
@@ -167,7 +178,7 @@ struct DefinitionController: ObjectController {
         })
     }
     let isAtEnd = try removals[record.key, default: ContentRemoval()].advance(
-      Self.types(of: definition), in: nil, of: view, &pass)
+      Self.types(of: definition, at: record.key), in: nil, of: view, &pass)
     if isAtEnd, removals[record.key]?.isEmpty ?? true {
       conditions.set("Terminating", false, "InstanceDeletionCompleted", "removed all instances")
     } else if let failure = removals[record.key]?.failures.first {
@@ -181,14 +192,12 @@ struct DefinitionController: ObjectController {
     if described != definition { pass.replace("status", Self.type, described) }
   }
 
-  /// The type whose objects go with a definition: none if Kubernetes has its own ones at the same place.
-  private static func types(of definition: Value) -> [ResourceType] {
+  /// The type whose objects go with a definition: none if its keys may be those of another resource.
+  private static func types(of definition: Value, at key: Bytes) -> [ResourceType] {
+    guard StoredDefinitions.problem(with: definition, at: key) == nil else { return [] }
     // Objects are there even if no version is served any more.
     let versions = definition.list("spec", "versions").map { $0.with("served", true) }
     let served = definition.with(path: ["spec", "versions"], .array(versions))
-    guard let type = ResourceType(definition: served),
-      ResourceTable.kubernetes.type(ofKey: type.prefix()) == nil
-    else { return [] }
-    return [type]
+    return ResourceType(definition: served).map { [$0] } ?? []
   }
 }

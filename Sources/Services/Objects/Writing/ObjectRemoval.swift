@@ -34,11 +34,15 @@ struct ObjectRemoval: Sendable {
     let object = try target.read(current)
     try checkPreconditions(object)
     if target.kind == "/Namespace" { return try planNamespace(object, current) }
-    if target.kind == "apiextensions.k8s.io/CustomResourceDefinition",
-      object[path: "metadata", "deletionTimestamp"] == nil
-    {
-      // It stays until its objects are gone.
-      return try kept(DefinitionController.marked(object, time: target.time), current)
+    if target.kind == "apiextensions.k8s.io/CustomResourceDefinition" {
+      // An invalid CRD has no objects, and validation would refuse the update that removes a finalizer.
+      if StoredDefinitions.problem(with: object, at: current.key) != nil {
+        return removed(object, .delete)
+      }
+      if object[path: "metadata", "deletionTimestamp"] == nil {
+        // It stays until its objects are gone.
+        return try kept(DefinitionController.marked(object, time: target.time), current)
+      }
     }
     var marked = object
     let isPod = target.kind == "/Pod"

@@ -1,6 +1,15 @@
 /// What the API server asks of definitions of kinds.
 extension RuleChecker {
-  mutating func checkDefinition(_ definition: Value) {
+  /// What is wrong with the names of a CRD, of which its keys and paths are made.
+  static func nameErrors(in definition: Value) -> [FieldError] {
+    var checker = RuleChecker(root: definition, kind: "", isNew: false)
+    checker.checkNameAndGroup(definition)
+    checker.checkNames(definition[path: "spec", "names"] ?? .emptyObject)
+    checker.checkVersionNames(definition.list("spec", "versions"))
+    return checker.errors
+  }
+
+  private mutating func checkNameAndGroup(_ definition: Value) {
     let spec = definition["spec"] ?? .emptyObject
     let group = spec["group"]?.text ?? ""
     let plural = spec[path: "names", "plural"]?.text ?? ""
@@ -17,6 +26,12 @@ extension RuleChecker {
         invalid("spec.group", .string(group), "should be a domain with at least one dot")
       }
     }
+  }
+
+  mutating func checkDefinition(_ definition: Value) {
+    checkNameAndGroup(definition)
+    let spec = definition["spec"] ?? .emptyObject
+    let group = spec["group"]?.text ?? ""
     if group.hasSuffix("k8s.io") || group.hasSuffix("kubernetes.io") {
       let annotation = "api-approved.kubernetes.io"
       if Value.isMissing(definition[path: "metadata", "annotations", annotation]) {
@@ -79,6 +94,11 @@ extension RuleChecker {
         "must have exactly one version marked as storage version")
       invalid("status.storedVersions", nil, "must have at least one stored version")
     }
+    checkVersionNames(versions)
+    checkSchemas(versions)
+  }
+
+  private mutating func checkVersionNames(_ versions: [Value]) {
     var names: Set<String> = []
     for (index, version) in versions.enumerated() {
       let text = version["name"]?.text ?? ""
@@ -90,7 +110,6 @@ extension RuleChecker {
       invalid("spec.versions[\(index)].name", text, complaints)
       if index == 0 { invalid("spec.version", text, complaints) }
     }
-    checkSchemas(versions)
   }
 
   /// Versions without what is the same in all of them, which the API keeps in one place.

@@ -77,12 +77,20 @@ public struct ResourceTable: Equatable, Sendable {
   }
 
   /// Adds the type of a CustomResourceDefinition, or replaces what an earlier one of the same name said.
-  /// - Returns: the type; nil if the definition does not say what is needed, or if another one has the kind.
+  /// - Returns: the type; nil if the definition does not say what is needed, if another one has the kind, or if it would
+  ///   overlap a built-in resource.
   @discardableResult
   public mutating func define(_ definition: Value) -> ResourceType? {
-    ResourceType(definition: definition).flatMap { type in
-      change { $0.define(type, definition) }
-    }
+    guard let type = ResourceType(definition: definition),
+      Self.builtInType(group: type.group, plural: type.plural) == nil
+    else { return nil }
+    return change { $0.define(type, definition) }
+  }
+
+  /// The built-in resource whose keys or path a custom resource of this name would share.
+  static func builtInType(group: String, plural: String) -> ResourceType? {
+    kubernetes.type(ofKey: Bytes("\(ResourceType.root)\(group)/\(plural)/".utf8))
+      ?? kubernetes.type(group: group, plural: plural)
   }
 
   /// The type of a manifest; nil if there is none, or not in this version.
