@@ -147,7 +147,7 @@ struct FlagTests {
       (["--listen-client-urls", "https://127.0.0.1:2379"], "needs --cert-file"),
       (["--cert-file", "c.pem"], "must be given together"),
       (["--election-timeout", "100"], "at least 5 times"),
-      (["--auto-compaction-mode", "lunar"], "periodic or revision"),
+      (["--auto-compaction-mode", "lunar"], "periodic, revision or adaptive"),
       (["--initial-cluster-state", "old"], "is expected"),
     ])
   func refusals(arguments: [String], expected: String) {

@@ -10,7 +10,7 @@ final class RecentMetrics: Sendable {
   private static let single: Set = [
     "etcd_debugging_mvcc_current_revision", "etcd_debugging_mvcc_events_total",
     "etcd_debugging_mvcc_keys_total", "etcd_debugging_mvcc_slow_watcher_total",
-    "etcd_debugging_mvcc_watcher_total", "etcd_mvcc_db_total_size_in_use_in_bytes",
+    "etcd_debugging_mvcc_watcher_total", "keelson_quota_used_bytes",
     "etcd_mvcc_delete_total", "etcd_mvcc_put_total", "etcd_mvcc_range_total",
     "etcd_network_active_peers", "etcd_network_peer_round_trip_time_seconds",
     "etcd_server_has_leader", "etcd_server_id", "etcd_server_is_leader", "etcd_server_is_learner",

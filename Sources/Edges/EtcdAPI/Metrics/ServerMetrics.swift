@@ -127,7 +127,7 @@ struct ServerMetrics {
     ) { Double(member.status.sizeOnDiskBytes) }
     registry.computed(
       "etcd_mvcc_db_total_size_in_use_in_bytes",
-      help: "Bytes of keys and values that are not compacted: what the quota counts."
+      help: "Bytes of keys and values that are not compacted, old versions included."
     ) { Double(member.status.logicalBytes) }
     registry.computed(
       "etcd_debugging_mvcc_total_put_size_in_bytes",

@@ -1,4 +1,5 @@
 import ClientHistory
+import Environment
 import MVCC
 import Primitives
 import ReplicaCore
@@ -38,13 +39,18 @@ struct StateMachines {
     hasher.combine(replica.store.compactedRevision)
     hasher.combine(replica.store.leases())
     hasher.combine(replica.cluster)
+    // Before the first timeline, times are each member's own estimates.
+    if let timeline = replica.history.timeline {
+      hasher.combine(timeline)
+      hasher.combine(replica.history.time(of: replica.store.currentRevision))
+    }
     let digest = hasher.finalize()
     compared += 1
     guard let known = states.updateValue(digest, forKey: replica.appliedIndex), known != digest
     else { return nil }
     return Violation(
       .stateMachines,
-      "\(member) holds other leases, members or revisions at \(replica.appliedIndex)")
+      "\(member) holds other leases, members, revisions or times at \(replica.appliedIndex)")
   }
 
   /// Compares all the bytes of a member's history, by etcd's hash, with others' at the same revisions.

@@ -327,6 +327,11 @@ final class SimulatedCluster {
     let applied = replica.appliedIndex
     let knewChange = replica.hasUnappliedMembership
     let hadWaitingEntries = replica.hasWaitingEntries
+    // Without a wall clock, members write the log as before the level `timelines`. With one, it differs by days between
+    // members and restarts.
+    if seed % 4 == 2 || seed % 8 == 5 {
+      replica.wallTime = WallTime(nanoseconds: Int64(clamping: member.time(now).nanoseconds))
+    }
     body(replica, &effects)
     count(\.steps)
     look(at: replica, member.id)

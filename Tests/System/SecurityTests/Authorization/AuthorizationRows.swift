@@ -301,6 +301,15 @@ enum AuthorizationRows {
         $0.version = "3.5.0"
       }
     },
+    AuthorizationRow("/keelson.v1.History/Timeline", "", isKnownToEtcd: false) { _, _ in
+      Google_Protobuf_Empty()
+    },
+    AuthorizationRow("/keelson.v1.History/RevisionAt", "", isKnownToEtcd: false) { _, _ in
+      Google_Protobuf_Timestamp()
+    },
+    AuthorizationRow("/keelson.v1.History/TimeOf", "", isKnownToEtcd: false) { _, _ in
+      Google_Protobuf_Int64Value(1)
+    },
     AuthorizationRow("/grpc.health.v1.Health/Check", "") { _, _ in
       Grpc_Health_V1_HealthCheckRequest()
     },
