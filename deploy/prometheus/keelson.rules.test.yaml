@@ -27,6 +27,11 @@ tests:
       - {series: 'keelson_backup_interval_seconds{job="keelson", instance="c"}', values: '0x300'}
       - {series: 'keelson_backup_last_success_timestamp_seconds{job="keelson", instance="c"}', values: '0x300'}
       - {series: 'keelson_certificate_end_timestamp_seconds{job="keelson", instance="a", certificate="server"}', values: '3456000x300'}
+      - {series: 'keelson_etcd_port_unauthenticated{job="keelson", instance="a"}', values: '0x300'}
+      - {series: 'node_systemd_unit_state{instance="b", name="keelson-backup.service", state="failed"}', values: '0x300'}
+      - {series: 'node_systemd_unit_state{instance="b", name="keelson-backup.service", state="inactive"}', values: '1x300'}
+      - {series: 'node_systemd_unit_state{instance="b", name="other.service", state="failed"}', values: '1x300'}
+      - {series: 'node_systemd_timer_last_trigger_seconds{instance="b", name="keelson-backup.timer"}', values: '-28800x300'}
       - {series: 'up{job="node", instance="b"}', values: '0x300'}
     promql_expr_test:
       - {expr: 'ALERTS{alertstate="firing"}', eval_time: 4h, exp_samples: []}
@@ -54,6 +59,9 @@ tests:
       - {series: 'keelson_backup_last_success_timestamp_seconds{job="keelson", instance="a"}', values: '0x300'}
       - {series: 'keelson_backup_failures_total{job="keelson", instance="a"}', values: '0+1x300'}
       - {series: 'keelson_certificate_end_timestamp_seconds{job="keelson", instance="a", certificate="server"}', values: '864000x300'}
+      - {series: 'keelson_etcd_port_unauthenticated{job="keelson", instance="a"}', values: '1x300'}
+      - {series: 'node_systemd_unit_state{instance="b", name="keelson-backup.service", state="failed"}', values: '1x300'}
+      - {series: 'node_systemd_timer_last_trigger_seconds{instance="b", name="keelson-backup.timer"}', values: '-36000x300'}
     promql_expr_test:
       - expr: sort(count by (alertname) (ALERTS{alertstate="firing"}))
         eval_time: 4h
@@ -72,4 +80,7 @@ tests:
           - {labels: '{alertname="KeelsonFileDescriptorsRunOut"}', value: 1}
           - {labels: '{alertname="KeelsonBackupFails"}', value: 1}
           - {labels: '{alertname="KeelsonBackupIsOld"}', value: 1}
+          - {labels: '{alertname="KeelsonBackupTimerFails"}', value: 1}
+          - {labels: '{alertname="KeelsonBackupTimerIsLate"}', value: 1}
+          - {labels: '{alertname="KeelsonEtcdPortUnauthenticated"}', value: 1}
           - {labels: '{alertname="KeelsonCertificateEnds"}', value: 1}

@@ -8,7 +8,7 @@ struct SystemdTests {
   private static let analyzer = "/usr/bin/systemd-analyze"
   private static let isInstalled = FileManager.default.isExecutableFile(atPath: analyzer)
 
-  private static func text(_ name: String) throws -> String {
+  static func text(_ name: String) throws -> String {
     try String(contentsOfFile: folder + name, encoding: .utf8)
   }
 
@@ -39,39 +39,77 @@ struct SystemdTests {
     }
   }
 
-  @Test("a backup is a snapshot that was read back; old ones go, and a failed one leaves nothing")
+  @Test("the timer backs up a member of `cluster bootstrap`, and keeps the backups of a lost store")
   func backup() async throws {
     let folder = try TemporaryDirectory()
     let control = try Programs.ours("keelsonctl")
-    let old = folder.path + "/keelson-20200101T000000Z.db"
-    try Data().write(to: URL(filePath: old))
-    try FileManager.default.setAttributes(
-      [.modificationDate: Date(timeIntervalSince1970: 1_577_836_800)], ofItemAtPath: old)
-    let programs = URL(filePath: control).deletingLastPathComponent().path
-    func backup(_ endpoint: String) async throws -> Finished {
+    let path = ["PATH": URL(filePath: control).deletingLastPathComponent().path + ":/usr/bin:/bin"]
+    let ports = (0..<3).map { _ in "\(LoopbackPorts.next())" }
+    let member = "m1=127.0.0.1," + ports.joined(separator: ",")
+    let written = try await run(
+      control, ["cluster", "bootstrap", member, "--dir", folder.path + "/new"])
+    #expect(written.code == 0, "\(written.errors)")
+    let home = folder.path + "/new/m1"
+    let unit = try Self.text("keelson-backup.service")
+    #expect(unit.contains("\nEnvironmentFile=-/etc/keelson/keelson.env\n"))
+    let lines = try String(contentsOfFile: home + "/keelson.env", encoding: .utf8)
+    let environment = try Self.environment(lines.split(separator: "\n"), in: folder)
+      .merging(path) { $1 }
+
+    let backups = try TemporaryDirectory()
+    func files() throws -> Set<String> {
+      Set(try FileManager.default.contentsOfDirectory(atPath: backups.path))
+    }
+    func backup(_ settings: [String: String] = [:]) async throws -> Finished {
       try await run(
-        Self.folder + "keelson-backup", [folder.path, "7"],
-        environment: ["PATH": "\(programs):/usr/bin:/bin", "KEELSONCTL_ENDPOINTS": endpoint])
+        Self.folder + "keelson-backup", [backups.path, "7"],
+        environment: environment.merging(settings) { $1 })
     }
-    let failed = try await backup("127.0.0.1:\(LoopbackPorts.next())")
-    #expect(failed.code != 0)
-    #expect(try FileManager.default.contentsOfDirectory(atPath: folder.path).count == 1)
-    try await withServer(.keelson) { server in
-      #expect(try await server.control(["put", "a", "b"], program: control).code == 0)
-      let answer = try await backup(server.endpoint)
-      #expect(answer.code == 0, "\(answer.errors)")
-      let file = answer.output.trimmingCharacters(in: .newlines)
-      #expect(
-        try FileManager.default.contentsOfDirectory(atPath: folder.path)
-          == [URL(filePath: file).lastPathComponent])
-      let status = try await run(control, ["snapshot", "status", file])
-      #expect(status.code == 0, "\(status.errors)")
+    func start() async throws -> ChildProcess {
+      let child = try ChildProcess(home + "/start", [], environment: path, in: folder.path)
+      let isReady = try await child.wait(seconds: 30) {
+        $0.errors.contains("ready to serve client requests")
+      }
+      #expect(isReady, "\(child.errors)")
+      return child
     }
+    /// Adds a copy of a backup that was taken some days earlier, and returns its name.
+    func copy(_ name: String, daysAgo days: Double) throws -> String {
+      let date = Date(timeIntervalSinceNow: -days * 86_400)
+      let stamp = date.formatted(.iso8601.dateSeparator(.omitted).timeSeparator(.omitted))
+      let older = name.replacing(/\d{8}T\d{6}Z/, with: stamp)
+      try FileManager.default.copyItem(
+        atPath: "\(backups.path)/\(name)", toPath: "\(backups.path)/\(older)")
+      return older
+    }
+    #expect(try await backup().code != 0)
+    #expect(try files() == [])
+
+    var server = try await start()
+    defer { server.kill() }
+    let first = try await backup()
+    #expect(first.code == 0, "\(first.errors)")
+    let name = try #require(try files().first)
+    #expect(try await run(control, ["snapshot", "status", "\(backups.path)/\(name)"]).code == 0)
+    let (recent, expired) = (try copy(name, daysAgo: 6), try copy(name, daysAgo: 8))
+    let endpoints = "https://127.0.0.1:\(LoopbackPorts.next()),https://127.0.0.1:\(ports[0])"
+    let second = try await backup(["KEELSONCTL_ENDPOINTS": endpoints])
+    #expect(second.code == 0, "\(second.errors)")
+    #expect(try files().intersection([recent, expired]) == [recent])
+
+    server.kill()
+    try FileManager.default.removeItem(atPath: home + "/data")
+    _ = try copy(name, daysAgo: 30)
+    let ofLostStore = try files()
+    server = try await start()
+    let third = try await backup()
+    #expect(third.code == 0, "\(third.errors)")
+    #expect(try files().isStrictSuperset(of: ofLostStore))
   }
 
   /// The variables that systemd gives to the service on a machine called "host": the unit's own, and then those of its
   /// environment file, which win.
-  private static func environment(
+  static func environment(
     _ lines: [Substring], in folder: TemporaryDirectory
   ) throws -> [String: String] {
     let unit = try text("keelson.service")
@@ -79,7 +117,7 @@ struct SystemdTests {
       .replacingOccurrences(of: "%l", with: "host")
     let own = unit.matches(of: /(?m)^Environment=(.+)$/).flatMap { $0.1.split(separator: " ") }
     var environment: [String: String] = [:]
-    for pair in own + lines {
+    for pair in own + lines where !pair.hasPrefix("#") {
       let sides = pair.split(separator: "=", maxSplits: 1)
       environment[String(sides[0])] = sides[1].trimmingCharacters(in: ["\""])
     }
