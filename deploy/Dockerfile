@@ -35,19 +35,20 @@ RUN apt-get update \
  && useradd --uid 10001 --gid keelson --home-dir /var/lib/keelson --no-create-home --shell /usr/sbin/nologin keelson \
  && install -d -o keelson -g keelson -m 0700 /var/lib/keelson
 COPY --from=build /programs/ /usr/local/bin/
+COPY deploy/container-start /usr/local/bin/
 COPY LICENSE /usr/share/doc/keelson/
 USER 10001:10001
 VOLUME /var/lib/keelson
 # Flags win over these variables. The data is in a subfolder, because a volume can have other files at its top. A kube-apiserver
 # that uses the store needs the notifications. After a crash, Swift's backtrace would delay the next start by many seconds.
+# The etcd port listens on loopback, because it has no authentication by default. KEELSON_LISTEN_CLIENT_URLS opens it.
 ENV KEELSON_DATA_DIR=/var/lib/keelson/data \
-    KEELSON_LISTEN_CLIENT_URLS=http://0.0.0.0:2379 \
     KEELSON_LISTEN_KUBE_URLS=https://0.0.0.0:6443 \
     KEELSON_LISTEN_METRICS_URLS=http://0.0.0.0:2381 \
     KEELSON_WATCH_PROGRESS_NOTIFY_INTERVAL=5s \
     SWIFT_BACKTRACE=enable=no
-EXPOSE 2379 2381 6443
+EXPOSE 2381 6443
 # With TLS, also set KEELSONCTL_ENDPOINTS, _CACERT, _CERT and _KEY for keelsonctl.
 HEALTHCHECK --interval=10s --timeout=10s --start-period=5m --retries=3 \
   CMD ["keelsonctl", "--command-timeout=5s", "endpoint", "health"]
-ENTRYPOINT ["keelson"]
+ENTRYPOINT ["container-start"]

@@ -14,6 +14,10 @@ peer:
   # Opens the port for other members even if there is only one member, so that others can join it.
   listen: false
   tls:
+    # Without "enabled", the chart generates a CA and a certificate, and members require it from each other. false: plain text,
+    # without authentication. null: true for a new release; an upgrade keeps what the release has.
+    generate: null
+    # Use your own certificate, or "auto".
     enabled: false
     # Members make their own certificates. The traffic is encrypted, but members do not check each other.
     auto: false
@@ -46,9 +50,10 @@ listenAddress: 0.0.0.0
 config:
   # Maximum size of all keys and values, with old versions. Above it, writes are refused. 0: 2 GiB.
   quotaBackendBytes: 2147483648
-  # kube-apiserver compacts by itself: leave the retention at "0" for it.
+  # periodic, revision or adaptive.
   autoCompactionMode: periodic
-  autoCompactionRetention: "0"
+  # History to keep; "0" keeps everything. Empty: members with the Kubernetes API compact by themselves, and others do not.
+  autoCompactionRetention: ""
   # Number of log entries that are applied before old entries are deleted.
   snapshotCount: 10000
   maxRequestBytes: 1572864
@@ -62,6 +67,12 @@ kube:
   port: 6443
   # A fixed port for the types NodePort and LoadBalancer.
   nodePort: null
+  # The Service RELEASE-kube, which has only this API.
+  service:
+    type: ClusterIP
+    annotations: {}
+    labels: {}
+    loadBalancerSourceRanges: []
   # Further names and addresses for the certificate, for clients outside of Kubernetes.
   certSANs: []
   # Which controllers run, as in kube-controller-manager: "*", "*,-garbagecollector", "namespace".
@@ -75,13 +86,23 @@ backup:
   # Volume claim for the snapshots. Empty: the folder "backups" in the member's own volume. Then a lost volume also loses
   # the snapshots.
   existingClaim: ""
+# Members that begin a new cluster (see cluster.state) begin it from this snapshot.
+restore:
+  # Path of the snapshot in the claim below, or an absolute path in one of extraVolumeMounts.
+  file: ""
+  # All members mount this claim.
+  existingClaim: ""
 # Further flags of keelson, such as --warning-unary-request-duration=1s.
 extraArgs: []
 extraEnv: []
 extraEnvFrom: []
 
+# The etcd API.
 tls:
-  # Clients connect with TLS. Without it nothing is encrypted, not even passwords.
+  # Without "enabled", the chart generates a CA and certificates, and clients need the one in the Secret RELEASE-etcd-client.
+  # false: plain text, without authentication. null: true for a new release; an upgrade keeps what the release has.
+  generate: null
+  # Use your own certificates.
   enabled: false
   # Secret of the type kubernetes.io/tls. Required with TLS. The notes after the installation list the names that the
   # certificate must have.
@@ -116,9 +137,12 @@ persistence:
     sizeLimit: ""
     medium: ""
 
+# The Service of the etcd API. Its IP families apply to all Services.
 service:
   type: ClusterIP
   port: 2379
+  # It also has the port of the Kubernetes API. null: false for a new release; an upgrade keeps what the release has.
+  includeKube: null
   # A fixed port for the types NodePort and LoadBalancer.
   nodePort: null
   annotations: {}
@@ -228,7 +252,7 @@ topologySpreadConstraints: []
 priorityClassName: ""
 # Time to end open calls and to write all data to disk.
 terminationGracePeriodSeconds: 60
-# Containers that run first, for example to restore a snapshot into the volume "data".
+# Containers that run before the member.
 initContainers: []
 extraContainers: []
 extraVolumes: []

@@ -36,6 +36,15 @@ enum Chart {
       }
     }
 
+    /// The variables that a member is started with.
+    func environment(of ordinal: Int) -> [String: String] {
+      let pairs = member["env"].items.map { variable in
+        let value = variable["value"].text ?? "$(POD_NAME)"
+        return (variable["name"].text ?? "", value.replacing("$(POD_NAME)", with: podName(ordinal)))
+      }
+      return Dictionary(pairs) { $1 }
+    }
+
     func podName(_ ordinal: Int) -> String {
       "\(self["statefulset.yaml"]["metadata"]["name"].text ?? "")-\(ordinal)"
     }
@@ -52,11 +61,16 @@ enum Chart {
     }
   }
 
-  /// Renders the defaults as `default`, and every set of the folder `ci`.
-  static func renderAll() async throws -> [String: Rendering] {
+  /// The defaults as `default`, and every set of the folder `ci`, rendered once for all tests.
+  static let all = Task<[String: Rendering], any Error> {
     let files = try valueSets.map { ["name": $0, "file": "\(path)/ci/\($0)-values.yaml"] }
     let renderings = try await render(cases: [["name": "default"]] + files)
     return Dictionary(uniqueKeysWithValues: renderings.map { ($0.name, $0) })
+  }
+
+  /// One of `all`.
+  static func rendering(_ name: String) async throws -> Rendering {
+    try #require(try await all.value[name])
   }
 
   /// Renders values given as JSON.

@@ -5,16 +5,10 @@ import Testing
   "the Helm chart with several members",
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
 struct ChartMembersTests {
-  private static let rendered = Task { try await Chart.renderAll() }
-
-  private func rendering(_ name: String) async throws -> Chart.Rendering {
-    try #require(try await Self.rendered.value[name])
-  }
-
   @Test("members have stable names, start together, and find each other before they are ready")
   func names() async throws {
     for (name, count) in [("default", 1), ("growing", 1), ("cluster", 3), ("five", 5)] {
-      let chart = try await rendering(name)
+      let chart = try await Chart.rendering(name)
       let set = chart["statefulset.yaml"]["spec"]
       #expect(set["replicas"].number == Double(count), "\(name)")
       // One number's policy must not keep a release from another number.
@@ -45,8 +39,10 @@ struct ChartMembersTests {
 
   @Test("the peer port is open where others may come, and only there")
   func peerPort() async throws {
-    for (name, scheme) in [("growing", "http"), ("cluster", "https"), ("five", "https")] {
-      let chart = try await rendering(name)
+    for (name, scheme) in [
+      ("growing", "http"), ("default", "https"), ("cluster", "https"), ("five", "https"),
+    ] {
+      let chart = try await Chart.rendering(name)
       #expect(chart.flags.contains("--listen-peer-urls=\(scheme)://0.0.0.0:2380"), "\(name)")
       #expect(chart.member["ports"].named("peer")["containerPort"] == 2380, "\(name)")
       let ports = chart["service-headless.yaml"]["spec"]["ports"]
@@ -54,12 +50,12 @@ struct ChartMembersTests {
       #expect(chart["service.yaml"]["spec"]["ports"].named("peer").isAbsent, "\(name)")
       #expect(chart.file("settings").contains("\npeer=\(scheme)://keelson-@."), "\(name)")
     }
-    for name in ["default", "tls", "everything"] {
-      let chart = try await rendering(name)
+    for name in ["plain", "tls", "everything"] {
+      let chart = try await Chart.rendering(name)
       #expect(!chart.flags.contains { $0.hasPrefix("--listen-peer-urls") }, "\(name)")
       #expect(chart.member["ports"].named("peer").isAbsent, "\(name)")
     }
-    let policy = try await rendering("cluster")["networkpolicy.yaml"]["spec"]
+    let policy = try await Chart.rendering("cluster")["networkpolicy.yaml"]["spec"]
     let members = policy["podSelector"]
     let incoming = try #require(
       policy["ingress"].items.first { $0["ports"].items.contains { $0["port"] == "peer" } })
@@ -70,7 +66,7 @@ struct ChartMembersTests {
 
   @Test("members' certificates come from a secret, or are made by themselves")
   func certificates() async throws {
-    let chart = try await rendering("cluster")
+    let chart = try await Chart.rendering("cluster")
     for flag in [
       "--peer-cert-file=/etc/keelson/peer/tls.crt", "--peer-key-file=/etc/keelson/peer/tls.key",
       "--peer-trusted-ca-file=/etc/keelson/peer/ca.crt", "--peer-client-cert-auth",
@@ -83,7 +79,7 @@ struct ChartMembersTests {
       #expect(chart.member["volumeMounts"].named(volume)["readOnly"].isTrue)
     }
     #expect(chart.file("settings").contains("export KEELSONCTL_CERT=/etc/keelson/control/tls.crt"))
-    let automatic = try await rendering("five")
+    let automatic = try await Chart.rendering("five")
     #expect(automatic.flags.contains("--peer-auto-tls"))
     #expect(!automatic.flags.contains { $0.hasPrefix("--peer-cert-file") })
     #expect(automatic.pod["volumes"].named("peer-tls").isAbsent)
@@ -92,11 +88,11 @@ struct ChartMembersTests {
 
   @Test("evictions leave a majority, and members prefer nodes of their own")
   func disruption() async throws {
-    let cluster = try await rendering("cluster")
+    let cluster = try await Chart.rendering("cluster")
     #expect(cluster["poddisruptionbudget.yaml"]["spec"]["maxUnavailable"] == 1)
-    let five = try await rendering("five")
+    let five = try await Chart.rendering("five")
     #expect(five["poddisruptionbudget.yaml"]["spec"]["maxUnavailable"] == 2)
-    #expect(try await rendering("default")["poddisruptionbudget.yaml"].isAbsent)
+    #expect(try await Chart.rendering("default")["poddisruptionbudget.yaml"].isAbsent)
     let labels = cluster["statefulset.yaml"]["spec"]["selector"]["matchLabels"]
     let required = cluster.pod["affinity"]["podAntiAffinity"][
       "requiredDuringSchedulingIgnoredDuringExecution"][0]
@@ -107,7 +103,7 @@ struct ChartMembersTests {
     #expect(preferred["labelSelector"]["matchLabels"] == labels)
     let spread = cluster.pod["topologySpreadConstraints"][0]
     #expect(spread["labelSelector"]["matchLabels"] == labels)
-    let own = try await rendering("everything").pod
+    let own = try await Chart.rendering("everything").pod
     #expect(own["affinity"].keys == ["nodeAffinity", "podAntiAffinity"])
     let backups = cluster.member["volumeMounts"].named("backups")
     #expect(backups["subPathExpr"] == "$(POD_NAME)")

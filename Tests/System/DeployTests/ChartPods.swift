@@ -15,6 +15,8 @@ final class ChartPods {
   private let control: String
   /// What the release is rendered as; pods that start from now on are of it.
   var chart: Chart.Rendering
+  /// Starts a program so that the pods' DNS names resolve; empty if addresses replace the names.
+  private var resolver: [String] = []
   private var children: [Int: ChildProcess] = [:]
 
   init(_ chart: Chart.Rendering, network: Network? = nil) throws {
@@ -34,11 +36,20 @@ final class ChartPods {
   /// Where a file of the container's folder `/etc/keelson` lies here.
   func secret(_ path: String) -> String { folder.path + "/etc/" + path }
 
+  private func host(_ ordinal: some CustomStringConvertible) -> String {
+    resolver.isEmpty ? "\(hosts)\(ordinal)" : Self.name(ordinal)
+  }
+
+  private static func name(_ ordinal: some CustomStringConvertible) -> String {
+    "keelson-\(ordinal).keelson-headless.store.svc.cluster.local"
+  }
+
   /// A path, an address or a flag of a pod as it is here.
   private func translate(_ text: String, _ ordinal: Int) -> String {
     var text = text.replacing(/keelson-(@|\d)\.keelson-headless\.store\.svc\.cluster\.local/) {
-      hosts + $0.1
+      host($0.1)
     }
+    text = text.replacingOccurrences(of: "/var/lib/keelson-restore", with: folder.path)
     text = text.replacingOccurrences(of: "0.0.0.0", with: hosts + "\(ordinal)")
     for port in ports where text.contains("://") {
       text = text.replacingOccurrences(of: ":\(port.inPod)", with: ":\(port.here)")
@@ -48,9 +59,10 @@ final class ChartPods {
     return text.replacingOccurrences(of: "/etc/keelson/", with: folder.path + "/etc/")
   }
 
-  /// Starts a pod, with what its volume holds.
+  /// Starts a pod, with what its volume holds. `restore.existingClaim` is `folder`.
+  /// - Parameter wrapper: a program, with its arguments, that starts the container's command.
   @discardableResult
-  func start(_ ordinal: Int) throws -> ChildProcess {
+  func start(_ ordinal: Int, wrapper: [String] = []) throws -> ChildProcess {
     try FileManager.default.createDirectory(
       atPath: volume(ordinal), withIntermediateDirectories: true)
     for name in ["start", "settings"] {
@@ -60,11 +72,12 @@ final class ChartPods {
       try quick.write(toFile: volume(ordinal) + "/" + name, atomically: true, encoding: .utf8)
     }
     let words = chart.member["command"].texts + chart.flags(of: ordinal)
-    let here = (network?.wrapper(ordinal) ?? []) + words.map { translate($0, ordinal) }
+    let here =
+      (network?.wrapper(ordinal) ?? []) + resolver + wrapper + words.map { translate($0, ordinal) }
+    var environment = chart.environment(of: ordinal).mapValues { translate($0, ordinal) }
+    environment["PATH"] = "\(programs):/usr/bin:/bin"
     let child = try ChildProcess(
-      here[0], Array(here.dropFirst()),
-      environment: ["POD_NAME": chart.podName(ordinal), "PATH": "\(programs):/usr/bin:/bin"],
-      in: folder.path)
+      here[0], Array(here.dropFirst()), environment: environment, in: folder.path)
     children[ordinal] = child
     return child
   }
@@ -92,20 +105,55 @@ final class ChartPods {
 
   /// Empties a volume.
   func lose(_ ordinal: Int) throws {
-    try FileManager.default.removeItem(atPath: volume(ordinal) + "/data")
+    try FileManager.default.removeItem(atPath: volume(ordinal))
   }
 
   /// Asks pods through `keelsonctl`.
   func ask(_ ordinals: some Sequence<Int>, _ words: [String]) async throws -> Finished {
     let isSecure = chart.flags.contains { $0.hasPrefix("--cert-file") }
     let scheme = isSecure ? "https" : "http"
-    let endpoints = ordinals.map { "\(scheme)://\(hosts)\($0):\(ports[0].here)" }
+    let endpoints = ordinals.map { "\(scheme)://\(host($0)):\(ports[0].here)" }
     var flags = ["--endpoints", endpoints.joined(separator: ","), "--command-timeout", "5s"]
     if isSecure {
       flags += ["--cacert", secret("control/ca.crt")]
       flags += ["--cert", secret("control/tls.crt"), "--key", secret("control/tls.key")]
     }
-    return try await run(control, flags + words)
+    let command = resolver + [control] + flags + words
+    return try await run(command[0], Array(command.dropFirst()))
+  }
+
+  /// Requests `/version` from a port of the first pod; returns whether it responds.
+  /// - Parameter certificate: the folder below `/etc/keelson` with the client certificate, if any.
+  func responds(on port: String, certificate: String?) async throws -> Bool {
+    let files = certificate.map {
+      ["--cert", secret("\($0)/tls.crt"), "--key", secret("\($0)/tls.key")]
+    }
+    let url = translate("https://0.0.0.0:\(port)/version", 0)
+    let flags = ["--silent", "--noproxy", "*", "--insecure", url] + (files ?? [])
+    return try await run("/usr/bin/curl", flags).code == 0
+  }
+
+  /// Mounts the certificates that the chart has generated. They are for DNS names, so from now on programs get their own
+  /// `/etc/hosts`, which takes root.
+  func mountGeneratedSecrets() throws {
+    for mount in chart.member["volumeMounts"].items {
+      let source = chart.pod["volumes"].named(mount["name"].text ?? "")["secret"]
+      let object = chart.objects["secrets.yaml"]?.first {
+        $0["metadata"]["name"] == source["secretName"]
+      }
+      guard let data = object?["data"] else { continue }
+      let path = translate(mount["mountPath"].text ?? "", 0)
+      try FileManager.default.createDirectory(atPath: path, withIntermediateDirectories: true)
+      for item in source["items"].items {
+        try Data(base64Encoded: data[item["key"].text ?? ""].text ?? "")?
+          .write(to: URL(filePath: "\(path)/\(item["path"].text ?? "")"))
+      }
+    }
+    let file = folder.path + "/hosts"
+    try (["127.0.0.1 localhost\n"] + (0...4).map { "\(hosts)\($0) \(Self.name($0))\n" }).joined()
+      .write(toFile: file, atomically: true, encoding: .utf8)
+    let script = #"mount --bind "$0" /etc/hosts && exec "$@""#
+    resolver = ["/usr/bin/unshare", "--mount", "/bin/sh", "-c", script, file]
   }
 
   /// Asks pods again and again until they do it: a cluster may have to elect a leader first.

@@ -14,6 +14,7 @@ struct ChartServesTests {
     let clientPort = LoopbackPorts.next()
     let metricsPort = LoopbackPorts.next()
     let kubePort = LoopbackPorts.next()
+    let peerPort = LoopbackPorts.next()
     let certificates: Certificates
 
     init() throws {
@@ -27,13 +28,16 @@ struct ChartServesTests {
         ("/etc/keelson/tls/\(chart.pod.item("server-tls", 0))", certificates.path("server.pem")),
         ("/etc/keelson/tls/\(chart.pod.item("server-tls", 1))", certificates.path("server.key")),
         ("/etc/keelson/client-ca/\(chart.pod.item("client-ca", 0))", certificates.path("ca.pem")),
+        ("/etc/keelson/peer/tls.crt", certificates.path("server.pem")),
+        ("/etc/keelson/peer/tls.key", certificates.path("server.key")),
+        ("/etc/keelson/peer/ca.crt", certificates.path("ca.pem")),
+      ]
+      let ports = [
+        "client": clientPort, "kube": kubePort, "metrics": metricsPort, "peer": peerPort,
       ]
       return chart.flags.map { flag in
         var flag = files.reduce(flag) { $0.replacingOccurrences(of: $1.0, with: $1.1) }
-        if flag.hasPrefix("--listen-") {
-          let port =
-            flag.hasPrefix("--listen-client")
-            ? clientPort : flag.hasPrefix("--listen-kube") ? kubePort : metricsPort
+        for (name, port) in ports where flag.hasPrefix("--listen-\(name)-urls") {
           flag = flag.replacing(/(0\.0\.0\.0|\[::\]):\d+/) { "\($0.1):\(port)" }
         }
         return flag
@@ -44,16 +48,14 @@ struct ChartServesTests {
     func start(_ chart: Chart.Rendering) throws -> ChildProcess {
       for name in ["start", "settings"] {
         let text = chart.file(name).replacingOccurrences(of: "/var/lib/keelson", with: folder.path)
+          // The names of other pods do not resolve here.
+          .replacingOccurrences(of: "\nlast=4\n", with: "\nlast=0\n")
         try text.write(toFile: folder.path + "/\(name)", atomically: true, encoding: .utf8)
       }
       let command = chart.member["command"].texts.map {
         $0.replacingOccurrences(of: "/etc/keelson/start", with: folder.path)
       }
-      var environment = Dictionary(
-        uniqueKeysWithValues: chart.member["env"].items.map {
-          ($0["name"].text ?? "", $0["value"].text ?? "")
-        })
-      environment["POD_NAME"] = chart.podName(0)
+      var environment = chart.environment(of: 0)
       let programs = URL(filePath: try Programs.ours("keelson")).deletingLastPathComponent().path
       environment["PATH"] = "\(programs):/usr/bin:/bin"
       return try ChildProcess(
@@ -63,9 +65,9 @@ struct ChartServesTests {
 
   @Test(
     "starts, answers the probes and keeps its data in the volume",
-    arguments: ["default", "tls", "server-tls", "metrics", "everything", "etcd"])
+    arguments: ["default", "plain", "tls", "server-tls", "metrics", "everything", "etcd"])
   func serves(_ name: String) async throws {
-    let chart = try #require(try await Chart.renderAll()[name])
+    let chart = try await Chart.rendering(name)
     let pod = try Pod()
     let child = try pod.start(chart)
     defer { child.kill() }
@@ -94,6 +96,19 @@ struct ChartServesTests {
       #expect(found.output == "ok", "\(found.errors)")
     }
 
+    if name == "plain" {
+      for (host, status) in [("keelson.store.svc", "200"), ("other.example", "421")] {
+        let response = try await run(
+          "/usr/bin/curl",
+          [
+            "--silent", "--noproxy", "*", "--output", "/dev/null", "--write-out", "%{http_code}",
+            "--header", "Host: \(host):2379", "--data", "{}",
+            "http://127.0.0.1:\(pod.clientPort)/v3/maintenance/status",
+          ])
+        #expect(response.output == status, "\(host)")
+      }
+    }
+
     var words = ["--endpoints", "localhost:\(pod.clientPort)", "endpoint", "health"]
     if chart.flags.contains(where: { $0.contains("--cert-file") }) {
       words[1] = "https://" + words[1]
@@ -109,42 +124,6 @@ struct ChartServesTests {
     #expect(health.output.contains("is healthy"))
     child.signal(SIGTERM)
     #expect(try await child.wait(seconds: 30) == 0)
-  }
-
-  @Test("a snapshot that the init container restored is what the member serves")
-  func restores() async throws {
-    let everything = try #require(try await Chart.renderAll()["everything"])
-    let script = try #require(everything.pod["initContainers"].named("restore")["args"][0].text)
-    let pod = try Pod()
-    let control = try Programs.ours("keelsonctl")
-    try await withServer(.keelson) { server in
-      for words in [
-        ["put", "greeting", "hello"], ["snapshot", "save", pod.folder.path + "/snapshot.db"],
-      ] {
-        let answer = try await server.control(words, program: control)
-        #expect(answer.code == 0, "\(answer.errors)")
-      }
-    }
-    let command =
-      script
-      .replacingOccurrences(of: "/var/lib/keelson", with: pod.folder.path)
-      .replacingOccurrences(of: "/backup", with: pod.folder.path)
-      .replacingOccurrences(of: "keelsonctl", with: control)
-    for _ in 1...2 {
-      // The second time there is data, which is left alone.
-      let answer = try await run("/bin/sh", ["-c", command])
-      #expect(answer.code == 0, "\(answer.errors)")
-    }
-    let chart = try #require(try await Chart.renderAll()["default"])
-    let child = try pod.start(chart)
-    defer { child.kill() }
-    let isReady = try await child.wait(seconds: 30) {
-      $0.errors.contains("ready to serve client requests")
-    }
-    #expect(isReady, "\(child.errors)")
-    let answer = try await run(
-      control, ["--endpoints", "127.0.0.1:\(pod.clientPort)", "get", "greeting"])
-    #expect(answer.output == "greeting\nhello\n", "\(answer.errors)")
   }
 }
 

@@ -11,7 +11,11 @@ struct ChartStartTests {
     "secretName": "keelson-peers"}}, "tls": {"enabled": true, "serverSecretName": "keelson-server"}
     """
 
-  private static func render(
+  private static let plain = """
+    "tls": {"generate": false}, "peer": {"listen": true, "tls": {"generate": false}}
+    """
+
+  static func render(
     _ count: Int, _ rest: String, isUpgrade: Bool = false
   ) async throws -> Chart.Rendering {
     let values = #"{"replicaCount": \#(count), \#(rest)}"#
@@ -96,7 +100,7 @@ struct ChartStartTests {
 
   @Test("one member becomes three, once it is known at its address", .timeLimit(.minutes(3)))
   func becomesThree() async throws {
-    let rest = #""peer": {"tls": {"enabled": true, "auto": true}}"#
+    let rest = #""tls": {"generate": false}, "peer": {"tls": {"enabled": true, "auto": true}}"#
     let pods = try ChartPods(try await Self.render(1, rest))
     try pods.start(0)
     try await pods.settle(1)
@@ -123,7 +127,7 @@ struct ChartStartTests {
     "a lost volume forgets no write, and its member comes back, while all others are away",
     .timeLimit(.minutes(3)), arguments: Absence.possible)
   func lostVolume(_ absence: Absence) async throws {
-    let chart = try await Self.render(3, #""peer": {"listen": true}"#)
+    let chart = try await Self.render(3, Self.plain)
     let pods = try ChartPods(chart, network: try absence.network(count: 3))
     for ordinal in 0..<3 { try pods.start(ordinal) }
     try await pods.settle(3)
@@ -162,15 +166,30 @@ struct ChartStartTests {
     #expect(refused.errors.contains("set cluster.state=new"), "\(refused.errors)")
     #expect(!FileManager.default.fileExists(atPath: pods.volume(0) + "/data"))
     // Without a volume, each pod begins anew.
-    let rest = #""peer": {"listen": true}, "persistence": {"enabled": false}"#
+    let rest = Self.plain + #", "persistence": {"enabled": false}"#
     pods.chart = try await Self.render(1, rest, isUpgrade: true)
     try pods.start(0)
     try await pods.settle(1)
   }
 
+  @Test(
+    "a member of a cluster refuses to change the scheme of its peer port", arguments: [true, false])
+  func peerScheme(wasGenerated: Bool) async throws {
+    let (generated, plain) = (#""kube": {}"#, Self.plain)
+    let pods = try ChartPods(try await Self.render(3, wasGenerated ? generated : plain))
+    try await pods.makeSecrets()
+    for ordinal in 0..<3 { try pods.start(ordinal) }
+    try await pods.settle(3)
+    try await pods.stop(2)
+    pods.chart = try await Self.render(3, wasGenerated ? plain : generated)
+    let refused = try pods.start(2)
+    #expect(try await refused.wait(seconds: 30) == 1)
+    #expect(refused.errors.contains("set peer.tls.generate=\(wasGenerated)"), "\(refused.errors)")
+  }
+
   @Test("a member without data begins no cluster of its own in an upgraded release")
   func alone() async throws {
-    let chart = try await Self.render(3, #""peer": {"listen": true}"#, isUpgrade: true)
+    let chart = try await Self.render(3, Self.plain, isUpgrade: true)
     let pods = try ChartPods(chart)
     for ordinal in [1, 4] {
       let child = try pods.start(ordinal)

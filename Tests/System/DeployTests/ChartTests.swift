@@ -6,15 +6,9 @@ import Testing
   "the Helm chart",
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
 struct ChartTests {
-  private static let rendered = Task { try await Chart.renderAll() }
-
-  private func rendering(_ name: String) async throws -> Chart.Rendering {
-    try #require(try await Self.rendered.value[name])
-  }
-
   @Test("every set of values passes Helm's strict linter and Kubernetes' schemas")
   func valid() async throws {
-    let all = try await Self.rendered.value
+    let all = try await Chart.all.value
     #expect(all.count >= 10)
     for (name, rendering) in all {
       #expect(rendering.error == nil, "\(name)")
@@ -26,13 +20,14 @@ struct ChartTests {
     }
   }
 
-  @Test("the defaults make one member with a volume and two services, and little else")
+  @Test(
+    "the defaults make one member with a volume, its services and certificates, and little else")
   func defaults() async throws {
-    let chart = try await rendering("default")
+    let chart = try await Chart.rendering("default")
     #expect(
       chart.objects.keys.sorted() == [
-        "configmap.yaml", "service-headless.yaml", "service.yaml", "serviceaccount.yaml",
-        "statefulset.yaml", "tests/health.yaml",
+        "configmap.yaml", "secrets.yaml", "service-headless.yaml", "service-kube.yaml",
+        "service.yaml", "serviceaccount.yaml", "statefulset.yaml", "tests/health.yaml",
       ])
     let set = chart["statefulset.yaml"]
     #expect(set["metadata"]["name"] == "keelson")
@@ -45,19 +40,23 @@ struct ChartTests {
     #expect(claim["spec"]["accessModes"].texts == ["ReadWriteOnce"])
     #expect(claim["spec"]["resources"]["requests"]["storage"] == "10Gi")
     #expect(claim["spec"]["storageClassName"].isAbsent)
-    #expect(chart.pod["volumes"].items.map { $0["name"] } == ["start"])
-    #expect(chart.notes.contains("WARNING: this traffic is not encrypted"))
+    #expect(!chart.flags.contains { $0.hasPrefix("--auto-compaction") })
+    #expect(!chart.notes.contains("WARNING"))
+    let plain = try await Chart.rendering("plain")
+    #expect(plain.pod["volumes"].items.map { $0["name"] } == ["start"])
+    #expect(plain.notes.contains("WARNING: this traffic is not encrypted"))
   }
 
   @Test("the services and the stateful set select the pod by labels that it has")
   func selectors() async throws {
-    for (name, chart) in try await Self.rendered.value {
+    for (name, chart) in try await Chart.all.value {
       let set = chart["statefulset.yaml"]["spec"]
       let labels = set["template"]["metadata"]["labels"]
       var selectors = [
         set["selector"]["matchLabels"], chart["service.yaml"]["spec"]["selector"],
         chart["service-headless.yaml"]["spec"]["selector"],
       ]
+      if name != "etcd" { selectors.append(chart["service-kube.yaml"]["spec"]["selector"]) }
       for file in ["networkpolicy.yaml", "poddisruptionbudget.yaml"] {
         let spec = chart[file]["spec"]
         selectors += [spec["podSelector"], spec["selector"]].filter { !$0.isAbsent }.map {
@@ -73,14 +72,16 @@ struct ChartTests {
       #expect(test["app.kubernetes.io/name"] != labels["app.kubernetes.io/name"], "\(name)")
       #expect(chart["service-headless.yaml"]["spec"]["clusterIP"] == "None", "\(name)")
       let ports = chart["service.yaml"]["spec"]["ports"]
-      let served: [JSONValue] = name == "etcd" ? ["client"] : ["client", "kube"]
+      let served: [JSONValue] = name == "plain" ? ["client", "kube"] : ["client"]
       #expect(ports.items.map { $0["targetPort"] } == served, "\(name)")
+      let kube = chart["service-kube.yaml"]["spec"]["ports"].items.map { $0["targetPort"] }
+      #expect(kube == (name == "etcd" ? [] : ["kube"]), "\(name)")
     }
   }
 
   @Test("pods meet the Pod Security Standard \"restricted\", and more")
   func hardened() async throws {
-    for (name, chart) in try await Self.rendered.value {
+    for (name, chart) in try await Chart.all.value {
       for pod in [chart.pod, chart["tests/health.yaml"]["spec"]] where !pod.isAbsent {
         let context = pod["securityContext"]
         #expect(context["runAsNonRoot"].isTrue, "\(name)")
@@ -104,7 +105,7 @@ struct ChartTests {
 
   @Test("probes ask the plain port of the metrics for pages that the member has")
   func probes() async throws {
-    for (name, chart) in try await Self.rendered.value {
+    for (name, chart) in try await Chart.all.value {
       let port = try #require(chart.member["ports"].named("metrics")["containerPort"].number)
       let address = try #require(
         chart.flags.first { $0.hasPrefix("--listen-metrics-urls=http://") })
@@ -122,37 +123,37 @@ struct ChartTests {
 
   @Test("the Kubernetes API has a port of its own, and a certificate for the names of the service")
   func kubernetes() async throws {
-    for (name, chart) in try await Self.rendered.value where name != "etcd" {
+    for (name, chart) in try await Chart.all.value where name != "etcd" {
       #expect(chart.member["ports"].named("kube")["containerPort"] == 6443, "\(name)")
       let address = chart.flags.first { $0.hasPrefix("--listen-kube-urls=https://") }
       #expect(address?.hasSuffix(":6443") == true, "\(name)")
     }
-    let cluster = try await rendering("cluster")
+    let cluster = try await Chart.rendering("cluster")
     let names = try #require(cluster.flags(of: 2).first { $0.hasPrefix("--kube-cert-sans=") })
-    for host in ["keelson.store.svc", "keelson-2.keelson-headless.store.svc.cluster.local"] {
+    for host in ["keelson-kube.store.svc", "keelson-2.keelson-headless.store.svc.cluster.local"] {
       #expect(names.dropFirst(17).split(separator: ",").contains(Substring(host)), "\(names)")
       #expect(cluster.notes.contains("/var/lib/keelson/data/kube/admin.kubeconfig"))
     }
-    let everything = try await rendering("everything")
+    let everything = try await Chart.rendering("everything")
     #expect(everything.flags.contains { $0.hasSuffix(",api.example.com,192.0.2.7") })
     #expect(everything.flags.contains("--kube-controllers=*,-garbagecollector"))
-    let port = everything["service.yaml"]["spec"]["ports"].named("kube")
+    let port = everything["service-kube.yaml"]["spec"]["ports"].named("kube")
     #expect(port["port"] == 16443 && port["nodePort"] == 32443)
 
     // What an image sets must not count where the values say no.
-    let none = try await rendering("etcd")
+    let none = try await Chart.rendering("etcd")
     #expect(none.flags.filter { $0.contains("kube") } == ["--listen-kube-urls="])
     #expect(none.member["ports"].named("kube").isAbsent)
     #expect(none["service-headless.yaml"]["spec"]["ports"].named("kube").isAbsent)
-    #expect(none["networkpolicy.yaml"]["spec"]["ingress"].items.count == 2)
-    #expect(none["networkpolicy.yaml"]["spec"]["egress"] == .list([]))
+    let admitted = none["networkpolicy.yaml"]["spec"]["ingress"].items.flatMap { $0["ports"].items }
+    #expect(Set(admitted.map { $0["port"] }) == ["client", "metrics", "peer"])
     // Its client is a kube-apiserver.
     #expect(none.flags.contains("--watch-progress-notify-interval=5s"))
   }
 
   @Test("TLS takes certificates from secrets, on every address and in every probe's stead")
   func certificates() async throws {
-    let chart = try await rendering("tls")
+    let chart = try await Chart.rendering("tls")
     for flag in [
       "--listen-client-urls=https://0.0.0.0:2379", "--cert-file=/etc/keelson/tls/tls.crt",
       "--advertise-client-urls=https://keelson-0.keelson-headless.store.svc.cluster.local:2379",
@@ -171,7 +172,7 @@ struct ChartTests {
     let test = chart["tests/health.yaml"]["spec"]
     #expect(test["volumes"].named("client-tls")["secret"]["secretName"] == "keelson-test-client")
 
-    let oneSided = try await rendering("server-tls")
+    let oneSided = try await Chart.rendering("server-tls")
     #expect(!oneSided.flags.contains { $0.contains("client-cert-auth") || $0.contains("ca-file") })
     #expect(oneSided.pod["volumes"].named("client-ca").isAbsent)
     #expect(oneSided["tests/health.yaml"]["spec"]["containers"][0]["args"].texts.contains("health"))
@@ -179,7 +180,7 @@ struct ChartTests {
 
   @Test("volumes: an empty directory, a claim of somebody else's, a class that is none")
   func volumes() async throws {
-    let ephemeral = try await rendering("ephemeral")
+    let ephemeral = try await Chart.rendering("ephemeral")
     #expect(ephemeral["statefulset.yaml"]["spec"]["volumeClaimTemplates"].isAbsent)
     let directory = ephemeral.pod["volumes"].named("data")["emptyDir"]
     #expect(directory["sizeLimit"] == "4Gi")
@@ -188,17 +189,22 @@ struct ChartTests {
     #expect(ephemeral["serviceaccount.yaml"].isAbsent)
     #expect(ephemeral.pod["serviceAccountName"] == "default")
     #expect(ephemeral["tests/health.yaml"].isAbsent)
-    let existing = try await rendering("existing-claim")
+    let existing = try await Chart.rendering("existing-claim")
     #expect(existing["statefulset.yaml"]["spec"]["volumeClaimTemplates"].isAbsent)
     let claim = existing.pod["volumes"].named("data")["persistentVolumeClaim"]
     #expect(claim["claimName"] == "from-the-old-cluster")
-    let everything = try await rendering("everything")["statefulset.yaml"]["spec"]
+    let everything = try await Chart.rendering("everything")["statefulset.yaml"]["spec"]
     #expect(everything["volumeClaimTemplates"][0]["spec"]["storageClassName"] == "")
+    // The kubelet cannot mount one claim as two volumes.
+    let restore = try await Chart.rendering("restore")
+    let claims = restore.pod["volumes"].items.filter { !$0["persistentVolumeClaim"].isAbsent }
+    #expect(claims.map { $0["name"] } == ["backups"])
+    #expect(restore.member["volumeMounts"].items.count { $0["name"] == "backups" } == 2)
   }
 
   @Test("metrics: a monitor of the headless service, the alerts and the dashboard of the files")
   func metrics() async throws {
-    let chart = try await rendering("metrics")
+    let chart = try await Chart.rendering("metrics")
     let monitor = chart["servicemonitor.yaml"]
     #expect(monitor["metadata"]["namespace"] == "monitoring")
     #expect(monitor["metadata"]["labels"]["release"] == "prometheus")
@@ -217,13 +223,13 @@ struct ChartTests {
     #expect(dashboard == file.trimmingCharacters(in: .newlines))
     #expect(
       chart["statefulset.yaml"]["spec"]["template"]["metadata"]["annotations"].keys.count == 1)
-    let annotated = try await rendering("default")["statefulset.yaml"]["spec"]["template"]
+    let annotated = try await Chart.rendering("default")["statefulset.yaml"]["spec"]["template"]
     #expect(annotated["metadata"]["annotations"]["prometheus.io/port"] == "2381")
   }
 
   @Test("large numbers stay whole, and everything that can be given arrives")
   func everything() async throws {
-    let chart = try await rendering("everything")
+    let chart = try await Chart.rendering("everything")
     for flag in [
       "--name=cluster-store-0", "--quota-backend-bytes=8589934592", "--max-request-bytes=4194304",
       "--auto-compaction-mode=revision", "--auto-compaction-retention=1000",
@@ -237,7 +243,7 @@ struct ChartTests {
     for key in ["nodeSelector", "tolerations", "affinity", "topologySpreadConstraints"] {
       #expect(!pod[key].isAbsent, "\(key)")
     }
-    #expect(pod["initContainers"].named("restore")["command"].texts.count == 2)
+    #expect(pod["initContainers"].named("list")["command"].texts.count == 2)
     #expect(!pod["containers"].named("watcher").isAbsent)
     #expect(chart.member["resources"]["limits"]["memory"] == "8Gi")
     #expect(chart.member["env"].named("KEELSON_MAX_TXN_OPS")["value"] == "256")

@@ -47,7 +47,8 @@ struct ChartValuesTests {
       "if so many of 3 members are down, there is no majority"
     ),
     (
-      #"{"replicaCount": 3, "tls": {"enabled": true, "serverSecretName": "a"}}"#,
+      #"{"replicaCount": 3, "tls": {"enabled": true, "serverSecretName": "a"}, "#
+        + #""peer": {"tls": {"generate": false}}}"#,
       "the traffic between members would not be encrypted"
     ),
     (
@@ -64,7 +65,22 @@ struct ChartValuesTests {
       #"{"metrics": {"port": 6443}}"#,
       "metrics.port is 6443, where the member serves the Kubernetes"
     ),
-    (#"{"service": {"port": 6443}}"#, "service.port and kube.port are both 6443"),
+    (
+      #"{"service": {"port": 6443, "includeKube": true}}"#,
+      "service.port and kube.port are both 6443"
+    ),
+    (#"{"kube": {"nodePort": 32443}}"#, "kube.nodePort needs kube.service.type"),
+    (
+      #"{"cluster": {"state": "existing"}, "tls": {"generate": false}}"#,
+      "cannot look up how the release was installed. Set peer.tls.generate, service.includeKube."
+    ),
+    (#"{"restore": {"file": "a.db"}}"#, "restore.file needs restore.existingClaim"),
+    (#"{"restore": {"existingClaim": "a"}}"#, "restore.existingClaim needs restore.file"),
+    (#"{"restore": {"file": "/a b.db"}}"#, "at '/restore/file': '/a b.db' does not match"),
+    (
+      #"{"replicaCount": 3, "initContainers": [{"args": ["keelsonctl snapshot restore a.db"]}]}"#,
+      "makes each new pod a separate store"
+    ),
     (#"{"kube": {"certSANs": ["a,b"]}}"#, "at '/kube/certSANs/0': 'a,b' does not match"),
     (
       #"{"persistence": {"existingClaim": "a", "selector": {"matchLabels": {"a": "b"}}}}"#,

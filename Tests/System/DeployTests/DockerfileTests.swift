@@ -7,6 +7,7 @@ import Testing
 @Suite("the Dockerfile")
 struct DockerfileTests {
   private static let root = Programs.packageRoot
+  static let entrypoint = root + "/deploy/container-start"
 
   /// The instructions in order, continued lines joined and comments gone.
   private static func instructions() throws -> [(name: String, rest: String)] {
@@ -17,6 +18,17 @@ struct DockerfileTests {
         let parts = line.split(separator: " ", maxSplits: 1).map(String.init)
         return (parts[0], parts.count > 1 ? parts[1].trimmingCharacters(in: .whitespaces) : "")
       }
+  }
+
+  /// The image's variables.
+  static func environment() throws -> [String: String] {
+    let variables = try #require(try instructions().last { $0.name == "ENV" }).rest
+    var environment: [String: String] = [:]
+    for pair in variables.split(whereSeparator: \.isWhitespace) {
+      let sides = pair.split(separator: "=", maxSplits: 1).map(String.init)
+      environment[sides[0]] = sides[1]
+    }
+    return environment
   }
 
   /// The packages of the image's last stage.
@@ -119,17 +131,12 @@ struct DockerfileTests {
     let last = try #require(instructions.lastIndex { $0.name == "FROM" })
     let image = instructions[last...]
     #expect(image.first { $0.name == "USER" }?.rest == "10001:10001")
-    #expect(image.first { $0.name == "ENTRYPOINT" }?.rest == #"["keelson"]"#)
-    let variables = try #require(image.first { $0.name == "ENV" }).rest
-    var environment: [String: String] = [:]
-    for pair in variables.split(whereSeparator: \.isWhitespace) {
-      let sides = pair.split(separator: "=", maxSplits: 1).map(String.init)
-      environment[sides[0]] = sides[1]
-    }
+    #expect(image.first { $0.name == "ENTRYPOINT" }?.rest == #"["container-start"]"#)
+    var environment = try Self.environment()
     let exposed = try #require(image.first { $0.name == "EXPOSE" }).rest.split(separator: " ")
-    let doors = [("CLIENT", "http"), ("METRICS", "http"), ("KUBE", "https")]
-    #expect(exposed.count == doors.count)
-    for ((name, scheme), port) in zip(doors, exposed) {
+    let listeners = [("METRICS", "http"), ("KUBE", "https")]
+    #expect(exposed.count == listeners.count)
+    for ((name, scheme), port) in zip(listeners, exposed) {
       #expect(environment["KEELSON_LISTEN_\(name)_URLS"] == "\(scheme)://0.0.0.0:\(port)")
     }
     #expect(environment["KEELSON_WATCH_PROGRESS_NOTIFY_INTERVAL"] == "5s")
@@ -141,11 +148,12 @@ struct DockerfileTests {
     let folder = try TemporaryDirectory()
     let ports = (0..<3).map { _ in LoopbackPorts.next() }
     environment["KEELSON_DATA_DIR"] = folder.path + "/data"
-    environment["KEELSON_LISTEN_CLIENT_URLS"] = "http://0.0.0.0:\(ports[0])"
+    environment["KEELSON_LISTEN_CLIENT_URLS"] = "http://localhost:\(ports[0])"
     environment["KEELSON_LISTEN_METRICS_URLS"] = "http://0.0.0.0:\(ports[1])"
     environment["KEELSON_LISTEN_KUBE_URLS"] = "https://0.0.0.0:\(ports[2])"
-    let child = try ChildProcess(
-      try Programs.ours("keelson"), [], environment: environment, in: folder.path)
+    let programs = URL(filePath: try Programs.ours("keelson")).deletingLastPathComponent().path
+    environment["PATH"] = "\(programs):/usr/bin:/bin"
+    let child = try ChildProcess(Self.entrypoint, [], environment: environment, in: folder.path)
     defer { child.kill() }
     let isReady = try await child.wait(seconds: 30) {
       $0.errors.contains("ready to serve client requests")

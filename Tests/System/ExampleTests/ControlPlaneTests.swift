@@ -23,6 +23,7 @@ struct ControlPlaneTests {
       "scripts/run-with-samples", "scripts/install-host-packages", "deploy/systemd/keelson-backup",
       "charts/keelson/files/start", "scripts/install-programs", "scripts/package",
       "deploy/debian/postinst", "deploy/debian/prerm", "deploy/debian/postrm",
+      "deploy/container-start",
     ]
     let answer = try await run(
       try Programs.peer("bin/shellcheck"),

@@ -22,6 +22,13 @@ config:
 kube:
   port: 16443
   nodePort: 32443
+  service:
+    type: LoadBalancer
+    annotations:
+      example.com/public: "true"
+    labels:
+      exposed: "yes"
+    loadBalancerSourceRanges: [192.0.2.0/24]
   certSANs: [api.example.com, 192.0.2.7]
   controllers: "*,-garbagecollector"
 backup:
@@ -144,16 +151,10 @@ topologySpreadConstraints:
 priorityClassName: system-cluster-critical
 terminationGracePeriodSeconds: 120
 initContainers:
-  - name: restore
+  - name: list
     image: registry.example.com/store/keelson:0.1.0-rc.1
-    command: [/bin/sh, -c]
-    args:
-      - >-
-        test -e /var/lib/keelson/data ||
-        keelsonctl snapshot restore /backup/snapshot.db --data-dir /var/lib/keelson/data
+    command: [ls, /backup]
     volumeMounts:
-      - name: data
-        mountPath: /var/lib/keelson
       - name: backup
         mountPath: /backup
         readOnly: true

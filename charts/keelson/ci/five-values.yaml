@@ -2,6 +2,10 @@
 replicaCount: 5
 cluster:
   state: existing
+tls:
+  generate: true
+service:
+  includeKube: false
 peer:
   tls:
     enabled: true

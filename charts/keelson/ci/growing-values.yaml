@@ -1,5 +1,7 @@
-# One member that others may join.
+# One member that others may join without TLS.
 peer:
   listen: true
+  tls:
+    generate: false
 networkPolicy:
   enabled: true

@@ -36,6 +36,10 @@
 - --peer-key-file=/etc/keelson/peer/{{ .keyKey }}
 - --peer-trusted-ca-file=/etc/keelson/peer/{{ .caKey }}
 - --peer-client-cert-auth
+{{- if $.Generated.peer }}
+# The CA has signed only the certificate that all members share, so names add no protection, and DNS lags behind new pods.
+- --peer-skip-client-san-verification
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end -}}
@@ -94,9 +98,9 @@
 {{- end }}
 {{- end -}}
 
-{{/* Whether the script that starts a member asks others, and needs certificates for it. */}}
+{{/* Whether keelsonctl in the pod has certificates: the start script needs them to reach the other members. */}}
 {{- define "keelson.asksUnderTLS" -}}
-{{- and .Values.tls.enabled (eq (include "keelson.peersOpen" .) "true") -}}
+{{- or .Generated.etcd (and .Values.tls.enabled (eq (include "keelson.peersOpen" .) "true")) -}}
 {{- end -}}
 
 {{/* The pod's affinity: what the values say, and members on different nodes unless they say something of that. */}}
@@ -138,7 +142,7 @@
 {{- end -}}
 {{- end -}}
 {{- end -}}
-{{- if and $open .Values.tls.enabled -}}
+{{- if and $open .Values.tls.enabled (not .Generated.etcd) -}}
 {{- if not .Values.peer.tls.enabled -}}
 {{- fail "clients use TLS, but the traffic between members would not be encrypted; set peer.tls.enabled, with peer.tls.secretName or peer.tls.auto" -}}
 {{- end -}}

@@ -61,10 +61,54 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | 
 {{- printf "%s.%s.svc" (include "keelson.fullname" .) .Release.Namespace -}}
 {{- end -}}
 
+{{/* The names under which DNS resolves a Service, separated by commas. Takes the root and the Service's name. */}}
+{{- define "keelson.dnsNames" -}}
+{{- $root := first . -}}
+{{- $short := printf "%s.%s" (last .) $root.Release.Namespace -}}
+{{- printf "%s,%s,%s.svc,%s.svc.%s" (last .) $short $short $short $root.Values.clusterDomain -}}
+{{- end -}}
+
+{{/* A Service for clients, up to its list of ports. Takes the root, the Service's name and its values. */}}
+{{- define "keelson.service" -}}
+{{- $root := first . -}}
+{{- $service := last . -}}
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ index . 1 }}
+  namespace: {{ $root.Release.Namespace }}
+  labels:
+    {{- include "keelson.labels" $root | nindent 4 }}
+    {{- with $service.labels }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+  {{- with $service.annotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  type: {{ $service.type }}
+  {{- with $root.Values.service.ipFamilyPolicy }}
+  ipFamilyPolicy: {{ . }}
+  {{- end }}
+  {{- with $root.Values.service.ipFamilies }}
+  ipFamilies:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+  {{- with $service.loadBalancerSourceRanges }}
+  loadBalancerSourceRanges:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+  selector:
+    {{- include "keelson.selectorLabels" $root | nindent 4 }}
+  ports:
+{{- end -}}
+
 {{/* Says what the values ask for that cannot be had, in words that a schema's message has no room for. */}}
 {{- define "keelson.validate" -}}
 {{- include "keelson.validateCluster" . -}}
 {{- include "keelson.validateKube" . -}}
+{{- include "keelson.validateRestore" . -}}
 {{- $own := list "name" "data-dir" "listen-client-urls" "advertise-client-urls" "listen-metrics-urls" "listen-kube-urls" "kube-cert-sans" "kube-controllers" "initial-advertise-peer-urls" "listen-peer-urls" "initial-cluster" "initial-cluster-state" "initial-cluster-token" "peer-auto-tls" "peer-cert-file" "peer-key-file" "peer-trusted-ca-file" "peer-client-cert-auth" "quota-backend-bytes" "auto-compaction-mode" "auto-compaction-retention" "snapshot-count" "max-request-bytes" "log-level" "log-format" "cert-file" "key-file" "trusted-ca-file" "client-cert-auth" "tls-min-version" "backup-dir" "backup-interval" "backup-retention" -}}
 {{- range .Values.extraArgs -}}
 {{- $flag := regexReplaceAll "^--?([^=]*).*$" . "${1}" -}}

@@ -2,9 +2,10 @@
 {{- define "keelson.kubeArgs" -}}
 {{- with .Values.kube -}}
 {{- if .enabled -}}
-{{- $name := include "keelson.fullname" $ -}}
-{{- $host := include "keelson.serviceHost" $ -}}
-{{- $names := list $name (printf "%s.%s" $name $.Release.Namespace) $host (printf "%s.%s" $host $.Values.clusterDomain) (include "keelson.podHost" $) -}}
+{{- $names := list (include "keelson.dnsNames" (list $ (include "keelson.kubeService" $))) (include "keelson.podHost" $) -}}
+{{- if $.Values.service.includeKube -}}
+{{- $names = prepend $names (include "keelson.dnsNames" (list $ (include "keelson.fullname" $))) -}}
+{{- end -}}
 - --listen-kube-urls=https://{{ $.Values.listenAddress }}:6443
 - --kube-cert-sans={{ concat $names .certSANs | join "," }}
 {{- if ne .controllers "*" }}
@@ -17,6 +18,32 @@
 {{- end -}}
 {{- end -}}
 
+{{- define "keelson.kubeService" -}}
+{{- include "keelson.fullname" . }}-kube
+{{- end -}}
+
+{{/* The port of the Kubernetes API in a Service. Takes the values of "kube". */}}
+{{- define "keelson.kubePort" -}}
+- name: kube
+  port: {{ .port }}
+  targetPort: kube
+  protocol: TCP
+  appProtocol: https
+  {{- with .nodePort }}
+  nodePort: {{ . }}
+  {{- end }}
+{{- end -}}
+
+{{/* The Host names of plain HTTP requests to the etcd port. A member that serves the Kubernetes API refuses names that it does not know. */}}
+{{- define "keelson.etcdHosts" -}}
+{{- $name := include "keelson.fullname" . -}}
+{{- $names := list -}}
+{{- range list $name (printf "%s-headless" $name) (printf "$(POD_NAME).%s-headless" $name) -}}
+{{- $names = append $names (include "keelson.dnsNames" (list $ .)) -}}
+{{- end -}}
+{{- concat $names .Values.kube.certSANs | join "," -}}
+{{- end -}}
+
 {{/* Ports that exclude one another. */}}
 {{- define "keelson.validateKube" -}}
 {{- with .Values.kube -}}
@@ -24,7 +51,10 @@
 {{- if eq (int $.Values.metrics.port) 6443 -}}
 {{- fail "metrics.port is 6443, where the member serves the Kubernetes API; choose another" -}}
 {{- end -}}
-{{- if eq (int $.Values.service.port) (int .port) -}}
+{{- if and .nodePort (eq .service.type "ClusterIP") (not $.Values.service.includeKube) -}}
+{{- fail "kube.nodePort needs kube.service.type NodePort or LoadBalancer; service.type applies only to the etcd API" -}}
+{{- end -}}
+{{- if and $.Values.service.includeKube (eq (int $.Values.service.port) (int .port)) -}}
 {{- fail (printf "service.port and kube.port are both %d; choose another for one of them" (int .port)) -}}
 {{- end -}}
 {{- end -}}

@@ -1,3 +1,4 @@
+{{- include "keelson.resolve" . -}}
 # How a member starts. It is no part of the pod's template, so that scaling restarts no member.
 apiVersion: v1
 kind: ConfigMap
@@ -19,6 +20,15 @@ data:
     peer={{ include "keelson.peerScheme" . }}://{{ include "keelson.ordinalHost" . }}:2380
     client={{ include "keelson.scheme" . }}://{{ include "keelson.ordinalHost" . }}:2379
     pause=2
+    token={{ .Release.Namespace }}/{{ include "keelson.fullname" . }}
+    {{- if .Generated.peer }}
+    generated=true
+    {{- end }}
+    {{- with .Values.restore }}
+    {{- if .file }}
+    snapshot={{ if .existingClaim }}/var/lib/keelson-restore/{{ end }}{{ .file }}
+    {{- end }}
+    {{- end }}
     {{- if .Values.tls.enabled }}
     export KEELSONCTL_CACERT=/etc/keelson/control/ca.crt
     {{- if .Values.cluster.clientSecretName }}

@@ -1,3 +1,4 @@
+{{- include "keelson.resolve" . -}}
 # Gives each pod a name of its own in DNS, and Prometheus the port of the metrics.
 apiVersion: v1
 kind: Service
@@ -7,6 +8,9 @@ metadata:
   labels:
     {{- include "keelson.labels" . | nindent 4 }}
     keelson.dev/service: headless
+  annotations:
+    # The next upgrade uses these where its values are unset.
+    keelson.dev/defaults: {{ toJson .Choices | quote }}
 spec:
   type: ClusterIP
   clusterIP: None

@@ -1,33 +1,6 @@
-apiVersion: v1
-kind: Service
-metadata:
-  name: {{ include "keelson.fullname" . }}
-  namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "keelson.labels" . | nindent 4 }}
-    {{- with .Values.service.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
-  {{- with .Values.service.annotations }}
-  annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
-spec:
-  type: {{ .Values.service.type }}
-  {{- with .Values.service.ipFamilyPolicy }}
-  ipFamilyPolicy: {{ . }}
-  {{- end }}
-  {{- with .Values.service.ipFamilies }}
-  ipFamilies:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
-  {{- with .Values.service.loadBalancerSourceRanges }}
-  loadBalancerSourceRanges:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
-  selector:
-    {{- include "keelson.selectorLabels" . | nindent 4 }}
-  ports:
+{{- include "keelson.resolve" . -}}
+# The etcd API.
+{{ include "keelson.service" (list . (include "keelson.fullname" .) .Values.service) }}
     - name: client
       port: {{ .Values.service.port }}
       targetPort: client
@@ -37,15 +10,6 @@ spec:
       {{- with .Values.service.nodePort }}
       nodePort: {{ . }}
       {{- end }}
-    {{- with .Values.kube }}
-    {{- if .enabled }}
-    - name: kube
-      port: {{ .port }}
-      targetPort: kube
-      protocol: TCP
-      appProtocol: https
-      {{- with .nodePort }}
-      nodePort: {{ . }}
-      {{- end }}
-    {{- end }}
+    {{- if and .Values.kube.enabled .Values.service.includeKube }}
+    {{- include "keelson.kubePort" .Values.kube | nindent 4 }}
     {{- end }}

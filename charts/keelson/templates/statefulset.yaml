@@ -1,3 +1,4 @@
+{{- include "keelson.resolve" . -}}
 {{- include "keelson.validate" . -}}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -101,8 +102,12 @@ spec:
             - --listen-metrics-urls=http://{{ .Values.listenAddress }}:{{ .Values.metrics.port }}
             {{- with .Values.config }}
             - --quota-backend-bytes={{ int64 .quotaBackendBytes }}
+            {{- if or .autoCompactionRetention (ne .autoCompactionMode "periodic") }}
             - --auto-compaction-mode={{ .autoCompactionMode }}
-            - --auto-compaction-retention={{ .autoCompactionRetention }}
+            {{- end }}
+            {{- with .autoCompactionRetention }}
+            - --auto-compaction-retention={{ . }}
+            {{- end }}
             - --snapshot-count={{ int64 .snapshotCount }}
             - --max-request-bytes={{ int64 .maxRequestBytes }}
             - --log-level={{ .logLevel }}
@@ -132,6 +137,19 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            {{- if .Generated.etcd }}
+            # For `kubectl exec POD -- keelsonctl`.
+            - name: KEELSONCTL_CACERT
+              value: /etc/keelson/control/ca.crt
+            - name: KEELSONCTL_CERT
+              value: /etc/keelson/control/tls.crt
+            - name: KEELSONCTL_KEY
+              value: /etc/keelson/control/tls.key
+            {{- else if and .Values.kube.enabled (not .Values.tls.enabled) }}
+            # In this form it yields to the user's own flag or variable.
+            - name: ETCD_HOST_WHITELIST
+              value: {{ include "keelson.etcdHosts" . | quote }}
+            {{- end }}
             {{- with .Values.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -191,7 +209,7 @@ spec:
               readOnly: true
             {{- end }}
             {{- end }}
-            {{- with include "keelson.backupMounts" . }}
+            {{- with include "keelson.backupMounts" . | trim }}
             {{- . | nindent 12 }}
             {{- end }}
             {{- with .Values.extraVolumeMounts }}
@@ -245,7 +263,7 @@ spec:
         {{- end }}
         {{- end }}
         {{- end }}
-        {{- with include "keelson.backupVolumes" . }}
+        {{- with include "keelson.backupVolumes" . | trim }}
         {{- . | nindent 8 }}
         {{- end }}
         {{- with .Values.extraVolumes }}

@@ -1,3 +1,4 @@
+{{- include "keelson.resolve" . -}}
 {{- $needsCertificate := and .Values.tls.enabled .Values.tls.clientCertAuth -}}
 {{- if and .Values.test.enabled (or (not $needsCertificate) .Values.test.clientSecretName) }}
 apiVersion: v1

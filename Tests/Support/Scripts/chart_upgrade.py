@@ -1,0 +1,100 @@
+"""Installs and upgrades Keelson's chart with Helm's engine. Only a real upgrade can look up the release and reuse its values.
+
+Usage: KUBECONFIG=FILE chart_upgrade.py OLD-CHART CHART, where OLD-CHART is chart 0.3.0.
+"""
+
+import sys
+import unittest
+from typing import Any
+
+import helm_python as helm
+from kubernetes import client, config
+
+chart = sys.argv.pop()
+old_chart = sys.argv.pop()
+server = config.new_client_from_config()
+core = client.CoreV1Api(server)
+apps = client.AppsV1Api(server)
+
+
+class Upgrades(unittest.TestCase):
+    def install(self, namespace: str, path: str, values: dict[str, Any]) -> None:
+        self.namespace = namespace
+        self.helm = helm.Config(namespace=namespace)
+        self.addCleanup(self.helm.close)
+        self.helm.install(path, "keelson", values, create_namespace=True, timeout=30)
+
+    def upgrade(self, values: dict[str, Any], reuse: bool) -> None:
+        self.helm.upgrade(chart, "keelson", values, reuse_values=reuse, reset_values=not reuse, timeout=30)
+
+    def stateful_set(self) -> dict[str, Any]:
+        return apps.read_namespaced_stateful_set("keelson", self.namespace).spec.to_dict()
+
+    def flags(self) -> set[str]:
+        return set(self.stateful_set()["template"]["spec"]["containers"][0]["args"])
+
+    def service(self, name: str) -> dict[str, Any]:
+        return core.read_namespaced_service(name, self.namespace).spec.to_dict()
+
+    def certificates(self) -> dict[str, dict[str, str]]:
+        found = core.list_namespaced_secret(self.namespace, label_selector="app.kubernetes.io/name=keelson")
+        return {secret.metadata.name: secret.data for secret in found.items}
+
+    def interface(self) -> dict[str, Any]:
+        """What clients and members that have not been restarted rely on, and what Kubernetes does not let change."""
+        changing = ("--auto-compaction-", "--kube-cert-sans=")
+        return {
+            "flags": {flag for flag in self.flags() if not flag.startswith(changing)},
+            "set": {key: value for key, value in self.stateful_set().items() if key != "template"},
+            "services": [self.service("keelson"), self.service("keelson-headless")],
+        }
+
+    def kube_names(self) -> set[str]:
+        (flag,) = (flag for flag in self.flags() if flag.startswith("--kube-cert-sans="))
+        return set(flag.split("=")[1].split(","))
+
+    def test_old_release_keeps_its_ports(self) -> None:
+        for reuse, count, node_port in ((False, 1, 30001), (True, 3, 30002)):
+            with self.subTest(reuse=reuse):
+                values = {"replicaCount": count, "service": {"type": "NodePort"}, "kube": {"nodePort": node_port}}
+                self.install(f"old-{count}", old_chart, values)
+                before, names = self.interface(), self.kube_names()
+                for _ in range(2):
+                    self.upgrade({} if reuse else values, reuse)
+                    self.assertEqual(self.interface(), before)
+                    self.assertLess(names, self.kube_names())
+                    self.assertEqual(self.certificates(), {})
+                    # Helm does not tell a reused default from a value that the user has set.
+                    self.assertEqual("--auto-compaction-retention=0" in self.flags(), reuse)
+                self.assertEqual(self.service("keelson-kube")["type"], "ClusterIP")
+
+                closed = {"tls": {"generate": True}, "config": {"autoCompactionRetention": ""}}
+                self.upgrade(closed, reuse=True)
+                self.assertFalse([flag for flag in self.flags() if "compaction" in flag])
+                # The port stays closed when the value is dropped, and members keep their URLs.
+                self.upgrade(values, reuse=False)
+                self.assertIn("--client-cert-auth", self.flags())
+                self.assertEqual("--listen-peer-urls=http://0.0.0.0:2380" in self.flags(), count == 3)
+
+    def test_new_release_keeps_its_certificates(self) -> None:
+        self.install("new", chart, {})
+        template, certificates = self.stateful_set()["template"], self.certificates()
+        self.assertEqual(sorted(certificates), ["keelson-etcd-client", "keelson-etcd-peer", "keelson-etcd-server"])
+        for reuse in (False, True):
+            self.upgrade({"replicaCount": 3}, reuse)
+            self.assertEqual((self.stateful_set()["template"], self.certificates()), (template, certificates))
+            self.assertEqual([port["name"] for port in self.service("keelson")["ports"]], ["client"])
+
+        # A deleted Secret is replaced together with the other one of its CA. It does not open the port.
+        core.delete_namespaced_secret("keelson-etcd-client", "new")
+        self.upgrade({}, reuse=True)
+        renewed = self.certificates()
+        self.assertEqual(self.stateful_set()["template"], template)
+        self.assertEqual(renewed["keelson-etcd-peer"], certificates["keelson-etcd-peer"])
+        self.assertNotEqual(renewed["keelson-etcd-client"], certificates["keelson-etcd-client"])
+        self.assertEqual(renewed["keelson-etcd-client"]["ca.crt"], renewed["keelson-etcd-server"]["ca.crt"])
+        self.assertNotEqual(renewed["keelson-etcd-client"]["ca.crt"], renewed["keelson-etcd-peer"]["ca.crt"])
+
+
+if __name__ == "__main__":
+    unittest.main()

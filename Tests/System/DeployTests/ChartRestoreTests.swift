@@ -1,0 +1,102 @@
+import Foundation
+import ProcessHarness
+import Testing
+
+@Suite(
+  "pods of the chart with restore.file", .serialized,
+  .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
+struct ChartRestoreTests {
+  private static let values = #""restore": {"existingClaim": "snapshots", "file": "snapshot.db"}"#
+  /// Limits files to 32 KiB, so that the restore stops halfway and leaves an incomplete directory.
+  private static let interruption = [
+    "/bin/sh", "-c", #"ulimit -f 64; exec "$@""#, "sh",
+  ]
+
+  /// The pods of a new release, and a snapshot with the key `greeting`.
+  private func install(_ count: Int) async throws -> ChartPods {
+    let pods = try ChartPods(try await ChartStartTests.render(count, Self.values))
+    try await pods.makeSecrets()
+    let file = pods.folder.path + "/snapshot.db"
+    try await withServer(.keelson) { server in
+      let padding = (0..<3_000).map { _ in UUID().uuidString }.joined()
+      for words in [
+        ["put", "greeting", "hello"], ["put", "padding"], ["snapshot", "save", file],
+      ] {
+        let result = try await server.control(
+          words, program: try Programs.ours("keelsonctl"), input: padding)
+        #expect(result.code == 0, "\(result.errors)")
+      }
+    }
+    return pods
+  }
+
+  private func interrupt(_ pods: ChartPods, _ ordinal: Int) async throws {
+    let child = try pods.start(ordinal, wrapper: Self.interruption)
+    #expect(try await child.wait(seconds: 60) != 0, "\(child.errors)")
+    let left = try FileManager.default.contentsOfDirectory(atPath: pods.volume(ordinal) + "/data")
+    #expect(left.contains("member.new") && !left.contains("member"), "\(left)")
+  }
+
+  /// Checks that the pods are one store: each has the snapshot's key and a new write.
+  private func expectOneStore(_ pods: ChartPods, _ count: Int) async throws {
+    try await pods.settle(count)
+    let value = UUID().uuidString
+    _ = try await pods.insist([0], ["put", "later", value])
+    for ordinal in 0..<count {
+      #expect(try await pods.insist([ordinal], ["get", "greeting"]) == "greeting\nhello\n")
+      #expect(try await pods.insist([ordinal], ["get", "later"]) == "later\n\(value)\n")
+    }
+  }
+
+  @Test("one member starts only after a complete restore, and further ones join it")
+  func one() async throws {
+    let pods = try await install(1)
+    let file = pods.folder.path + "/snapshot.db"
+    try FileManager.default.moveItem(atPath: file, toPath: file + ".away")
+    let failed = try pods.start(0)
+    #expect(try await failed.wait(seconds: 60) != 0)
+    try FileManager.default.moveItem(atPath: file + ".away", toPath: file)
+    try await interrupt(pods, 0)
+    try pods.start(0)
+    try await expectOneStore(pods, 1)
+
+    // A restart does not restore again.
+    _ = try await pods.insist([0], ["put", "kept", "yes"])
+    try await pods.stop(0)
+    try pods.start(0)
+    #expect(try await pods.insist([0], ["get", "kept"]) == "kept\nyes\n")
+
+    pods.chart = try await ChartStartTests.render(3, Self.values, isUpgrade: true)
+    for ordinal in [1, 2] { try pods.start(ordinal) }
+    try await expectOneStore(pods, 3)
+  }
+
+  @Test("three members form one cluster, and one that loses its volume gets the current data")
+  func three() async throws {
+    let pods = try await install(3)
+    try await interrupt(pods, 1)
+    // The first one runs before the others start, and must not make them join without data.
+    let first = try pods.start(0)
+    let runs = try await first.wait(seconds: 60) { $0.errors.contains(#""level":"#) }
+    #expect(runs, "\(first.errors)")
+    for ordinal in [1, 2] { try pods.start(ordinal) }
+    try await expectOneStore(pods, 3)
+
+    // The release has not been upgraded, so its settings still allow a restore.
+    _ = try await pods.insist([0], ["put", "kept", "yes"])
+    try await pods.stop(0)
+    try pods.lose(0)
+    _ = try await pods.insist([1], ["get", "kept"])
+    let again = try pods.start(0)
+    #expect(try await pods.insist([0], ["get", "kept"]) == "kept\nyes\n")
+    #expect(again.errors.contains("keelson-0 joins the cluster"), "\(again.errors)")
+  }
+
+  @Test("an upgraded release does not replace a lost volume with the old snapshot")
+  func upgraded() async throws {
+    let pods = try ChartPods(try await ChartStartTests.render(1, Self.values, isUpgrade: true))
+    let refused = try pods.start(0)
+    #expect(try await refused.wait(seconds: 30) == 1)
+    #expect(refused.errors.contains("set cluster.state=new"), "\(refused.errors)")
+  }
+}

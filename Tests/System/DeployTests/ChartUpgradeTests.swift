@@ -1,0 +1,24 @@
+import ProcessHarness
+import Testing
+
+@Suite(
+  "upgrades of the Helm chart",
+  .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
+struct ChartUpgradeTests {
+  @Test("a release of chart 0.3.0 keeps its ports, and a new release keeps its certificates")
+  func upgrades() async throws {
+    // A member stands in for the Kubernetes cluster into which Helm installs.
+    let flags = ["--listen-kube-urls", "https://127.0.0.1:\(LoopbackPorts.next())"]
+    try await withServer(.keelson, flags: flags) { server in
+      let support = Programs.packageRoot + "/Tests/Support/"
+      let result = try await run(
+        try Programs.peer("python/bin/python3"),
+        [support + "Scripts/chart_upgrade.py", support + "Charts/keelson-0.3.0.tgz", Chart.path],
+        environment: [
+          "KUBECONFIG": server.dataDirectory + "/kube/admin.kubeconfig",
+          "HOME": server.folder.path, "PYTHONDONTWRITEBYTECODE": "1",
+        ], seconds: 240)
+      #expect(result.code == 0, "\(result.errors)")
+    }
+  }
+}

@@ -1,0 +1,8 @@
+# What a release from chart 0.3 keeps: no authentication on the etcd and peer ports, and both APIs in one Service.
+tls:
+  generate: false
+peer:
+  tls:
+    generate: false
+service:
+  includeKube: true

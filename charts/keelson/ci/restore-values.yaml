@@ -1,0 +1,8 @@
+# Three members begin from a snapshot in the claim that also receives their backups.
+replicaCount: 3
+restore:
+  existingClaim: snapshots
+  file: keelson-0/snapshot.db
+backup:
+  enabled: true
+  existingClaim: snapshots
