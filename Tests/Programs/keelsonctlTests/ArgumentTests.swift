@@ -39,10 +39,35 @@ struct ArgumentTests {
         ["kube", "get", "--watch", "--all-namespaces", "--output=wide"]
       ),
       (["put", "", "-"], ["put", "", "-"]),
+      (["--prefix", "nosuch"], ["--prefix", "nosuch"]),
       (["get", "a", "--nosuch=1"], ["get", "a", "--nosuch=1"]),
     ])
   func normalization(given: [String], expected: [String]) throws {
     #expect(try ArgumentNormalizer.normalized(given) == expected)
+  }
+
+  @Test(
+    "a command's own flags may stand before its name, as in etcdctl",
+    arguments: [
+      ("endpoint --cluster health", "endpoint health --cluster"),
+      ("--cluster=true endpoint -w json health", "endpoint health --cluster -w json"),
+      ("endpoint --rev 3 hashkv", "endpoint hashkv --rev 3"),
+      ("member --peer-urls http://h:1 add add", "member add --peer-urls http://h:1 add"),
+      ("lease --keys=true timetolive 1", "lease timetolive --keys 1"),
+      ("--rev 3 --prefix=true get get", "get --rev 3 --prefix get"),
+      ("--prefix get a", "get --prefix a"),
+      ("--prefix /a make-mirror h:1", "make-mirror --prefix /a h:1"),
+      ("--prefix=/a check perf", "check perf --prefix /a"),
+      ("--interactive=false user add ann", "user add --interactive=false ann"),
+      ("--ttl 3 lock a -- echo -w", "lock --ttl 3 a -- echo -w"),
+      ("kube -n shop -w get pods", "kube get -n shop -w pods"),
+    ])
+  func earlyFlags(given: String, usual: String) throws {
+    let (given, usual) = (given.split(separator: " "), usual.split(separator: " "))
+    let normalized = try ArgumentNormalizer.normalized(given.map(String.init))
+    #expect(try normalized == ArgumentNormalizer.normalized(usual.map(String.init)))
+    let command = try Keelsonctl.parseAsRoot(CommandTree.parsable(normalized))
+    #expect(type(of: command).configuration.subcommands.isEmpty)
   }
 
   @Test(

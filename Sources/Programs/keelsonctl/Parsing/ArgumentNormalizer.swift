@@ -1,6 +1,6 @@
 /// Puts arguments as etcdctl takes them into the order and spelling that the argument parser takes.
 ///
-/// Flags that all commands have may stand anywhere, also before the command; switches may have a value
+/// Flags may stand anywhere, also before the command or its subcommand; switches may have a value
 /// (`--hex=false`); one-letter flags may have theirs attached (`-wjson`), and several switches may be joined
 /// (`-Aw`). What stands behind `--` is left alone, and so is every flag that is not known: the parser reports it.
 enum ArgumentNormalizer {
@@ -9,17 +9,37 @@ enum ArgumentNormalizer {
     var globals: [String] = []
     var arguments = arguments
     var position = 0
+    // The first word that is not a flag.
+    var command: String?
+    // Flags before the command whose meaning depends on it.
+    var deferred: [String] = []
     while position < arguments.count {
       let argument = arguments[position]
       position += 1
-      if argument == "--", position == arguments.count, own.first == "watch" {
+      if argument == "--", position == arguments.count, command == "watch" {
         // The parser does not tell this from no separator at all.
         throw .badArguments("bad number of arguments (found separator --, but no commands)")
       }
-      if argument == "--" { return own + globals + arguments[(position - 1)...] }
-      // The command is the first word: what stands in front of it are flags of all commands.
-      guard var flag = Flag(argument, behind: own.first) else {
+      if argument == "--" {
+        return CommandTree.commandFirst(own) + globals + arguments[(position - 1)...]
+      }
+      guard var flag = Flag(argument, behind: command) else {
         own.append(argument)
+        if command == nil, !argument.hasPrefix("-") {
+          command = argument
+          arguments.insert(contentsOf: deferred, at: position)
+        }
+        continue
+      }
+      if command == nil, ["prefix", "interactive"].contains(flag.name) {
+        deferred.append(argument)
+        // --prefix takes a value in some commands.
+        if argument == "--prefix", let next = arguments[position...].first, !next.hasPrefix("-"),
+          CommandTree.stranger(among: [next]) != nil
+        {
+          deferred.append(next)
+          position += 1
+        }
         continue
       }
       if let letters = flag.joined, FlagTable.isSwitch(flag.name) {
@@ -31,13 +51,13 @@ enum ArgumentNormalizer {
         globals.append((isOn ? "--" : "--no-") + flag.name)
       } else if FlagTable.invertedSwitches.contains(flag.name) {
         own.append((try flag.truth() ? "--" : "--no-") + flag.name)
-      } else if flag.name == "interactive", own.first == "user" {
+      } else if flag.name == "interactive", command == "user" {
         // Off by default with other commands, and on with this one's.
         own.append(try flag.truth() ? "--interactive" : "--no-interactive")
-      } else if FlagTable.switches.contains(flag.name), !isOption(flag, of: own.first) {
+      } else if FlagTable.switches.contains(flag.name), !isOption(flag, of: command) {
         if try flag.truth() { own.append("--" + flag.name) }
       } else if FlagTable.globalOptions.contains(flag.name) || FlagTable.options.contains(flag.name)
-        || isOption(flag, of: own.first)
+        || isOption(flag, of: command)
       {
         guard let value = flag.value ?? (position < arguments.count ? arguments[position] : nil)
         else { throw Failure(.error, "flag needs an argument: \(flag.spelling)") }
@@ -52,7 +72,7 @@ enum ArgumentNormalizer {
         own.append(argument)
       }
     }
-    return own + globals
+    return CommandTree.commandFirst(command == nil ? own + deferred : own) + globals
   }
 
   private static func isOption(_ flag: Flag, of command: String?) -> Bool {

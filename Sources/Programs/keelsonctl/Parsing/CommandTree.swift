@@ -43,6 +43,15 @@ enum CommandTree {
       ? arguments : arguments.filter { !FlagTable.isGlobal($0) }
   }
 
+  /// Moves the words that name the command to the front: the parser accepts a command's flags only after its name.
+  /// - Parameter arguments: each flag is joined with its value.
+  static func commandFirst(_ arguments: [String]) -> [String] {
+    let words = arguments.indices.filter { !arguments[$0].hasPrefix("-") }
+    let end = walk(words.map { arguments[$0] })
+    let names = Array(words.prefix(end.path.count { $0 == " " }))
+    return (names + arguments.indices.filter { !names.contains($0) }).map { arguments[$0] }
+  }
+
   /// Follows words from the root to the command that they name, or to the group in which one of them names none.
   private static func walk(
     _ words: some Sequence<String>
