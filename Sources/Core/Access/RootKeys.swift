@@ -4,8 +4,8 @@ public import Primitives
 public enum RootKeys {
   /// What they begin with.
   public static let all = KeyRange.prefix(Bytes("/keelson/kubernetes/".utf8))
-  /// The one that is there before the others.
-  public static let first = Bytes("/keelson/kubernetes/authority".utf8)
+  /// The keys that hold secrets. The CA is written first, but is missing while an operator replaces it.
+  public static let secrets = ["authority", "token-keys"].map { all.key + Bytes($0.utf8) }
 
   /// For what they take root, whatever roles allow.
   public enum Protection: Sendable {

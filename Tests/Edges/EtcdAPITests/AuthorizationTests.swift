@@ -90,8 +90,10 @@ struct AuthorizationTests {
     await server.stop()
   }
 
-  @Test("what makes anybody any user of the Kubernetes API is for root, once it is there")
-  func rootKeys() async throws {
+  @Test(
+    "what makes anybody any user of the Kubernetes API is for root, once it is there",
+    arguments: ["authority", "token-keys"])
+  func rootKeys(secret: String) async throws {
     let server = try await AuthServer()
     try await server.addUsers(Self.users)
     let root = ["token": try await server.logIn("root")]
@@ -105,7 +107,7 @@ struct AuthorizationTests {
     }
     let own = "/keelson/kubernetes/"
     #expect(await server.call("KV/Range", range("\0", "\0"), all).code == .ok)
-    let authority = Self.encoded(Self.put(own + "authority"))
+    let authority = Self.encoded(Self.put(own + secret))
     // Members would take it for theirs.
     #expect(await server.call("KV/Put", authority, all).code == .permissionDenied)
     #expect(await server.call("KV/Put", authority, root).code == .ok)

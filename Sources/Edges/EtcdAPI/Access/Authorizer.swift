@@ -96,8 +96,8 @@ final class Authorizer: Sendable {
   private var rootKeys: RootKeys.Protection {
     if !isEnabled { return .none }
     if wereRootKeysSeen.load(ordering: .relaxed) { return .all }
-    let key = RootKeys.first
-    guard store.get(key, in: 0..<key.count).record != nil else { return .writing }
+    let hasSecrets = RootKeys.secrets.contains { store.get($0, in: 0..<$0.count).record != nil }
+    guard hasSecrets else { return .writing }
     wereRootKeysSeen.store(true, ordering: .relaxed)
     return .all
   }

@@ -20,7 +20,7 @@ struct SnapshotSave: AsyncParsableCommand {
 
       Example:
         keelsonctl snapshot save backup.db
-        keelsonctl snapshot save --backup-dir /var/backups/keelson --backup-retention 336h
+        keelsonctl snapshot save --backup-dir backups --backup-retention 336h
       """)
 
   @Argument(help: ArgumentHelp("The file.", valueName: "filename"))

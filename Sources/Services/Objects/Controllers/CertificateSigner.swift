@@ -70,7 +70,7 @@ struct CertificateSigner: ObjectController {
         .with("certificate", .string(Base64.encoded(certificate)))
       pass.replace("status", type, object.with("status", status))
     } catch {
-      // An authority that has ended: the next start makes another one.
+      // The CA has expired, or the clock is wrong.
       pass.lookAgain(after: Self.pauseSeconds)
     }
   }
