@@ -39,6 +39,27 @@ struct LogMaintenanceTests {
     #expect(!log.hasUnmarkedSync && machine.marks == before + 1)
   }
 
+  @Test("keeps large entries for lagging members only up to a number of bytes", arguments: [1, 3])
+  func largeEntries(members: Int) throws {
+    let group = try ReplicaGroup(members)
+    group.configure = {
+      $0.catchUpBytes = 0
+      $0.catchUpEntriesBytesMax = 1 << 17
+    }
+    for machine in group.machines {
+      group.crash(machine)
+      try group.start(machine)
+    }
+    try group.settle()
+    for _ in 0..<60 { Self.put(group, try #require(group.leader), bytes: 10_000) }
+    group.tick()
+    let machine = try #require(group.machines.first { members == 1 || $0 !== group.leader })
+    let replica = try #require(machine.replica)
+    group.step(machine, .engineFlushed(through: replica.appliedIndex))
+    // The log is cut at whole segments, which hold six of these entries.
+    #expect(replica.appliedIndex.rawValue - replica.log.firstIndex.rawValue < 28)
+  }
+
   @Test(
     "holds its log for a member that was sent a state, up to a number of bytes",
     arguments: [1 << 20, 1 << 17])

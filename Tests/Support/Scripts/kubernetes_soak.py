@@ -9,6 +9,7 @@ import logging
 import os
 import sys
 import time
+from collections import defaultdict
 from typing import Any
 
 import urllib3
@@ -29,8 +30,12 @@ def connect(port: str) -> client.CoreV1Api:
     return client.CoreV1Api(client.ApiClient(configuration))
 
 
-def contents(items: list[Any]) -> dict[str, tuple[str, Any]]:
-    return {item.metadata.name: (item.metadata.resource_version, item.data) for item in items}
+def version(item: Any) -> int:
+    return int(item.metadata.resource_version)
+
+
+def contents(items: list[Any]) -> dict[str, tuple[int, Any]]:
+    return {item.metadata.name: (version(item), item.data) for item in items}
 
 
 def update(members: list[client.CoreV1Api], number: int, name: str, text: str) -> int:
@@ -55,9 +60,9 @@ def main() -> None:
     members = [connect(port) for port in sys.argv[2:]]
     for number in range(OBJECTS):
         members[0].create_namespaced_config_map(NAMESPACE, {"metadata": {"name": f"c{number}"}})
-    events: list[int] = []
+    events: dict[str, list[int]] = defaultdict(list)
     view = informer.SharedInformer(connect(sys.argv[2]).list_namespaced_config_map, namespace=NAMESPACE)
-    view.add_event_handler(informer.MODIFIED, lambda item: events.append(int(item.metadata.resource_version)))
+    view.add_event_handler(informer.MODIFIED, lambda item: events[item.metadata.name].append(version(item)))
     # The informer reconnects without a pause.
     view.add_event_handler(informer.ERROR, lambda _: time.sleep(0.05))
     view.start()
@@ -79,7 +84,9 @@ def main() -> None:
         if time.monotonic() > deadline:
             sys.exit("the informer's view differs from the store")
         time.sleep(0.05)
-    print(f"{count} updates, {repeated} repeated during restarts, {len(events)} events", flush=True)
+    if not events or any(versions != sorted(versions) for versions in events.values()):
+        sys.exit(f"the informer went back in time: {events}")
+    print(f"{count} updates, {repeated} repeated during restarts, {sum(map(len, events.values()))} events", flush=True)
 
 
 if __name__ == "__main__":

@@ -402,7 +402,9 @@ public final class Replica {
     guard through > flushedIndex else { return }
     flushedIndex = through
     // Followers that lag a little are served from the log.
-    let lagging = through.rawValue - min(through.rawValue, configuration.catchUpEntries)
+    let counted = through.rawValue - min(through.rawValue, configuration.catchUpEntries)
+    let tooOld = log.lastIndex(beforeNewest: configuration.catchUpEntriesBytesMax)
+    let lagging = max(counted, min(through, tooOld).rawValue)
     let needed =
       node.role == .leader ? max(lagging, node.firstNeededIndex.rawValue - 1) : lagging
     let held = heldForStates(behind: LogIndex(lagging))

@@ -181,6 +181,8 @@ public struct ReplicaConfiguration: Sendable {
   public var snapshotLogBytes: Int
   /// Flushed entries that stay in the log for followers that lag; those further behind get the snapshot.
   public var catchUpEntries: UInt64
+  /// Bytes that those entries may take. Without this bound, 5,000 large entries would take gigabytes.
+  public var catchUpEntriesBytesMax: Int
   /// Flushed bytes of the log that stay, too, where there are other members: whoever was away for a while comes
   /// back by what it missed instead of by the whole snapshot.
   public var catchUpBytes: Int
@@ -213,6 +215,8 @@ public struct ReplicaConfiguration: Sendable {
   ) {
     self.forwardTimeout = forwardTimeout
     self.catchUpEntries = catchUpEntries
+    catchUpEntriesBytesMax = max(
+      Limits.logBytesForFollowers, Int(min(catchUpEntries, 1 << 40)) * 4_096)
     self.catchUpBytes = catchUpBytes
     self.raft = raft
     self.seed = seed

@@ -160,8 +160,8 @@ extension FlagDefinition {
       "The old name of the feature gate InitialCorruptCheck."),
     works(
       "snapshot-catchup-entries", .number, "5000", .clustering,
-      "Number of log entries that are kept for slow members. A member that is further behind gets"
-        + " a snapshot."),
+      "Number of log entries that are kept for slow members, up to 256 MiB or 4 KiB for each. A member"
+        + " that is further behind gets a snapshot."),
   ]
 
   private static let storage = [
