@@ -11,7 +11,7 @@ tests:
       - {series: 'etcd_server_health_failures{job="keelson", instance="a"}', values: '2x300'}
       - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="keelson", instance="a", le="0.001"}', values: '0+100x300'}
       - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="keelson", instance="a", le="+Inf"}', values: '0+100x300'}
-      - {series: 'etcd_mvcc_db_total_size_in_use_in_bytes{job="keelson", instance="a"}', values: '500x300'}
+      - {series: 'keelson_quota_used_bytes{job="keelson", instance="a"}', values: '500x300'}
       - {series: 'etcd_server_quota_backend_bytes{job="keelson", instance="a"}', values: '1000x300'}
       - {series: 'etcd_debugging_mvcc_current_revision{job="keelson", instance="a"}', values: '0+10000x300'}
       - {series: 'etcd_debugging_mvcc_compact_revision{job="keelson", instance="a"}', values: '0+9000x300'}
@@ -45,7 +45,7 @@ tests:
       - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="keelson", instance="a", le="0.1"}', values: '0x300'}
       - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="keelson", instance="a", le="1"}', values: '0+100x300'}
       - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="keelson", instance="a", le="+Inf"}', values: '0+100x300'}
-      - {series: 'etcd_mvcc_db_total_size_in_use_in_bytes{job="keelson", instance="a"}', values: '0+4x300'}
+      - {series: 'keelson_quota_used_bytes{job="keelson", instance="a"}', values: '0+4x300'}
       - {series: 'etcd_server_quota_backend_bytes{job="keelson", instance="a"}', values: '1100x300'}
       - {series: 'etcd_debugging_mvcc_current_revision{job="keelson", instance="a"}', values: '0+10000x300'}
       - {series: 'etcd_debugging_mvcc_compact_revision{job="keelson", instance="a"}', values: '5x300'}

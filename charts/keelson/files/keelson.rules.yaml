@@ -45,7 +45,7 @@ groups:
           description: No write is acknowledged before the log is synced. Give the member a faster disk, or one of its own.
       - alert: KeelsonQuotaNearlyUsed
         expr: >-
-          etcd_mvcc_db_total_size_in_use_in_bytes{job=~".*keelson.*"}
+          keelson_quota_used_bytes{job=~".*keelson.*"}
           / etcd_server_quota_backend_bytes{job=~".*keelson.*"} > 0.8
         for: 10m
         labels:
@@ -55,7 +55,7 @@ groups:
           description: At the quota writes are refused. Compact, delete, or raise --quota-backend-bytes.
       - alert: KeelsonQuotaFills
         expr: >-
-          predict_linear(etcd_mvcc_db_total_size_in_use_in_bytes{job=~".*keelson.*"}[4h], 4 * 3600)
+          predict_linear(keelson_quota_used_bytes{job=~".*keelson.*"}[4h], 4 * 3600)
           > etcd_server_quota_backend_bytes{job=~".*keelson.*"}
         for: 15m
         labels:
