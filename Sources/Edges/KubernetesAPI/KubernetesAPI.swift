@@ -176,7 +176,9 @@ final class KubernetesContext: Sendable {
   ///
   /// The store keeps more, but RBAC knows only today's permissions: the owner of a re-created namespace must not read
   /// the Secrets of the former one.
-  var oldestReadableRevision: Revision { revisionWindow.flatMap(member.revision(ago:)) ?? .zero }
+  var oldestReadableRevision: Revision {
+    revisionWindow.flatMap(member.revision(olderThan:)) ?? .zero
+  }
 
   init(
     member: Member, clients: ClientAuthenticator, _ authorization: AuthorizationMode,

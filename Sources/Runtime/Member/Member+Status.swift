@@ -43,9 +43,9 @@ extension Member {
     shared.history.revision(at: time, current: store.currentRevision)
   }
 
-  /// The newest revision that is at least so old, as `revision(at:)` finds it.
-  public func revision(ago age: Duration) -> Revision? {
-    revision(at: clock.wallTime().earlier(by: age))
+  /// The newest revision that is at least `age` old; nil if there is none.
+  public func revision(olderThan age: Duration) -> Revision? {
+    shared.revision(olderThan: age, by: clock)
   }
 
   /// When a revision was written, by the leader's clock; nil if that is unknown.

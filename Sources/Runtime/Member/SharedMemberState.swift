@@ -149,6 +149,12 @@ final class SharedMemberState: Sendable {
     needsPublication.store(!isKnown, ordering: .relaxed)
   }
 
+  /// The newest revision that is at least `age` old; nil if there is none.
+  func revision(olderThan age: Duration, by clock: any Clock) -> Revision? {
+    history.revision(
+      olderThan: age, wallTime: clock.wallTime(), now: clock.now(), current: store.currentRevision)
+  }
+
   /// Logs the NOSPACE alarm when it is raised or cleared.
   func reportQuotaAlarm(wasRaised: Bool) {
     guard cluster.withLock({ $0.hasAlarm(.noSpace) }) != wasRaised else { return }

@@ -43,12 +43,18 @@ struct FullStoreTests {
   func cleanup() throws {
     try start(countsHistory: false)
     #expect((1...4).map { refusal(of: .store(.put(put($0)))) } == [nil, nil, nil, .noSpace])
-    var transaction = TransactionOperation()
-    transaction.success = [.put(put(1, bytes: 1 << 20))]
-    #expect(refusal(of: .store(.transaction(transaction))) == .noSpace)
-    let refusals = (0..<16).map { _ in refusal(of: .cleanup(transaction)) }
-    #expect(refusals == Array(repeating: nil, count: 15) + [.noSpace])
-    #expect(refusal(of: .store(.deleteRange(DeleteRangeOperation(KeyRange([1]))))) == nil)
+    func transaction(_ key: UInt8) -> TransactionOperation {
+      var transaction = TransactionOperation()
+      transaction.success = [.put(put(key, bytes: 1 << 20))]
+      return transaction
+    }
+    #expect(refusal(of: .store(.transaction(transaction(5)))) == .noSpace)
+    // Updates of one key do not use up the reserve.
+    #expect((0..<17).allSatisfy { _ in refusal(of: .cleanup(transaction(5))) == nil })
+    let refusals = (6...20).map { refusal(of: .cleanup(transaction($0))) }
+    #expect(refusals == Array(repeating: nil, count: 14) + [.noSpace])
+    let deletion = DeleteRangeOperation(KeyRange([3], end: [0]))
+    #expect(refusal(of: .store(.deleteRange(deletion))) == nil)
     #expect(refusal(of: .store(.put(put(4)))) == nil)
   }
 }

@@ -40,11 +40,20 @@ struct RevisionTimesTests {
     #expect(times.spans.count == 2)
   }
 
-  @Test("let revisions expire that were written while the clock was ahead")
+  @Test("are corrected an hour after the clock was ahead, so that revisions expire again")
   func clockWasAhead() {
-    let times = table([(0, 1), (9_000_000, 5), (9_000_500, 7), (2_000, 9)])
+    let marks: [(Int64, Int64)] = [(0, 1), (900_000_000, 5), (900_000_500, 7), (2_000, 9)]
+    #expect(table(marks).revision(at: Self.time(3_602_000), current: Revision(12)) == Revision(5))
+    let times = table(marks + [(3_602_000, 11)])
     #expect(times.revision(at: Self.time(1_000), current: Revision(12)) == Revision(5))
-    #expect(times.revision(at: Self.time(2_000), current: Revision(12)) == Revision(9))
+    #expect(times.revision(at: Self.time(3_602_000), current: Revision(12)) == Revision(11))
+  }
+
+  @Test("do not change when a member whose clock is behind leads for a while")
+  func clockIsBehind() {
+    let times = table([(0, 1), (1_000, 5), (-7_200_000, 7), (-7_100_000, 9), (120_000, 11)])
+    let found = [-1, 100, 1_100].map { times.revision(at: Self.time($0), current: Revision(12)) }
+    #expect(found == [nil, Revision(5), Revision(11)])
   }
 
   @Test("stay ordered, and equal to what the engine has, with any clock", arguments: 0..<20)

@@ -40,6 +40,24 @@ struct TimelineTests {
     }
   }
 
+  @Test("do not make a revision old that a member has just applied", arguments: [-7_200, 7_200])
+  func wrongClock(skew: Int64) throws {
+    let group = try ReplicaGroup(3)
+    // A leader that is behind, or a reader that is ahead.
+    group.wallTime = Self.time(min(0, skew))
+    try group.settle()
+    group.propose(Self.put, at: try #require(group.leader))
+    for (seconds, expected) in [(3_599, 1), (2, 2)] as [(Int64, Int64)] {
+      group.sleep(seconds: seconds)
+      for machine in group.machines {
+        let found = machine.replica?.history.revision(
+          olderThan: .seconds(3_600), wallTime: Self.time(max(0, skew)), now: group.now,
+          current: Revision(2))
+        #expect(found == Revision(expected))
+      }
+    }
+  }
+
   @Test("cost one entry in 100 ms of writes, and none while the store is idle")
   func cost() throws {
     let group = try ReplicaGroup(3)
@@ -65,6 +83,7 @@ struct TimelineTests {
     let replica = try #require(leader.replica)
     let before = replica.appliedIndex
     group.wallTime = Self.time(10)
+    group.sleep(seconds: 1)
     group.propose(Self.put, at: leader)
     #expect(replica.appliedIndex == before.next && replica.history.timeline == nil)
     // The member's own estimates stand in for the marks.

@@ -284,7 +284,7 @@ struct InteropTests {
     let made = Self.keelsonctl(
       ["snapshot", "restore", file, "--data-dir", etcd.folder + "/ours"], etcd)
     #expect(made.status == 0)
-    #expect(made.output.hasPrefix("restored 6 records at revision 1000000007 to "))
+    #expect(made.output.hasPrefix("restored 6 records at revision 8 to "))
     let again = Self.keelsonctl(
       ["snapshot", "restore", file, "--data-dir", etcd.folder + "/ours"], etcd)
     #expect(again.status == 1)

@@ -14,8 +14,6 @@ struct AutoCompactorTests {
     let store: Store
     var compactor: AutoCompactor
     var second: Int64 = 0
-    /// How far the wall clock is ahead, in seconds.
-    var skew: Int64 = 0
     private(set) var compactions: [(second: Int64, revision: Int64)] = []
     private var times = RevisionTimes()
     private var index = LogIndex.zero
@@ -27,7 +25,7 @@ struct AutoCompactorTests {
 
     var historyBytes: Int64 { store.logicalBytes - store.liveBytes }
     private var wallTime: WallTime {
-      WallTime(nanoseconds: (1_800_000_000 + second + skew) * 1_000_000_000)
+      WallTime(nanoseconds: (1_800_000_000 + second) * 1_000_000_000)
     }
 
     func put(_ key: String = "key", bytes: Int = 1) throws {
@@ -40,8 +38,9 @@ struct AutoCompactorTests {
     func advance(_ seconds: Int64 = 1) throws {
       second += seconds
       let now = MonotonicTime(nanoseconds: 0).later(bySeconds: second)
-      let due = compactor.due(now: now, wallTime: wallTime, store: store) {
-        [times, store] in times.revision(at: $0, current: store.currentRevision)
+      let due = compactor.due(now: now, store: store) {
+        [times, store, wallTime] in
+        times.revision(at: wallTime.earlier(by: $0), current: store.currentRevision)
       }
       guard let due else { return }
       compactions.append((second, due.rawValue))
@@ -108,17 +107,6 @@ struct AutoCompactorTests {
     try idle.put()
     for _ in 0..<100 { try idle.advance() }
     #expect(idle.compactions.map(\.revision) == [2])
-  }
-
-  @Test("keeps the retention when the clock jumps ahead")
-  func clockStep() throws {
-    let leader = try Leader(.adaptive(seconds: 600))
-    try leader.run(seconds: 100)
-    leader.skew = 86_400
-    try leader.run(seconds: 590)
-    #expect(leader.compactions.isEmpty)
-    try leader.run(seconds: 30)
-    #expect(leader.compactions.count == 1)
   }
 
   @Test(

@@ -63,15 +63,14 @@ struct SnapshotTests {
     let path = directory.path + "/second"
     let result = try DataDirectory.create(
       at: path, from: RestoreSource(try SnapshotReader(BytesAccess(file))))
-    #expect(result.revision == Revision(revision.rawValue + 1_000_000_000))
     var floor: Revision?
     for _ in 0..<2 {
       let member = try Member.start(configuration: MemberConfiguration(dataDirectory: path))
       defer { member.stop() }
-      // The first start jumps once more, and no later one does.
+      // The first start jumps, and no later one does.
       floor = floor ?? member.store.currentRevision
       #expect(member.store.compactedRevision == floor)
-      #expect(member.store.compactedRevision > result.revision)
+      #expect(member.store.compactedRevision.rawValue > result.revision.rawValue + 1_000_000_000)
       #expect(try member.value("leased") == "x")
       var old = RangeOperation(KeyRange(Bytes("leased".utf8)))
       old.revision = revision

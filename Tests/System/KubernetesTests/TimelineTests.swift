@@ -99,14 +99,17 @@ struct TimelineTests {
       #expect(revision > seen)
       seen = revision
     }
-    for file in [newer, older] {
+    let restored = cluster.folder.path + "/restored.db"
+    for file in [newer, restored, restored, older] {
       try await cluster.restart(by: SIGTERM) {
         try FileManager.default.removeItem(atPath: data + "/member")
-        let restored = try await cluster.mustControl(
+        let outcome = try await cluster.mustControl(
           "snapshot", "restore", file, "--data-dir", data)
-        #expect(restored.errors.contains("keelsonctl kube revoke"))
+        #expect(outcome.errors.contains("keelsonctl kube revoke"))
       }
       try await checkJump()
+      // Its revisions are close to the clock.
+      if file == newer { try await cluster.mustControl("snapshot", "save", restored) }
     }
     // A survivor that lacks the latest writes.
     try await cluster.restart(by: SIGKILL) {

@@ -18,8 +18,10 @@ public struct RevisionTimes: Hashable, Sendable {
   static let resolutionNanoseconds: Int64 = 100_000_000
   /// At this many spans, old ones are merged. Constant writes reach it after 109 minutes without a compaction.
   static let spansMax = 65_536
-  /// A merged span is at most this fraction of its age long. That leaves at most 40,000 spans for any clock.
+  /// A merged span is at most this fraction of its age long. That leaves fewer than 30,000 spans for a year.
   private static let agePerLength: Int64 = 1_024
+  /// How long a clock that went back must last before earlier times are corrected to it.
+  private static let clockProbation = Duration.seconds(3_600)
   private static let keyPrefix = Bytes("replica/time/".utf8)
 
   /// Ascending by revision and by time. A span at revision 0 holds everything from before the first mark.
@@ -87,9 +89,20 @@ public struct RevisionTimes: Hashable, Sendable {
     let latest = Int64.max - Self.resolutionNanoseconds
     let time = WallTime(nanoseconds: min(max(0, time.nanoseconds), latest))
     if spans.isEmpty { append(Span(first: .zero, start: time, end: time), &batch) }
+    if let last = spans.last, last.end.nanoseconds - time.nanoseconds > Self.resolutionNanoseconds {
+      // Either this clock is behind, or an earlier one was ahead. Until this one has lasted, its revisions join the last
+      // span, whose start notes since when.
+      if time.earlier(by: Self.clockProbation) < last.start {
+        if time < last.start {
+          spans.removeLast()
+          append(Span(first: last.first, start: time, end: last.end), &batch)
+        }
+        return
+      }
+    }
     // A span without revisions is overwritten below.
     if spans.last?.first == revision.next { spans.removeLast() }
-    // The clock went back. Earlier revisions cannot be younger than this mark, or they would never expire.
+    // Earlier revisions cannot be younger than this mark, or they would never expire.
     let future = firstSpan { $0.end > time }
     if future < spans.count {
       let merged = Span(

@@ -6,6 +6,8 @@ internal import Synchronization
 public final class StoreHistory: Sendable {
   let id = Mutex<TimelineID?>(nil)
   let times = Mutex(RevisionTimes())
+  /// When this process applied revisions, by its monotonic clock. Revisions from before its start have the time zero.
+  let appliedTimes = Mutex(RevisionTimes())
 
   /// The identity of the store's history; nil until the cluster has reached the feature level `timelines`.
   public var timeline: TimelineID? { id.withLock { $0 } }
@@ -15,6 +17,29 @@ public final class StoreHistory: Sendable {
     times.withLock { $0.revision(at: time, current: current) }
   }
 
+  /// The newest revision that is at least `age` old; nil if there is none.
+  ///
+  /// A wrong clock, here or on a leader, can make revisions look old. Those that this process has applied itself must
+  /// be old by its monotonic clock too.
+  public func revision(
+    olderThan age: Duration, wallTime: WallTime, now: MonotonicTime, current: Revision
+  ) -> Revision? {
+    guard let byClock = revision(at: wallTime.earlier(by: age), current: current) else {
+      return nil
+    }
+    let limit = WallTime(sinceClockStart: now + (.zero - age))
+    return appliedTimes.withLock {
+      $0.spans.isEmpty ? byClock : $0.revision(at: limit, current: byClock)
+    }
+  }
+
   /// See `RevisionTimes.time(of:)`.
   public func time(of revision: Revision) -> WallTime? { times.withLock { $0.time(of: revision) } }
+}
+
+extension WallTime {
+  /// Lets a `RevisionTimes` table hold monotonic times.
+  init(sinceClockStart time: MonotonicTime) {
+    self.init(nanoseconds: Int64(clamping: time.nanoseconds))
+  }
 }

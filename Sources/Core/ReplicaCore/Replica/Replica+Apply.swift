@@ -288,7 +288,7 @@ extension Replica {
       isInitialMember = false
       ClusterTable.forgetBootstrap(&batch)
     }
-    if !hasReplicatedTimes { estimateTime() }
+    noteApplyTime(of: applied)
     let revisions = store.finishBatch(appliedIndex: applied, with: batch)
     batch.removeAll()
     if !revisions.isEmpty { effects.append(.publish(store.completeRevision)) }

@@ -7,8 +7,10 @@ internal import Synchronization
 
 /// Timelines and time marks (ADR 17).
 extension Replica {
-  /// The least number of revisions that a fork skips, in case the clock is behind.
-  private static let forkRevisionsMin: Int64 = 1_000_000_000
+  /// The revisions that a fork skips if the clock cannot be right.
+  private static let fallbackJump: Int64 = 1_000_000_000
+  /// September 2020 in microseconds. An earlier clock was never set.
+  private static let plausibleTimeMin: Int64 = 1_600_000_000_000_000
 
   /// Has a leader start a timeline if the store has none or was forked.
   ///
@@ -18,22 +20,25 @@ extension Replica {
       cluster.level >= .timelines, node.acceptsProposals, let wallTime
     else { return }
     hasTimelineProposal = true
-    var revision = Revision.zero
-    if timeline.forkIndex != nil {
-      // No store makes a million revisions a second, so the time in microseconds is above all earlier timelines.
-      let least = store.currentRevision.rawValue.addingReportingOverflow(Self.forkRevisionsMin)
-      if !least.overflow {
-        revision = Revision(max(least.partialValue, wallTime.nanoseconds / 1_000))
-      }
-    }
+    let revision = timeline.forkIndex == nil ? .zero : forkRevision(at: wallTime)
     let id = TimelineID(rawValue: configuration.seed)
     _ = propose([.startTimeline(id, at: revision)], into: &effects)
+  }
+
+  /// No store makes a million revisions a second, so the time in microseconds is above all earlier timelines.
+  ///
+  /// A margin on top would put the store ahead of the clock, and a restore soon afterwards would go back.
+  private func forkRevision(at time: WallTime) -> Revision {
+    let (current, clock) = (store.currentRevision.rawValue, time.nanoseconds / 1_000)
+    if clock > max(current, Self.plausibleTimeMin) { return Revision(clock) }
+    let fallback = current.addingReportingOverflow(Self.fallbackJump)
+    return fallback.overflow ? .zero : Revision(fallback.partialValue)
   }
 
   func startTimeline(_ id: TimelineID, at revision: Revision, index: LogIndex) {
     if revision > store.appliedRevision {
       store.jump(to: revision)
-      history.times.withLock { $0.compact(revision, into: &batch) }
+      compactTimes(revision)
     }
     timeline.start(id, at: index, into: &batch)
     history.id.withLock { $0 = id }
@@ -58,19 +63,26 @@ extension Replica {
     hasReplicatedTimes = true
   }
 
-  /// Until the cluster writes time marks, each member notes in memory when it applies a batch.
-  func estimateTime() {
-    guard let wallTime, RevisionTimes.needsMark(at: wallTime, last: lastTimeEstimate) else {
-      return
-    }
-    lastTimeEstimate = wallTime
+  /// Notes in memory when this member applies a batch that ends at `index`.
+  func noteApplyTime(of index: LogIndex) {
+    let time = WallTime(sinceClockStart: now)
+    guard index > replayEnd, RevisionTimes.needsMark(at: time, last: lastApplyTime) else { return }
+    lastApplyTime = time
     var unused = EngineBatch()
     let revision = store.currentRevision
-    history.times.withLock { $0.mark(wallTime, after: revision, into: &unused) }
+    history.appliedTimes.withLock {
+      if $0.spans.isEmpty { $0.mark(WallTime(nanoseconds: 0), after: revision, into: &unused) }
+      $0.mark(time, after: revision, into: &unused)
+    }
+    // Until the cluster writes time marks, this member's own clock stands in.
+    if !hasReplicatedTimes, let wallTime {
+      history.times.withLock { $0.mark(wallTime, after: revision, into: &unused) }
+    }
   }
 
   func compactTimes(_ floor: Revision) {
-    var deletions = EngineBatch()
+    var (deletions, unused) = (EngineBatch(), EngineBatch())
+    history.appliedTimes.withLock { $0.compact(floor, into: &unused) }
     history.times.withLock { $0.compact(floor, into: &deletions) }
     if hasReplicatedTimes { batch.append(deletions) }
   }

@@ -131,7 +131,7 @@ extension Replica {
   private func refusal(of proposal: Proposal, _ admission: inout Admission) -> ProposalError? {
     if alarms.corrupt, proposal.command.isClientWrite { return .corrupt }
     guard proposal.mayGrow else {
-      if case .cleanup = proposal.command { return refusal(ofCleanup: proposal) }
+      if case .cleanup = proposal.command { return refusal(ofCleanup: proposal, &admission) }
       return wantsTakenPeerURL(proposal.command, after: admission) ? .peerURLExists : nil
     }
     if alarms.noSpace { return .noSpace }
@@ -145,7 +145,7 @@ extension Replica {
       return .noSpace
     }
     admission.growth += size
-    cleanupBytes = 0
+    cleanupBaseBytes = .max
     return nil
   }
 
@@ -248,10 +248,13 @@ extension Replica {
   }
 
   /// Bounds what cleanup transactions add to a full store, so that a client cannot use them to fill the disk.
-  private func refusal(ofCleanup proposal: Proposal) -> ProposalError? {
-    let bytes = cleanupBytes + Int64(proposal.payload.count)
-    guard bytes <= max(configuration.quotaBytes / 4, Self.cleanupBytesMin) else { return .noSpace }
-    cleanupBytes = bytes
+  private func refusal(ofCleanup proposal: Proposal, _ admission: inout Admission) -> ProposalError?
+  {
+    let (used, size) = (usedBytes, Int64(proposal.payload.count))
+    cleanupBaseBytes = min(cleanupBaseBytes, used)
+    let reserve = max(configuration.quotaBytes / 4, Self.cleanupBytesMin)
+    guard used - cleanupBaseBytes + admission.growth + size <= reserve else { return .noSpace }
+    admission.growth += size
     return nil
   }
 

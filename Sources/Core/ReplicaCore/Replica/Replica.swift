@@ -110,8 +110,8 @@ public final class Replica {
   /// Bytes of the largest put that found no room since the alarm was raised: what must be free to
   /// clear it.
   var refusedBytes: Int64 = 0
-  /// Bytes of cleanup transactions that were accepted since a write last fitted into the quota.
-  var cleanupBytes: Int64 = 0
+  /// The least that the store has held at a cleanup transaction since a write last fitted into the quota.
+  var cleanupBaseBytes = Int64.max
   var timeline: Timeline
   /// Whether this leader has proposed a timeline.
   var hasTimelineProposal = false
@@ -119,7 +119,8 @@ public final class Replica {
   var lastTimeMark: WallTime?
   /// Whether `history` has times from the log, and not this member's estimates.
   var hasReplicatedTimes: Bool
-  var lastTimeEstimate: WallTime?
+  /// When `history.appliedTimes` got its last mark.
+  var lastApplyTime: WallTime?
   var raftEffects: [Raft.Effect] = []
   /// Members that told this leader that they may have lost their logs.
   var recoveringMembers: [(member: MemberID, instance: MemberInstance)] = []

@@ -154,7 +154,11 @@ extension APIError {
       member.status.errors.first
       ?? "the request does not fit into the store's quota of \(member.configuration.quotaBytes) bytes: "
       + member.configuration.fullStoreRemedy
-    return APIError(500, "InternalError", "etcdserver: mvcc: database space exceeded: \(cause)")
+    return storeFull(cause)
+  }
+
+  private static func storeFull(_ cause: String) -> APIError {
+    APIError(500, "InternalError", "etcdserver: mvcc: database space exceeded: \(cause)")
   }
 
   /// Why the store took no write.
@@ -168,6 +172,7 @@ extension APIError {
         504, "Timeout",
         "the store did not answer in time (\(error)): the request may have been carried out",
         Details())
+    case .noSpace: self = .storeFull("delete data, or raise --quota-backend-bytes")
     case .store(let error): self = .unavailable("the store refused it: \(error)")
     default: self = .unavailable("the store cannot take it now: \(error)")
     }

@@ -117,7 +117,7 @@ struct SnapshotRestore: AsyncParsableCommand {
         + "member \(result.member) of cluster \(result.cluster)\n")
     if options.jumpsAtStart {
       Output.writeError(
-        "note: the cluster raises the revision again at its first start, above that of earlier restores\n"
+        "note: the cluster raises the revision at its first start, above all that clients have seen\n"
       )
     }
     Output.writeError(Self.revocationWarning)

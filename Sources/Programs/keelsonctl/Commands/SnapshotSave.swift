@@ -14,7 +14,7 @@ struct SnapshotSave: AsyncParsableCommand {
       While the file is incomplete, its name is <filename>.<random>.part. There is no time limit, \
       unless you set --command-timeout.
 
-      With --backup-dir, the command takes the snapshot from the first endpoint that works, \
+      With --backup-dir, the command takes the snapshot from the first endpoint with a leader, \
       verifies it, names it by time, timeline and revision, and then deletes old backups of the \
       same timeline.
 
@@ -89,6 +89,8 @@ struct SnapshotSave: AsyncParsableCommand {
     for endpoint in session.settings.endpoints {
       do {
         let client = try session.settings.client(of: [endpoint])
+        // A linearizable call, so that a member that is cut off does not supply stale backups.
+        _ = try await client.members()
         let backup = try DownloadedBackup(in: folder)
         let timeline = try await Self.timeline(of: client)
         for try await chunk in client.snapshot(timeout: timeout(session)) {

@@ -6,8 +6,6 @@ internal import Primitives
 ///
 /// Ages come from the replicated table of revision times, so restarts and leader changes postpone nothing.
 struct AutoCompactor {
-  /// The wall clock is not trusted for a while after it has jumped ahead by more than this.
-  private static let clockStepMax = Duration.seconds(60)
   /// How long a compaction by size may take before it is proposed again.
   private static let retryInterval = Duration.seconds(1)
 
@@ -16,7 +14,6 @@ struct AutoCompactor {
   /// The earliest time for the next compaction by age or by count.
   private var nextScheduled = MonotonicTime(nanoseconds: 0)
   private var proposedBySize: (revision: Revision, retry: MonotonicTime)?
-  private var lastLook: (monotonic: MonotonicTime, wall: WallTime)?
 
   init(_ mode: AutoCompaction, quotaBytes: Int64) {
     self.mode = mode
@@ -25,9 +22,9 @@ struct AutoCompactor {
 
   /// The revision to compact now, or nil.
   ///
-  /// - Parameter revisionAt: returns the newest revision that was written by a time.
+  /// - Parameter revisionOlderThan: returns the newest revision that has at least an age.
   mutating func due(
-    now: MonotonicTime, wallTime: WallTime, store: Store, revisionAt: (WallTime) -> Revision?
+    now: MonotonicTime, store: Store, revisionOlderThan: (Duration) -> Revision?
   ) -> Revision? {
     let interval: Int64
     let revision: Revision?
@@ -36,26 +33,14 @@ struct AutoCompactor {
     case .revision(let kept):
       (interval, revision) = (300, Revision(store.currentRevision.rawValue - kept))
     case .periodic(let seconds), .adaptive(let seconds):
-      postponeAfterClockStep(now, wallTime, by: seconds)
       interval = min(seconds, mode.quotaCountsHistory ? 3_600 : 300)
-      revision = revisionAt(wallTime.earlier(by: .seconds(seconds)))
+      revision = revisionOlderThan(.seconds(seconds))
     }
     if now >= nextScheduled, let revision, revision > max(store.compactedRevision, Revision(1)) {
       nextScheduled = now + .seconds(interval)
       return revision
     }
     return mode.quotaCountsHistory ? nil : dueBySize(now: now, store: store)
-  }
-
-  /// After the clock has jumped ahead, all history looks old although it is not.
-  private mutating func postponeAfterClockStep(
-    _ now: MonotonicTime, _ wallTime: WallTime, by seconds: Int64
-  ) {
-    defer { lastLook = (now, wallTime) }
-    guard let lastLook else { return }
-    if wallTime.earlier(by: now - lastLook.monotonic + Self.clockStepMax) > lastLook.wall {
-      nextScheduled = now.later(bySeconds: seconds)
-    }
   }
 
   /// History may take a quarter of the quota, and less if the live data leaves less. It always gets a sixteenth, because

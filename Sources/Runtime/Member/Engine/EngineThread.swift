@@ -106,8 +106,8 @@ final class EngineThread: @unchecked Sendable {
   /// Only the leader decides: its compaction applies to all members.
   private func proposeCompaction(_ now: MonotonicTime) {
     guard shared.isLeading, shared.serves.load(ordering: .acquiring) else { return }
-    let revision = compactor.due(now: now, wallTime: clock.wallTime(), store: shared.store) {
-      [shared] in shared.history.revision(at: $0, current: shared.store.currentRevision)
+    let revision = compactor.due(now: now, store: shared.store) { [shared, clock] in
+      shared.revision(olderThan: $0, by: clock)
     }
     if let revision { propose(revision) }
   }

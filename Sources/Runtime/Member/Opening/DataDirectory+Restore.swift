@@ -24,18 +24,19 @@ public struct RestoreOptions: Sendable {
   /// How far the revision jumps ahead, so that caches filled from a later state than the snapshot's
   /// do not take new writes for old ones (`--bump-revision`).
   ///
-  /// Nil: by `defaultBump` now, and, if the history is marked as compacted, above the revisions of all earlier restores
-  /// when the cluster starts.
+  /// Nil: above the revisions of all earlier restores, when the cluster starts. That compacts the history, so without
+  /// `marksCompacted` it means 1,000,000,000.
   public var bumpRevision: Int64?
   /// Marks everything up to the new revision as compacted, so that watches from before begin anew
   /// (`--mark-compacted`).
   public var marksCompacted = true
 
-  /// How far the revision is raised at once if `bumpRevision` is nil.
-  public static let defaultBump: Int64 = 1_000_000_000
-
-  /// Whether the revision jumps again when the cluster starts.
+  /// Whether the revision jumps when the cluster starts.
   public var jumpsAtStart: Bool { bumpRevision == nil && marksCompacted }
+
+  /// How far the revision is raised in the new data directory. With a jump it is 1, so that a member restored with
+  /// `--bump-revision 0`, which would not jump, gets another cluster ID.
+  var immediateBump: Int64 { max(0, bumpRevision ?? (jumpsAtStart ? 1 : 1_000_000_000)) }
 
   /// etcdutl's names and Keelson's care for caches.
   public init() {}
@@ -179,8 +180,7 @@ extension DataDirectory {
         (newest, floor, access) = (replay.revision, replay.floor, replay.access)
         result.replayed = replay.count
       }
-      let (bumped, overflow) = newest.rawValue.addingReportingOverflow(
-        max(0, options.bumpRevision ?? RestoreOptions.defaultBump))
+      let (bumped, overflow) = newest.rawValue.addingReportingOverflow(options.immediateBump)
       if overflow { throw MemberError.damaged(reason: "the revision cannot be raised that far") }
       result.revision = Revision(bumped)
       result.records = copy.count
