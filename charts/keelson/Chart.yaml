@@ -4,7 +4,7 @@ description: A store for Kubernetes that serves the Kubernetes API and the etcd 
 type: application
 version: 0.4.0
 # The release of Keelson, and so the image's default tag.
-appVersion: "0.1.0"
+appVersion: "0.2.0"
 kubeVersion: ">=1.27.0-0"
 keywords: [etcd, kubernetes, key-value store, configuration]
 annotations:

@@ -36,6 +36,9 @@ public final class CertificateRequest {
   /// The common name of its subject: the user. Of several it is the last one, as in Go.
   public var commonName: String? { subject(NID_commonName).last }
 
+  /// Whether its subject has more than one common name. A certificate with such a subject identifies no user.
+  public var hasSeveralCommonNames: Bool { subject(NID_commonName).count > 1 }
+
   /// The organizations of its subject: for Kubernetes the groups that the user is in.
   public var organizations: [String] { subject(NID_organizationName) }
 

@@ -108,6 +108,9 @@ struct SigningRequestTests {
       """
     let request = try CertificateRequest(pem: Bytes(text.utf8))
     #expect(request.commonName == "last")
+    #expect(
+      KnownSigner.user.complaint(about: request, usages: ["client auth"])?.contains("common name")
+        == true)
     #expect(request.alternativeNames.isEmpty)
   }
 

@@ -89,6 +89,34 @@ struct LiveMigrationTests {
         let copied = try await empty.control(Self.credentials).output
         #expect(try await source.control("etcdctl", Self.credentials).output == copied)
       }
+      // A revocation that only the destination has is not undone.
+      let program = try Programs.ours("keelsonctl")
+      #expect(try await empty.control(["kube", "revoke", "joe"], program: program).code == 0)
+      let own = try await empty.control(Self.credentials).output
+      let result = try await empty.control(Self.migration + [endpoint], program: program)
+      #expect(result.code == 0 && result.errors.contains("keeps its own revocations"), "\(result)")
+      #expect(try await empty.control(Self.credentials).output == own)
+    }
+  }
+
+  @Test("a user who may write all keys can migrate, without pausing controllers")
+  func withoutRoot() async throws {
+    try await withServer(.keelson) { target in
+      for words in [
+        "user add root:pw", "user grant-role root root", "user add ann:pw", "role add all",
+        "role grant-permission all readwrite --prefix ",
+        "user grant-role ann all", "auth enable",
+      ] {
+        let outcome = try await target.control(words.components(separatedBy: " "))
+        try #require(outcome.code == 0, "\(words): \(outcome)")
+      }
+      try await withServer(.etcd) { source in
+        _ = try await source.control(["put", "key", "value"])
+        let result = try await target.control(
+          ["--user", "ann:pw"] + Self.migration + ["--without-users", source.endpoint],
+          program: try Programs.ours("keelsonctl"))
+        #expect(result.code == 0 && result.errors.contains("only root can pause"), "\(result)")
+      }
     }
   }
 

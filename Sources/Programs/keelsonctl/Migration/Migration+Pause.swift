@@ -10,7 +10,14 @@ extension Migration {
   func pausingControllers(_ body: () async throws -> Void) async throws {
     let lease = try await destination.grantLease(seconds: Self.pauseSeconds).lease
     let pause = Transaction().then(.put(PutRequest(ControllerPause.key, Bytes(), lease: lease)))
-    try await commit(pause)
+    do {
+      try await destination.commit(pause)
+    } catch let error as KeelsonError where error.code == .permissionDenied {
+      meter.say(
+        "if the destination serves the Kubernetes API, its controllers keep running: only root can pause them"
+      )
+      return try await body()
+    }
     let destination = destination
     let renewal = Task { try await Migration.renew(pause, lease, on: destination) }
     var failure: (any Error)?

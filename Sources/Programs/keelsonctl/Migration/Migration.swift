@@ -52,11 +52,7 @@ final class Migration {
     if skipped > 0 {
       meter.say("not copied: \(skipped) keys of the source under /keelson/, which is reserved")
     }
-    if reserved.haveDifferentAuthorities {
-      meter.say(
-        "the destination keeps its own CA: it will refuse the source's kubeconfigs and service account tokens"
-      )
-    }
+    if let warning = reserved.warning { meter.say(warning) }
   }
 
   private func count(_ store: StoreClient, _ keys: KeySelection = .all) async throws(KeelsonError)

@@ -33,6 +33,7 @@ final class Mirror: Sendable {
     reserved =
       includesCredentials
       ? try await ReservedKeys(source: source, destination: destination) : ReservedKeys()
+    if let warning = reserved.warning { Output.writeError("warning: \(warning)\n") }
     self.source = source
     self.destination = destination
     self.prefix = prefix

@@ -13,23 +13,27 @@ struct ReservedKeys: Sendable {
 
   /// Whether the source's credentials are copied nevertheless.
   private(set) var copiesCredentials = false
-  /// Whether both stores have a CA, and not the same one.
-  private(set) var haveDifferentAuthorities = false
+  /// Why the source's credentials are not copied, as a message for the operator; nil if they are, or if it has none.
+  private(set) var warning: String?
 
   /// Reserves every key under the prefix.
   init() {}
 
-  /// Exempts the credentials if the source has a CA, and the destination has none or the same one. Then the destination loses
-  /// nothing, and without the source's revocations it would accept revoked certificates.
+  /// Exempts the credentials if the destination loses nothing by that. Without the source's revocations, it would accept
+  /// revoked certificates.
   init(source: StoreClient, destination: StoreClient) async throws(KeelsonError) {
     do throws(KeelsonError) {
-      guard let theirs = try await source.get(StoredAuthority.key) else { return }
-      let ours = try await destination.get(StoredAuthority.key)
-      haveDifferentAuthorities =
-        ours.map {
-          StoredAuthority($0.value)?.certificate != StoredAuthority(theirs.value)?.certificate
-        } ?? false
-      copiesCredentials = !haveDifferentAuthorities
+      guard let theirs = try await Credentials(of: source) else { return }
+      let ours = try await Credentials(of: destination)
+      if let ours, ours.certificate != theirs.certificate {
+        warning =
+          "the destination keeps its own CA: it will refuse the source's kubeconfigs and service account tokens"
+      } else if let ours, !theirs.include(ours) {
+        warning =
+          "the destination keeps its own revocations and token signing keys, because the source lacks some of them: "
+          + "repeat the source's `kube revoke` and `kube rotate-token-key` there"
+      }
+      copiesCredentials = warning == nil
     } catch {
       // A user who cannot read the CA can still copy other keys.
       if error.code != .permissionDenied { throw error }
@@ -47,5 +51,29 @@ struct ReservedKeys: Sendable {
     case .delete(let deletion): contains(deletion.keys.key)
     case .range, .transaction: false
     }
+  }
+}
+
+/// What a store has under `ReservedKeys.credentials`.
+private struct Credentials {
+  let certificate: Bytes?
+  private let revocations: StoredRevocations
+  /// The newest first.
+  private let tokenKeys: [Bytes]
+
+  /// Nil if the store has no CA.
+  init?(of store: StoreClient) async throws(KeelsonError) {
+    guard let authority = try await store.get(StoredAuthority.key) else { return nil }
+    let revoked = try await store.get(StoredRevocations.key)
+    let keys = try await store.get(StoredTokenKeys.key)
+    certificate = StoredAuthority(authority.value)?.certificate
+    revocations = revoked.flatMap { StoredRevocations($0.value) } ?? StoredRevocations()
+    tokenKeys = keys.flatMap { StoredTokenKeys($0.value) }?.privateKeys ?? []
+  }
+
+  /// Whether these have every revocation of `other`, and its current signing key.
+  func include(_ other: Credentials) -> Bool {
+    revocations.include(other.revocations)
+      && other.tokenKeys.prefix(1).allSatisfy(tokenKeys.contains)
   }
 }

@@ -27,7 +27,8 @@ enum KnownSigner: String, Sendable {
   /// Why a request is not signed, though it was approved; nil if it is.
   /// - Parameter usages: what the certificate is to be good for, in the words of the API.
   func complaint(about request: CertificateRequest, usages: [String]) -> String? {
-    switch self {
+    if request.hasSeveralCommonNames { return "subject has more than one common name" }
+    return switch self {
     case .user: Self.complaint(aboutUser: request, usages)
     case .kubelet, .kubeletServer: complaint(aboutKubelet: request, usages)
     }

@@ -36,6 +36,11 @@ public struct StoredRevocations: Hashable, Sendable {
   /// When a user's certificates have to begin at the earliest; nil: none was revoked.
   public func earliestBegin(of user: String) -> Int64? { begins[user] }
 
+  /// Whether these revoke every certificate that `other` revokes.
+  public func include(_ other: StoredRevocations) -> Bool {
+    other.begins.allSatisfy { user, begin in (begins[user] ?? .min) >= begin }
+  }
+
   /// Revokes the certificates that a user has.
   /// - Parameter now: in seconds since 1970.
   /// - Returns: false if there is no room.
