@@ -1,4 +1,5 @@
 import Access
+import Environment
 import Glibc
 import MVCC
 import Member
@@ -8,12 +9,12 @@ import ReplicaCore
 import Testing
 
 /// What an earlier release has written is there in this one, whole.
-@Suite("Data of the first release with stable formats")
+@Suite("Data of earlier releases")
 struct ReleasedDataTests {
   /// Unpacks the data; `Released/README.md` says what it is.
-  private static func unpack(into directory: String) throws {
+  private static func unpack(level: Int = 1, into directory: String) throws {
     let folder = #filePath.split(separator: "/").dropLast().joined(separator: "/")
-    let status = system("tar -xzf /\(folder)/Released/member-1.tar.gz -C \(directory)")
+    let status = system("tar -xzf /\(folder)/Released/member-\(level).tar.gz -C \(directory)")
     try #require(status == 0)
   }
 
@@ -44,6 +45,25 @@ struct ReleasedDataTests {
     defer { member.stop() }
     #expect(await member.put("late", "3").isSuccess)
     #expect(member.store.currentRevision == Revision(67))
+  }
+
+  @Test("of feature level 3 keeps its timeline and times, and replays a cleanup under NOSPACE")
+  func timelines() throws {
+    let directory = TemporaryDirectory()
+    try Self.unpack(level: 3, into: directory.path)
+    let member = try Member.start(
+      configuration: MemberConfiguration(dataDirectory: directory.path + "/data"))
+    defer { member.stop() }
+    #expect(member.timeline == TimelineID("603191affe63d9fd"))
+    #expect(try member.store.hashKV().hash == 2_650_645_726)
+    // The first time is from the engine, and the second from the log.
+    #expect(member.time(of: Revision(1_798_285_759_599_455))?.seconds == 1_798_285_761)
+    #expect(member.time(of: Revision(1_798_285_759_599_471))?.seconds == 1_798_285_780)
+
+    let restored = try Member.start(
+      configuration: MemberConfiguration(dataDirectory: directory.path + "/restored"))
+    defer { restored.stop() }
+    #expect(restored.store.compactedRevision.rawValue > 1_000_000_000)
   }
 
   @Test("opens in a cluster of three, which catches up and then records who its members are")
