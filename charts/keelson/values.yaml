@@ -65,7 +65,7 @@ kube:
   enabled: true
   # Port of the service; the member itself listens on 6443.
   port: 6443
-  # A fixed port for the types NodePort and LoadBalancer.
+  # A fixed port for the types NodePort and LoadBalancer: in kube.service.type, or in service.type with service.includeKube.
   nodePort: null
   # The Service RELEASE-kube, which has only this API.
   service:

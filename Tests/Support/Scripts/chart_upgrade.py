@@ -95,6 +95,27 @@ class Upgrades(unittest.TestCase):
         self.assertEqual(renewed["keelson-etcd-client"]["ca.crt"], renewed["keelson-etcd-server"]["ca.crt"])
         self.assertNotEqual(renewed["keelson-etcd-client"]["ca.crt"], renewed["keelson-etcd-peer"]["ca.crt"])
 
+    def test_release_with_own_certificates_scales_without_a_restart(self) -> None:
+        tls = {"enabled": True, "serverSecretName": "server"}
+        self.install("own", chart, {"tls": tls, "cluster": {"clientSecretName": "control"}})
+        before = self.stateful_set()["template"], self.certificates()
+        for count in (3, 1, 3):
+            self.upgrade({"replicaCount": count}, reuse=True)
+            self.assertEqual((self.stateful_set()["template"], self.certificates()), before)
+
+    def test_only_member_gets_the_peer_certificate_before_others_join(self) -> None:
+        values = {"tls": {"enabled": True, "serverSecretName": "server"}}
+        change = {"cluster": {"clientSecretName": "control"}, "peer": {"tls": {"generate": True}}}
+        for namespace, path in (("closed-old", old_chart), ("closed-new", chart)):
+            with self.subTest(namespace):
+                self.install(namespace, path, values)
+                with self.assertRaisesRegex(helm.HelmError, "First upgrade with replicaCount=1,peer.listen=true"):
+                    self.upgrade({**change, "replicaCount": 3}, reuse=True)
+                self.upgrade({**change, "peer": {**change["peer"], "listen": True}}, reuse=True)
+                template = self.stateful_set()["template"]
+                self.upgrade({"replicaCount": 3}, reuse=True)
+                self.assertEqual(self.stateful_set()["template"], template)
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -13,8 +13,8 @@ struct ChartRestoreTests {
   ]
 
   /// The pods of a new release, and a snapshot with the key `greeting`.
-  private func install(_ count: Int) async throws -> ChartPods {
-    let pods = try ChartPods(try await ChartStartTests.render(count, Self.values))
+  private func install(_ count: Int, _ values: String = Self.values) async throws -> ChartPods {
+    let pods = try ChartPods(try await ChartStartTests.render(count, values))
     try await pods.makeSecrets()
     let file = pods.folder.path + "/snapshot.db"
     try await withServer(.keelson) { server in
@@ -69,6 +69,19 @@ struct ChartRestoreTests {
     pods.chart = try await ChartStartTests.render(3, Self.values, isUpgrade: true)
     for ordinal in [1, 2] { try pods.start(ordinal) }
     try await expectOneStore(pods, 3)
+  }
+
+  @Test(
+    "the restore writes the log to the member's --wal-dir",
+    arguments: [
+      #""extraArgs": ["--wal-dir=/var/lib/keelson/wal"]"#,
+      #""extraEnv": [{"name": "ETCD_WAL_DIR", "value": "/var/lib/keelson/wal"}]"#,
+    ])
+  func separateLog(_ setting: String) async throws {
+    let pods = try await install(1, Self.values + ", " + setting)
+    try await interrupt(pods, 0)
+    try pods.start(0)
+    try await expectOneStore(pods, 1)
   }
 
   @Test("three members form one cluster, and one that loses its volume gets the current data")

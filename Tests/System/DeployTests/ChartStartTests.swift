@@ -187,6 +187,25 @@ struct ChartStartTests {
     #expect(refused.errors.contains("set peer.tls.generate=\(wasGenerated)"), "\(refused.errors)")
   }
 
+  @Test("the only member keeps running when it gets the peer certificate and others at once")
+  func growsWithoutLookup() async throws {
+    // The variable keeps the member off this machine's port 2380 while the chart sets no flag.
+    let own = """
+      "tls": {"enabled": true, "serverSecretName": "keelson-server"}, \
+      "extraEnv": [{"name": "KEELSON_LISTEN_PEER_URLS", "value": "http://0.0.0.0:2380"}]
+      """
+    let pods = try ChartPods(try await Self.render(1, own))
+    try await pods.makeSecrets()
+    try pods.start(0)
+    _ = try await pods.insist([0], ["put", "greeting", "hello"])
+    try await pods.stop(0)
+    let rest = own + #", "cluster": {"clientSecretName": "keelson-control"}"#
+    pods.chart = try await Self.render(3, rest, isUpgrade: true)
+    for ordinal in 0..<3 { try pods.start(ordinal) }
+    try await pods.settle(3)
+    #expect(try await pods.insist([2], ["get", "greeting"]) == "greeting\nhello\n")
+  }
+
   @Test("a member without data begins no cluster of its own in an upgraded release")
   func alone() async throws {
     let chart = try await Self.render(3, Self.plain, isUpgrade: true)

@@ -5,7 +5,7 @@ import Testing
   "upgrades of the Helm chart",
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
 struct ChartUpgradeTests {
-  @Test("a release of chart 0.3.0 keeps its ports, and a new release keeps its certificates")
+  @Test("a release keeps its ports and certificates, and scales only if members can join")
   func upgrades() async throws {
     // A member stands in for the Kubernetes cluster into which Helm installs.
     let flags = ["--listen-kube-urls", "https://127.0.0.1:\(LoopbackPorts.next())"]

@@ -136,6 +136,11 @@
 {{- if .Values.persistence.existingClaim -}}
 {{- fail "persistence.existingClaim is one volume; several members need one each" -}}
 {{- end -}}
+{{- /* A rolling update replaces the first pod only when the new ones are ready, and they cannot join before it has the certificate. */ -}}
+{{- $running := (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "keelson.fullname" .)).spec | default dict -}}
+{{- if and .Generated.peer (eq (int $running.replicas) 1) (not (contains (quote .Values.peer.tls.secretName) (toJson $running))) -}}
+{{- fail "the only member runs without the generated peer certificate, so no other can join it. First upgrade with replicaCount=1,peer.listen=true,peer.tls.generate=true; see \"Adding members\" in the chart's README" -}}
+{{- end -}}
 {{- with .Values.podDisruptionBudget.maxUnavailable -}}
 {{- if gt (int .) (div (sub (int $.Values.replicaCount) 1) 2) -}}
 {{- fail (printf "podDisruptionBudget.maxUnavailable is %d: if so many of %d members are down, there is no majority" (int .) (int $.Values.replicaCount)) -}}

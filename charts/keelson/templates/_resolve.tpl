@@ -19,7 +19,8 @@ Completes .Values; every template that reads the values below includes this firs
 {{- $older := `{"tls.generate": false, "peer.tls.generate": false, "service.includeKube": true}` -}}
 {{- $defaults = dig "metadata" "annotations" "keelson.dev/defaults" $older $headless | fromJson -}}
 {{- end -}}
-{{- $wantsPeers := or (not $values.tls.enabled) (gt (int $values.replicaCount) 1) $values.peer.listen -}}
+{{- /* A single member has a peer port too, so that scaling restarts no pod, unless new members would lack a client certificate. */ -}}
+{{- $wantsPeers := or (not $values.tls.enabled) $values.cluster.clientSecretName (gt (int $values.replicaCount) 1) $values.peer.listen -}}
 {{- $choices := dict -}}
 {{- $missing := list -}}
 {{- range list
