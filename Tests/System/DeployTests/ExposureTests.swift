@@ -70,11 +70,14 @@ struct ExposureTests {
   func image() async throws {
     let folder = try TemporaryDirectory()
     // In place of the server, this prints the variables that it would get.
-    try FileManager.default.createSymbolicLink(
-      atPath: folder.path + "/keelson", withDestinationPath: "/usr/bin/env")
+    try "#!/bin/sh\nexec env\n".write(
+      toFile: folder.path + "/keelson", atomically: true, encoding: .utf8)
+    try FileManager.default.setAttributes(
+      [.posixPermissions: 0o755], ofItemAtPath: folder.path + "/keelson")
     /// Starts a container on a volume, after adding folders to its data directory.
     func start(
-      _ volume: String, adding names: [String] = [], _ settings: [String: String] = [:]
+      _ volume: String, adding names: [String] = [], _ settings: [String: String] = [:],
+      flags: [String] = []
     ) async throws -> [Substring] {
       let data = "\(folder.path)/\(volume)/data"
       for name in names {
@@ -84,7 +87,7 @@ struct ExposureTests {
       var environment = try DockerfileTests.environment().merging(settings) { $1 }
       environment["KEELSON_DATA_DIR"] = data
       environment["PATH"] = "\(folder.path):/usr/bin:/bin"
-      let result = try await run(DockerfileTests.entrypoint, [], environment: environment)
+      let result = try await run(DockerfileTests.entrypoint, flags, environment: environment)
       #expect(result.output.contains("KEELSON_DATA_DIR="), "\(result.errors)")
       return Self.openURLs(result.output.split(separator: "\n").map(String.init))
     }
@@ -99,5 +102,10 @@ struct ExposureTests {
     #expect(try await start("old") == open)
     #expect(try await start("old", ["KEELSON_LISTEN_CLIENT_URLS": "http://127.0.0.1:2379"]) == [])
     #expect(try await start("old-etcd", adding: ["member"], etcdOnly) == open)
+    for flags in [["--listen-kube-urls=", "--name=a"], ["-listen-kube-urls", ""]] {
+      #expect(try await start("old-etcd", flags: flags) == open, "\(flags)")
+      #expect(try await start("new", flags: flags) == [], "\(flags)")
+    }
+    #expect(try await start("unused", flags: ["--data-dir", folder.path + "/old/data"]) == open)
   }
 }

@@ -97,6 +97,16 @@ struct SystemdTests {
     #expect(second.code == 0, "\(second.errors)")
     #expect(try files().intersection([recent, expired]) == [recent])
 
+    let asEtcd = environment.map { ($0.replacing("KEELSON_", with: "ETCD_"), $1) }
+    let withEtcdNames = try await run(
+      Self.folder + "keelson-backup", [backups.path], environment: Dictionary(asEtcd) { $1 })
+    #expect(withEtcdNames.code == 0, "\(withEtcdNames.errors)")
+    let client = folder.path + "/new/client/root"
+    let withoutCA = try await backup([
+      "KEELSONCTL_CERT": client + ".crt", "KEELSONCTL_KEY": client + ".key",
+    ])
+    #expect(withoutCA.code == 0, "\(withoutCA.errors)")
+
     server.kill()
     try FileManager.default.removeItem(atPath: home + "/data")
     _ = try copy(name, daysAgo: 30)
