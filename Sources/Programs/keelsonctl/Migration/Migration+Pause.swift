@@ -12,7 +12,8 @@ extension Migration {
     let pause = Transaction().then(.put(PutRequest(ControllerPause.key, Bytes(), lease: lease)))
     do {
       try await destination.commit(pause)
-    } catch let error as KeelsonError where error.code == .permissionDenied {
+    } catch {
+      guard error.code == .permissionDenied else { throw error }
       meter.say(
         "if the destination serves the Kubernetes API, its controllers keep running: only root can pause them"
       )
