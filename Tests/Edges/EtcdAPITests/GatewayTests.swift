@@ -1,3 +1,4 @@
+import ReplicaCore
 import EtcdProtocol
 import Foundation
 import HTTPTransport
@@ -132,7 +133,7 @@ struct GatewayTests {
       )
     }
     _ = try GatewayJSON.protobuf(
-      from: nested(Limits.transactionDepth), as: Etcdserverpb_TxnRequest.self)
+      from: nested(ReplicaLimits.transactionDepth), as: Etcdserverpb_TxnRequest.self)
     let refused = Result { () throws(CallStatus) in
       try GatewayJSON.protobuf(from: nested(100_000), as: Etcdserverpb_TxnRequest.self)
     }

@@ -1,3 +1,4 @@
+import Glibc
 import HTTPTransport
 import MVCC
 import Primitives
@@ -27,9 +28,8 @@ struct LargeTransactionTests {
       for inner in 0..<24 { middle.success.append(.transaction(leaf(outer * 24 + inner))) }
       whole.success.append(.transaction(middle))
     }
-    let clock = ContinuousClock()
-    let duration = try clock.measure { try whole.check(limit: 128) }
-    #expect(duration < .seconds(20))
+    let seconds = try cpuSeconds { try whole.check(limit: 128) }
+    #expect(seconds < 20)
     whole.success.append(.put(PutOperation(key: Bytes("7/1".utf8), value: [])))
     #expect(throws: CallStatus.duplicateKey) { try whole.check(limit: 128) }
   }
@@ -47,7 +47,19 @@ struct LargeTransactionTests {
     }
     #expect(names(128).uses.count == 128)
     var count = -1
-    let duration = ContinuousClock().measure { count = names(120_000).uses.count }
-    #expect(count == 0 && duration < .seconds(10))
+    let seconds = cpuSeconds { count = names(120_000).uses.count }
+    #expect(count == 0 && seconds < 10)
   }
+}
+
+/// The CPU time that `body` takes on this thread. Unlike elapsed time, it does not grow with the machine's load.
+private func cpuSeconds(_ body: () throws -> Void) rethrows -> Double {
+  func now() -> Double {
+    var time = timespec()
+    clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
+    return Double(time.tv_sec) + Double(time.tv_nsec) / 1e9
+  }
+  let start = now()
+  try body()
+  return now() - start
 }

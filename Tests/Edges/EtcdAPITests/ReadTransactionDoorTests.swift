@@ -89,7 +89,7 @@ struct ReadTransactionDoorTests {
     let many = Array(repeating: inner, count: 64)
     for steps in [many, many.dropLast() + [put]] {
       #expect(
-        try await refusal { $0.success = steps } == .readsTooMuch(Limits.keysReadByTransaction))
+        try await refusal { $0.success = steps } == .readsTooMuch(EtcdLimits.keysReadByTransaction))
     }
     await server.stop()
   }

@@ -1,3 +1,4 @@
+import TestSupport
 import EtcdProtocol
 import Foundation
 import HTTPTransport
@@ -93,10 +94,11 @@ struct ReaderThreadUseTests {
     ) { result in
       status.withLock { $0 = (try? result.get())?.status ?? 0 }
     }
+    // A request that did not wait would complete during this time.
     try await Task.sleep(for: .milliseconds(500))
     #expect(status.withLock { $0 } == nil)
     for _ in 0..<3 { end.signal() }
-    while status.withLock({ $0 }) == nil { try await Task.sleep(for: .milliseconds(10)) }
+    try await waitUntil("the response") { status.withLock { $0 } != nil }
     #expect(status.withLock { $0 } == 200)
     await server.stop()
   }

@@ -49,15 +49,15 @@ struct RecentMetricsTests {
   func bounds() throws {
     let recent = RecentMetrics(MetricRegistry())
     recent.add("gone 1", at: 1)
-    for time in 2...Limits.recentSamples + 1 { recent.add("there 1", at: Int64(time)) }
+    for time in 2...EtcdLimits.recentSamples + 1 { recent.add("there 1", at: Int64(time)) }
     let all = try columns(recent)
-    #expect((all["times"] as? [Int])?.count == Limits.recentSamples)
+    #expect((all["times"] as? [Int])?.count == EtcdLimits.recentSamples)
     #expect((all["times"] as? [Int])?.first == 2)
     #expect(all["there"] as? Int == 1 && all["gone"] == nil)
     recent.add((0..<1_000).map { "series_\($0) 1\n" }.joined(), at: 1)
     let anew = try columns(recent)
     #expect(anew["times"] as? [Int] == [1])
-    #expect(anew.count == Limits.recentSeries + 2)
+    #expect(anew.count == EtcdLimits.recentSeries + 2)
   }
 
   private struct NoPages: HTTPHandler {

@@ -1,5 +1,6 @@
 import Primitives
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import EtcdAPI
@@ -46,7 +47,7 @@ struct StreamedAnswerTests {
 
   @Test("equals the one that is written at once, however it is cut")
   func equality() {
-    for seed in 0..<60 as Range<UInt64> {
+    for seed in 0..<UInt64(TestSettings.size(20, long: 60)) {
       var n = SplitMix64(seed: seed)
       expectEquality(range(&n), &n, "range, seed \(seed)")
       expectEquality(transaction(&n), &n, "transaction, seed \(seed)")
@@ -77,7 +78,7 @@ struct StreamedAnswerTests {
 
   @Test("equals the response of a watch that is written at once")
   func events() {
-    for seed in 0..<100 as Range<UInt64> {
+    for seed in 0..<UInt64(TestSettings.size(25, long: 100)) {
       var n = SplitMix64(seed: seed)
       let events = records(&n).map { record in
         let tombstone = Record.makeTombstone(

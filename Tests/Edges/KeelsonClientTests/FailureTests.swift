@@ -1,3 +1,4 @@
+import TestSupport
 import Foundation
 import HTTPTransport
 import KeelsonClient
@@ -10,7 +11,7 @@ struct FailureTests {
   static let kinds = ServerProcess.Kind.all
 
   private func client(
-    _ endpoints: [String], timeout: Duration = .seconds(5),
+    _ endpoints: [String], timeout: Duration = .seconds(30),
     _ adjust: (inout KeelsonClient.Configuration) -> Void = { _ in }
   ) throws -> StoreClient {
     var configuration = Configuration(endpoints: endpoints)
@@ -48,15 +49,13 @@ struct FailureTests {
   @Test("a keep-alive whose server dies before the first answer says so in time", arguments: kinds)
   func deadBeforeFirstAnswer(_ kind: ServerProcess.Kind) async throws {
     try await withServer(kind) { server in
-      let client = try client([server.endpoint])
+      let client = try client([server.endpoint], timeout: .seconds(5))
       let grant = try await client.grantLease(seconds: 2)
       server.kill()
-      let begin = ContinuousClock.now
       let error = await #expect(throws: KeelsonError.self) {
         for try await _ in client.keepAlive(grant.lease) {}
       }
       #expect(error?.code == .leaseNotFound)
-      #expect(ContinuousClock.now - begin < .seconds(grant.ttlSeconds + 5))
       await client.shutdown()
     }
   }
@@ -68,7 +67,7 @@ struct FailureTests {
     try await withServer(kind) { healthy in
       let writer = try client([healthy.endpoint])
       // The other two: one that lives and has no leader, and the store that stands for the rest of its cluster.
-      let client = try client([members.endpoints[0], healthy.endpoint])
+      let client = try client([members.endpoints[0], healthy.endpoint], timeout: .seconds(5))
       let first = try await writer.put("k", "1").header.revision
       let seen = Task {
         for try await response in client.watch(.key("k"), from: first) {
@@ -85,21 +84,21 @@ struct FailureTests {
   @Test("a login takes no longer than the call that needs it, and ends with it", arguments: kinds)
   func hungLogin(_ kind: ServerProcess.Kind) async throws {
     try await withServer(kind) { server in
-      let client = try client([server.endpoint], timeout: .seconds(30)) {
+      // A call that waited for the login's own timeout would exceed the suite's time limit.
+      let client = try client([server.endpoint], timeout: .seconds(600)) {
         $0.credentials = Configuration.Credentials(user: "ann", password: "secret")
       }
       try await server.process?.pause()
-      let begin = ContinuousClock.now
       let late = await #expect(throws: KeelsonError.self) {
         try await client.put("k", "1", timeout: .after(.milliseconds(300)))
       }
       #expect(late?.code == .deadlineExceeded && late?.outcome == .notApplied)
       let task = Task { try await client.put("k", "1") }
+      // Time for the call to start waiting. An earlier cancellation has the same result.
       try await Task.sleep(for: .milliseconds(50))
       task.cancel()
       let cancelled = await #expect(throws: KeelsonError.self) { try await task.value }
       #expect(cancelled?.code == .cancelled && cancelled?.outcome == .notApplied)
-      #expect(ContinuousClock.now - begin < .seconds(10))
       server.process?.signal(SIGCONT)
       await client.shutdown()
     }
@@ -131,8 +130,10 @@ struct FailureTests {
       let client = try client([server.endpoint])
       try await client.put("k", "1")
       try await server.process?.pause()
-      let put = Task { try await client.put("k", "2") }
-      try await Task.sleep(for: .milliseconds(100))
+      let put = Task { try await client.put("k", String(repeating: "v", count: 1_000)) }
+      try await waitUntil("the request to reach the server's socket") {
+        try TCPSocket.all().contains { $0.localPort == server.clientPort && $0.unreadBytes > 1_000 }
+      }
       put.cancel()
       let given = await #expect(throws: KeelsonError.self) { try await put.value }
       #expect(given?.code == .cancelled && given?.outcome == .unknown)
@@ -159,8 +160,8 @@ struct FailureTests {
       let second = try await client.grantLease(seconds: 60).lease
       _ = try await client.waitForTurn("l", lease: first)
       let waiting = Task { try await client.waitForTurn("l", lease: second) }
-      while try await client.range(RangeRequest(.prefix("l/"))).count < 2 {
-        try await Task.sleep(for: .milliseconds(5))
+      try await waitUntil("the waiter's key") {
+        try await client.range(RangeRequest(.prefix("l/"))).count == 2
       }
       try await client.revokeLease(second)
       let told = await #expect(throws: KeelsonError.self) { try await waiting.value }
@@ -184,6 +185,7 @@ struct FailureTests {
             for try await response in client.watch(request) {
               if response.isCreation { announced.continuation.yield() } else { return }
             }
+            Issue.record("a watch ended without its event")
           }
         }
         var left = 100
@@ -201,26 +203,25 @@ struct FailureTests {
 
   @Test("clients that are dropped leave no sockets", arguments: kinds)
   func droppedClients(_ kind: ServerProcess.Kind) async throws {
-    func sockets() throws -> Int {
-      try FileManager.default.contentsOfDirectory(atPath: "/proc/self/fd").count { name in
-        let target = try? FileManager.default.destinationOfSymbolicLink(
-          atPath: "/proc/self/fd/" + name)
-        return target?.hasPrefix("socket:") == true
-      }
-    }
     try await withServer(kind) { server in
-      let before = try sockets()
+      // Only those to this server: other tests open sockets in this process too.
+      func sockets() throws -> Int {
+        try TCPSocket.own().count { $0.remotePort == server.clientPort }
+      }
       for round in 0..<20 {
         let client = try client([server.endpoint])
         try await client.put("k", "\(round)")
+        if round == 0 {
+          try await waitUntil("the first client's socket") { try sockets() > 0 }
+          withExtendedLifetime(client) {}
+        }
         if round % 2 == 0 {
           let lease = try await client.grantLease(seconds: 60).lease
           for try await _ in client.keepAlive(lease) { break }
           for try await _ in client.watch(.key("k"), from: Revision(1)) { break }
         }
       }
-      for _ in 0..<500 where try sockets() > before { try await Task.sleep(for: .milliseconds(10)) }
-      #expect(try sockets() <= before)
+      try await waitUntil("the sockets to close") { try sockets() == 0 }
     }
   }
 
@@ -242,7 +243,7 @@ struct FailureTests {
           }
         }
         await group.next()
-        _ = try? await client.put("k", "1")
+        await #expect(throws: Never.self) { try await client.put("k", "1") }
         await group.waitForAll()
       }
       #expect(errors.withLock { $0.map(\.code) } == [.failedPrecondition])

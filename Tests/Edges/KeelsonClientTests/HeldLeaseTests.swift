@@ -1,3 +1,4 @@
+import TestSupport
 import Foundation
 import KeelsonClient
 import ProcessHarness
@@ -68,15 +69,14 @@ struct HeldLeaseTests {
       #expect(deleted?.code == .leaseNotFound)
       #expect(try await client.leases().leases.isEmpty)
       // No server answers any more.
-      let begin = ContinuousClock.now
       let silent = await #expect(throws: KeelsonError.self) {
         try await client.withLease(seconds: 2) { _ in
           try await server.process?.pause()
-          try await Task.sleep(for: .seconds(60))
+          try await Task.sleep(for: .seconds(30))
+          Issue.record("the body was not cancelled")
         }
       }
       #expect(silent?.code == .leaseNotFound)
-      #expect(ContinuousClock.now - begin < .seconds(20))
       server.process?.signal(SIGCONT)
       await client.shutdown()
     }
@@ -98,8 +98,8 @@ struct HeldLeaseTests {
         let waiting = Task {
           try await client.withLock("office") { _ in Issue.record("there are two leaders") }
         }
-        while try await client.range(RangeRequest(.prefix("office/"))).count < 2 {
-          try await Task.sleep(for: .milliseconds(5))
+        try await waitUntil("the waiter's key") {
+          try await client.range(RangeRequest(.prefix("office/"))).count == 2
         }
         waiting.cancel()
         await #expect(throws: KeelsonError.self) { try await waiting.value }

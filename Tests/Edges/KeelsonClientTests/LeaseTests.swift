@@ -1,9 +1,12 @@
+import TestSupport
 import KeelsonClient
 import Testing
 import TestPeers
 
 /// Leases against a real etcd.
-@Suite("leases", .enabled(if: RealEtcd.isInstalled), .serialized, .timeLimit(.minutes(2)))
+@Suite(
+  "leases", .enabled(if: RealEtcd.isInstalled, "\(RealEtcd.missingReason)"), .serialized,
+  .timeLimit(.minutes(2)))
 struct LeaseTests {
   @Test("grant, time to live, renewal, list and revocation")
   func calls() async throws {
@@ -40,6 +43,7 @@ struct LeaseTests {
     let other = try await client.grantLease(seconds: 5).lease
     let renewals = client.keepAlive(short)
     let others = client.keepAlive(other)
+    // Longer than the TTL, here and after the restart.
     try await Task.sleep(for: .seconds(6))
     #expect(try await client.timeToLive(of: short).exists)
     #expect(try await client.timeToLive(of: other).exists)
@@ -69,8 +73,7 @@ struct LeaseTests {
     do {
       for try await _ in client.keepAlive(lease) { break }
     }
-    try await Task.sleep(for: .seconds(4))
-    #expect(try await !client.timeToLive(of: lease).exists)
+    try await waitUntil("the lease to expire") { try await !client.timeToLive(of: lease).exists }
     await client.shutdown()
   }
 }

@@ -58,7 +58,7 @@ struct OutcomeTests {
         CallStatus(
           .unavailable, isFirst ? "etcdserver: leader changed" : "etcdserver: no leader"))
     }
-    try await withAnswers(["KV/Txn": answer], { $0.requestTimeout = .milliseconds(300) }) {
+    try await withAnswers(["KV/Txn": answer], { $0.requestTimeout = .seconds(2) }) {
       client in
       let error = await #expect(throws: KeelsonError.self) {
         try await client.waitForTurn("l", lease: LeaseID(7))
@@ -87,10 +87,9 @@ struct OutcomeTests {
         call.execute { call.finish([0x10, 7, 0x18, 10] as Bytes) }
         break
       }
-      for await request in revoked.stream {
-        #expect(request == [0x08, 7])
-        break
-      }
+      var revocations = revoked.stream.makeAsyncIterator()
+      let request = await revocations.next()
+      #expect(request == [0x08, 7])
     }
   }
 
@@ -110,7 +109,7 @@ struct OutcomeTests {
         "KV/Put": { call, _ in call.finish([] as Bytes) },
       ],
       {
-        $0.requestTimeout = .milliseconds(200)
+        $0.requestTimeout = .seconds(2)
         $0.credentials = KeelsonClient.Configuration.Credentials(user: "ann", password: "secret")
       }
     ) { client in

@@ -1,3 +1,4 @@
+import TestSupport
 import KeelsonClient
 import Primitives
 import ProcessHarness
@@ -150,6 +151,7 @@ struct RecipeTests {
         try await other.waitForBarrier("gate")
         return isReleased.withLock { $0 }
       }
+      // A waiter that the barrier did not block would pass during this time.
       try await Task.sleep(for: .milliseconds(50))
       isReleased.withLock { $0 = true }
       #expect(try await clients[0].releaseBarrier(hold))
@@ -205,8 +207,8 @@ struct RecipeTests {
       let waiting = Task {
         try await first.enterBarrier("start", participants: 2, lease: lonely)
       }
-      while try await clients[1].range(RangeRequest(.prefix("start/waiters/"))).count == 0 {
-        try await Task.sleep(for: .milliseconds(5))
+      try await waitUntil("the waiter's key") {
+        try await clients[1].range(RangeRequest(.prefix("start/waiters/"))).count == 1
       }
       waiting.cancel()
       await #expect(throws: KeelsonError.self) { try await waiting.value }
@@ -234,10 +236,7 @@ struct RecipeTests {
         }
       }
       func wait(for instances: [String]) async throws {
-        for _ in 0..<3_000 where seen.withLock({ $0.last }) != instances {
-          try await Task.sleep(for: .milliseconds(10))
-        }
-        #expect(seen.withLock { $0.last } == instances)
+        try await waitUntil("the instances \(instances)") { seen.withLock { $0.last } == instances }
       }
       try await wait(for: [])
       let leases = [

@@ -4,7 +4,7 @@ import Testing
 import TestPeers
 
 /// The client against a real etcd.
-@Suite("the client", .enabled(if: RealEtcd.isInstalled), .serialized)
+@Suite("the client", .enabled(if: RealEtcd.isInstalled, "\(RealEtcd.missingReason)"), .serialized)
 struct StoreClientTests {
   private func client(_ endpoints: String...) throws -> StoreClient {
     try StoreClient(Configuration(endpoints: endpoints))
@@ -156,6 +156,7 @@ struct StoreClientTests {
     configuration.requestTimeout = nil
     let client = try StoreClient(configuration)
     let task = Task { try await client.get("a") }
+    // Time for the call to start waiting. An earlier cancellation has the same result.
     try await Task.sleep(for: .milliseconds(100))
     task.cancel()
     let error = await #expect(throws: KeelsonError.self) { try await task.value }

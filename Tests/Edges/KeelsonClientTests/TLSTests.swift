@@ -3,7 +3,7 @@ import Testing
 import TestPeers
 
 /// Encrypted connections to a real etcd that wants client certificates.
-@Suite("TLS", .enabled(if: RealEtcd.isInstalled), .serialized)
+@Suite("TLS", .enabled(if: RealEtcd.isInstalled, "\(RealEtcd.missingReason)"), .serialized)
 struct TLSTests {
   private func client(
     _ endpoint: String, _ tls: Configuration.TLS?

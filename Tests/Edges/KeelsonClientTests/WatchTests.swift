@@ -1,9 +1,12 @@
+import TestSupport
 import KeelsonClient
 import Testing
 import TestPeers
 
 /// Watches against a real etcd.
-@Suite("watches", .enabled(if: RealEtcd.isInstalled), .serialized, .timeLimit(.minutes(2)))
+@Suite(
+  "watches", .enabled(if: RealEtcd.isInstalled, "\(RealEtcd.missingReason)"), .serialized,
+  .timeLimit(.minutes(2)))
 struct WatchTests {
   @Test("a watch from a revision delivers every event once, with the record before")
   func history() async throws {
@@ -80,22 +83,20 @@ struct WatchTests {
     let revision = try await client.put("other", "1").header.revision
     var request = WatchRequest(.key("a"))
     request.notifiesProgress = true
-    for try await response in client.watch(request) {
-      #expect(response.isProgress)
-      #expect(response.header.revision == revision)
-      break
+    do {
+      var responses = client.watch(request).makeAsyncIterator()
+      let response = try await responses.next()
+      #expect(response?.isProgress == true && response?.header.revision == revision)
     }
     request.notifiesProgress = false
     request.announcesCreation = true
     let watch = client.watch(request)
-    for try await response in watch {
-      if response.isCreation {
-        await watch.requestProgress()
-      } else {
-        #expect(response.isProgress)
-        break
-      }
-    }
+    var responses = watch.makeAsyncIterator()
+    let creation = try await responses.next()
+    #expect(creation?.isCreation == true)
+    await watch.requestProgress()
+    let progress = try await responses.next()
+    #expect(progress?.isProgress == true)
     await client.shutdown()
   }
 
@@ -124,10 +125,14 @@ struct WatchTests {
   func cancellation() async throws {
     let etcd = try RealEtcd()
     let client = try StoreClient(Configuration(endpoints: [etcd.endpoint]))
+    var request = WatchRequest(.key("a"))
+    request.announcesCreation = true
+    let watch = client.watch(request)
+    let isCreated = Shared(false)
     let reader = Task {
-      for try await _ in client.watch(.key("a")) {}
+      for try await _ in watch { isCreated.withLock { $0 = true } }
     }
-    try await Task.sleep(for: .milliseconds(300))
+    try await waitUntil("the creation of the watch") { isCreated.withLock { $0 } }
     reader.cancel()
     try await reader.value
     await client.shutdown()

@@ -85,13 +85,12 @@ struct AccessTests {
   @Test("ends a watch before the first change that its client may no longer see")
   func watch() async throws {
     let server = try await Self.start()
-    async let answer = server.text("GET", Self.path + "?watch=1&timeoutSeconds=20", as: "ann")
-    try await Task.sleep(for: .milliseconds(500))
+    let watch = try await server.watch(Self.path + "?watch=1", as: "ann")
     try await server.create("seen")
-    try await Task.sleep(for: .milliseconds(300))
+    try await watch.text(through: "seen")
     _ = try await server.text("DELETE", Self.roles + "/rolebindings/ann")
     try await server.create("hidden")
-    let told = try await answer
+    let told = try await watch.textToEnd()
     #expect(told.contains(#""name":"seen""#) && !told.contains("hidden"), "\(told)")
     #expect(told.contains(#""type":"ERROR""#) && told.contains("cannot watch resource"), "\(told)")
     await server.stop()
@@ -112,7 +111,7 @@ struct AccessTests {
   func laterRevision() async throws {
     let server = try await Self.start()
     // It is looked at two seconds before its end.
-    let watch = Self.path + "?watch=1&timeoutSeconds=4&resourceVersion=1000000"
+    let watch = Self.path + "?watch=1&timeoutSeconds=3&resourceVersion=1000000"
     let answer = try await server.ask("GET", watch, as: "ann")
     #expect(answer.status == 200 && answer.body.isEmpty, "\(answer.text)")
     await server.stop()
@@ -157,42 +156,52 @@ struct AccessTests {
     var known: ClientAuthenticator?
     let server = try await TestServer { known = $0 }
     let clients = try #require(known)
-    async let answer = server.text("GET", "/api/v1/configmaps?watch=1&timeoutSeconds=20")
-    try await server.waitForWatch()
-    // Others go on.
+    _ = try await server.text("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
+    let watch = try await server.watch("/api/v1/configmaps?watch=1")
+    // A watch whose token is still valid continues.
     server.api.endRevokedWatches()
-    try await Task.sleep(for: .milliseconds(300))
-    #expect(server.api.context.streams.count == 1)
+    try await server.create("sentinel")
+    try await watch.text(through: "sentinel")
     clients.replaceAdministratorToken("another")
     server.api.endRevokedWatches()
-    let told = try await answer
+    let told = try await watch.textToEnd()
     #expect(told.contains(#""type":"ERROR""#) && told.contains("Unauthorized"), "\(told)")
     await server.stop()
+  }
+
+  /// Blocks all three threads that can read roles.
+  private static func holdReaders(of server: TestServer) async throws -> HeldThreads {
+    let held = HeldThreads()
+    for _ in 0..<3 { #expect(server.api.context.readers.run { held.hold() }) }
+    try await held.wait(for: 3)
+    return held
+  }
+
+  /// Writes more roles than an event loop reads by itself, and rewrites the ConfigMap `one`.
+  private static func changeRolesAndObject(on server: TestServer) async throws {
+    var write = TransactionOperation()
+    write.success = (0..<8).map { number in
+      let key = Bytes("/registry/roles/shop/r\(number)".utf8)
+      return .put(PutOperation(key: key, value: Bytes(repeating: 0x78, count: 9_000)))
+    }
+    let key = Bytes("/registry/configmaps/shop/one".utf8)
+    let value = try #require(server.value(key))
+    write.success.append(.put(PutOperation(key: key, value: value)))
+    try await server.carryOut(.transaction(write))
   }
 
   @Test("ends a watch at its time, though roles had to be read for its last change")
   func watchEnd() async throws {
     let server = try await Self.start()
-    let start = ContinuousClock.now
-    async let answer = server.text("GET", Self.path + "?watch=1&timeoutSeconds=2", as: "ann")
-    try await Task.sleep(for: .milliseconds(500))
-    // Nobody is free to read roles until the watch should have ended.
-    for _ in 0..<3 {
-      #expect(server.api.context.readers.run { Thread.sleep(forTimeInterval: 3) })
-    }
-    // More of them than are read while others wait.
-    for number in 0..<8 {
-      try await server.put(
-        "/registry/roles/shop/r\(number)", String(repeating: "x", count: 9_000))
-    }
-    try await server.create("last")
-    let end = Task {
-      try await Task.sleep(for: .seconds(20))
-      server.api.endWatches()
-    }
-    #expect(try await answer.contains(#""name":"last""#))
-    #expect(ContinuousClock.now - start < .seconds(15))
-    end.cancel()
+    let revision = try await server.create("one")
+    let watch = try await server.watch(
+      Self.path + "?watch=1&timeoutSeconds=3&resourceVersion=\(revision)", as: "ann")
+    let held = try await Self.holdReaders(of: server)
+    try await Self.changeRolesAndObject(on: server)
+    // The watch times out while no thread is free to read the roles.
+    try await Task.sleep(for: .seconds(3))
+    held.release(3)
+    #expect(try await watch.textToEnd().contains(#""type":"MODIFIED""#))
     await server.stop()
   }
 
@@ -200,20 +209,15 @@ struct AccessTests {
   func busyReaders() async throws {
     let server = try await Self.start()
     let revision = try await server.create("one")
-    let watch = Self.path + "?watch=1&timeoutSeconds=8&resourceVersion=\(revision)"
-    async let answer = server.text("GET", watch, as: "ann")
-    try await server.waitForWatch()
-    let readers = server.api.context.readers
-    for _ in 0..<3 { #expect(readers.run { Thread.sleep(forTimeInterval: 2) }) }
-    while readers.run({}) {}
-    for number in 0..<8 {
-      try await server.put(
-        "/registry/roles/shop/r\(number)", String(repeating: "x", count: 9_000))
-    }
-    let key = Bytes("/registry/configmaps/shop/one".utf8)
-    let value = try #require(server.value(key))
-    try await server.carryOut(.put(PutOperation(key: key, value: value)))
-    let told = try await answer
+    let watch = try await server.watch(
+      Self.path + "?watch=1&resourceVersion=\(revision)", as: "ann")
+    let held = try await Self.holdReaders(of: server)
+    while server.api.context.readers.run({}) {}
+    try await Self.changeRolesAndObject(on: server)
+    // Nothing shows that the watch has found the queue full. If it comes later, the result is the same.
+    try await Task.sleep(for: .milliseconds(300))
+    held.release(3)
+    let told = try await watch.text(through: "MODIFIED")
     #expect(told.contains(#""type":"MODIFIED""#) && !told.contains("ERROR"), "\(told)")
     await server.stop()
   }

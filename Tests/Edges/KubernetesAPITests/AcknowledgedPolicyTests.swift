@@ -34,8 +34,7 @@ struct AcknowledgedPolicyTests {
       #expect(answer.status == 201, "\(answer.text)")
     }
     async let write = follower.ask("POST", path, map)
-    // It has come by then, and waits for what the leader says.
-    try await Task.sleep(for: .milliseconds(300))
+    try await cluster.waitForRequestOfFollower()
     cluster.hold(false)
     let answer = try await write
     #expect(answer.status == 422 && answer.text.contains("'none'"), "\(answer.text)")

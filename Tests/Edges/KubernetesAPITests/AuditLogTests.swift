@@ -115,7 +115,7 @@ struct AuditLogTests {
     // Nobody writes yet.
     for _ in 0..<20 { log.add(record, .responseComplete) }
     let lost = try #require(Int(Self.count("apiserver_audit_error_total", of: log)))
-    #expect(lost == 20 - Limits.auditQueueBytes / record.byteCount)
+    #expect(lost == 20 - KubernetesLimits.auditQueueBytes / record.byteCount)
     try log.start()
     log.stop()
     #expect(Self.count("apiserver_audit_event_total", of: log) == "\(20 - lost)")

@@ -59,7 +59,7 @@ struct ClientCertificateTests {
   @Test("end the watches that began with them, though there is nothing to tell")
   func watch() async throws {
     // Watches are looked at each minute, and two seconds before they end by themselves.
-    for seconds: Int64 in [10, 30, 90] {
+    for seconds: Int64 in [3, 10, 30, 90] {
       let server = try await TestServer(
         certificate: Self.certificate(of: "ann", in: ["system:masters"], seconds: 60 + seconds))
       let answer = try await server.ask(

@@ -32,10 +32,10 @@ struct ControllerThreadTests {
        "spec": {"holderIdentity": "a", "leaseDurationSeconds": 600,
                 "renewTime": "\(Date.now.ISO8601Format())"}}
       """)
-    #expect(try await server.notices.waits(for: "another control plane looks after"))
+    try await server.notices.wait(for: "another control plane looks after")
     #expect(!server.notices.all.contains { $0.contains("no other control plane") })
     try await server.delete(prefix: lease)
-    #expect(try await server.notices.waits(for: "no other control plane looks after"))
+    try await server.notices.wait(for: "no other control plane looks after")
     await server.stop()
   }
 
@@ -46,8 +46,7 @@ struct ControllerThreadTests {
     let isTaken = server.api.context.serviceTurns.awaitTurn {}
     #expect(isTaken)
     async let start: Void = server.startControllers()
-    let hasAccount = try await server.waits(for: "/registry/serviceaccounts/default/default")
-    #expect(hasAccount)
+    try await server.wait(for: "/registry/serviceaccounts/default/default")
     let service = "/registry/services/specs/default/kubernetes"
     #expect(!server.has(service))
     server.api.context.serviceTurns.endTurn()

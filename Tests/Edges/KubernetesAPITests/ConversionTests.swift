@@ -1,3 +1,4 @@
+import TestSupport
 import Foundation
 import MVCC
 import Member
@@ -73,22 +74,18 @@ struct ConversionTests {
   @Test("are watched in the version that is asked for, by many for the price of one")
   func watches() async throws {
     let (server, webhook) = try await Self.start(cups: 1)
-    let watch =
-      Self.old + "?watch=1&timeoutSeconds=4&sendInitialEvents=true&allowWatchBookmarks=true"
+    let path =
+      Self.old + "?watch=1&sendInitialEvents=true&allowWatchBookmarks=true"
       + "&resourceVersionMatch=NotOlderThan"
-    async let answers = withThrowingTaskGroup(of: String.self) { group in
-      for _ in 0..<8 { group.addTask { try await server.text("GET", watch) } }
-      return try await group.reduce(into: []) { $0.append($1) }
-    }
-    // Each has what there is converted for itself.
-    var begun = 0
-    for _ in 0..<2_000 where begun < 8 {
-      begun += webhook.takeCounts().count
-      try await Task.sleep(for: .milliseconds(10))
-    }
+    var watches: [OpenWatch] = []
+    for _ in 0..<8 { watches.append(try await server.watch(path)) }
+    for watch in watches { try await watch.text(through: "BOOKMARK") }
+    // The initial events are converted for each watch.
+    #expect(webhook.takeCounts().count == 8)
     try await Self.put(0, amount: 7, on: server)
     try await server.delete(prefix: "/registry/shop.example/cups/")
-    for answer in try await answers {
+    for watch in watches {
+      let answer = try await watch.text(through: "DELETED")
       let events = answer.matches(of: /"type":"([A-Z]+)".*?"size":"([^"]+)"/)
       #expect(
         events.map { "\($0.1) \($0.2)" } == ["ADDED 0 ml", "MODIFIED 7 ml", "DELETED 7 ml"],
@@ -144,12 +141,9 @@ struct ConversionTests {
     #expect(created.status == 500 && !server.has("/registry/shop.example/cups/c"))
 
     let revision = server.member.store.currentRevision
-    async let watched = server.text(
-      "GET", Self.old + "?watch=1&timeoutSeconds=20&resourceVersion=\(revision)")
-    try await server.waitForWatch()
-    try await Task.sleep(for: .seconds(1))
+    let watch = try await server.watch(Self.old + "?watch=1&resourceVersion=\(revision)")
     try await Self.put(0, amount: 7, on: server)
-    let told = try await watched
+    let told = try await watch.textToEnd()
     #expect(told.hasPrefix(#"{"type":"ERROR""#) && told.contains(title), "\(told)")
     await webhook.stop()
     await server.stop()
@@ -165,7 +159,7 @@ struct ConversionTests {
     webhook.become(.tiring(4))
     let told = try await server.text(
       "GET",
-      Self.old + "?watch=1&timeoutSeconds=9&sendInitialEvents=true&allowWatchBookmarks=true"
+      Self.old + "?watch=1&timeoutSeconds=30&sendInitialEvents=true&allowWatchBookmarks=true"
         + "&resourceVersionMatch=NotOlderThan")
     let kinds = told.split(separator: "\n").map { $0.prefix(14) }
     #expect(kinds == Array(repeating: #"{"type":"ADDED"#, count: 4) + [#"{"type":"ERROR"#])
@@ -182,16 +176,16 @@ struct ConversionTests {
     for number in 0..<2 { try await Self.put(number, amount: 7, on: server) }
     _ = webhook.takeCounts()
     webhook.become(.waiting)
-    async let all = server.text("GET", watch + "&timeoutSeconds=20")
-    for _ in 0..<2_000 where !webhook.hasWaiting { try await Task.sleep(for: .milliseconds(10)) }
+    let all = try await server.watch(watch)
+    try await waitUntil("a call of the webhook") { webhook.hasWaiting }
     #expect(webhook.takeCounts() == [2])
     // It waits for a cup that is converted together with the other one.
-    async let one = server.text(
-      "GET", watch + "&timeoutSeconds=3&fieldSelector=metadata.name%3Dc1")
-    try await Task.sleep(for: .milliseconds(500))
+    let one = try await server.watch(watch + "&fieldSelector=metadata.name%3Dc1")
+    // Nothing shows that it has joined the conversion. If it joins later, the result is the same.
+    try await Task.sleep(for: .milliseconds(200))
     webhook.become(.picky)
-    #expect(try await all.contains("no cups"))
-    let told = try await one
+    #expect(try await all.textToEnd().contains("no cups"))
+    let told = try await one.text(through: "7 ml")
     #expect(Self.sizes(told) == ["7 ml"] && !told.contains("ERROR"), "\(told)")
     await webhook.stop()
     await server.stop()
@@ -204,16 +198,13 @@ struct ConversionTests {
     for method in ["GET", "DELETE"] {
       webhook.become(.waiting)
       let client = try server.begin(method, Self.old)
-      for _ in 0..<2_000 where !webhook.hasWaiting {
-        try await Task.sleep(for: .milliseconds(10))
-      }
+      try await waitUntil("a call of the webhook") { webhook.hasWaiting }
       try client.close()
-      // Enough for all, if the server did not notice.
-      for _ in 0..<10 {
-        webhook.become(.waiting)
-        try await Task.sleep(for: .milliseconds(200))
-      }
-      #expect((1..<10).contains(webhook.takeCounts().count), "\(method)")
+      try await server.waitForConnections(0)
+      webhook.become(.working)
+      // A server that went on would call the webhook again during this time.
+      try await Task.sleep(for: .milliseconds(500))
+      #expect(webhook.takeCounts() == [1], "\(method)")
     }
     await webhook.stop()
     await server.stop()
@@ -222,16 +213,14 @@ struct ConversionTests {
   @Test("are told by the definition that there is, whoever was told by another one")
   func definitions() async throws {
     let (server, webhook) = try await Self.start(cups: 1)
-    func watch(_ seconds: Int, since revision: Revision) -> String {
-      Self.old + "?watch=1&timeoutSeconds=\(seconds)&resourceVersion=\(revision)"
+    func watch(since revision: Revision) async throws -> OpenWatch {
+      try await server.watch(Self.old + "?watch=1&resourceVersion=\(revision)")
     }
     let first = server.member.store.currentRevision
     try await Self.put(0, amount: 7, on: server)
-    #expect(Self.sizes(try await server.text("GET", watch(2, since: first))) == ["7 ml"])
+    #expect(Self.sizes(try await watch(since: first).text(through: "7 ml")) == ["7 ml"])
     let second = server.member.store.currentRevision
-    async let open = server.text("GET", watch(20, since: second))
-    try await server.waitForWatch()
-    try await Task.sleep(for: .milliseconds(200))
+    let open = try await watch(since: second)
     let changed = try await server.ask(
       "PATCH", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/cups.shop.example",
       #"{"spec":{"conversion":{"strategy":"None","webhook":null}}}"#,
@@ -239,8 +228,8 @@ struct ConversionTests {
     #expect(changed.status == 200, "\(changed.text)")
     try await Self.put(0, amount: 8, on: server)
     // It ends, and its client watches on.
-    #expect(try await open == "")
-    let told = try await server.text("GET", watch(2, since: first))
+    #expect(try await open.textToEnd() == "")
+    let told = try await watch(since: first).text(through: #""amount":8"#)
     #expect(told.matches(of: /"amount":([0-9])/).map(\.1) == ["7", "8"], "\(told)")
     await webhook.stop()
     await server.stop()
@@ -278,7 +267,7 @@ struct ConversionTests {
   func bounds() async throws {
     let (server, webhook) = try await Self.start(cups: 1)
     let hog = server.api.context.readWebhooks.share()
-    #expect(hog.take(Limits.webhookBytes))
+    #expect(hog.take(KubernetesLimits.webhookBytes))
     #expect(try await server.ask("GET", Self.old + "/c0").status == 429)
     let created = try await server.ask(
       "POST", Self.old, #"{"metadata":{"name":"c"},"spec":{"size":"3 ml"}}"#)
@@ -294,8 +283,10 @@ struct ConversionTests {
     let revision = server.member.store.currentRevision
     webhook.become(.waiting)
     try await Self.put(0, amount: 7, on: server)
-    let told = try await server.text(
-      "GET", Self.old + "?watch=1&timeoutSeconds=2&resourceVersion=\(revision)")
+    let watch = try await server.watch(Self.old + "?watch=1&resourceVersion=\(revision)")
+    try await waitUntil("a call of the webhook") { webhook.hasWaiting }
+    server.api.endWatches()
+    let told = try await watch.textToEnd()
     #expect(told.isEmpty && webhook.hasWaiting)
     webhook.become(.working)
     await webhook.stop()
@@ -313,7 +304,7 @@ struct ConversionTests {
       }
       return try await group.reduce(into: []) { $0.append($1) }
     }
-    for _ in 0..<2_000 where !webhook.hasWaiting { try await Task.sleep(for: .milliseconds(10)) }
+    try await waitUntil("a call of the webhook") { webhook.hasWaiting }
     #expect(try await server.ask("GET", Self.new).status == 200)
     #expect(try await server.ask("GET", "/api/v1/configmaps").status == 200)
     #expect(webhook.hasWaiting)

@@ -20,25 +20,23 @@ struct LaggingMemberTests {
         roles + "/roles",
         #"{"metadata":{"name":"r"},"rules":[{"apiGroups":[""],"resources":["configmaps"],"verbs":["get","list"]}]}"#
       ),
-      (
-        roles + "/rolebindings",
-        #"{"metadata":{"name":"ann"},"roleRef":{"apiGroup":"\#(Self.access)","kind":"Role","name":"r"},"#
-          + #""subjects":[{"apiGroup":"\#(Self.access)","kind":"User","name":"ann"}]}"#
-      ),
     ] { #expect(try await leader.ask("POST", path, object).status == 201) }
     try await leader.create("sign", data: "old")
-    let paths = ["", "/sign"].map { "/api/v1/namespaces/shop/configmaps" + $0 }
-    for path in paths { #expect(try await follower.ask("GET", path, as: "ann").status == 200) }
+    let binding =
+      #"{"metadata":{"name":"ann"},"roleRef":{"apiGroup":"\#(Self.access)","kind":"Role","name":"r"},"#
+      + #""subjects":[{"apiGroup":"\#(Self.access)","kind":"User","name":"ann"}]}"#
+    for name in ["", "/sign"] {
+      let path = "/api/v1/namespaces/shop/configmaps" + name
+      #expect(try await leader.ask("POST", roles + "/rolebindings", binding).status == 201)
+      #expect(try await follower.ask("GET", path, as: "ann").status == 200)
 
-    cluster.hold(true)
-    #expect(try await leader.ask("DELETE", roles + "/rolebindings/ann").status == 200)
-    try await leader.create("secret", data: "hidden")
-    async let list = follower.ask("GET", paths[0], as: "ann")
-    async let sign = follower.ask("GET", paths[1], as: "ann")
-    // Both have been looked at by then, and wait for what the leader says.
-    try await Task.sleep(for: .milliseconds(300))
-    cluster.hold(false)
-    for answer in try await [list, sign] {
+      cluster.hold(true)
+      #expect(try await leader.ask("DELETE", roles + "/rolebindings/ann").status == 200)
+      try await leader.create("secret\(name.count)", data: "hidden")
+      async let read = follower.ask("GET", path, as: "ann")
+      try await cluster.waitForRequestOfFollower()
+      cluster.hold(false)
+      let answer = try await read
       #expect(answer.status == 403 && !answer.text.contains("hidden"), "\(answer.text)")
     }
     await follower.stop()
@@ -57,7 +55,7 @@ struct LaggingMemberTests {
     cluster.hold(true)
     try await NodeTests.bind("one", on: leader)
     async let secret = follower.ask("GET", NodeTests.secret, as: "n1")
-    try await Task.sleep(for: .milliseconds(300))
+    try await cluster.waitForRequestOfFollower()
     cluster.hold(false)
     #expect(try await secret.status == 200)
     await follower.stop()
@@ -87,8 +85,7 @@ struct LaggingMemberTests {
       String(decoding: revocations.encoded, as: UTF8.self))
     try await leader.create("secret", data: "hidden")
     async let list = follower.ask("GET", path, isAnonymous: true)
-    // It has been looked at by then, and waits for what the leader says.
-    try await Task.sleep(for: .milliseconds(300))
+    try await cluster.waitForRequestOfFollower()
     cluster.hold(false)
     let answer = try await list
     #expect(answer.status == 401 && !answer.text.contains("hidden"), "\(answer.text)")

@@ -1,3 +1,4 @@
+import MVCC
 import Foundation
 import Primitives
 import Registry
@@ -15,14 +16,17 @@ struct ListTests {
   /// Puts objects where etcd's clients would, which takes less time.
   private static func fill(_ server: TestServer) async throws {
     _ = try await server.text("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
+    var write = TransactionOperation()
     for number in 0..<count {
       let name = "c\(10_000 + number)"
       let label = number == count - 1 ? "last" : "a"
       let object =
         #"{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"\#(name)","namespace":"shop","#
         + #""labels":{"l":"\#(label)"}}}"#
-      try await server.put("/registry/configmaps/shop/\(name)", object)
+      let key = Bytes("/registry/configmaps/shop/\(name)".utf8)
+      write.success.append(.put(PutOperation(key: key, value: Bytes(object.utf8))))
     }
+    try await server.carryOut(.transaction(write))
   }
 
   private static func names(_ answer: String) -> [Substring] {

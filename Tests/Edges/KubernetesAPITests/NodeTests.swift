@@ -140,19 +140,18 @@ struct NodeTests {
     try await Self.prepare(server)
     try await Self.bind("one", on: server)
     let path =
-      "/api/v1/namespaces/shop/secrets?watch=1&timeoutSeconds=20&fieldSelector=metadata.name%3Dkey"
-    async let answer = server.text("GET", path, as: "n1")
-    try await server.waitForWatch()
+      "/api/v1/namespaces/shop/secrets?watch=1&fieldSelector=metadata.name%3Dkey"
+    let watch = try await server.watch(path, as: "n1")
     func change(_ value: String) async throws {
       _ = try await server.ask(
         "PATCH", Self.secret, #"{"metadata":{"labels":{"l":"\#(value)"}}}"#,
         type: "application/merge-patch+json")
     }
     try await change("seen")
-    try await Task.sleep(for: .milliseconds(300))
+    try await watch.text(through: "seen")
     try await Self.remove("one", on: server)
     try await change("hidden")
-    let told = try await answer
+    let told = try await watch.textToEnd()
     #expect(told.contains("seen") && !told.contains("hidden"), "\(told)")
     #expect(told.contains("no relationship found between node 'n1' and this object"), "\(told)")
     await server.stop()

@@ -1,3 +1,4 @@
+import TestSupport
 import Member
 import Primitives
 import Synchronization
@@ -7,14 +8,6 @@ import Testing
 
 @Suite("Changes of objects", .serialized)
 struct ObjectChangesTests {
-  /// Waits until something is so, for ten seconds at most.
-  private static func wait(until isSo: () throws -> Bool) async throws -> Bool {
-    for _ in 0..<1_000 {
-      if try isSo() { return true }
-      try await Task.sleep(for: .milliseconds(10))
-    }
-    return false
-  }
 
   @Test("are told below the prefixes that matter, and again after they were passed over")
   func prefixes() async throws {
@@ -25,17 +18,16 @@ struct ObjectChangesTests {
     ) { calls.add(1, ordering: .relaxed) }
     for key in ["/a/1", "/b/1", "/c/1", "/a/2"] { try await server.put(key, "x") }
     var keys: Set<String> = []
-    let isTold = try await Self.wait {
+    try await waitUntil("three changes") {
       for key in try changes.next() { keys.insert(String(decoding: key, as: UTF8.self)) }
       return keys.count >= 3
     }
-    #expect(isTold && keys == ["/a/1", "/b/1", "/a/2"])
+    #expect(keys == ["/a/1", "/b/1", "/a/2"])
 
     try changes.passOver()
     let before = calls.load(ordering: .relaxed)
     try await server.put("/b/2", "x")
-    let isToldAgain = try await Self.wait { calls.load(ordering: .relaxed) > before }
-    #expect(isToldAgain)
+    try await waitUntil("another notification") { calls.load(ordering: .relaxed) > before }
     try changes.passOver()
     #expect(try changes.next() == [])
     changes.close()

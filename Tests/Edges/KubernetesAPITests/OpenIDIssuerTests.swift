@@ -1,3 +1,4 @@
+import TestSupport
 import Certificates
 import Foundation
 import HTTPTransport
@@ -128,11 +129,9 @@ struct OpenIDIssuerTests {
     let token = try issuer.addKey().sign(Self.claims(url))
     #expect(try await server.ask("GET", "/api/v1/nodes", with: token).status == 401)
     #expect(try await server.ask("GET", "/api/v1/nodes").status == 200)
-    func isTold() -> Bool {
+    try await waitUntil("a notice about the issuer in \(server.notices.all)") {
       server.notices.all.contains { $0.contains("can't be fetched") && $0.contains("refused") }
     }
-    for _ in 0..<500 where !isTold() { try await Task.sleep(for: .milliseconds(10)) }
-    #expect(isTold(), "\(server.notices.all)")
     await server.stop()
   }
 }

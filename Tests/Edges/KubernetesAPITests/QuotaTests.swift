@@ -1,3 +1,4 @@
+import TestSupport
 import MVCC
 import Primitives
 import Synchronization
@@ -20,7 +21,7 @@ struct QuotaTests {
     try await server.startControllers()
     let namespace = #"{"metadata":{"name":"shop"}}"#
     #expect(try await server.ask("POST", "/api/v1/namespaces", namespace).status == 201)
-    #expect(try await server.waits(for: "/registry/serviceaccounts/shop/default"))
+    try await server.wait(for: "/registry/serviceaccounts/shop/default")
     let quota = #"{"metadata":{"name":"q"},"spec":{"hard":{"pods":"5"}}}"#
     #expect(try await server.ask("POST", path + "/resourcequotas", quota).status == 201)
     return server
@@ -45,12 +46,9 @@ struct QuotaTests {
 
     let first = try #require(names.first)
     #expect(try await server.ask("DELETE", Self.path + "/pods/\(first)").status == 200)
-    var status = 0
-    for _ in 0..<400 where status != 201 {
-      try await Task.sleep(for: .milliseconds(50))
-      status = try await Self.create("next", on: server).status
+    try await waitUntil("room in the quota") {
+      try await Self.create("next", on: server).status == 201
     }
-    #expect(status == 201)
     #expect(try await Self.create("late", on: server).status == 403)
     await server.stop()
   }
@@ -87,9 +85,7 @@ struct QuotaTests {
           answers.note(path, answer)
         }
       }
-      for _ in 0..<2_000 where answers.all.count < 2 {
-        try await Task.sleep(for: .milliseconds(10))
-      }
+      try await waitUntil("both patches") { answers.all.count >= 2 }
       #expect(answers.all.count == 2 && answers.all.values.allSatisfy { $0 == 200 })
       turns.endTurn(for: "shop")
       try await group.waitForAll()
@@ -107,8 +103,8 @@ struct QuotaTests {
     try await withThrowingTaskGroup { group in
       for _ in 0..<4 {
         group.addTask {
-          let end = ContinuousClock.now + .seconds(1)
-          while ContinuousClock.now < end, let value = server.value(key) {
+          for _ in 0..<200 {
+            let value = try #require(server.value(key))
             try await server.carryOut(.put(PutOperation(key: key, value: value)))
           }
         }

@@ -1,3 +1,4 @@
+import TestSupport
 import Foundation
 import KubernetesAPI
 import Primitives
@@ -5,11 +6,11 @@ import ProcessHarness
 import Registry
 import Testing
 
-/// `KEELSON_RECORDINGS_FOLDER=FOLDER swift test --filter RecordedDoorTests` has each door decide what a kube-apiserver decided.
+/// `KEELSON_TEST_DATA=FOLDER make check FILTER=RecordedDoorTests` has each door decide what a kube-apiserver decided.
 @Suite(
   "Recorded decisions are the same by each door",
   .enabled(
-    if: AccessRecording.folder != nil, "KEELSON_RECORDINGS_FOLDER names no recordings"))
+    if: AccessRecording.folder != nil, "\(TestSettings.dataReason)"))
 struct RecordedDoorTests {
   /// Whose keys take more than the verb: a value that is written as it is could give rights.
   private static let guarded: Set<String> = [
@@ -79,15 +80,13 @@ struct RecordedDoorTests {
 
   /// Some roles take up the rules of others a moment later.
   private static func waitForAggregation(_ server: TestServer) async throws {
-    for _ in 0..<500 {
+    try await waitUntil("aggregated roles") {
       let role = try await server.text(
         "GET", "/apis/rbac.authorization.k8s.io/v1/clusterroles/admin")
       let own = try await server.text(
         "GET", "/apis/rbac.authorization.k8s.io/v1/clusterroles/monitoring")
-      if role.contains("gadgets"), own.contains("endpoints"), own.contains("jobs") { return }
-      try await Task.sleep(for: .milliseconds(20))
+      return role.contains("gadgets") && own.contains("endpoints") && own.contains("jobs")
     }
-    Issue.record("roles are not aggregated")
   }
 
   private static func questions(

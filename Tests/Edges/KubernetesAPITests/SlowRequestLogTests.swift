@@ -40,12 +40,15 @@ struct SlowRequestLogTests {
     let request = SlowRequestLog.Request(
       verb: "GET", resource: "", target: "/" + String(repeating: "é", count: 100_000),
       user: "a\nb", remoteAddress: "::1")
-    for _ in 0..<1_000 { log.note(request, nanoseconds: 4_500_000_000, times) }
+    let (webhooks, client) = (times[.webhooks], times[.client])
+    #expect(webhooks >= 3_000_000_000 && client >= 1_000_000_000)
+    for _ in 0..<1_000 { log.note(request, nanoseconds: webhooks + client + 400_000_000, times) }
     let lines = notices.all
     #expect((10...20).contains(lines.count))
     #expect(lines.allSatisfy { $0.utf8.count < 1_000 && !$0.contains("\n") })
     let first = lines.first ?? ""
     #expect(first.contains(#"user="a\nb""#) && first.contains("longest=webhooks"), "\(first)")
-    #expect(first.contains("webhooks-ms=3000 client-ms=1000 work-ms=4"), "\(first)")
+    let parts = "webhooks-ms=\(webhooks / 1_000_000) client-ms=\(client / 1_000_000) work-ms=400"
+    #expect(first.contains(parts), "\(first)")
   }
 }

@@ -1,3 +1,4 @@
+import TestSupport
 import Dispatch
 import MVCC
 import Member
@@ -59,7 +60,7 @@ struct StoredIndexTests {
     index.afterReading(through: .zero, on: Self.threads(server)) { error in
       errors.withLock { $0.append(error) }
     }
-    #expect(try await Self.waits { errors.withLock { $0.count } == 1 })
+    try await waitUntil("the completions") { errors.withLock { $0.count } == 1 }
     #expect(errors.withLock { $0 } == [nil])
     BusyIndex.onUpdate.withLock { $0 = nil }
     watches.close()
@@ -134,7 +135,7 @@ struct StoredIndexTests {
     index.afterReading(through: .zero, on: Self.threads(server)) { error in
       errors.withLock { $0.append(error) }
     }
-    #expect(try await Self.waits { errors.withLock { $0.count } == 1 })
+    try await waitUntil("the completions") { errors.withLock { $0.count } == 1 }
     #expect(errors.withLock { $0 } == [nil])
     for _ in 0..<3 { end.signal() }
     watches.close()
@@ -147,12 +148,6 @@ struct StoredIndexTests {
     IndexThreads(readers: server.api.context.readers, isStopping: { isStopping }) { seconds, body in
       DispatchQueue.global().asyncAfter(deadline: .now() + seconds, execute: body)
     }
-  }
-
-  /// Waits until something is so, for ten seconds at most.
-  private static func waits(until isSo: () -> Bool) async throws -> Bool {
-    for _ in 0..<1_000 where !isSo() { try await Task.sleep(for: .milliseconds(10)) }
-    return isSo()
   }
 
   @Test("are read anew where watches are told late of a change, and no thread waits for that")
@@ -170,7 +165,7 @@ struct StoredIndexTests {
           errors.withLock { $0.append(error) }
         }
       }
-      #expect(try await Self.waits { errors.withLock { $0.count } == 10 })
+      try await waitUntil("the completions") { errors.withLock { $0.count } == 10 }
       #expect(errors.withLock { $0.allSatisfy { $0 == nil } })
       #expect(index.ask { $0.keys.count } == count)
     }
@@ -196,15 +191,15 @@ struct StoredIndexTests {
     }
     ask(Self.threads(server, isStopping: true))
     #expect(errors.withLock { $0 } == [.stopping])
-    for _ in 0...Limits.waitingObjectReads { ask(Self.threads(server)) }
+    for _ in 0...KubernetesLimits.waitingObjectReads { ask(Self.threads(server)) }
     #expect(errors.withLock { $0 } == [.stopping, .tooManyRequests])
     let isFree = Atomic<Bool>(false)
     #expect(server.api.context.readers.run { isFree.store(true, ordering: .relaxed) })
-    #expect(try await Self.waits { isFree.load(ordering: .relaxed) })
+    try await waitUntil("a free reader thread") { isFree.load(ordering: .relaxed) }
     #expect(errors.withLock { $0.count } == 2)
     SlowIndex.turns.signal()
-    let count = Limits.waitingObjectReads + 2
-    #expect(try await Self.waits { errors.withLock { $0.count } == count })
+    let count = KubernetesLimits.waitingObjectReads + 2
+    try await waitUntil("the completions") { errors.withLock { $0.count } == count }
     #expect(errors.withLock { $0.dropFirst(2).allSatisfy { $0 == nil } })
     ask(Self.threads(server))
     #expect(errors.withLock { $0.count } == count + 1)

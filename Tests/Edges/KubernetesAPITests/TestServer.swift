@@ -1,3 +1,4 @@
+import TestSupport
 import Foundation
 import HTTPTransport
 import Identity
@@ -57,13 +58,9 @@ final class Notices: Sendable {
     append("\(notice.message): \(notice.details.map(\.value).joined(separator: " "))")
   }
 
-  /// Waits for a line that contains a text, for twenty seconds at most; false if none comes.
-  func waits(for text: String) async throws -> Bool {
-    for _ in 0..<2_000 {
-      if all.contains(where: { $0.contains(text) }) { return true }
-      try await Task.sleep(for: .milliseconds(10))
-    }
-    return false
+  /// Waits for a line that contains `text`.
+  func wait(for text: String) async throws {
+    try await waitUntil("\(text) in \(all)") { all.contains { $0.contains(text) } }
   }
 }
 
@@ -87,6 +84,7 @@ final class TestServer: Sendable {
   let notices = Notices()
   /// The roles that the API decides by.
   let keyRoles: ObjectKeyRoles
+  private let transport = TransportMetrics()
   private let server = HTTPServer(eventLoops: 2)
   private let folder: TemporaryDirectory
   let port: Int
@@ -127,6 +125,7 @@ final class TestServer: Sendable {
       metrics: metrics, auditLog: auditLog, slowRequestNanoseconds: slowRequestNanoseconds
     ) { log.append($0) }
     var configuration = ServerConfiguration()
+    configuration.metrics = transport
     if let certificate {
       configuration.http = CertifiedClients(api: api, certificate: certificate)
     } else {
@@ -156,10 +155,25 @@ final class TestServer: Sendable {
     }
   }
 
-  /// Waits until a watch has begun, for twenty seconds at most.
-  func waitForWatch() async throws {
-    for _ in 0..<2_000 where api.context.streams.count == 0 {
-      try await Task.sleep(for: .milliseconds(10))
+  /// Opens a watch, and returns once the server has accepted it.
+  /// - Parameter marker: the client stops reading after this string, until it is resumed.
+  func watch(
+    _ path: String, as user: String? = nil, with token: String? = nil,
+    pausingAfter marker: String? = nil
+  ) async throws -> OpenWatch {
+    let token = token ?? user.map { "\($0)-token" } ?? Self.token
+    let request =
+      "GET \(path) HTTP/1.1\r\nAuthorization: Bearer \(token)\r\nConnection: close\r\n\r\n"
+    let watch = try OpenWatch(Data(request.utf8), port: port, pausingAfter: marker)
+    let response = try await watch.head()
+    guard response.status == 200 else { throw HarnessError(response.head + response.text) }
+    return watch
+  }
+
+  /// Waits until exactly `count` clients are connected.
+  func waitForConnections(_ count: Int) async throws {
+    try await waitUntil("\(count) open connections") {
+      transport.openConnections.load(ordering: .relaxed) == count
     }
   }
 
@@ -174,23 +188,17 @@ final class TestServer: Sendable {
     member.store.get(key, in: 0..<key.count).record?.value
   }
 
-  /// Waits until something is at a key, for twenty seconds at most; false if nothing comes.
-  func waits(for key: String) async throws -> Bool {
-    for _ in 0..<2_000 {
-      if has(key) { return true }
-      try await Task.sleep(for: .milliseconds(10))
-    }
-    return false
-  }
+  /// Waits until a key exists.
+  func wait(for key: String) async throws { try await waitUntil(key) { has(key) } }
 
-  /// Sends a request on a connection of its own, and reads the answer after some seconds.
+  /// Sends a request on a connection of its own, and reads the response.
   /// - Parameter user: who asks; nil: the administrator.
   /// - Parameter token: the proof of somebody else.
   /// - Parameter type: of the body.
   func ask(
     _ method: String = "GET", _ path: String, _ body: String = "", accept: String = "*/*",
     isAnonymous: Bool = false, as user: String? = nil, with token: String? = nil,
-    headers: String = "", type: String = "application/json", readingAfter seconds: Double = 0
+    headers: String = "", type: String = "application/json"
   ) async throws -> Answer {
     let token = token ?? user.map { "\($0)-token" } ?? Self.token
     let proof = isAnonymous ? "" : "Authorization: Bearer \(token)\r\n"
@@ -203,7 +211,7 @@ final class TestServer: Sendable {
       Thread.detachNewThread { [port] in
         continuation.resume(
           with: Result {
-            try Answer(Self.exchange(Data(request.utf8), port: port, readingAfter: seconds))
+            try Answer(Self.exchange(Data(request.utf8), port: port))
           })
       }
     }
@@ -266,16 +274,15 @@ final class TestServer: Sendable {
     return connection
   }
 
-  private static func exchange(_ request: Data, port: Int, readingAfter seconds: Double) throws
+  private static func exchange(_ request: Data, port: Int) throws
     -> Data
   {
     let connection = try connection(port: port)
     try connection.write(contentsOf: request)
-    if seconds > 0 { Thread.sleep(forTimeInterval: seconds) }
     return try connection.readToEnd() ?? Data()
   }
 
-  private static func connection(port: Int) throws -> FileHandle {
+  static func connection(port: Int) throws -> FileHandle {
     let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
     let connection = FileHandle(fileDescriptor: descriptor, closeOnDealloc: true)
     var address = sockaddr_in()

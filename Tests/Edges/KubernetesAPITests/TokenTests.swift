@@ -1,3 +1,4 @@
+import TestSupport
 import Access
 import Foundation
 import Identity
@@ -160,13 +161,11 @@ struct TokenTests {
       let answer = try await server.ask("POST", "/apis/\(group)/v1/\(plural)", object)
       #expect(answer.status == 201, "\(answer.text)")
     }
-    let path = "/api/v1/configmaps?watch=1&timeoutSeconds=20"
-    async let answer = server.ask("GET", path, with: token)
-    try await server.waitForWatch()
+    let watch = try await server.watch("/api/v1/configmaps?watch=1", with: token)
     _ = try await server.ask("DELETE", Self.accounts + "/robot")
     // As each minute.
     server.api.endRevokedWatches()
-    let told = try await answer.text
+    let told = try await watch.textToEnd()
     #expect(told.contains(#""type":"ERROR""#) && told.contains("Unauthorized"), "\(told)")
     await server.stop()
   }
@@ -213,22 +212,18 @@ struct TokenTests {
 
   /// The token in a Secret, once it is there.
   private static func storedToken(_ name: String, on server: TestServer) async throws -> String {
-    for _ in 0..<2_000 {
+    try await eventually("a token in \(name)") { () async throws -> String? in
       let secret = try json(try await server.ask("GET", secrets + "/" + name))
-      if let token = Base64.decoded(secret.text("data", "token")), !token.isEmpty {
-        #expect(Base64.decoded(secret.text("data", "namespace")) == Bytes("shop".utf8))
-        return String(decoding: token, as: UTF8.self)
+      guard let token = Base64.decoded(secret.text("data", "token")), !token.isEmpty else {
+        return nil
       }
-      try await Task.sleep(for: .milliseconds(10))
+      #expect(Base64.decoded(secret.text("data", "namespace")) == Bytes("shop".utf8))
+      return String(decoding: token, as: UTF8.self)
     }
-    throw HarnessError("no token comes into \(name)")
   }
 
   private static func waitUntilGone(_ name: String, on server: TestServer) async throws {
-    for _ in 0..<2_000 where server.has("/registry/secrets/shop/" + name) {
-      try await Task.sleep(for: .milliseconds(10))
-    }
-    #expect(!server.has("/registry/secrets/shop/" + name))
+    try await waitUntil("the deletion of \(name)") { !server.has("/registry/secrets/shop/" + name) }
   }
 
   @Test("lie in Secrets that ask for them, and end with these or with their account")

@@ -1,3 +1,7 @@
+import TestSupport
+import Registry
+import Primitives
+import Objects
 import Foundation
 import Testing
 
@@ -16,10 +20,14 @@ struct WatchTests {
   }
 
   /// What a watch has told: the kind of each change, the object's name and its revision.
-  private static func events(_ answer: String) -> [(kind: String, name: String, revision: Int)] {
-    answer.matches(
-      of: /"type":"([A-Z]+)".*?"name":"([^"]+)".*?"resourceVersion":"([0-9]+)"/
-    ).map { (String($0.1), String($0.2), Int($0.3) ?? 0) }
+  private static func events(
+    _ body: String
+  ) throws -> [(kind: String, name: String, revision: Int)] {
+    try body.utf8.split(separator: 10).map { line in
+      let event = try Value(json: Bytes(line))
+      let revision = try #require(Int(event.text("object", "metadata", "resourceVersion")))
+      return (event.text("type"), event.text("object", "metadata", "name"), revision)
+    }
   }
 
   @Test("from the highest revision that there can be only wait")
@@ -46,18 +54,16 @@ struct WatchTests {
   func initialEvents() async throws {
     let server = try await Self.start()
     try await server.create("one")
-    let watch = Self.path + "?watch=1&timeoutSeconds=1"
-    let plain = Self.events(try await server.text("GET", watch))
-    #expect(plain.map(\.kind) == ["ADDED"])
+    let plain = try await server.watch(Self.path + "?watch=1")
+    try await server.create("two")
+    let events = try Self.events(try await plain.text(through: #""name":"two""#))
+    #expect(events.map { "\($0.kind) \($0.name)" } == ["ADDED one", "ADDED two"])
     for version in ["", "&resourceVersion=0"] {
-      let asked =
-        Self.path + "?watch=1&timeoutSeconds=8" + version
-        + "&resourceVersionMatch=NotOlderThan&sendInitialEvents=false"
-      async let answer = server.text("GET", asked)
-      // The watch has to have begun, and not ended, on a busy machine too.
-      try await Task.sleep(for: .seconds(2))
-      try await server.create("later\(version.count)")
-      #expect(Self.events(try await answer).map(\.name) == ["later\(version.count)"])
+      let watch = try await server.watch(
+        Self.path + "?watch=1\(version)&resourceVersionMatch=NotOlderThan&sendInitialEvents=false")
+      let name = "later\(version.count)"
+      try await server.create(name)
+      #expect(try Self.events(try await watch.text(through: name)).map(\.name) == [name])
     }
     await server.stop()
   }
@@ -67,28 +73,22 @@ struct WatchTests {
     let server = try await Self.start()
     // Some are too long to be written down at once.
     let long = String(repeating: "x", count: 100_000)
-    async let revisions = {
-      var revisions: [Int] = []
-      for number in 0..<100 {
-        let data = number % 20 == 0 ? long : ""
-        revisions.append(try await server.create("c\(number)", data: data))
-      }
-      return revisions
-    }()
-    async let watches = withThrowingTaskGroup(of: String.self) { group in
-      for place in 0..<8 {
-        group.addTask {
-          try await Task.sleep(for: .milliseconds(40 * place))
-          return try await server.text("GET", Self.path + "?watch=1&timeoutSeconds=6")
-        }
-      }
-      return try await group.reduce(into: [String]()) { $0.append($1) }
+    var expected: [Int] = []
+    var openings: [Task<OpenWatch, any Error>] = []
+    let path = Self.path + "?watch=1"
+    for number in 0..<100 {
+      // Each watch starts while the following objects are created.
+      if number % 13 == 0 { openings.append(Task { try await server.watch(path) }) }
+      expected.append(try await server.create("c\(number)", data: number % 20 == 0 ? long : ""))
     }
-    let expected = try await revisions
-    for answer in try await watches {
-      // On a busy machine a watch may end before the last object is made.
-      let told = Self.events(answer).map(\.revision).sorted()
-      #expect(!told.isEmpty && told[...] == expected.prefix(told.count))
+    var watches: [OpenWatch] = []
+    for opening in openings { watches.append(try await opening.value) }
+    expected.append(try await server.create("sentinel"))
+    for watch in watches {
+      let events = try Self.events(try await watch.text(through: "sentinel"))
+      // Initial events are in the order of their names.
+      #expect(events.map(\.revision).sorted() == expected)
+      #expect(events.allSatisfy { $0.kind == "ADDED" })
     }
     await server.stop()
   }
@@ -102,10 +102,12 @@ struct WatchTests {
         "PUT", Self.path + "/one", #"{"metadata":{"name":"one","labels":{"l":"\#(value)"}}}"#)
     }
     for value in ["b", "c", "a"] { _ = try await label(value) }
-    let watch = "?watch=1&timeoutSeconds=1&labelSelector=l%3Da&resourceVersion="
-    let events = Self.events(try await server.text("GET", "\(Self.path)\(watch)\(first - 1)"))
-    #expect(events.map(\.kind) == ["ADDED", "DELETED", "ADDED"])
-    #expect(events.map(\.revision) == [first, first + 1, first + 3])
+    let last = try await server.create("sentinel")
+    let watch = try await server.watch(
+      "\(Self.path)?watch=1&labelSelector=l%3Da&resourceVersion=\(first - 1)")
+    let events = try Self.events(try await watch.text(through: "sentinel"))
+    #expect(events.map(\.kind) == ["ADDED", "DELETED", "ADDED", "ADDED"])
+    #expect(events.map(\.revision) == [first, first + 1, first + 3, last])
     await server.stop()
   }
 
@@ -119,13 +121,15 @@ struct WatchTests {
     var revision = 0
     for number in 0..<count { revision = try await server.create("c\(number)", data: long) }
     try await server.delete(prefix: "/registry/configmaps/shop/")
-    let watch = "\(Self.path)?watch=1&resourceVersion=\(revision)&timeoutSeconds="
-    async let timed = server.ask("GET", watch + "2", readingAfter: 4)
-    async let revoked = server.ask("GET", watch + "60", readingAfter: 4)
-    try await Task.sleep(for: .seconds(1))
+    let path = "\(Self.path)?watch=1&resourceVersion=\(revision)"
+    let revoked = try await server.watch(path, pausingAfter: "DELETED")
+    let timed = try await server.watch(path + "&timeoutSeconds=3", pausingAfter: "DELETED")
+    try await waitUntil("the timeout of one watch") { server.api.context.streams.count == 1 }
     clients.replaceAdministratorToken("another")
     server.api.endRevokedWatches()
-    for answer in try await [timed, revoked].map(\.text) {
+    for watch in [timed, revoked] {
+      watch.resume()
+      let answer = try await watch.textToEnd()
       let told = answer.components(separatedBy: #""type":"DELETED""#).count - 1
       #expect(told > 0 && told < count)
       #expect(answer.contains(#""type":"ERROR""#) && answer.contains(#""code":410"#))

@@ -1,3 +1,4 @@
+import TestSupport
 import MVCC
 import Member
 import Primitives
@@ -61,8 +62,7 @@ struct WebhookClientTests {
     #expect(try await server.ask("DELETE", gadgets + "/g").head.contains(" 500 "))
     _ = try await server.ask("DELETE", definitions + "/gadgets.shop.example")
     let key = "/registry/shop.example/gadgets/g"
-    for _ in 0..<1_000 where server.has(key) { try await Task.sleep(for: .milliseconds(10)) }
-    #expect(!server.has(key))
+    try await waitUntil("the deletion of \(key)") { !server.has(key) }
     await server.stop()
   }
 
@@ -72,7 +72,7 @@ struct WebhookClientTests {
     let call = try await Self.call(server)
     let metrics = WebhookMetrics()
     let client = WebhookClient(server.member.store, metrics, server.api.context.readers)
-    let tooMany = Array(repeating: call, count: Limits.callsOfOneWebhook + 1)
+    let tooMany = Array(repeating: call, count: KubernetesLimits.callsOfOneWebhook + 1)
     #expect(throws: APIError.tooManyRequests) {
       try client.ask(tooMany, seconds: 30, holding: client.share()) { _ in }
     }

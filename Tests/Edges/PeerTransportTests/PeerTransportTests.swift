@@ -1,4 +1,5 @@
-import Glibc
+import TestSupport
+import Dispatch
 import HTTPTransport
 import Member
 import Primitives
@@ -40,7 +41,7 @@ struct PeerTransportTests {
             return [first.message(to: second.id, term: term), append]
           })
       }
-      try await waits("4000 messages") {
+      try await waitUntil("4000 messages") {
         second.peerHandler.state.withLock { $0.messages.count } == 4_000
       }
       let messages = second.peerHandler.state.withLock { $0.messages }
@@ -62,18 +63,21 @@ struct PeerTransportTests {
   @Test("a member that is removed still hears what is said to it then, and no more after a while")
   func farewell() async throws {
     try await pair { first, second in
-      try await waits("a connection") { first.transport.peers.first?.isConnected == true }
+      try await waitUntil("a connection") { first.transport.peers.first?.isConnected == true }
       first.transport.update([first.description()])
       #expect(first.transport.peers.isEmpty)
       var append = PeerSendQueueTests.append(0)
       append.term = Term(7)
       first.transport.send([append])
-      try await waits("the message") {
+      try await waitUntil("the message") {
         second.peerHandler.state.withLock { $0.messages.contains { $0.term == Term(7) } }
       }
-      try await Task.sleep(for: PeerTimes.farewell * 2)
+      try await waitUntil("the connections to close") {
+        second.metrics.openConnections.load(ordering: .relaxed) == 0
+      }
       append.term = Term(8)
       first.transport.send([append])
+      // No connection is left on which a sentinel could follow.
       try await Task.sleep(for: .milliseconds(100))
       #expect(second.peerHandler.state.withLock { $0.messages.count } == 1)
     }
@@ -81,19 +85,32 @@ struct PeerTransportTests {
 
   @Test("a leader that was removed is refused, and may still hand its leadership on")
   func lastWord() async throws {
-    try await pair { first, second in
-      #expect(await first.ask(second.id, .propose, [1]) == .success([1]))
-      second.peerHandler.state.withLock { $0.removed = [first.id] }
-      first.transport.send([
-        Message(from: first.id, to: second.id, term: Term(7), content: .campaignNow),
-        first.message(to: second.id, term: 7),
-      ])
-      try await waits("a refusal") {
-        first.peerHandler.state.withLock { $0.refusals.first?.code } == .removed
-      }
-      let contents = second.peerHandler.state.withLock { $0.messages.map(\.content) }
-      #expect(contents == [.campaignNow])
+    // The first frame after the removal ends the stream. A transport also sends pings, one of which
+    // could be that frame, so this test writes the frames itself.
+    let (leader, member) = (MemberID(1), TestMember(2))
+    try await member.listen()
+    let connection = try await ClientConnection.connect(
+      to: PeerURL(member.description().peerURLs[0])!.endpoint)
+    let identity = StreamIdentity(
+      cluster: ClusterID(7), from: leader, to: member.id,
+      protocolNumber: PeerProtocol.spoken.upperBound)
+    let stream = try await connection.openStream(
+      PeerPath.messages, headers: [(StreamIdentity.header, identity.text)])
+    try await stream.send(PeerFrame.encode([.request(number: 1, .propose, [1])]))
+    #expect(try await stream.receive() != nil)
+    member.peerHandler.state.withLock { $0.removed = [leader] }
+    let messages = [
+      Message(from: leader, to: member.id, term: Term(7), content: .campaignNow),
+      Message(from: leader, to: member.id, term: Term(7), content: .hasBegun),
+    ]
+    await #expect(throws: CallStatus(.failedPrecondition, PeerRefusal.removed.message)) {
+      try await stream.send(PeerFrame.encode(messages.map { .message($0) }))
+      _ = try await stream.receive()
     }
+    let contents = member.peerHandler.state.withLock { $0.messages.map(\.content) }
+    #expect(contents == [.campaignNow])
+    await connection.close()
+    await member.stop()
   }
 
   @Test("questions are answered, short and long, many at once; refusals say why")
@@ -122,14 +139,17 @@ struct PeerTransportTests {
     try await pair { first, second in
       #expect(await first.ask(second.id, .propose, [1]) == .success([1]))
       await second.goDeaf()
-      try await waits("a report") {
+      try await waitUntil("a report") {
         first.transport.send([first.message(to: second.id, term: 1)])
         return first.peerHandler.state.withLock { $0.unreachable.contains(second.id) }
       }
-      try await waits("a refusal to try") { first.transport.peers.first?.isConnected == false }
-      #expect(await first.ask(second.id, .propose, [1]) == .failure(.unreachable))
+      try await waitUntil("a refusal to try") { first.transport.peers.first?.isConnected == false }
+      // The two connections fail one after the other. A call on the one that is still open is lost.
+      try await waitUntil("calls to be refused") {
+        await first.ask(second.id, .propose, [1]) == .failure(.unreachable)
+      }
       try await second.listen()
-      try await waits("a connection") { first.transport.peers.first?.isConnected == true }
+      try await waitUntil("a connection") { first.transport.peers.first?.isConnected == true }
       #expect(await first.ask(second.id, .propose, [2]) == .success([2]))
       let status = try #require(first.transport.peers.first)
       #expect(status.version == Version.keelson)
@@ -139,6 +159,7 @@ struct PeerTransportTests {
 
   @Test("a member that greets again and again is not connected to as often")
   func greetings() async throws {
+    let start = ContinuousClock.now
     let member = TestMember(1)
     try await member.listen()
     // Where the other one should be, somebody else listens.
@@ -152,14 +173,13 @@ struct PeerTransportTests {
         id: MemberID(2), name: "m2", peerURLs: ["http://\(address)"], clientURLs: [],
         isLearner: false)
     ])
-    try await waits("an attempt") { metrics.acceptedConnections.load(ordering: .relaxed) > 0 }
+    try await waitUntil("an attempt") { metrics.acceptedConnections.load(ordering: .relaxed) > 0 }
     let connection = try await ClientConnection.connect(
       to: PeerURL(member.description().peerURLs[0])!.endpoint)
     let hello = PeerHello(
       cluster: ClusterID(7), from: MemberID(2), to: MemberID(1), protocols: PeerProtocol.spoken,
       version: "")
-    let count = 400
-    for _ in 0..<count {
+    for _ in 0..<400 {
       let answer = try await connection.unary(PeerPath.hello, message: hello.encoded())
       guard case .success = try PeerWelcome.decode(answer) else {
         Issue.record("the greeting is refused")
@@ -168,7 +188,10 @@ struct PeerTransportTests {
       // Time for a pause to begin that could be cut short.
       try await Task.sleep(for: .milliseconds(1))
     }
-    #expect(metrics.acceptedConnections.load(ordering: .relaxed) < count / 4)
+    // Each of the two connections restarts its backoff at most once a second, and then makes
+    // fewer than ten attempts within that second.
+    let attempts = metrics.acceptedConnections.load(ordering: .relaxed)
+    #expect(attempts < 20 * (Int((ContinuousClock.now - start) / .seconds(1)) + 2))
     await connection.close()
     await member.stop()
     await server.shutdown(graceSeconds: 0)
@@ -201,7 +224,7 @@ struct PeerTransportTests {
         await connection.close()
       } else {
         stranger.transport.update([description])
-        try await waits("\(code)") {
+        try await waitUntil("\(code)") {
           stranger.peerHandler.state.withLock { $0.refusals.first?.code } == code
         }
       }
@@ -247,9 +270,10 @@ struct PeerTransportTests {
       async let sent = first.sendSnapshot(to: second.id, chunks: 40) { number in
         if number == 20 { halfway.raiseAndWait() }
       }
-      try await waits("half of the state") { halfway.isRaised }
+      try await waitUntil("half of the state") { halfway.isRaised }
       await second.goDeaf()
       halfway.letGo()
+      // The outage lasts long enough for some attempts to fail.
       try await Task.sleep(for: .milliseconds(50))
       try await second.listen()
       #expect(await sent == LogIndex(99))
@@ -281,7 +305,8 @@ struct PeerTransportTests {
       let registry = MetricRegistry()
       first.transport.register(in: registry)
       #expect(await first.ask(second.id, .propose, [1]) == .success([1]))
-      try await waits("a ping") { first.transport.peers.first?.roundTrip != nil }
+      try await waitUntil("both connections") { first.transport.peers.first?.isConnected == true }
+      try await waitUntil("a ping") { first.transport.peers.first?.roundTrip != nil }
       let text = registry.exposition()
       for line in [
         "etcd_network_peer_sent_bytes_total{To=\"2\"} ",
@@ -329,7 +354,7 @@ struct PeerTransportTests {
 /// Stops a thread at a place until the test lets it go.
 private final class Flag: Sendable {
   private let raised: Atomic<Bool>
-  private let gone = Atomic<Bool>(false)
+  private let gone = DispatchSemaphore(value: 0)
 
   init(_ raised: consuming Atomic<Bool>) { self.raised = raised }
 
@@ -337,8 +362,9 @@ private final class Flag: Sendable {
 
   func raiseAndWait() {
     raised.store(true, ordering: .releasing)
-    while !gone.load(ordering: .acquiring) { usleep(100) }
+    gone.wait()
+    gone.signal()
   }
 
-  func letGo() { gone.store(true, ordering: .releasing) }
+  func letGo() { gone.signal() }
 }

@@ -5,7 +5,6 @@ import ProcessHarness
 import Raft
 import ReplicaCore
 import Synchronization
-import Testing
 
 @testable import PeerTransport
 
@@ -87,6 +86,7 @@ final class TestMember: Sendable {
   let id: MemberID
   let peerHandler = RecordingInbox()
   let transport: PeerTransport
+  let metrics = TransportMetrics()
   private let server = Mutex<HTTPServer?>(nil)
   private let port = LoopbackPorts.next()
 
@@ -104,6 +104,7 @@ final class TestMember: Sendable {
     let server = HTTPServer(eventLoops: 1)
     var configuration = transport.serverConfiguration
     configuration.tls = tls
+    configuration.metrics = metrics
     _ = try await server.bind(
       to: .tcp(host: "127.0.0.1", port: port), configuration: configuration)
     self.server.withLock { $0 = server }
@@ -172,13 +173,4 @@ private final class Box: Sendable {
   init(_ number: consuming Atomic<UInt32>) { self.number = number }
 
   func next() -> UInt32 { number.wrappingAdd(1, ordering: .relaxed).oldValue }
-}
-
-/// Waits until something holds, for as long as no sound machine needs.
-func waits(_ what: String, until condition: () -> Bool) async throws {
-  for _ in 0..<6_000 {
-    if condition() { return }
-    try await Task.sleep(for: .milliseconds(5))
-  }
-  Issue.record("in vain: \(what)")
 }

@@ -1,3 +1,4 @@
+import TestSupport
 import Foundation
 import HTTPTransport
 import MVCC
@@ -17,7 +18,10 @@ struct KubernetesServerTests {
   private func start(in folder: TemporaryDirectory) throws -> (Member, KubernetesServer) {
     let url = "https://127.0.0.1:\(LoopbackPorts.next())"
     let values = try FlagValues(
-      ["--data-dir", folder.path, "--listen-kube-urls", url], environment: [:])
+      [
+        "--data-dir", folder.path + "/data", "--listen-kube-urls", url, "--log-outputs",
+        folder.path + "/log",
+      ], environment: [:])
     let settings = try ServerSettings(values)
     let kubernetes = KubernetesServer(
       settings, keyRoles: nil, auditLog: nil, try LogSetup.logger(values)
@@ -35,7 +39,7 @@ struct KubernetesServerTests {
     await kubernetes.open(member, on: server) { isReady.store(true, ordering: .relaxed) }
     let wasReady = isReady.load(ordering: .relaxed)
     #expect(!wasReady)
-    #expect(!FileManager.default.fileExists(atPath: folder.path + "/kube/server.crt"))
+    #expect(!FileManager.default.fileExists(atPath: folder.path + "/data/kube/server.crt"))
     member.stop()
     await server.shutdown(graceSeconds: 0)
   }
@@ -47,7 +51,7 @@ struct KubernetesServerTests {
     let server = HTTPServer()
     await kubernetes.open(member, on: server) {}
 
-    let file = folder.path + "/kube/admin.kubeconfig"
+    let file = folder.path + "/data/kube/admin.kubeconfig"
     // What is in the way here is a full disk elsewhere.
     try FileManager.default.createDirectory(
       atPath: file + ".new", withIntermediateDirectories: false)
@@ -63,11 +67,12 @@ struct KubernetesServerTests {
     func isWritten() throws -> Bool {
       try String(contentsOfFile: file, encoding: .utf8).contains("token: another")
     }
-    try await Task.sleep(for: .seconds(2))
+    try await waitUntil("a failed renewal in the log") {
+      try String(contentsOfFile: folder.path + "/log", encoding: .utf8).contains("can't be renewed")
+    }
     #expect(try !isWritten())
     try FileManager.default.removeItem(atPath: file + ".new")
-    for _ in 0..<100 where try !isWritten() { try await Task.sleep(for: .milliseconds(100)) }
-    #expect(try isWritten())
+    try await waitUntil("the new file") { try isWritten() }
     kubernetes.stop()
     member.stop()
     await server.shutdown(graceSeconds: 0)

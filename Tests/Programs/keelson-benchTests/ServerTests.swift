@@ -1,3 +1,4 @@
+import TestSupport
 import Foundation
 import Testing
 
@@ -32,12 +33,12 @@ struct ServerTests {
     defer { try? FileManager.default.removeItem(atPath: root) }
     // What is held until then is what the end of a process closes.
     let held = try Leftovers.remove(data, groups: [group, root + "/none"])
+    // A premature removal would happen during this time.
     try await Task.sleep(for: .milliseconds(300))
     #expect(try FileManager.default.contentsOfDirectory(atPath: root).count == 2)
     close(held)
-    for _ in 0..<200 where try !FileManager.default.contentsOfDirectory(atPath: root).isEmpty {
-      try await Task.sleep(for: .milliseconds(50))
+    try await waitUntil("the removal of the folders") {
+      try FileManager.default.contentsOfDirectory(atPath: root).isEmpty
     }
-    #expect(try FileManager.default.contentsOfDirectory(atPath: root) == [])
   }
 }

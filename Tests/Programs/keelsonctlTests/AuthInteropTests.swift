@@ -4,7 +4,9 @@ import Testing
 
 /// etcdctl and keelsonctl, each with the same words at an etcd of its own: commands about users change what the
 /// next one finds. A change with `-w table` is left out: etcdctl makes it and then says that it cannot print it.
-@Suite("keelsonctl beside etcdctl, with users", .enabled(if: RealEtcd.isInstalled), .serialized)
+@Suite(
+  "keelsonctl beside etcdctl, with users",
+  .enabled(if: RealEtcd.isInstalled, "\(RealEtcd.missingReason)"), .serialized)
 struct AuthInteropTests {
   static let script: [(words: [String], input: String)] =
     [

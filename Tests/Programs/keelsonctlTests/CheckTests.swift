@@ -4,7 +4,8 @@ import Testing
 
 @testable import keelsonctl
 
-@Suite("keelsonctl check", .enabled(if: RealEtcd.isInstalled), .serialized)
+@Suite(
+  "keelsonctl check", .enabled(if: RealEtcd.isInstalled, "\(RealEtcd.missingReason)"), .serialized)
 struct CheckTests {
   private func outcome(_ arguments: [String], _ etcd: RealEtcd) -> Tool.Outcome {
     InteropTests.keelsonctl(["check"] + arguments, etcd, seconds: 60)

@@ -1,3 +1,4 @@
+import TestSupport
 import ArgumentParser
 import Foundation
 import TestPeers
@@ -52,7 +53,10 @@ struct CompletionTests {
     ("keelsonctl barrier e", "enter"), ("keelsonctl get --keys", "--keys-only"),
   ]
 
-  @Test("fish completes commands, subcommands and flags", arguments: lines)
+  /// fish parses the line again for each of the script's rules, which takes seconds for one completion.
+  @Test(
+    "fish completes commands, subcommands and flags",
+    arguments: TestSettings.size(Array(lines.suffix(1)), long: lines))
   func fish(line: String, expected: String) throws {
     try withScript(.fish) { path in
       let answer = try shell(

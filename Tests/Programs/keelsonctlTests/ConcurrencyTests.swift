@@ -1,9 +1,12 @@
+import TestSupport
 import Foundation
 import TestPeers
 import Testing
 
 /// What holds something until it is told otherwise, beside etcdctl on one etcd.
-@Suite("locks, elections and mirrors", .enabled(if: RealEtcd.isInstalled), .serialized)
+@Suite(
+  "locks, elections and mirrors", .enabled(if: RealEtcd.isInstalled, "\(RealEtcd.missingReason)"),
+  .serialized)
 struct ConcurrencyTests {
   /// Runs a command that goes on, until it has printed `lines` lines, and interrupts it.
   private static func interrupted(
@@ -108,19 +111,15 @@ struct ConcurrencyTests {
       process.terminate()
       process.waitUntilExit()
     }
-    func copy(_ expected: String) -> Bool {
-      for _ in 0..<500 {
-        if InteropTests.etcdctl(["get", "--prefix", ""], destination).output == expected {
-          return true
-        }
-        usleep(20_000)
+    func waitForCopy(_ expected: String) throws {
+      try blockUntil("\(expected) at the destination") {
+        InteropTests.etcdctl(["get", "--prefix", ""], destination).output == expected
       }
-      return false
     }
-    #expect(copy("/b/0\nv0\n/b/1\nv1\n/b/2\nv2\n"))
+    try waitForCopy("/b/0\nv0\n/b/1\nv1\n/b/2\nv2\n")
     _ = InteropTests.etcdctl(["del", "/a/1"], source)
     _ = InteropTests.etcdctl(
       ["txn"], source, input: Array("\nput /a/2 two\nput /a/3 three\n\n\n".utf8))
-    #expect(copy("/b/0\nv0\n/b/2\ntwo\n/b/3\nthree\n"))
+    try waitForCopy("/b/0\nv0\n/b/2\ntwo\n/b/3\nthree\n")
   }
 }

@@ -1,3 +1,4 @@
+import TestSupport
 import Foundation
 import Testing
 import TestPeers
@@ -11,7 +12,9 @@ import TestPeers
 /// does otherwise on purpose: no usage behind errors; what stands behind the arguments of put and get is
 /// refused; a format that a command does not have is refused before anything is sent; words in single
 /// quotes and comparisons of leases, on which etcdctl 3.5.1 fails; a refused connection is told at once.
-@Suite("keelsonctl beside etcdctl", .enabled(if: RealEtcd.isInstalled), .serialized)
+@Suite(
+  "keelsonctl beside etcdctl", .enabled(if: RealEtcd.isInstalled, "\(RealEtcd.missingReason)"),
+  .serialized)
 struct InteropTests {
   static let program =
     URL(fileURLWithPath: "/proc/self/exe").resolvingSymlinksInPath()
@@ -43,7 +46,7 @@ struct InteropTests {
     var outcome = outcome
     for (pattern, replacement) in [
       (#"took(" : |":"| = )[0-9a-zµ.]+"#, "took$1TIME"), (#""Took" : \S+"#, "\"Took\" : TIME"),
-      (#"\{"level".*\n?"#, ""),
+      (#"\{"level".*\n?"#, ""), (#"remaining\([0-9]+s\)"#, "remaining(TIME)"),
     ] {
       outcome.output = outcome.output.replacingOccurrences(
         of: pattern, with: replacement, options: .regularExpression)
@@ -71,10 +74,11 @@ struct InteropTests {
     ["del", "nokey"], ["del", "nokey", "-w", "json"], ["del", "nokey", "-w", "fields"],
     ["lease", "list"], ["lease", "list", "-w", "json"], ["lease", "list", "-w", "fields"],
     ["lease", "timetolive", "123"], ["lease", "timetolive", "123", "-w", "json"],
-    ["lease", "timetolive", "123", "-w", "fields"], ["lease", "timetolive", "77", "--keys"],
+    ["lease", "timetolive", "123", "-w", "fields"], ["lease", "timetolive", "LEASE", "--keys"],
     ["lease", "revoke", "55"], ["lease", "keep-alive", "55", "--once"],
     ["lease", "keep-alive", "55"],
-    ["lease", "keep-alive", "77", "--once"], ["lease", "keep-alive", "77", "--once", "-w", "json"],
+    ["lease", "keep-alive", "LEASE", "--once"],
+    ["lease", "keep-alive", "LEASE", "--once", "-w", "json"],
     ["member", "list"], ["member", "list", "-w", "json"],
     ["endpoint", "health"], ["endpoint", "health", "-w", "json"],
     ["endpoint", "health", "-w", "fields"],
@@ -104,7 +108,7 @@ struct InteropTests {
     for command in [
       ["put", "a", "1"], ["put", "a", "2"], ["put", "b", "<é&>"], ["put", "bb", "zz"],
       ["put", "--", "-dash", "-value"], ["lease", "grant", "1000"],
-    ] { _ = Self.etcdctl(command, etcd) }
+    ] { try #require(Self.etcdctl(command, etcd).status == 0) }
     _ = Self.etcdctl(["put", "bin"], etcd, input: [0x00, 0xff, 0x22, 0x5c, 0x0a])
     return etcd
   }
@@ -112,7 +116,10 @@ struct InteropTests {
   @Test("reads, refusals and errors print the same, on the same stream, with the same status")
   func sameOutput() throws {
     let etcd = try filled()
-    for arguments in Self.reads {
+    let leases = Self.etcdctl(["lease", "list"], etcd).output
+    let lease = String(try #require(leases.split(separator: "\n").dropFirst().first))
+    for words in Self.reads {
+      let arguments = words.map { $0 == "LEASE" ? lease : $0 }
       let theirs = Self.masked(Self.etcdctl(arguments, etcd))
       // A compaction succeeds once.
       if arguments == ["compaction", "2"] { continue }
@@ -179,6 +186,7 @@ struct InteropTests {
     let etcd = try RealEtcd()
     for command in [
       ["put", "a", "1"], ["put", "a", "<\"é\">"], ["put", "ab", "2"], ["del", "a"],
+      ["put", "a", "last"],
     ] { _ = Self.etcdctl(command, etcd) }
     let cases: [[String]] = [
       ["watch", "a", "--rev", "2"], ["watch", "a", "--rev", "2", "--prev-kv"],
@@ -196,12 +204,17 @@ struct InteropTests {
           [RealEtcd.programs! + "/etcdctl"] + arguments, environment: environment)
       )
     }
-    // Watches have no end of their own.
-    usleep(4_000_000)
+    // Watches never exit, so each is stopped once it has printed the last value: plain, in base64 or in hex.
+    let markers = ["last", "bGFzdA==", #"\x6c\x61\x73\x74"#]
     for (arguments, (ours, theirs)) in zip(cases, pairs) {
-      let (ours, theirs) = (ours.finish(seconds: 0), theirs.finish(seconds: 0))
-      #expect(ours == theirs, "\(arguments.joined(separator: " "))")
-      #expect(!ours.output.isEmpty)
+      do {
+        try blockUntil("equal output of \(arguments)") {
+          let expected = theirs.output
+          return markers.contains { expected.contains($0) } && ours.output == expected
+        }
+      } catch { Issue.record(error) }
+      #expect(
+        ours.finish(seconds: 0) == theirs.finish(seconds: 0), "\(arguments.joined(separator: " "))")
     }
     let failing = ["watch", "a", "--rev", "2", "--", "false"]
     #expect(Self.keelsonctl(failing, etcd) == Self.etcdctl(failing, etcd))
@@ -216,11 +229,22 @@ struct InteropTests {
     let etcd = try RealEtcd()
     _ = Self.etcdctl(["put", "a", "1"], etcd)
     let lines = "watch a --rev 2\nfoo\nwatch\nwatch \"a\" --rev 2 --prev-kv\n"
+    // The input continues once the output shows the effect of the previous lines.
+    let script = """
+      await() {
+        while kill -0 $$ && [ "$(grep -c "$1" "$OUTPUT")" -lt "$2" ]; do sleep 0.02; done
+      }
+      : > "$OUTPUT"
+      (printf '%s' "$LINES_IN"; await PUT 2; echo progress; await progress 1) | "$0" watch -i >> "$OUTPUT"
+      status=$?
+      cat "$OUTPUT"
+      exit $status
+      """
     let outcome = Tool.run(
-      [
-        "/bin/sh", "-c",
-        "(printf '%s' \"$LINES_IN\"; sleep 1; echo progress; sleep 1) | \(Self.program) watch -i",
-      ], environment: ["KEELSONCTL_ENDPOINTS": etcd.endpoint, "LINES_IN": lines])
+      ["/bin/sh", "-c", script, Self.program],
+      environment: [
+        "KEELSONCTL_ENDPOINTS": etcd.endpoint, "LINES_IN": lines, "OUTPUT": etcd.folder + "/output",
+      ])
     #expect(outcome.status == 3)
     #expect(outcome.output.contains("PUT\na\n1\n"))
     #expect(outcome.output.components(separatedBy: "PUT\na\n1\n").count == 3)

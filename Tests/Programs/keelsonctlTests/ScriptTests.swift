@@ -1,3 +1,4 @@
+import TestSupport
 import Foundation
 import ProcessHarness
 import Testing
@@ -112,12 +113,10 @@ struct ScriptTests {
               + more + [destination.endpoint], in: source.folder.path)
         }
         func copy(_ keys: String) async throws {
-          for _ in 0..<1_000 {
+          try await waitUntil("\(keys) at the destination") {
             let found = try await control(destination, "get", "/", "--prefix", "--keys-only")
-            if found.output.split(separator: "\n").joined(separator: " ") == keys { return }
-            try await Task.sleep(for: .milliseconds(10))
+            return found.output.split(separator: "\n").joined(separator: " ") == keys
           }
-          Issue.record("the destination never has \(keys)")
         }
         let first = try mirror()
         try await copy("/c/1 /c/2")

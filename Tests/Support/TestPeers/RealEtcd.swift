@@ -1,3 +1,5 @@
+import TestSupport
+import Synchronization
 import Foundation
 
 /// A real etcd with a data directory of its own, for tests that hold our programs against it.
@@ -15,6 +17,9 @@ public final class RealEtcd: @unchecked Sendable {
 
   /// Whether tests that need etcd can run.
   public static var isInstalled: Bool { programs != nil }
+
+  /// Why a test that needs etcd is skipped.
+  public static let missingReason = "KEELSON_PEERS names no folder with etcd: run `make test`"
 
   /// Where clients reach it.
   public let endpoint: String
@@ -50,8 +55,10 @@ public final class RealEtcd: @unchecked Sendable {
       programs + "/etcd", "--name", "m1", "--data-dir", folder + "/data",
       "--listen-client-urls", client, "--advertise-client-urls", client,
       "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
-      "--initial-cluster", "m1=\(peer)", "--log-level", "error",
+      "--initial-cluster", "m1=\(peer)", "--log-level", "error", "--bcrypt-cost", "4",
       "--experimental-watch-progress-notify-interval", "200ms",
+      // A single member waits for part of an election timeout before it serves.
+      "--heartbeat-interval", "20", "--election-timeout", "100",
     ]
     var probe = [
       programs + "/etcdctl", "--endpoints", endpoint, "--command-timeout", "1s", "get", "probe",
@@ -68,11 +75,11 @@ public final class RealEtcd: @unchecked Sendable {
       ]
     }
     process = try Tool.spawn(arguments, output: folder + "/etcd.log")
-    for _ in 0..<100 {
-      usleep(100_000)
-      if Tool.run(probe).status == 0 { return }
+    let log = folder + "/etcd.log"
+    try blockUntil("etcd to start: \((try? String(contentsOfFile: log, encoding: .utf8)) ?? "")") {
+      // etcdctl backs off for a second after a refused connection.
+      TCPPort.isListening(port) && Tool.run(probe).status == 0
     }
-    throw TestPeerError("etcd did not start: see \(folder)/etcd.log")
   }
 
   /// Ends the server at once.
@@ -95,23 +102,35 @@ public struct TestPeerError: Error, CustomStringConvertible {
 
 /// Ports for tests.
 enum TCPPort {
-  /// A port of the range that tests use in which nobody listens now.
+  /// Ports are handed out in turn, so that no test gets one that another has not bound yet. Each
+  /// process starts at a different one.
+  private static let counter = Atomic<Int>(Int(getpid()) * 37)
+
+  /// A port from 22000 to 22999 that is free now.
   static func unused() throws -> Int {
-    for _ in 0..<200 {
-      let port = Int.random(in: 22_000...22_999)
-      let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
-      defer { close(descriptor) }
-      var address = sockaddr_in()
-      address.sin_family = sa_family_t(AF_INET)
-      address.sin_port = in_port_t(UInt16(port).bigEndian)
-      address.sin_addr.s_addr = UInt32(0x7f00_0001).bigEndian
-      let bound = withUnsafePointer(to: &address) {
-        $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-          bind(descriptor, $0, socklen_t(MemoryLayout<sockaddr_in>.size))
-        }
-      }
-      if bound == 0 { return port }
+    for _ in 0..<1_000 {
+      let port = 22_000 + counter.add(1, ordering: .relaxed).oldValue % 1_000
+      if succeeds(at: port, { bind($0, $1, $2) }) { return port }
     }
     throw TestPeerError("there is no free port from 22000 to 22999")
+  }
+
+  /// Whether a loopback port accepts connections.
+  static func isListening(_ port: Int) -> Bool { succeeds(at: port) { connect($0, $1, $2) } }
+
+  private static func succeeds(
+    at port: Int, _ call: (Int32, UnsafePointer<sockaddr>, socklen_t) -> Int32
+  ) -> Bool {
+    let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
+    defer { close(descriptor) }
+    var address = sockaddr_in()
+    address.sin_family = sa_family_t(AF_INET)
+    address.sin_port = in_port_t(UInt16(port).bigEndian)
+    address.sin_addr.s_addr = UInt32(0x7f00_0001).bigEndian
+    return withUnsafePointer(to: &address) {
+      $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
+        call(descriptor, $0, socklen_t(MemoryLayout<sockaddr_in>.size)) == 0
+      }
+    }
   }
 }

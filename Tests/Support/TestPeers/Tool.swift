@@ -1,4 +1,5 @@
 public import Foundation
+import TestSupport
 
 /// Runs programs from tests, whose threads may have signals blocked that the programs need.
 public enum Tool {
@@ -102,14 +103,14 @@ public enum Tool {
   /// Waits for a program's end; after `seconds` it is ended.
   public static func wait(for process: pid_t, seconds: Double) -> Int32 {
     var status: Int32 = 0
-    let deadline = Date().addingTimeInterval(seconds)
-    while waitpid(process, &status, WNOHANG) == 0 {
-      if Date() > deadline {
-        kill(process, SIGKILL)
-        waitpid(process, &status, 0)
-        return 124
+    do {
+      try blockUntil("process \(process)", seconds: seconds) {
+        waitpid(process, &status, WNOHANG) != 0
       }
-      usleep(2_000)
+    } catch {
+      kill(process, SIGKILL)
+      waitpid(process, &status, 0)
+      return 124
     }
     let signal = status & 0x7f
     return signal == 0 ? (status >> 8) & 0xff : 128 + signal

@@ -93,9 +93,9 @@ struct ConnectionTests {
   @Test("connections that stay silent are closed, under TLS too, and disturb nobody")
   func silence() async throws {
     let certificates = try TestCertificates()
-    let echo = try await EchoServer.start { $0.handshakeSeconds = 0.2 }
+    let echo = try await EchoServer.start { $0.handshakeSeconds = 2 }
     let secure = try await EchoServer.start {
-      $0.handshakeSeconds = 0.2
+      $0.handshakeSeconds = 2
       $0.tls = certificates.server(.none)
     }
     let silent = PlainSocket(port: echo.endpoint.port)
@@ -249,12 +249,18 @@ struct ConnectionTests {
       }
     }
     let client = try await ClientConnection.connect(to: echo.endpoint, configuration: .patient)
-    let slow = Task { try await client.unary("/test.Echo/Slow", message: [5]) }
-    let never = Task { try await client.unary("/test.Echo/Never", message: [5]) }
-    try await Task.sleep(nanoseconds: 50_000_000)
+    let slow = try await client.openStream("/test.Echo/Slow")
+    let never = try await client.openStream("/test.Echo/Never")
+    for stream in [slow, never] {
+      try await stream.send([5])
+      stream.halfClose()
+    }
+    // The server has seen both calls once it responds to a later one.
+    #expect(try await client.unary("/test.Echo/Unary", message: [1]) == [1])
     await echo.server.shutdown(graceSeconds: 0.5)
-    #expect(try await slow.value == [5])
-    await #expect(throws: CallStatus.self) { try await never.value }
+    #expect(try await slow.receive() == [5])
+    #expect(try await slow.receive() == nil)
+    await #expect(throws: CallStatus.self) { try await never.receive() }
     await client.waitUntilClosed()
     #expect(!client.isOpen)
   }

@@ -1,3 +1,4 @@
+import TestSupport
 import Foundation
 import NIOCore
 import NIOEmbedded
@@ -98,6 +99,7 @@ struct HTTP1AnswerTests {
     let echo = try await EchoServer.start { $0.http = Pages() }
     let client = PlainSocket(port: Self.port(echo.endpoint))
     client.write("GET /late HTTP/1.1\r\n\r\nGET / HTTP/1.1\r\n\r\nwhat?\r\n\r\n")
+    // The rest arrives separately, while the first request is still pending.
     try await Task.sleep(for: .milliseconds(100))
     client.write("and more")
     let answers = String(decoding: client.read(count: .max), as: UTF8.self)
@@ -129,6 +131,7 @@ struct HTTP1AnswerTests {
     let client = PlainSocket(port: Self.port(echo.endpoint))
     client.write("GET /long HTTP/1.1\r\n\r\n")
     client.endWriting()
+    // The client is slow to read, so the server sees the half-close in the middle of its response.
     try await Task.sleep(for: .milliseconds(100))
     #expect(client.read(count: .max).count > Pages.long.count)
     await echo.server.shutdown()
@@ -142,10 +145,10 @@ struct HTTP1AnswerTests {
     try channel.writeInbound(
       ByteBuffer(string: "POST / HTTP/1.1\r\nContent-Length: \(count * 500)\r\n\r\n"))
     // To copy all that came before with each piece took several seconds.
-    let time = try ContinuousClock().measure {
+    let seconds = try cpuSeconds {
       for _ in 0..<count { try channel.writeInbound(piece) }
     }
-    #expect(time < .seconds(1))
+    #expect(seconds < 1)
     #expect(try channel.readOutbound(as: ByteBuffer.self) != nil)
     _ = try? channel.finish()
   }
@@ -301,11 +304,21 @@ struct HTTP1AnswerTests {
     try client.run()
     defer { client.terminate() }
     try input.fileHandleForWriting.write(contentsOf: Data("GET /long HTTP/1.1\r\n\r\n".utf8))
-    while metrics.sentBytes.load(ordering: .relaxed) == 0 {
-      try await Task.sleep(for: .milliseconds(10))
-    }
+    try await waitUntil("the response to start") { metrics.sentBytes.load(ordering: .relaxed) > 0 }
     let time = await ContinuousClock().measure { await echo.server.shutdown(graceSeconds: 0.3) }
     // Whoever waits for the farewell does so for five seconds.
     #expect(time < .seconds(4))
   }
+}
+
+/// The CPU time that `body` takes on this thread. Unlike elapsed time, it does not grow with the machine's load.
+private func cpuSeconds(_ body: () throws -> Void) rethrows -> Double {
+  func now() -> Double {
+    var time = timespec()
+    clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
+    return Double(time.tv_sec) + Double(time.tv_nsec) / 1e9
+  }
+  let start = now()
+  try body()
+  return now() - start
 }

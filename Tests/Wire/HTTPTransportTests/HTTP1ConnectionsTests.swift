@@ -1,3 +1,4 @@
+import TestSupport
 import Foundation
 import HTTPTransport
 import Primitives
@@ -6,12 +7,21 @@ import Testing
 
 @Suite("Connections over HTTP/1.1 that are used again")
 struct HTTP1ConnectionsTests {
-  /// Says where a request came from; at `/late` after a while.
-  private struct Caller: HTTPHandler {
+  /// Responds with the client's address. Requests for `/late` wait until four of them have arrived.
+  private final class Caller: HTTPHandler {
+    private let pending = Mutex<[@Sendable () -> Void]>([])
+
     func handle(_ request: HTTPRequest, responder: HTTPResponder) {
       let address = Bytes(request.peer.remoteAddress.utf8)
       if request.path != "/late" { return responder.respond(status: 200, body: address) }
-      responder.schedule(afterSeconds: 0.2) { responder.respond(status: 200, body: address) }
+      let respond: @Sendable () -> Void = {
+        responder.execute { responder.respond(status: 200, body: address) }
+      }
+      let all = pending.withLock { pending in
+        pending.append(respond)
+        return pending
+      }
+      if all.count == 4 { for respond in all { respond() } }
     }
   }
 
@@ -66,8 +76,7 @@ struct HTTP1ConnectionsTests {
     #expect(connections.count == 2)
     let hasty = HTTP1Connections(countMax: 2, idleSeconds: 0.01)
     #expect(try await !Self.ask(hasty, server.endpoint).isEmpty)
-    for _ in 0..<1_000 where hasty.count > 0 { try await Task.sleep(for: .milliseconds(10)) }
-    #expect(hasty.count == 0)
+    try await waitUntil("the idle connection to close") { hasty.count == 0 }
     await server.server.shutdown()
   }
 

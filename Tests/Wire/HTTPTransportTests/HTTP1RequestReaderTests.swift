@@ -1,3 +1,4 @@
+import TestSupport
 import NIOCore
 import NIOEmbedded
 import Primitives
@@ -100,11 +101,12 @@ struct HTTP1RequestReaderTests {
 
   @Test(
     "are read as swift-nio's parser reads them, however odd they are",
-    arguments: [1, 2, 3, 4] as [UInt64])
+    arguments: TestSettings.seeds(4, long: 40))
   func bothReaders(seed: UInt64) throws {
     // Behind this one, that parser reads everything.
     let first = "OPTIONS /first HTTP/1.1\r\n\r\n"
     let firstAnswer = try Self.answer([first])
+    let replay = TestSettings.replay(seed: seed, filter: "HTTPTransportTests.*/bothReaders")
     var random = SplitMix64(seed: seed)
     for _ in 0..<400 {
       let requests = (0..<3).map { _ in Self.oddRequest(&random) }.joined()
@@ -112,7 +114,7 @@ struct HTTP1RequestReaderTests {
       #expect(expected.hasPrefix(firstAnswer))
       #expect(
         try Self.answer([requests]) == expected.dropFirst(firstAnswer.count),
-        "seed \(seed): \(requests.debugDescription)")
+        "\(requests.debugDescription); \(replay)")
     }
   }
 
@@ -180,7 +182,7 @@ struct HTTP1RequestReaderTests {
   @Test("whose head is too long are refused, though it comes at once")
   func longHead() throws {
     // Under TLS as much may.
-    let text = String(repeating: "a", count: Limits.headerListBytes)
+    let text = String(repeating: "a", count: TransportLimits.headerListBytes)
     let fields = try Self.answer(["GET /a HTTP/1.1\r\nX-A: \(text)\r\n\r\n"])
     #expect(fields.hasPrefix("HTTP/1.1 431 "), "\(fields.prefix(100))")
     let target = try Self.answer(["GET /\(text)\(text) HTTP/1.1\r\n\r\n"])

@@ -1,3 +1,4 @@
+import TestSupport
 import Foundation
 import NIOCore
 import Primitives
@@ -21,7 +22,7 @@ struct HostilePeerTests {
   func rapidReset() {
     let raw = RawClient(echo())
     let request = RawClient.request("/test.Echo/Never")
-    for number in 0..<UInt32(Limits.resetsPerSecond + 10) {
+    for number in 0..<UInt32(TransportLimits.resetsPerSecond + 10) {
       raw.send(
         RawClient.frame(1, 4, 2 * number + 1, request)
           + RawClient.frame(3, 0, 2 * number + 1, [0, 0, 0, 8]))
@@ -34,7 +35,7 @@ struct HostilePeerTests {
   func slowReset() {
     let raw = RawClient(echo())
     let request = RawClient.request("/test.Echo/Never")
-    for number in 0..<UInt32(3 * Limits.resetsPerSecond) {
+    for number in 0..<UInt32(3 * TransportLimits.resetsPerSecond) {
       raw.clock.now = raw.clock.now + .milliseconds(2)
       raw.send(
         RawClient.frame(1, 4, 2 * number + 1, request)
@@ -181,7 +182,7 @@ struct HostilePeerTests {
   func idleFrames(frame: Bytes) {
     let raw = RawClient(echo())
     raw.send(RawClient.frame(1, 4, 1, RawClient.request("/test.Echo/Never")))
-    for _ in 0..<(Limits.resetsPerSecond + 10) { raw.send(frame) }
+    for _ in 0..<(TransportLimits.resetsPerSecond + 10) { raw.send(frame) }
     #expect(raw.goAway?.code == calmDown)
   }
 
@@ -353,12 +354,14 @@ struct FuzzTests {
     return bytes
   }
 
-  /// `KEELSON_FUZZ_ROUNDS` asks for more.
-  private static let rounds =
-    ProcessInfo.processInfo.environment["KEELSON_FUZZ_ROUNDS"].flatMap(Int.init) ?? 700
+  private static let rounds = TestSettings.size(700, long: 7_000)
 
-  @Test("neither crash a session nor make it grow", arguments: [1, 2, 3] as [UInt64])
+  @Test("neither crash a session nor make it grow", arguments: TestSettings.seeds(3, long: 10))
   func mutated(seed: UInt64) {
+    // A failure crashes the process, so the command is printed first.
+    if TestSettings.seed != nil {
+      print(TestSettings.replay(seed: seed, filter: "HTTPTransportTests.*/mutated"))
+    }
     var random = SplitMix64(seed: seed)
     let raw = RawClient.frame(4, 0, 0, []) + stream("/f.F/Unary", 1) + stream("/f.F/Stream", 3)
     let plain =

@@ -14,7 +14,7 @@ struct RareNoticeTests {
     #expect(notices.isDue("a", at: start + .seconds(60)))
     let later = start + .seconds(61)
     let told = (0..<200).filter { notices.isDue("\($0)", at: later) }
-    #expect(told.count == Limits.certificateNotices - 1)
+    #expect(told.count == TransportLimits.certificateNotices - 1)
     #expect(notices.isDue("another", at: later + .seconds(60)))
   }
 

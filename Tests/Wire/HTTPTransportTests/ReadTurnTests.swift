@@ -1,3 +1,4 @@
+import TestSupport
 import NIOCore
 import NIOEmbedded
 import Primitives
@@ -65,7 +66,9 @@ struct ReadTurnTests {
     return channel
   }
 
-  @Test("are answered in their order, whenever and however they come", arguments: 1...100)
+  @Test(
+    "are answered in their order, whenever and however they come",
+    arguments: TestSettings.seeds(100, long: 1_000))
   func order(seed: UInt64) throws {
     var random = SplitMix64(seed: seed)
     let loop = EmbeddedEventLoop()
@@ -96,7 +99,8 @@ struct ReadTurnTests {
     while let piece = try channel.readOutbound(as: ByteBuffer.self) {
       answers += String(buffer: piece).drop { $0 != "<" }
     }
-    #expect(answers == expected, "seed \(seed)")
+    #expect(
+      answers == expected, "\(TestSettings.replay(seed: seed, filter: "ReadTurnTests/order"))")
     _ = try? channel.finish()
   }
 

@@ -129,14 +129,19 @@ struct RealSocketTests {
 
   @Test("a deadline ends a call that is never answered, a cancelled task too")
   func deadlines() async throws {
-    let echo = try await EchoServer.start()
+    let (arrivals, arrival) = AsyncStream<Void>.makeStream()
+    let echo = try await EchoServer.start {
+      $0.calls.register("/test.Echo/Pending") { call in
+        call.onMessage = { _ in arrival.yield() }
+      }
+    }
     let client = try await ClientConnection.connect(to: echo.endpoint, configuration: .patient)
     await #expect(throws: CallStatus(.deadlineExceeded, "context deadline exceeded")) {
       try await client.unary(
         "/test.Echo/Never", message: [], deadline: .now() + .milliseconds(30))
     }
-    let task = Task { try await client.unary("/test.Echo/Never", message: []) }
-    try await Task.sleep(nanoseconds: 20_000_000)
+    let task = Task { try await client.unary("/test.Echo/Pending", message: []) }
+    for await _ in arrivals { break }
     task.cancel()
     await #expect(throws: CallStatus(.cancelled, "context canceled")) { try await task.value }
     #expect(try await client.unary("/test.Echo/Unary", message: [9]) == [9])

@@ -1,3 +1,4 @@
+import TestSupport
 import Foundation
 import NIOCore
 import Primitives
@@ -231,7 +232,7 @@ struct RequestBudgetTests {
     let budget = RequestBudget(limit: 100_000)
     let client = RawClient(Self.configuration, requests: budget)
     client.send(Self.request(1, "/late", bytes: 20_000, isCall: false))
-    #expect(budget.heldBytes == Limits.requestBytes)
+    #expect(budget.heldBytes == ProtocolLimits.requestBytes)
     let other = RawClient(Self.configuration, requests: budget)
     other.send(Self.request(1, bytes: 60_000) + Self.end(1))
     #expect(!Self.isAnswered(other, 1))
@@ -294,7 +295,7 @@ struct RequestBudgetTests {
     Self.leaveAnswers(idle)
     let client = RawClient(Self.configuration, requests: budget)
     client.send(Self.request(1, bytes: 50_000) + Self.end(1))
-    for second in 0...Limits.stalledRequestSeconds {
+    for second in 0...TransportLimits.stalledRequestSeconds {
       #expect(!Self.isRefused(idle, 1), "\(second)")
       idle.send(Self.data(1, [7]))
       idle.server.endStalledRequests()
@@ -309,7 +310,8 @@ struct RequestBudgetTests {
   @Test("that are compressed count with what they hold, and are refused without room for it")
   func compressed() {
     // Most of it becomes nothing, and the rest stays as long as it is.
-    let text = (0..<30_000).map { _ in UInt8.random(in: .min ... .max) }
+    var random = SplitMix64(seed: 1)
+    let text = (0..<30_000).map { _ in UInt8.random(in: .min ... .max, using: &random) }
     let whole = text + Bytes(repeating: 0, count: 470_000)
     let body = Gzip.compress(whole)
     let length = [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: body.count >> $0) }
@@ -354,7 +356,7 @@ struct RequestBudgetTests {
     idle.send(Self.request(1, bytes: 40_000, sent: 30_000) + Self.request(3, bytes: 40_000))
     let client = RawClient(Self.configuration, requests: budget)
     client.send(Self.request(1, bytes: 50_000) + Self.end(1))
-    for second in 0...Limits.stalledRequestSeconds {
+    for second in 0...TransportLimits.stalledRequestSeconds {
       #expect(!Self.isRefused(idle, 1) && !Self.isRefused(idle, 3), "\(second)")
       idle.server.endStalledRequests()
       idle.send([])
@@ -367,7 +369,9 @@ struct RequestBudgetTests {
 
   @Test("are bounded if each is short, and none is ended")
   func shortRequests() {
-    for (limit, expected) in [(Int.max, Limits.assembledRequestBytes), (5_000_000, 5_300_000)] {
+    for (limit, expected) in [
+      (Int.max, TransportLimits.assembledRequestBytes), (5_000_000, 5_300_000),
+    ] {
       let budget = RequestBudget(limit: limit)
       let client = RawClient(Self.configuration, requests: budget)
       for number in 0..<UInt32(expected / 16_000 + 100) {
@@ -421,9 +425,12 @@ struct RequestBudgetTests {
 
   @Test("over HTTP/1.1 wait as well, and whoever sends nothing more is told to try again")
   func bodies() async throws {
-    let server = HTTPServer(requestBytes: 400_000)
+    let metrics = TransportMetrics()
+    var configuration = Self.configuration
+    configuration.metrics = metrics
+    let server = HTTPServer(requestBytes: 400_000, metrics: metrics)
     let address = try await server.bind(
-      to: .tcp(host: "127.0.0.1", port: 0), configuration: Self.configuration)
+      to: .tcp(host: "127.0.0.1", port: 0), configuration: configuration)
     guard case .tcp(_, let port) = address else { fatalError("\(address) has no port") }
     func ask(_ count: Int, lacking: Int = 0, _ fields: String = "") -> PlainSocket {
       let client = PlainSocket(port: port)
@@ -432,14 +439,17 @@ struct RequestBudgetTests {
       return client
     }
     let idle = ask(390_000, lacking: 1)
-    try await Task.sleep(for: .milliseconds(200))
-    let begin = ContinuousClock.now
+    try await waitUntil("the first body") {
+      metrics.receivedBytes.load(ordering: .relaxed) >= 389_999
+    }
     let waiting = [ask(20_000), ask(60_000, "Connection: close\r\n"), ask(60_000), ask(100_000)]
     #expect(ask(5_000).read(until: ">")?.hasSuffix("<5000>") == true)
-    #expect(ContinuousClock.now - begin < .seconds(1))
     for (client, count) in zip(waiting, [20_000, 60_000, 60_000, 100_000]) {
       #expect(client.read(until: ">")?.hasSuffix("<\(count)>") == true)
     }
+    // The short request did not wait.
+    let delayed = metrics.delayedRequests.load(ordering: .relaxed)
+    #expect((1...waiting.count).contains(delayed))
     let refusal = idle.read(until: "later\n") ?? ""
     #expect(refusal.hasPrefix("HTTP/1.1 429 ") && refusal.contains("retry-after: 1\r\n"))
     await server.shutdown()

@@ -69,7 +69,7 @@ struct RequestHeadTests {
     let head = RequestHead()
     for _ in 0..<2 {
       head.begin(stream: 1, isRequest: true)
-      let value = Bytes(repeating: 97, count: Limits.headerListBytes / 4)
+      let value = Bytes(repeating: 97, count: TransportLimits.headerListBytes / 4)
       let taken = (0..<5).map { _ in
         Bytes("x".utf8).withUnsafeBytes { name in
           value.withUnsafeBytes { head.add(name: name, value: $0) }

@@ -1,3 +1,4 @@
+import TestSupport
 import NIOCore
 import NIOEmbedded
 import Primitives
@@ -97,8 +98,9 @@ struct ServerClosingTests {
       $0.metrics = metrics
     }
     try certificates.endClientAbruptly(of: echo.endpoint)
-    while metrics.openConnections.load(ordering: .relaxed) > 0 {
-      try await Task.sleep(for: .milliseconds(5))
+    try await waitUntil("the connection to close") {
+      metrics.acceptedConnections.load(ordering: .relaxed) > 0
+        && metrics.openConnections.load(ordering: .relaxed) == 0
     }
     await echo.server.shutdown()
   }

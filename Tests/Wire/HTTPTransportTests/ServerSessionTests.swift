@@ -86,7 +86,7 @@ struct ServerSessionTests {
     pair.client.setPaused(many.call, true)
     pair.pump()
     #expect(many.status == nil)
-    #expect(pair.server.bufferedBytes <= Limits.streamBufferBytes + 10_005)
+    #expect(pair.server.bufferedBytes <= TransportLimits.streamBufferBytes + 10_005)
     #expect(many.messages.count < 60)
     pair.client.setPaused(many.call, false)
     pair.pump()
@@ -171,8 +171,8 @@ struct ServerSessionTests {
     let calls = (0..<40).map { _ in pair.call("/test.Echo/Unary", [message]) }
     for call in calls { pair.client.setPaused(call.call, true) }
     pair.pump()
-    #expect(pair.server.bufferedBytes >= Limits.connectionAnswerBytes / 2)
-    #expect(pair.server.bufferedBytes < Limits.connectionAnswerBytes + 2 * message.count)
+    #expect(pair.server.bufferedBytes >= TransportLimits.connectionAnswerBytes / 2)
+    #expect(pair.server.bufferedBytes < TransportLimits.connectionAnswerBytes + 2 * message.count)
     for call in calls { pair.client.setPaused(call.call, false) }
     pair.pump()
     #expect(calls.allSatisfy { $0.status == .ok && $0.messages == [message] })
@@ -244,7 +244,7 @@ struct ServerSessionTests {
   @Test("a message beyond the limit is refused in grpc-go's words")
   func oversize() {
     let pair = SessionPair(server: echo { $0.maxRequestBytes = 1_000 })
-    let limit = 1_000 + Limits.messageOverheadBytes
+    let limit = 1_000 + ProtocolLimits.messageOverheadBytes
     let fits = pair.call("/test.Echo/Unary", [Bytes(repeating: 0, count: limit)])
     let exceeds = pair.call("/test.Echo/Unary", [Bytes(repeating: 0, count: limit + 1)])
     pair.pump()
@@ -281,8 +281,8 @@ struct ServerSessionTests {
       #expect(call.status == .ok && call.messages.first?.count == count)
       return pair.server.movedBytes - before
     }
-    #expect(sentBytes(Limits.wholeAnswerBytes) < 1_000)
-    #expect(sentBytes(Limits.wholeAnswerBytes + 1) > Limits.wholeAnswerBytes)
+    #expect(sentBytes(TransportLimits.wholeAnswerBytes) < 1_000)
+    #expect(sentBytes(TransportLimits.wholeAnswerBytes + 1) > TransportLimits.wholeAnswerBytes)
   }
 
   @Test("an unknown encoding is UNIMPLEMENTED, a flag without an encoding INTERNAL")

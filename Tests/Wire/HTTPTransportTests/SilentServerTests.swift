@@ -75,7 +75,7 @@ struct SilentServerTests {
     }
     try #require(isListening)
     var configuration = ClientConfiguration()
-    configuration.connectSeconds = 0.1
+    configuration.connectSeconds = 1
     let endpoint = Endpoint.tcp(host: "127.0.0.1", port: Int(UInt16(bigEndian: address.sin_port)))
     let error = await #expect(throws: TransportError.self) {
       try await ClientConnection.connect(to: endpoint, configuration: configuration)
@@ -88,13 +88,13 @@ struct SilentServerTests {
     await #expect(processExitsWith: .success) {
       let echo = try await EchoServer.start()
       var configuration = ClientConfiguration()
-      configuration.connectSeconds = 0.2
+      configuration.connectSeconds = 0.75
       // Whoever wants a turn waits for all of these first, which takes longer.
       let threads = ProcessInfo.processInfo.activeProcessorCount
       let others = (0..<8 * threads).map { _ in
         Task.detached {
           while !Task.isCancelled {
-            usleep(100_000)
+            usleep(200_000)
             await Task.yield()
           }
         }

@@ -1,3 +1,4 @@
+import TestSupport
 import NIOCore
 import NIOEmbedded
 import NIOPosix
@@ -53,8 +54,8 @@ struct StalledClientMonitorTests {
     let metrics = TransportMetrics()
     let client = try await Self.start(server) { $0.metrics = metrics }
     client.write("GET / HTTP/1.1\r\nHost: a\r\n\r\n")
-    while metrics.stalledConnections.load(ordering: .relaxed) == 0 {
-      try await Task.sleep(for: .milliseconds(20))
+    try await waitUntil("the connection to stall") {
+      metrics.stalledConnections.load(ordering: .relaxed) > 0
     }
     #expect(client.read(count: Self.answer.count).count < Self.answer.count)
     await server.shutdown()
@@ -81,7 +82,7 @@ struct StalledClientMonitorTests {
 
   @Test("are given up where the client takes next to nothing, once the server holds too much")
   func slow() throws {
-    let least = Limits.slowClientBytesPerSecond
+    let least = TransportLimits.slowClientBytesPerSecond
     #expect(try #require(try Self.endurance(bytesPerSecond: 10, budget: 1_000_000)) == 10)
     #expect(try Self.endurance(bytesPerSecond: least, budget: 1_000_000) == nil)
     #expect(try Self.endurance(bytesPerSecond: 10, budget: 20_000_000) == nil)

@@ -45,7 +45,7 @@ private final class Sender: @unchecked Sendable {
 
 /// Says that it is as long as no message may be.
 private final class Endless: StreamedMessage {
-  let count = Limits.answerBytes + 1
+  let count = ProtocolLimits.answerBytes + 1
   func read(into writer: inout MessageWriter) {}
 }
 

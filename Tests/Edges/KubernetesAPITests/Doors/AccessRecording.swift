@@ -1,3 +1,4 @@
+import TestSupport
 import Foundation
 import Primitives
 import Registry
@@ -5,7 +6,7 @@ import Registry
 /// What a kube-apiserver allowed and refused, recorded; the folder is named by the environment.
 enum AccessRecording {
   /// Nil if there is none.
-  static let folder = ProcessInfo.processInfo.environment["KEELSON_RECORDINGS_FOLDER"]
+  static let folder = TestSettings.dataFolder("apiserver")
 
   static func lines() throws -> [Value] {
     let text = try String(contentsOfFile: (folder ?? "") + "/access.jsonl", encoding: .utf8)

@@ -1,3 +1,4 @@
+import TestSupport
 import Member
 import Primitives
 import ProcessHarness
@@ -29,9 +30,8 @@ final class LaggingCluster {
       configuration.connect = { [network] in network.connect($0) }
       members.append(try Member.start(configuration: configuration))
     }
-    for _ in 0..<3_000 where !(members.allSatisfy(\.isReady) && members.contains(where: \.isLeader))
-    {
-      try await Task.sleep(for: .milliseconds(10))
+    try await waitUntil("a leader") {
+      members.allSatisfy(\.isReady) && members.contains(where: \.isLeader)
     }
     guard let leader = members.first(where: \.isLeader),
       let follower = members.first(where: { !$0.isLeader })
@@ -44,6 +44,11 @@ final class LaggingCluster {
     if isHeld { network.hold(follower.id) } else { network.release() }
   }
 
+  /// Waits until the follower has sent the leader a read or a proposal since it was left behind.
+  func waitForRequestOfFollower() async throws {
+    try await waitUntil("a request from the follower") { network.hasRequest }
+  }
+
   func stop() { for member in members { member.stop() } }
 }
 
@@ -53,6 +58,8 @@ private final class HeldNetwork: Sendable {
     var handlers: [MemberID: any PeerHandler] = [:]
     var held: MemberID?
     var waiting: [Message] = []
+    /// Whether the held member has sent a read request or a proposal.
+    var hasRequest = false
   }
 
   private let state = Mutex(State())
@@ -62,7 +69,13 @@ private final class HeldNetwork: Sendable {
     return HeldLink(network: self, member: setup.member)
   }
 
-  func hold(_ member: MemberID) { state.withLock { $0.held = member } }
+  func hold(_ member: MemberID) { state.withLock { ($0.held, $0.hasRequest) = (member, false) } }
+
+  var hasRequest: Bool { state.withLock { $0.hasRequest } }
+
+  func noteRequest(from member: MemberID) {
+    state.withLock { if $0.held == member { $0.hasRequest = true } }
+  }
 
   /// Hands over what waits, and then what comes.
   func release() {
@@ -83,8 +96,11 @@ private final class HeldNetwork: Sendable {
   }
 
   func send(_ message: Message) {
+    if case .readRequest = message.content { noteRequest(from: message.from) }
     let handler = state.withLock { state -> (any PeerHandler)? in
       if state.held != message.to { return state.handlers[message.to] }
+      // Heartbeats pass, so that the member keeps its leader however long it is held.
+      if case .heartbeat = message.content { return state.handlers[message.to] }
       state.waiting.append(message)
       return nil
     }
@@ -117,6 +133,7 @@ private final class HeldLink: PeerMessenger {
     guard let handler = network.handler(of: receiver) else {
       return completion(.failure(.unreachable))
     }
+    if method == .propose { network.noteRequest(from: member) }
     handler.serve(method, from: member, payload) { result in
       completion(result.mapError { .refused($0) })
     }

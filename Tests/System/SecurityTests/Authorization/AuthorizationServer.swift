@@ -1,3 +1,4 @@
+import TestSupport
 import EtcdProtocol
 import Foundation
 import HTTPTransport
@@ -110,17 +111,12 @@ final class AuthorizationServer {
   deinit { server.kill() }
 
   private static func connect(_ port: Int) async throws -> WireClient {
-    for attempt in 1... {
-      do {
-        let client = try await WireClient(port: port)
-        _ = try await client.range(.with { $0.key = Data("k".utf8) })
-        return client
-      } catch {
-        if attempt > 600 { throw error }
-        try await Task.sleep(for: .milliseconds(50))
-      }
+    try await eventually("a server on port \(port)") { () async -> WireClient? in
+      guard let client = try? await WireClient(port: port),
+        (try? await client.range(.with { $0.key = Data("k".utf8) })) != nil
+      else { return nil }
+      return client
     }
-    fatalError("the loop above ends by itself")
   }
 
   // MARK: State

@@ -1,3 +1,4 @@
+import TestSupport
 import Foundation
 import ProcessHarness
 import Testing
@@ -14,6 +15,7 @@ struct AuthorizationTableTests {
 
   @Test(
     "etcd decides the same, but for the differences that have a name",
+    .enabled(if: TestSettings.isLong, "\(TestSettings.longReason)"),
     .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
   func etcd() async throws {
     let rows = AuthorizationRows.all.filter(\.isKnownToEtcd)

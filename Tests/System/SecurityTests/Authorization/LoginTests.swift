@@ -1,3 +1,4 @@
+import TestSupport
 import EtcdProtocol
 import Foundation
 import HTTPTransport
@@ -80,6 +81,7 @@ struct LoginTests {
     let held = try await server.lock("l", as: "ann", seconds: 10)
     let waiter = Task { try await server.lock("l", as: "bob", seconds: 30) }
     let leaver = Task { try await server.lock("l", as: "bob", seconds: 4) }
+    // The waiters' tokens expire, and one of the two gives up.
     try await Task.sleep(for: .seconds(6))
     await #expect(throws: (any Error).self) { _ = try await leaver.value }
     try await server.must(
@@ -93,40 +95,38 @@ struct LoginTests {
   func flood() async throws {
     let server = try await LoginServer(["ann", "bob"])
     let port = server.server.clientPort
-    let isOver = Flag()
+    let progress = Guesses()
     let guesses = Etcdserverpb_AuthenticateRequest.with {
       $0.name = "ann"
       $0.password = "wrong"
     }
-    let flood = (0..<300).map { _ in
+    // More than the 256 that the server queues. It refuses the rest at once.
+    let count = 300
+    let flood = (0..<count).map { _ in
       Task {
-        let client = try await WireClient(port: port, connectSeconds: 20)
-        while !isOver.isSet {
-          let answer: Etcdserverpb_AuthenticateResponse? = try? await client.call(
-            "Auth/Authenticate", guesses)
-          #expect(answer == nil)
-          try await Task.sleep(for: .milliseconds(50))
-        }
+        let client = try await WireClient(port: port, connectSeconds: 60)
+        let stream = try await client.stream("Auth/Authenticate")
+        try await stream.send(try guesses.serializedBytes())
+        stream.halfClose()
+        progress.sent.add(1, ordering: .relaxed)
+        let status = await #expect(throws: CallStatus.self) { try await stream.receive() }
+        if status?.code == .invalidArgument { progress.hashed.add(1, ordering: .relaxed) }
         await client.connection.close()
       }
     }
-    try await Task.sleep(for: .seconds(3))
-    for _ in 0..<3 {
-      let start = ContinuousClock.now
-      #expect(try await !server.logIn("bob").isEmpty)
-      let took = ContinuousClock.now - start
-      #expect(took < .seconds(3), "\(took)")
-    }
-    isOver.set()
-    for task in flood { _ = await task.result }
+    try await waitUntil("all guesses") { progress.sent.load(ordering: .relaxed) == count }
+    let before = progress.hashed.load(ordering: .relaxed)
+    for _ in 0..<3 { #expect(try await !server.logIn("bob").isEmpty) }
+    // In the order of arrival, the whole queue would have been hashed before the first login.
+    let hashed = progress.hashed.load(ordering: .relaxed) - before
+    #expect(hashed < 128)
+    server.server.kill()
+    for task in flood { try await task.value }
   }
 }
 
-/// Something that happens once.
-private final class Flag: Sendable {
-  private let state = Mutex(false)
-
-  var isSet: Bool { state.withLock { $0 } }
-
-  func set() { state.withLock { $0 = true } }
+/// Counts the guesses of a flood of logins.
+private final class Guesses: Sendable {
+  let sent = Atomic<Int>(0)
+  let hashed = Atomic<Int>(0)
 }

@@ -1,3 +1,4 @@
+import TestSupport
 import EtcdProtocol
 import Foundation
 import HTTPTransport
@@ -23,7 +24,8 @@ struct HostileClientTests {
     let pid = try #require(server.process).pid
     let status = try String(contentsOfFile: "/proc/\(pid)/status", encoding: .utf8)
     let line = status.split(separator: "\n").first { $0.hasPrefix("VmRSS:") }
-    return Int(line?.split(separator: " ").dropLast().last ?? "").map { $0 * 1_024 } ?? 0
+    let kibibytes = try #require(Int(line?.split(separator: " ").dropLast().last ?? ""))
+    return kibibytes * 1_024
   }
 
   @Test(
@@ -117,12 +119,11 @@ struct HostileClientTests {
       }
       // Bytes that come in time do not buy more of it.
       var open = sockets
-      for _ in 0..<600 where !open.isEmpty {
+      try await waitUntil("the server to close \(open.count) of \(sockets.count) connections") {
         open = open.filter { !$0.isClosed }
         for socket in open { socket.write("x") }
-        try await Task.sleep(for: .milliseconds(50))
+        return open.isEmpty
       }
-      #expect(open.isEmpty, "\(open.count) of \(sockets.count) are still served")
       #expect(try await Self.isServed(server.clientPort))
     }
   }
@@ -194,7 +195,7 @@ struct HostileClientTests {
       let grown = try Self.residentBytes(server) - before
       // The load itself leaves some 100 MiB of history; 20 clients that were waited for would cost 1,000.
       #expect(grown < 320 * Self.mebibyte, "\(kind): \(grown / Self.mebibyte) MiB")
-      _ = silent.count
+      withExtendedLifetime(silent) {}
     }
   }
 

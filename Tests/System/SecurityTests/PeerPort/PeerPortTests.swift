@@ -1,3 +1,4 @@
+import TestSupport
 import Access
 import EtcdProtocol
 import Foundation
@@ -122,8 +123,14 @@ struct PeerPortTests {
       let stream = connection.openStream(
         path, headers: [(StreamIdentity.header, identity.text)], onSent: { _ in },
         onMessage: { _ in }, onEnd: { status in ended.withLock { $0 = words(status.message) } })
-      for _ in 0..<50 where ended.withLock({ $0 }) == nil {
-        try await Task.sleep(for: .milliseconds(10))
+      // A refusal arrives before the response to a later call on the same connection.
+      let sentinel = await #expect(throws: CallStatus.self) {
+        try await connection.unary("/test.Sentinel/None", message: [])
+      }
+      if sentinel?.code != .unimplemented {
+        try await waitUntil("the stream to end with its connection") {
+          ended.withLock { $0 } != nil
+        }
       }
       let end = ended.withLock { $0 } ?? "open"
       stream.cancel()
@@ -211,10 +218,7 @@ struct PeerPortTests {
       onMessage: { _ in answered.withLock { $0 = true } }, onEnd: { _ in })
     let command = Command.access(.disable).encoded(by: .member)
     stream.send(PeerFrame.encode([.request(number: 1, .propose, PeerCallCodec.encode([command]))]))
-    for _ in 0..<500 where !answered.withLock({ $0 }) {
-      try await Task.sleep(for: .milliseconds(10))
-    }
-    #expect(answered.withLock { $0 })
+    try await waitUntil("a response") { answered.withLock { $0 } }
     await connection.close()
     let refused = try await port.server.control(["put", "key", "value"])
     #expect(refused.errors.contains("user name is empty"), "authentication is off: \(refused)")

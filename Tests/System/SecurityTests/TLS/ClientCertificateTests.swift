@@ -1,3 +1,4 @@
+import TestSupport
 import Foundation
 import HTTPTransport
 import ProcessHarness
@@ -61,16 +62,15 @@ struct ClientCertificateTests {
         [
           "--endpoints", "https://127.0.0.1:\(server.port)", "--cacert", client.path("ca.pem"),
           "--cert", client.path(name + ".pem"), "--key", client.path(name + ".key"),
-          "--command-timeout", "2s", "get", "key",
+          "--command-timeout", "5s", "get", "key",
         ])
       #expect(answer.code != 0)
       return answer.errors
     }
     func waits(for text: String, in server: SecureServer) async throws {
-      for _ in 0..<100 where !server.server.log.contains(text) {
-        try await Task.sleep(for: .milliseconds(20))
+      try await waitUntil("\(text) in \(server.server.log.suffix(2_000))") {
+        server.server.log.contains(text)
       }
-      #expect(server.server.log.contains(text), "\(text)\n\(server.server.log.suffix(2_000))")
     }
 
     let server = try await SecureServer(
@@ -116,7 +116,7 @@ struct ClientCertificateTests {
     for version in ["-tls1_2", "-tls1_3"] {
       #expect(!SecureServer.isHealthy(try await server.health(as: "bad", [version])))
       let file = session + version + "bad"
-      guard FileManager.default.fileExists(atPath: file) else { continue }
+      try #require(FileManager.default.fileExists(atPath: file), "no session for \(version)")
       #expect(
         !SecureServer.isHealthy(
           try await server.health(as: "bad", [version, "-sess_in", file])), "\(version)")
@@ -167,6 +167,7 @@ struct ClientCertificateTests {
     let server = try await SecureServer(
       authority, flags: SecureServer.clientCertificates(authority))
     try await authority.issue("short", seconds: 8)
+    let expiry = ContinuousClock.now + .seconds(9)
     let clients = [("short", []), ("good", ["-cert_chain", authority.path("middle.pem")])]
     func health(_ version: String, _ word: String) async throws -> [String] {
       var answers: [String] = []
@@ -183,7 +184,7 @@ struct ClientCertificateTests {
       #expect(resumed.allSatisfy(SecureServer.isHealthy), "\(version)")
       #expect(resumed.allSatisfy { $0.contains("Reused, ") }, "\(version)")
     }
-    try await Task.sleep(for: .seconds(9))
+    try await Task.sleep(until: expiry, clock: .continuous)
     for version in ["-tls1_2", "-tls1_3"] {
       let late = try await health(version, "-sess_in")
       #expect(late.map(SecureServer.isHealthy) == [false, true], "\(version)")
@@ -210,16 +211,15 @@ struct ClientCertificateTests {
     try await good.put("k", "1")
     try await bad.put("k", "2")
     try await authority.revoke(["bad"])
-    var isOpen = true
-    for _ in 0..<150 where isOpen {
-      try await Task.sleep(for: .milliseconds(100))
-      isOpen = (try? await bad.put("k", "3")) != nil
+    try await waitUntil("the server to close the connection") {
+      server.server.log.contains("an open connection is ended")
     }
-    #expect(!isOpen)
+    try await waitUntil("the client to notice") { (try? await bad.put("k", "3")) == nil }
     // A list that has ended lets nobody in, and ends nobody.
     try await authority.revoke([], hasEnded: true)
-    try await Task.sleep(for: .seconds(7))
+    // A new connection makes the server read the list. It then checks open connections in the background.
+    #expect(!SecureServer.isHealthy(try await server.health(as: "good")))
+    try await Task.sleep(for: .milliseconds(300))
     try await good.put("k", "4")
-    #expect(server.server.log.contains("an open connection is ended"))
   }
 }

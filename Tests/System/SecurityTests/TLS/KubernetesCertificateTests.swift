@@ -1,3 +1,4 @@
+import TestSupport
 import Foundation
 import ProcessHarness
 import Testing
@@ -19,19 +20,17 @@ struct KubernetesCertificateTests {
         authority.path("ca.pem"), "--kube-client-crl-file", authority.path("revoked.pem"),
       ])
     func ask(_ client: String, of owner: TestAuthority) async throws -> String {
-      var answer = ""
-      // The member's other door is open before this one.
-      for _ in 0..<200 where !answer.contains("HTTP/1.1 ") {
-        answer = try await run(
+      // The etcd API is served before the Kubernetes API.
+      try await eventually("a response to \(client)") { () async throws -> String? in
+        let answer = try await run(
           "/usr/bin/openssl",
           [
             "s_client", "-connect", "127.0.0.1:\(port)", "-ign_eof", "-quiet", "-cert",
             owner.path(client + ".pem"), "-key", owner.path(client + ".key"),
           ], input: "GET /api/v1/pods HTTP/1.1\r\nConnection: close\r\n\r\n"
         ).output
-        if answer.isEmpty { try await Task.sleep(for: .milliseconds(50)) }
+        return answer.contains("HTTP/1.1 ") ? answer : nil
       }
-      return answer
     }
     for name in ["good", "bad"] {
       let answer = try await ask(name, of: authority)
