@@ -1,5 +1,6 @@
 public import Foundation
 import Synchronization
+import TestSupport
 
 /// A program that runs; its output goes to files, so that nothing it prints can block it.
 public final class ChildProcess: Sendable {
@@ -109,16 +110,15 @@ public final class ChildProcess: Sendable {
   public func pause() async throws {
     signal(SIGSTOP)
     let tasks = "/proc/\(pid)/task"
-    for _ in 0..<3_000 {
-      let states = try FileManager.default.contentsOfDirectory(atPath: tasks).map { task in
-        let line = try String(contentsOfFile: "\(tasks)/\(task)/stat", encoding: .utf8)
+    try await waitUntil("process \(pid) to stop") {
+      try FileManager.default.contentsOfDirectory(atPath: tasks).allSatisfy { task in
+        // A thread may have exited since the listing.
+        guard let line = try? String(contentsOfFile: "\(tasks)/\(task)/stat", encoding: .utf8)
+        else { return false }
         // The state follows the name, which is in parentheses.
-        return line[(line.lastIndex(of: ")") ?? line.startIndex)...].dropFirst(2).first
+        return line[(line.lastIndex(of: ")") ?? line.startIndex)...].dropFirst(2).first == "T"
       }
-      if states.allSatisfy({ $0 == "T" }) { return }
-      try await Task.sleep(for: .milliseconds(10))
     }
-    throw HarnessError("process \(pid) does not stop")
   }
 
   /// The variables that it was started with, or that the script had which became it: `NAME=VALUE`.
@@ -143,12 +143,7 @@ public final class ChildProcess: Sendable {
   /// - Throws: if it still runs after `seconds`; it is killed then.
   @discardableResult
   public func wait(seconds: Double) async throws -> Int32 {
-    let deadline = ContinuousClock.now + .seconds(seconds)
-    while ContinuousClock.now < deadline {
-      if let code = exitCode { return code }
-      try await Task.sleep(for: .milliseconds(2))
-    }
-    // On a busy machine this task may not have run for long.
+    _ = try await wait(seconds: seconds) { $0.hasEnded }
     if let code = exitCode { return code }
     kill()
     throw HarnessError("still running after \(seconds) s; it printed: \(output)\(errors)")
@@ -156,10 +151,12 @@ public final class ChildProcess: Sendable {
 
   /// Waits until `condition` holds, or it ended, or the time is over; says whether the condition holds.
   public func wait(seconds: Double, until condition: (ChildProcess) -> Bool) async throws -> Bool {
-    let deadline = ContinuousClock.now + .seconds(seconds)
+    let start = ContinuousClock.now
     while !condition(self) {
-      if hasEnded || ContinuousClock.now >= deadline { return condition(self) }
-      try await Task.sleep(for: .milliseconds(5))
+      let elapsed = ContinuousClock.now - start
+      if hasEnded || elapsed >= .seconds(seconds) { return condition(self) }
+      // Short waits end promptly, and long ones cost little CPU time.
+      try await Task.sleep(for: min(.milliseconds(1) + elapsed / 20, .milliseconds(25)))
     }
     return true
   }
@@ -205,6 +202,7 @@ public func run(
   environment: [String: String] = [:], seconds: Double = 30
 ) async throws -> Finished {
   let folder = try TemporaryDirectory()
+  defer { withExtendedLifetime(folder) {} }
   let child = try ChildProcess(
     program, arguments, input: input, environment: environment, in: folder.path)
   let code = try await child.wait(seconds: seconds)

@@ -1,4 +1,5 @@
 import Foundation
+import TestSupport
 
 /// Where the members of a test are: all at the loopback address, or each in a network namespace of its own, whose
 /// cable can be pulled.
@@ -6,18 +7,22 @@ public final class Network: Sendable {
   private let bridge: String
   private let spaces: [String]
   private let subnet: String
+  /// What the names of namespaces and cables start with; unique on this machine.
+  private let stem: String
+  private static let counter = Counter(start: 0)
 
   /// Whether this process may make network namespaces.
   public static let isAvailable: Bool = (try? Network(count: 1)) != nil
 
   /// Makes a bridge, and a namespace for each member at it.
   public init(count: Int) throws {
-    let number = Int(getpid()) % 10_000
-    bridge = "kb\(number)x\(Int.random(in: 0..<1_000))"
-    subnet = "10.213.\(Int.random(in: 1...250))"
-    spaces = (1...count).map { [bridge] in "\(bridge)n\($0)" }
+    let serial = Int(Self.counter.next())
+    let number = try Self.addBridge(from: Int(getpid()) + serial)
+    bridge = Self.bridgeName(number)
+    subnet = "10.214.\(number)"
+    stem = "kb\(getpid())x\(serial)"
+    spaces = (1...count).map { [stem] in "\(stem)n\($0)" }
     do {
-      try Self.ip("link", "add", bridge, "type", "bridge")
       try Self.ip("addr", "add", "\(subnet).1/24", "dev", bridge)
       try Self.ip("link", "set", bridge, "up")
       for (place, space) in spaces.enumerated() {
@@ -37,12 +42,33 @@ public final class Network: Sendable {
 
   deinit { remove() }
 
+  private static func bridgeName(_ number: Int) -> String { "keelson\(number)" }
+
+  /// Adds a bridge, and returns the number of its subnet. The name reserves the subnet against all other tests, because the
+  /// kernel refuses a second link of that name.
+  private static func addBridge(from start: Int) throws -> Int {
+    var failures = 0
+    for offset in 0..<250 {
+      let number = 1 + (start + offset) % 250
+      if if_nametoindex(bridgeName(number)) != 0 { continue }
+      do {
+        try ip("link", "add", bridgeName(number), "type", "bridge")
+        return number
+      } catch {
+        // Another test may just have taken the name.
+        failures += 1
+        if failures == 5 { throw error }
+      }
+    }
+    throw HarnessError("no subnet is free: delete the bridges that killed tests have left")
+  }
+
   private func remove() {
     for space in spaces { try? Self.ip("netns", "del", space) }
     try? Self.ip("link", "del", bridge)
   }
 
-  private func cable(_ place: Int) -> String { "\(bridge)\(["a", "b", "c", "d", "e"][place])" }
+  private func cable(_ place: Int) -> String { "\(stem)\(["a", "b", "c", "d", "e"][place])" }
 
   /// What members' addresses begin with; the rest is the member's place, one digit.
   public var hosts: String { "\(subnet).1" }
@@ -68,15 +94,11 @@ public final class Network: Sendable {
     guard FileManager.default.isExecutableFile(atPath: program) else {
       throw HarnessError("there is no ip program")
     }
-    let process = Process()
-    process.executableURL = URL(filePath: program)
-    process.arguments = arguments
-    process.standardOutput = FileHandle.nullDevice
-    process.standardError = FileHandle.nullDevice
-    try process.run()
-    process.waitUntilExit()
-    if process.terminationStatus != 0 {
-      throw HarnessError("ip \(arguments.joined(separator: " ")) failed")
-    }
+    let folder = try TemporaryDirectory()
+    defer { withExtendedLifetime(folder) {} }
+    let child = try ChildProcess(program, arguments, in: folder.path)
+    let command = "ip " + arguments.joined(separator: " ")
+    try blockUntil(command) { child.hasEnded }
+    if child.exitCode != 0 { throw HarnessError("\(command) failed: \(child.errors)") }
   }
 }

@@ -1,5 +1,5 @@
-import Foundation
 import Primitives
+import TestSupport
 
 /// Random numbers that a seed repeats.
 public struct SeededGenerator: RandomNumberGenerator, Sendable {
@@ -13,15 +13,14 @@ public struct SeededGenerator: RandomNumberGenerator, Sendable {
     numbers = SplitMix64(seed: seed)
   }
 
-  /// Begins at the seed in `KEELSON_TEST_SEED`, else at `seed`, else at one that nobody chose.
-  public static func fromEnvironment(else seed: UInt64? = nil) -> SeededGenerator {
-    let given = ProcessInfo.processInfo.environment["KEELSON_TEST_SEED"].flatMap { UInt64($0) }
-    return SeededGenerator(seed: given ?? seed ?? UInt64.random(in: 1...UInt64(UInt32.max)))
+  /// Starts at the seed in `KEELSON_TEST_SEED`, or else at the fixed `seed`.
+  public static func fromEnvironment(else seed: UInt64 = 1) -> SeededGenerator {
+    SeededGenerator(seed: TestSettings.seed ?? seed)
   }
 
   /// How to run a test again with these numbers.
   public func replay(_ filter: String) -> String {
-    "replay with: KEELSON_TEST_SEED=\(seed) swift test --filter \(filter)"
+    TestSettings.replay(seed: seed, filter: filter)
   }
 
   /// The next number.

@@ -43,7 +43,7 @@ def patient(request):
 
 def late(request):
     """Answers too late."""
-    time.sleep(5)
+    time.sleep(60)
     return {"allowed": True}
 
 

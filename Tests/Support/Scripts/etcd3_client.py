@@ -5,7 +5,6 @@ Usage: etcd3_client.py PORT SNAPSHOT
 
 import queue
 import sys
-import threading
 import time
 
 import etcd3
@@ -122,10 +121,8 @@ client.put("live", "now")
 response = answers.get(timeout=20)
 show("callback", [(type(event).__name__, event.value) for event in response.events])
 client.cancel_watch(watch)
-once = threading.Timer(0.3, lambda: client.put("once", "1"))
-once.start()
-show("watch once", client.watch_once("once", timeout=20).value)
-once.join()
+start = client.put("once", "1").header.revision
+show("watch once", client.watch_once("once", timeout=20, start_revision=start).value)
 
 # Locks are keys under leases.
 first = client.lock("resource", ttl=60)

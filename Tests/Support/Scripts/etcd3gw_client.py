@@ -5,8 +5,6 @@ Usage: etcd3gw_client.py PORT
 """
 
 import sys
-import threading
-import time
 
 import etcd3gw
 from etcd3gw import exceptions
@@ -85,25 +83,34 @@ with client.lock("held", ttl=60) as lock:
     show("second", client.lock("held", ttl=60).acquire())
 show("released", client.lock("held", ttl=60).acquire())
 
+
+def next_revision() -> int:
+    """Where a watch starts so that it misses no write, however late the server creates it."""
+    return int(client.status()["header"]["revision"]) + 1
+
+
 # Watches.
-events, cancel = client.watch("/watched")
-threading.Timer(0.2, lambda: [client.put("/watched", "1"), client.put("/watched", "2"), client.delete("/watched")]).start()
+events, cancel = client.watch("/watched", start_revision=next_revision())
+client.put("/watched", "1")
+client.put("/watched", "2")
+client.delete("/watched")
 for event in events:
     record = event["kv"]
     show("event", event.get("type"), record["key"], record.get("value"), record["version"] if "version" in record else None)
     if event.get("type") == "DELETE":
         cancel()
         break
-events, cancel = client.watch_prefix("/p/")
-threading.Timer(0.2, lambda: [client.put(f"/p/{number}", "x") for number in range(3)]).start()
+events, cancel = client.watch_prefix("/p/", start_revision=next_revision())
+for number in range(3):
+    client.put(f"/p/{number}", "x")
 show("prefix", [next(events)["kv"]["key"] for _ in range(3)])
 cancel()
 failure("nothing happens", client.watch_once, "/quiet", timeout=0.3)
-threading.Timer(0.2, lambda: client.put("/once", "x")).start()
-show("once", client.watch_once("/once", timeout=10)["kv"]["value"])
+start = next_revision()
+client.put("/once", "x")
+show("once", client.watch_once("/once", timeout=30, start_revision=start)["kv"]["value"])
 
 # The cluster.
 show("members", [member["name"] for member in client.members()])
 status = client.status()
 show("status", sorted(key for key in status if key in ("dbSize", "header", "leader", "raftIndex", "raftTerm", "version")))
-time.sleep(0.1)

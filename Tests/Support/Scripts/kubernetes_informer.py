@@ -7,6 +7,7 @@ write; at the second one that its view is right still, though the server had for
 """
 
 import logging
+import os
 import signal
 import sys
 import time
@@ -141,3 +142,5 @@ signal.sigwait(signals)
 view.wait()
 check(view.expired > 0, "no watch expired")
 print("began anew", flush=True)
+# The interpreter's shutdown can crash while the informer's thread is inside OpenSSL.
+os._exit(0)

@@ -1,6 +1,12 @@
 """What Kubernetes' own schemas say of objects: one problem a line, none if all is well."""
 
+import functools
+
 import kubernetes_validate
+from kubernetes_validate import utils
+
+# The package would parse more than a megabyte of definitions again for each object.
+utils.schema_contents = functools.cache(utils.schema_contents)
 
 # The oldest release that the chart names, and the newest whose schemas the package has.
 VERSIONS = ("1.27", "1.37")

@@ -1,12 +1,13 @@
 """Updates a few ConfigMaps through several members until a number of bytes is written, and checks an informer's view.
 
-Usage: KUBECONFIG=FILE kubernetes_soak.py BYTES PORT...
+Usage: KUBECONFIG=FILE kubernetes_soak.py BYTES OBJECT-BYTES PORT...
 
 Prints a line after each tenth. A write may fail only because its member or the leader is restarting, and is then repeated.
 """
 
 import logging
 import os
+import random
 import sys
 import time
 from collections import defaultdict
@@ -18,7 +19,6 @@ from kubernetes.client.exceptions import ApiException
 
 NAMESPACE = "default"
 OBJECTS = 8
-OBJECT_BYTES = 400_000
 PATIENCE_SECONDS = 60
 
 
@@ -57,12 +57,14 @@ def update(members: list[client.CoreV1Api], number: int, name: str, text: str) -
 
 def main() -> None:
     logging.disable()
-    count = -(-int(sys.argv[1]) // OBJECT_BYTES)
-    members = [connect(port) for port in sys.argv[2:]]
+    total_bytes, object_bytes, *ports = sys.argv[1:]
+    count = -(-int(total_bytes) // int(object_bytes))
+    generator = random.Random(1)
+    members = [connect(port) for port in ports]
     for number in range(OBJECTS):
         members[0].create_namespaced_config_map(NAMESPACE, {"metadata": {"name": f"c{number}"}})
     events: dict[str, list[int]] = defaultdict(list)
-    view = informer.SharedInformer(connect(sys.argv[2]).list_namespaced_config_map, namespace=NAMESPACE)
+    view = informer.SharedInformer(connect(ports[0]).list_namespaced_config_map, namespace=NAMESPACE)
     view.add_event_handler(informer.MODIFIED, lambda item: events[item.metadata.name].append(version(item)))
     # The informer reconnects without a pause.
     view.add_event_handler(informer.ERROR, lambda _: time.sleep(0.05))
@@ -72,7 +74,7 @@ def main() -> None:
     repeated = 0
     for number in range(count):
         name = f"c{number % OBJECTS}"
-        written[name] = os.urandom(OBJECT_BYTES // 2).hex()
+        written[name] = generator.randbytes(int(object_bytes) // 2).hex()
         repeated += update(members, number, name, written[name])
         if (number + 1) * 10 // count > number * 10 // count:
             print(f"wrote {(number + 1) * 10 // count}/10", flush=True)
@@ -88,6 +90,8 @@ def main() -> None:
     if not events or any(versions != sorted(versions) for versions in events.values()):
         sys.exit(f"the informer went back in time: {events}")
     print(f"{count} updates, {repeated} repeated during restarts, {sum(map(len, events.values()))} events", flush=True)
+    # The interpreter's shutdown can crash while the informer's thread is inside OpenSSL.
+    os._exit(0)
 
 
 if __name__ == "__main__":

@@ -1,7 +1,8 @@
 """Renders and lints a chart with Helm's engine, over many sets of values, and holds the result against Kubernetes' schemas.
 
-Usage: render_chart.py CHART < CASES, where CASES is a JSON list of {"name", "file" or "values", "upgrade"}. Prints a JSON list of
-{"name", "error", "lint", "objects": {FILE: [OBJECT]}, "problems", "notes"}; the error is Helm's refusal.
+Usage: render_chart.py CHART [lint] [schemas] < CASES, where CASES is a JSON list of {"name", "file" or "values", "upgrade"}. Prints a JSON list of
+{"name", "error", "lint", "objects": {FILE: [OBJECT]}, "problems", "notes"}; the error is Helm's refusal. "lint" and
+"problems" are null unless the arguments ask for these checks.
 """
 
 import json
@@ -10,9 +11,7 @@ import sys
 import helm_python
 import yaml
 
-import kubernetes_schema
-
-chart_path = sys.argv[1]
+chart_path, *checks = sys.argv[1:]
 chart = helm_python.Chart.load(chart_path)
 
 
@@ -22,10 +21,11 @@ def render(case):
             values = helm_python.values_from_yaml(file.read())
     else:
         values = case.get("values", {})
-    result = {"name": case["name"], "error": None, "lint": [], "objects": {}, "problems": [], "notes": ""}
-    report = helm_python.lint(chart_path, values, strict=True)
-    # Severity 1 is advice, such as that a chart might have an icon.
-    result["lint"] = [message["error"] for message in report["messages"] if message["severity"] > 1]
+    result = {"name": case["name"], "error": None, "lint": None, "objects": {}, "problems": None, "notes": ""}
+    if "lint" in checks:
+        report = helm_python.lint(chart_path, values, strict=True)
+        # Severity 1 is advice, such as that a chart might have an icon.
+        result["lint"] = [message["error"] for message in report["messages"] if message["severity"] > 1]
     try:
         rendered = chart.render(
             values,
@@ -42,12 +42,20 @@ def render(case):
         if file == "NOTES.txt":
             result["notes"] = text
             continue
-        objects = [thing for thing in yaml.safe_load_all(text) if thing is not None]
+        objects = [thing for thing in yaml.load_all(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader)) if thing is not None]
         if not objects:
             continue
         result["objects"][file] = objects
-        for thing in objects:
-            result["problems"] += ["%s: %s" % (file, problem) for problem in kubernetes_schema.problems(thing)]
+    if "schemas" in checks:
+        # The import alone takes longer than a rendering.
+        import kubernetes_schema
+
+        result["problems"] = [
+            f"{file}: {problem}"
+            for file, objects in result["objects"].items()
+            for thing in objects
+            for problem in kubernetes_schema.problems(thing)
+        ]
     return result
 
 

@@ -3,6 +3,7 @@ import Foundation
 import HTTPTransport
 import ProcessHarness
 import SwiftProtobuf
+import TestSupport
 import Testing
 
 /// A member whose history is in doubt.
@@ -78,12 +79,10 @@ struct AlarmTests {
     #expect(try await run(control, endpoint + ["alarm", "list"]).output.isEmpty)
 
     // It compares itself with the others first.
-    var served: Data?
-    for _ in 0..<600 where served == nil {
-      served = try? await other.range(range).kvs.first?.value
-      try await Task.sleep(for: .milliseconds(50))
+    let served = try await eventually("the member to serve again: \(doubted.log.suffix(2_000))") {
+      try? await other.range(range)
     }
-    #expect(served == Data("value".utf8), "\(doubted.log.suffix(2_000))")
+    #expect(served.kvs.map(\.value) == [Data("value".utf8)])
     _ = try await other.put("key", "another")
     #expect(try await other.range(range).kvs.first?.value == Data("another".utf8))
   }

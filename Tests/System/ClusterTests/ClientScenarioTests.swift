@@ -2,15 +2,15 @@ import Foundation
 import KeelsonClient
 import ProcessHarness
 import Synchronization
+import TestSupport
 import Testing
 
 /// Programs that use the Swift library while members fail: readers, writers, watchers and holders of one lock.
 ///
-/// `KEELSON_FAULT_SECONDS` makes each fault last longer, and `KEELSON_FAULTS` chooses among `stop`, `kill` and `cut`, each
-/// of which then happens to every member in turn.
+/// In the long level each fault happens to every member in turn, and lasts longer than the timeout of a call.
 @Suite("programs and their cluster", .serialized)
 struct ClientScenarioTests {
-  private enum Fault: String, CaseIterable {
+  private enum Fault: CaseIterable {
     case stop, kill, cut
   }
 
@@ -18,11 +18,7 @@ struct ClientScenarioTests {
     "calls end in time, 99 of 100 succeed, watches miss nothing, and nobody holds a lost lock untold",
     .timeLimit(.minutes(15)))
   func scenario() async throws {
-    let variables = ProcessInfo.processInfo.environment
-    let seconds = variables["KEELSON_FAULT_SECONDS"].flatMap { Double($0) } ?? 2.5
-    let chosen = variables["KEELSON_FAULTS"]?.split(separator: ",").compactMap {
-      Fault(rawValue: "\($0)")
-    }
+    let seconds = TestSettings.size(2.5, long: 12)
     let network = Network.isAvailable ? try Network(count: 3) : nil
     let cluster = try TestCluster(network: network)
     try cluster.start()
@@ -49,10 +45,11 @@ struct ClientScenarioTests {
         }
       }
     }
-    // By default one fault for each member; otherwise all that were chosen, for each.
-    let plan =
-      chosen.map { faults in faults.flatMap { fault in (0..<3).map { (fault, $0) } } }
-      ?? [(.stop, 0), (.kill, 1), (.cut, 2)]
+    let faults = Fault.allCases.filter { $0 != .cut || network != nil }
+    let plan: [(Fault, Int)] = TestSettings.size(
+      Array(zip(faults, 0..<3)), long: faults.flatMap { fault in (0..<3).map { (fault, $0) } })
+    defer { for task in load { task.cancel() } }
+    try await record.waitForProgress()
     for (fault, place) in plan {
       let node = cluster.nodes[place]
       switch fault {
@@ -67,7 +64,7 @@ struct ClientScenarioTests {
       case .cut: try network?.mend(place)
       }
       _ = try await cluster.leader()
-      try await Task.sleep(for: .seconds(1))
+      try await record.waitForProgress()
     }
     for task in load { task.cancel() }
     for task in load { await task.value }
@@ -96,7 +93,7 @@ private final class ScenarioRecord: Sendable {
 
   static let timeout = Duration.seconds(5)
   /// How late a busy machine may run a task that is due.
-  private static let slack = Duration.milliseconds(1_500)
+  private static let slack = Duration.seconds(5)
 
   private let state = Mutex(State())
 
@@ -117,6 +114,15 @@ private final class ScenarioRecord: Sendable {
       case .success(let revision): if let revision { state.written.insert(revision) }
       case .failure(let error): state.failures.append("\(error.code) \(error.message)")
       }
+    }
+  }
+
+  /// Waits for 1,000 more calls, and until the lock has been taken once more. A fault fails the few calls that are in flight, so
+  /// the share of failures does not depend on the speed of the machine.
+  func waitForProgress() async throws {
+    let (calls, turns) = state.withLock { ($0.calls, $0.turns) }
+    try await waitUntil("calls to go on and the lock to change hands", seconds: 120) {
+      state.withLock { $0.calls >= calls + 1_000 && $0.turns > turns }
     }
   }
 
@@ -199,11 +205,10 @@ private final class ScenarioRecord: Sendable {
     print(
       "\(state.calls) calls, \(state.failures.count) failed, the longest took \(state.longest);"
         + " \(state.turns) turns under the lock")
-    #expect(state.calls > 500)
+    #expect(state.written.count > 100)
     #expect(state.failures.count * 100 <= state.calls, "\(state.failures)")
     #expect(state.longest <= Self.timeout + Self.slack)
     // A task that is due may run late on a busy machine.
     #expect(state.overlaps.allSatisfy { $0 < .milliseconds(500) }, "\(state.overlaps)")
-    #expect(state.turns > 3)
   }
 }

@@ -27,7 +27,7 @@ struct LoadClient: Sendable {
   mutating func run() async {
     while !Task.isCancelled {
       let node = nodes.randomElement(using: &generator) ?? nodes[0]
-      guard let client = try? await node.client() else {
+      guard let client = try? await node.client(connectSeconds: 1) else {
         try? await Task.sleep(for: .milliseconds(20))
         continue
       }
@@ -98,7 +98,7 @@ final class FollowingWatcher: Sendable {
   }
 
   private func follow() async throws {
-    let client = try await node.client()
+    let client = try await node.client(connectSeconds: 1)
     let watch = try await client.watches()
     let next = state.withLock { $0.next }
     try await watch.create {

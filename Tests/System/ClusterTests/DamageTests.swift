@@ -2,6 +2,7 @@ import EtcdProtocol
 import Foundation
 import HTTPTransport
 import ProcessHarness
+import TestSupport
 import Testing
 
 /// Members whose disks have damaged what they held.
@@ -42,10 +43,7 @@ struct DamageTests {
     _ = try await client.put("afterwards", "1")
     try await agree(cluster)
     // It has its vote again, and what was damaged is gone.
-    for _ in 0..<1_500 where try await Self.learners(client) > 0 {
-      try await Task.sleep(for: .milliseconds(20))
-    }
-    #expect(try await Self.learners(client) == 0)
+    try await waitUntil("the member to vote again") { try await Self.learners(client) == 0 }
     try await waits("what was damaged to be removed", cluster) {
       !FileManager.default.fileExists(atPath: victim.dataDirectory + "/member/damaged")
     }
@@ -87,7 +85,7 @@ struct DamageTests {
   /// Waits until all members have the same history.
   private func agree(_ cluster: TestCluster) async throws {
     var hashes: [UInt32] = []
-    for _ in 0..<1_500 {
+    try await waitUntil("equal hashes, last \(hashes)", seconds: 60) {
       hashes = []
       for node in cluster.nodes {
         guard let client = try? await node.client() else { continue }
@@ -96,9 +94,7 @@ struct DamageTests {
         await client.connection.close()
         if let answer { hashes.append(answer.hash) }
       }
-      if hashes.count == cluster.nodes.count, Set(hashes).count == 1 { return }
-      try await Task.sleep(for: .milliseconds(20))
+      return hashes.count == cluster.nodes.count && Set(hashes).count == 1
     }
-    Issue.record("the members differ: \(hashes)")
   }
 }

@@ -1,5 +1,6 @@
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
 /// A name server that answers for one domain, in a network and with a resolv.conf of its own.
@@ -95,10 +96,9 @@ struct DiscoveryTests {
     let put = try await names.run(control, discovery + ["put", "found", "by DNS"])
     #expect(put.code == 0, "\(put.errors)")
     var listed = ""
-    for _ in 0..<300 {
+    try await waitUntil("three names in \(listed)") {
       listed = try await names.run(control, discovery + ["member", "list"]).output
-      if ["m1,", "m2,", "m3,"].allSatisfy({ listed.contains(" " + $0) }) { break }
-      try await Task.sleep(for: .milliseconds(100))
+      return ["m1,", "m2,", "m3,"].allSatisfy { listed.contains(" " + $0) }
     }
     for name in ["m1", "m2", "m3"] {
       #expect(listed.contains(" \(name), http://\(name).example.test:"), "\(listed)")

@@ -3,6 +3,7 @@ import Foundation
 import HTTPTransport
 import ProcessHarness
 import SwiftProtobuf
+import TestSupport
 import Testing
 
 /// Three real members under load, while processes and cables fail.
@@ -52,7 +53,7 @@ struct FaultTests {
     #expect(events.map(\.revision) == Array(2...last), "a watch has a gap or a duplicate")
     for watcher in watchers { #expect(watcher.events == events, "\(watcher.node.name)'s watch") }
     let violations = history.violations(events)
-    #expect(violations.isEmpty, "seed \(seed.seed): \(violations.prefix(5))")
+    #expect(violations.isEmpty, "\(violations.prefix(5)); \(seed.replay("FaultTests"))")
     #expect(history.writes > 200 && history.reads > 100)
   }
 
@@ -99,22 +100,20 @@ struct FaultTests {
 
   /// Waits until a member has what the leader had when this began.
   private func catchUp(_ node: Node, _ cluster: TestCluster) async throws {
-    let leader = try await cluster.leader()
-    let index = await leader.status()?.raftIndex ?? 0
-    for _ in 0..<3_000 {
-      if let status = await node.status(), status.raftAppliedIndex >= index { return }
-      try await Task.sleep(for: .milliseconds(20))
+    let index = try await eventually("the leader's last index") {
+      try await cluster.leader().status()?.raftIndex
     }
-    throw HarnessError("\(node.name) did not come back: \(node.log.suffix(3_000))")
+    try await waitUntil("\(node.name) to catch up: \(node.log.suffix(3_000))", seconds: 60) {
+      await node.status().map { $0.raftAppliedIndex >= index } ?? false
+    }
   }
 
   /// Waits until all members have the same revision, and compares their histories.
   private func settle(_ cluster: TestCluster) async throws -> Int64 {
     _ = try await cluster.leader()
     // A write that every member has seen ends what is under way.
-    var last: Int64 = 0
-    for _ in 0..<200 {
-      guard let client = try? await cluster.nodes[0].client() else { continue }
+    let last: Int64 = try await eventually("a write to succeed", seconds: 60) {
+      guard let client = try? await cluster.nodes[0].client() else { return nil }
       let answer: Etcdserverpb_PutResponse? = try? await client.call(
         "KV/Put",
         Etcdserverpb_PutRequest.with {
@@ -122,9 +121,7 @@ struct FaultTests {
           $0.value = Data(UUID().uuidString.utf8)
         }, seconds: 5)
       await client.connection.close()
-      last = answer?.header.revision ?? 0
-      if last > 0 { break }
-      try await Task.sleep(for: .milliseconds(50))
+      return answer?.header.revision
     }
     var hashes: Set<UInt32> = []
     for node in cluster.nodes {
@@ -147,11 +144,6 @@ struct FaultTests {
 
 /// Waits until something holds, for as long as no sound machine needs.
 func waits(_ what: String, _ cluster: TestCluster, until condition: () -> Bool) async throws {
-  for _ in 0..<6_000 {
-    if condition() { return }
-    try await Task.sleep(for: .milliseconds(10))
-  }
-  throw HarnessError(
-    "in vain: \(what)\n"
-      + cluster.nodes.map { "\($0.name): \($0.log.suffix(2_000))" }.joined(separator: "\n"))
+  func logs() -> String { cluster.nodes.map { "\n\($0.name): \($0.log.suffix(2_000))" }.joined() }
+  try await waitUntil(what + logs(), seconds: 60) { condition() }
 }

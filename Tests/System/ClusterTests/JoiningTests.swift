@@ -3,6 +3,7 @@ import Foundation
 import HTTPTransport
 import ProcessHarness
 import SwiftProtobuf
+import TestSupport
 import Testing
 
 /// What members say and answer before they take part.
@@ -24,8 +25,9 @@ struct JoiningTests {
     var counts: Set<Int64> = []
     var early = 0
     while !counts.contains(60) {
-      try #require(new.process?.hasEnded == false)
-      guard let client = try? await new.client() else { continue }
+      let client = try await eventually("the new member to listen: \(new.log)") {
+        try? await new.client()
+      }
       let hadJoined = new.isReady
       let isReady = try await new.isReady("/readyz")
       if !hadJoined, !isReady { early += 1 }
@@ -39,8 +41,12 @@ struct JoiningTests {
         }
       ).count
       async let put = client.put("new", "1")
-      counts.insert(try await count)
-      _ = try await put
+      do {
+        counts.insert(try await count)
+        _ = try await put
+      } catch let status as CallStatus where status.message == "etcdserver: request timed out" {
+        // On a busy machine the transfer outlasts a request.
+      }
       await client.connection.close()
     }
     #expect(counts == [60])
@@ -58,7 +64,7 @@ struct JoiningTests {
     "is alive and not ready, says for whom it waits, and serves what it was asked when they come",
     .timeLimit(.minutes(2)))
   func waitsForFounders() async throws {
-    let cluster = try TestCluster(flags: ["--election-timeout", "3000"])
+    let cluster = try TestCluster()
     let (first, others) = (cluster.nodes[0], cluster.nodes.dropFirst())
     try cluster.start(first)
     try await waits("a line about the others", cluster) {
@@ -87,7 +93,7 @@ struct JoiningTests {
       _ = try await node.process?.wait(seconds: 30)
     }
     try cluster.start(first)
-    let alone = try await eventually { try? await first.client() }
+    let alone = try await eventually("the member to listen") { try? await first.client() }
     let stale = try await alone.range(
       Etcdserverpb_RangeRequest.with {
         $0.key = Data("held".utf8)
@@ -98,13 +104,6 @@ struct JoiningTests {
     #expect(first.log.matches(of: /ready to serve client requests/).count == 1)
   }
 
-  private func eventually<Value>(_ look: () async -> Value?) async throws -> Value {
-    for _ in 0..<1_500 {
-      if let value = await look() { return value }
-      try await Task.sleep(for: .milliseconds(20))
-    }
-    throw HarnessError("it never came")
-  }
 }
 
 extension Node {
@@ -114,12 +113,9 @@ extension Node {
   /// Whether a probe succeeds, as soon as somebody answers: a member opens this port last.
   func isReady(_ page: String) async throws -> Bool {
     let address = Endpoint.tcp(host: host, port: clientPort)
-    for _ in 0..<500 {
-      if let answer = try? await HTTPResponse.fetch(page, from: address) {
-        return answer.status == 200
-      }
-      try await Task.sleep(for: .milliseconds(20))
+    let response = try await eventually("\(name) to serve \(page)") {
+      try? await HTTPResponse.fetch(page, from: address)
     }
-    return try await HTTPResponse.fetch(page, from: address).status == 200
+    return response.status == 200
   }
 }

@@ -93,7 +93,7 @@ struct MeetingTests {
     try await waits("the learner to be ready", cluster) { learner.isReady }
     let promoted: Etcdserverpb_MemberPromoteResponse = try await client.call(
       "Cluster/MemberPromote", Etcdserverpb_MemberPromoteRequest.with { $0.id = added.member.id })
-    #expect(promoted.members.allSatisfy { !$0.isLearner })
+    #expect(promoted.members.map(\.isLearner) == [false, false])
     await client.connection.close()
   }
 }

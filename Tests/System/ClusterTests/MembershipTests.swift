@@ -3,6 +3,7 @@ import Foundation
 import HTTPTransport
 import ProcessHarness
 import SwiftProtobuf
+import TestSupport
 import Testing
 
 /// Members that come and go.
@@ -55,7 +56,8 @@ struct MembershipTests {
       (watcher.events.last?.revision ?? 0) >= last
     }
     let violations = history.violations(watcher.events)
-    #expect(violations.isEmpty, "seed \(seed.seed): \(violations.prefix(5))")
+    #expect(
+      violations.isEmpty, "\(violations.prefix(5)); \(seed.replay("MembershipTests/fiveAndBack"))")
     // A task that is cancelled gives its last call up.
     let failures = history.failures.filter { text in
       !["leader", "timed out", "cancel", "Cancel"].contains { text.contains($0) }
@@ -95,11 +97,10 @@ struct MembershipTests {
         "--initial-cluster-state", "existing",
       ])
     var listed = ""
-    for _ in 0..<600 where !listed.contains("\(learner.name),") || listed.contains(", true") {
+    try await waitUntil("the learner to be promoted: \(listed)") {
       listed = try await list()
-      try await Task.sleep(for: .milliseconds(50))
+      return listed.contains("\(learner.name),") && !listed.contains(", true")
     }
-    #expect(listed.contains("\(learner.name),") && !listed.contains(", true"), "\(listed)")
     try await follows(learner, cluster)
     learner.process?.kill()
     // Now two vote, and one alone decides nothing.
@@ -116,16 +117,13 @@ struct MembershipTests {
 
   /// Waits until a member answers linearizable reads itself.
   private func follows(_ node: Node, _ cluster: TestCluster) async throws {
-    for _ in 0..<1_000 {
-      if let client = try? await node.client() {
-        let answer: Etcdserverpb_RangeResponse? = try? await client.call(
-          "KV/Range", Etcdserverpb_RangeRequest.with { $0.key = Data("end".utf8) }, seconds: 5)
-        await client.connection.close()
-        if answer != nil { return }
-      }
-      try await Task.sleep(for: .milliseconds(30))
+    try await waitUntil("\(node.name) to follow: \(node.log.suffix(3_000))", seconds: 60) {
+      guard let client = try? await node.client() else { return false }
+      let answer: Etcdserverpb_RangeResponse? = try? await client.call(
+        "KV/Range", Etcdserverpb_RangeRequest.with { $0.key = Data("end".utf8) }, seconds: 5)
+      await client.connection.close()
+      return answer != nil
     }
-    throw HarnessError("\(node.name) does not follow: \(node.log.suffix(3_000))")
   }
 
   private func write(_ key: String, at node: Node) async throws -> Int64 {

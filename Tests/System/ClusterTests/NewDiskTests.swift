@@ -3,6 +3,7 @@ import Foundation
 import HTTPTransport
 import ProcessHarness
 import SwiftProtobuf
+import TestSupport
 import Testing
 
 /// A member that has lost its disk, and begins again with the name and the flags that it always had.
@@ -10,7 +11,7 @@ import Testing
 struct NewDiskTests {
   @Test(
     "does not help to elect a member that lacks an acknowledged write, and gets state and vote back",
-    .timeLimit(.minutes(3)), arguments: Absence.possible)
+    .timeLimit(.minutes(3)), arguments: Absence.possible.suffix(TestSettings.size(1, long: 3)))
   func keepsWrites(_ absence: Absence) async throws {
     let cluster = try TestCluster(network: try absence.network(count: 3))
     try cluster.start()
@@ -139,18 +140,17 @@ struct NewDiskTests {
   private func ask<Answer>(
     _ node: Node, _ cluster: TestCluster, _ body: (WireClient) async throws -> Answer
   ) async throws -> Answer {
-    let end = ContinuousClock.now + .seconds(60)
-    while true {
+    var failure = ""
+    return try await eventually(
+      "\(node.name): \(failure)\n\(cluster.nodes.map { $0.log.suffix(2_000) })", seconds: 60
+    ) { () async -> Answer? in
       do {
         let client = try await node.client()
         defer { Task { await client.connection.close() } }
         return try await body(client)
       } catch {
-        if ContinuousClock.now > end {
-          throw HarnessError(
-            "\(node.name): \(error)\n\(cluster.nodes.map { $0.log.suffix(2_000) })")
-        }
-        try await Task.sleep(for: .milliseconds(100))
+        failure = "\(error)"
+        return nil
       }
     }
   }
@@ -176,12 +176,11 @@ struct NewDiskTests {
   /// Waits until all members vote, the one of this identifier among them.
   private func votes(_ id: UInt64, _ cluster: TestCluster) async throws {
     var list = Etcdserverpb_MemberListResponse()
-    for _ in 0..<600 {
+    try await waitUntil("all members to vote: \(list)", seconds: 60) {
       list = try await ask(cluster.nodes[1], cluster) {
         try await $0.call("Cluster/MemberList", Etcdserverpb_MemberListRequest(), seconds: 10)
       }
-      if list.members.allSatisfy({ !$0.isLearner }) { break }
-      try await Task.sleep(for: .milliseconds(50))
+      return list.members.allSatisfy { !$0.isLearner }
     }
     #expect(list.members.count == cluster.nodes.count)
     #expect(list.members.contains { $0.id == id && !$0.isLearner }, "\(list)")

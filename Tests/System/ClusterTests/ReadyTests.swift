@@ -1,6 +1,7 @@
 import Foundation
 import ProcessHarness
 import TestPeers
+import TestSupport
 import Testing
 
 /// Members under TLS, and a script that waits for nothing but the line that says that one is ready.
@@ -70,14 +71,13 @@ private struct SecureCluster {
 
 @Suite("the line \"ready to serve client requests\"", .serialized)
 struct ReadyTests {
-  /// `KEELSON_READY_ROUNDS` asks for more.
-  private static let rounds =
-    ProcessInfo.processInfo.environment["KEELSON_READY_ROUNDS"].flatMap { Int($0) } ?? 2
+  private static let rounds = TestSettings.size(1, long: 10)
 
   @Test(
     "is all that a script has to wait for before it watches, writes, promotes a learner and moves the leader",
     .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)),
-    .timeLimit(.minutes(30)), arguments: [ServerProcess.Kind.etcd, .keelson])
+    .timeLimit(.minutes(30)),
+    arguments: TestSettings.size([ServerProcess.Kind.keelson], long: [.etcd, .keelson]))
   func script(_ kind: ServerProcess.Kind) async throws {
     for round in 1...(kind == .etcd ? 1 : Self.rounds) {
       do { try await self.round(kind) } catch {

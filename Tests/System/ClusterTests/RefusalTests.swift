@@ -3,6 +3,7 @@ import Foundation
 import HTTPTransport
 import ProcessHarness
 import TestPeers
+import TestSupport
 import Testing
 
 /// Members that do not belong together.
@@ -57,10 +58,9 @@ struct RefusalTests {
     stranger.process?.kill()
     try FileManager.default.removeItem(atPath: stranger.dataDirectory)
     try cluster.start(stranger, extra: Self.flags(ours))
-    for _ in 0..<1_500 where (await stranger.status()?.leader ?? 0) == 0 {
-      try await Task.sleep(for: .milliseconds(20))
+    try await waitUntil("it to have a leader: \(stranger.log.suffix(1_000))") {
+      (await stranger.status()?.leader ?? 0) != 0
     }
-    #expect(await stranger.status()?.leader ?? 0 != 0)
   }
 
   @Test(

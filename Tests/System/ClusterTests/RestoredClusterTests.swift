@@ -3,11 +3,16 @@ import Foundation
 import HTTPTransport
 import ProcessHarness
 import SwiftProtobuf
+import TestSupport
 import Testing
 
 /// A cluster whose members were each made from a snapshot, as etcd's guide to disaster recovery has it.
 @Suite("a cluster restored from a snapshot", .serialized)
 struct RestoredClusterTests {
+  /// Each case in which the restored member starts last takes ten seconds.
+  private static let besideEmptyCases: [(Bool, Bool)] =
+    [(true, true), (true, false), (false, false)] + TestSettings.size([], long: [(false, true)])
+
   private func snapshot(in folder: TemporaryDirectory) async throws -> String {
     let path = folder.path + "/snapshot.db"
     try await withServer(.keelson) { server in
@@ -67,8 +72,8 @@ struct RestoredClusterTests {
       #expect(try await !other.isReady("/readyz"))
     }
     // Without data it gets the state, as any member with a new disk.
-    try cluster.start(other)
     let count = other.log.matches(of: /ready to serve client requests/).count
+    try cluster.start(other)
     try await waits("it to be ready again", cluster) {
       other.log.matches(of: /ready to serve client requests/).count > count
     }
@@ -76,7 +81,7 @@ struct RestoredClusterTests {
 
   @Test(
     "members without data begin no empty store beside a restored one, whoever starts first, and say what to do",
-    .timeLimit(.minutes(2)), arguments: [true, false], [true, false])
+    .timeLimit(.minutes(2)), arguments: besideEmptyCases)
   func besideEmpty(isFirst: Bool, isAlone: Bool) async throws {
     let folder = try TemporaryDirectory()
     let file = try await snapshot(in: folder)

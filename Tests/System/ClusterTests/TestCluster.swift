@@ -4,6 +4,7 @@ import HTTPTransport
 import ProcessHarness
 import SwiftProtobuf
 import Synchronization
+import TestSupport
 
 /// One member of a cluster of real processes.
 final class Node: Sendable {
@@ -51,18 +52,18 @@ final class Node: Sendable {
     before + (process.map { $0.output + $0.errors } ?? "")
   }
 
-  func client() async throws -> WireClient {
-    try await WireClient(host: host, port: clientPort, connectSeconds: 1)
+  func client(connectSeconds: Double = 10) async throws -> WireClient {
+    try await WireClient(host: host, port: clientPort, connectSeconds: connectSeconds)
   }
 
   /// Stops the process, so that nothing of it answers.
   func pause() async throws { try await process?.pause() }
 
-  /// What the member says of itself; nil if it does not.
-  func status() async -> Etcdserverpb_StatusResponse? {
-    guard let client = try? await client() else { return nil }
+  /// What the member says of itself; nil if it does not within `seconds`.
+  func status(seconds: Int64 = 10) async -> Etcdserverpb_StatusResponse? {
+    guard let client = try? await client(connectSeconds: Double(seconds)) else { return nil }
     let status: Etcdserverpb_StatusResponse? = try? await client.call(
-      "Maintenance/Status", Etcdserverpb_StatusRequest(), seconds: 2)
+      "Maintenance/Status", Etcdserverpb_StatusRequest(), seconds: seconds)
     await client.connection.close()
     return status
   }
@@ -134,13 +135,13 @@ final class TestCluster: Sendable {
   private static func change<Answer: Message>(
     _ method: String, _ request: any Message, _ client: WireClient
   ) async throws -> Answer {
-    let end = ContinuousClock.now + .seconds(30)
-    while true {
+    var failure = ""
+    return try await eventually("\(method) to succeed: \(failure)") { () async -> Answer? in
       do {
-        return try await client.call("Cluster/" + method, request, seconds: 30)
+        return try await client.call("Cluster/" + method, request, seconds: 30, as: Answer.self)
       } catch {
-        if ContinuousClock.now > end { throw error }
-        try await Task.sleep(for: .milliseconds(100))
+        failure = "\(error)"
+        return nil
       }
     }
   }
@@ -148,12 +149,12 @@ final class TestCluster: Sendable {
   /// The member that leads, by what a majority of all nodes says, or of some.
   func leader(of some: [Node]? = nil, seconds: Double = 30) async throws -> Node {
     let nodes = some ?? nodes
-    let end = ContinuousClock.now + .seconds(seconds)
-    while ContinuousClock.now < end {
+    func logs() -> String { nodes.map { "\n\($0.name): \($0.log.suffix(1_500))" }.joined() }
+    return try await eventually("a leader" + logs(), seconds: seconds) { () async -> Node? in
       var votes: [UInt64: Int] = [:]
       var members: [UInt64: Node] = [:]
       for node in nodes {
-        guard let status = await node.status() else { continue }
+        guard let status = await node.status(seconds: 2) else { continue }
         members[status.header.memberID] = node
         if status.leader != 0 { votes[status.leader, default: 0] += 1 }
       }
@@ -162,9 +163,7 @@ final class TestCluster: Sendable {
       {
         return node
       }
-      try await Task.sleep(for: .milliseconds(50))
+      return nil
     }
-    throw HarnessError(
-      "no leader in \(seconds) s:\n" + nodes.map { "\($0.name): \($0.log.suffix(1_500))" }.joined())
   }
 }

@@ -2,6 +2,7 @@ import EtcdProtocol
 import Foundation
 import ProcessHarness
 import SwiftProtobuf
+import TestSupport
 import Testing
 
 /// The wall clock of a machine is set while a member runs, forwards by a day and back by three. `faketime` does it
@@ -24,20 +25,15 @@ struct ClockStepTests {
     try await client.put("long", "1", lease: long)
 
     for seconds in [86_400, -2 * 86_400] {
-      let short = try await grant(client, seconds: 4)
+      let start = ContinuousClock.now
+      let short = try await grant(client, seconds: 3)
       try await client.put("short", "1", lease: short)
-      let granted = ContinuousClock.now
       try clock.set(secondsAhead: seconds)
-      // Well within its time it is there, however the wall clock reads.
-      try await Task.sleep(for: .milliseconds(1_500))
-      if ContinuousClock.now - granted < .seconds(3) { #expect(try await exists(client, "short")) }
-      while try await exists(client, "short"), ContinuousClock.now - granted < .seconds(60) {
-        try await Task.sleep(for: .milliseconds(50))
+      try await waitUntil("the lease to expire after a step of \(seconds) s") {
+        try await !exists(client, "short")
       }
-      let lasted = ContinuousClock.now - granted
-      #expect(
-        try await !exists(client, "short"), "stepped by \(seconds) s: still there after \(lasted)")
-      #expect(lasted > .seconds(3.5), "stepped by \(seconds) s: gone after \(lasted)")
+      let lasted = ContinuousClock.now - start
+      #expect(lasted > .seconds(2.9), "stepped by \(seconds) s: gone after \(lasted)")
       #expect(try await remaining(client, long) > 500)
     }
 

@@ -137,15 +137,14 @@ struct DirectoryFaultTests {
     #expect(
       [.resourceExhausted, .unavailable, .cancelled].contains(status.code), "\(status)")
     // Either it serves reads and says why it takes no writes, or it ended with one line that says so.
-    try await Task.sleep(for: .milliseconds(500))
-    if let process = server.process, process.hasEnded {
-      #expect(process.exitCode == 1, "\(server.log)")
+    let read = try? await client.range(.with { $0.key = Data(acknowledged[0].utf8) })
+    if status.code == .resourceExhausted, let read {
+      #expect(read.count == 1)
+      server.kill()
+    } else {
+      #expect(try await server.process?.wait(seconds: 30) == 1, "\(status): \(server.log)")
       let line = try Refusal.line(of: server)
       #expect(line.lowercased().contains("space"), "\(line)")
-    } else {
-      #expect(status.code == .resourceExhausted, "\(status)")
-      #expect(try await client.range(.with { $0.key = Data(acknowledged[0].utf8) }).count == 1)
-      server.kill()
     }
     _ = try await space.run(
       "rm -f \(mount.path)/ballast; mount -o remount,size=512m \(mount.path)")

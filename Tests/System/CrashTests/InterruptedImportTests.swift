@@ -1,5 +1,6 @@
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
 /// An import that is killed at any moment and run again ends as one that nobody disturbed.
@@ -50,11 +51,12 @@ struct InterruptedImportTests {
 
   @Test("by SIGKILL or SIGINT, and run again, leaves the same objects")
   func interrupted() async throws {
-    var random = SeededGenerator(seed: UInt64.random(in: 1...UInt64.max))
+    var random = SeededGenerator.fromEnvironment()
+    let replay = random.replay("InterruptedImportTests")
     try await withServer(.keelson) { server in
       let program = try Programs.ours("keelsonctl")
       let file = server.folder.path + "/objects.yaml"
-      for version in 1...4 {
+      for version in 1...TestSettings.size(2, long: 4) {
         try Self.manifests(version: version).write(
           toFile: file, atomically: true, encoding: .utf8)
         for attempt in 0..<4 {
@@ -66,17 +68,17 @@ struct InterruptedImportTests {
           _ = try await child.wait(seconds: 30)
         }
         let again = try await server.control(["apply", "-f", file], program: program, seconds: 120)
-        #expect(again.code == 0, "\(again.errors)")
-        #expect(again.output.hasSuffix(" 0 failed\n"))
+        #expect(again.code == 0, "\(again.errors); \(replay)")
+        #expect(again.output.hasSuffix(" 0 failed\n"), "\(replay)")
         let last = try await server.control(["apply", "-f", file], program: program, seconds: 120)
         #expect(
           last.output.hasSuffix(
-            "0 created, 0 configured, \(Self.objects + 4) unchanged, 0 failed\n"))
+            "0 created, 0 configured, \(Self.objects + 4) unchanged, 0 failed\n"), "\(replay)")
       }
       // Every key holds a whole object: nothing was half written, and there is nothing else.
       let keys = try await server.control(
         ["get", "/registry/", "--prefix", "--keys-only"], program: program)
-      #expect(keys.output.split(separator: "\n").count == Self.objects + 4)
+      #expect(keys.output.split(separator: "\n").count == Self.objects + 4, "\(replay)")
     }
   }
 }

@@ -3,11 +3,12 @@ import Foundation
 import HTTPTransport
 import ProcessHarness
 import SwiftProtobuf
+import TestSupport
 import Testing
 
 @Suite("a member that is killed at any moment", .serialized)
 struct KillTests {
-  private static let rounds = 58
+  private static let rounds = TestSettings.size(12, long: 58)
   /// Every so many rounds the server is asked to stop, which leaves all data flushed, instead of killed.
   private static let stopsEvery = 10
 
@@ -28,7 +29,7 @@ struct KillTests {
     for round in 0..<Self.rounds {
       if round > 0 { try await server.start() }
       let clients = try await Self.connect(server, count: 4)
-      let milliseconds = Int.random(in: 1...240, using: &generator)
+      let goal = ledger.count + Int.random(in: 0...400, using: &generator)
       let seeds = clients.map { _ in UInt64.random(in: 0...UInt64.max, using: &generator) }
       watchers = await withTaskGroup(of: (Int, Watcher)?.self) { group in
         for number in 0..<(2 * clients.count) {
@@ -50,8 +51,12 @@ struct KillTests {
           }
         }
         group.addTask {
-          try? await Task.sleep(for: .milliseconds(milliseconds))
-          if round % Self.stopsEvery == 5 { _ = try? await server.stop() }
+          do {
+            try await waitUntil("\(goal) acknowledged writes") { ledger.count >= goal }
+            if round % Self.stopsEvery == 5 { try await server.stop() }
+          } catch {
+            Issue.record(error, "round \(round); \(replay)")
+          }
           server.kill()
           return nil
         }
@@ -137,7 +142,7 @@ struct KillTests {
       })
     #expect((6_000...7_200).contains(time.ttl), "\(time.ttl) s remain; \(replay)")
     let leased = all.kvs.filter { $0.key.starts(with: Data("leased/".utf8)) }
-    #expect(leased.allSatisfy { $0.lease == lease }, "\(replay)")
+    #expect(!leased.isEmpty && leased.allSatisfy { $0.lease == lease }, "\(replay)")
     #expect(time.keys.sorted { $0.lexicographicallyPrecedes($1) } == leased.map(\.key), "\(replay)")
     try await checkCompaction(server, client, last: last, replay: replay)
   }
@@ -177,7 +182,8 @@ struct KillTests {
     let server = try ServerProcess(.underTest)
     defer { server.kill() }
     var hash: Etcdserverpb_HashKVResponse?
-    for _ in 0..<15 {
+    let kills = TestSettings.size(5, long: 15)
+    for _ in 0..<kills {
       try await server.start()
       let clients = try await Self.connect(server, count: 3)
       if let hash {
@@ -186,20 +192,19 @@ struct KillTests {
         #expect(again.compactRevision == hash.compactRevision, "\(replay)")
         #expect(again.hash == hash.hash, "\(replay)")
       }
-      let milliseconds = Int.random(in: 20...250, using: &generator)
+      let compactions = Int.random(in: 2...20, using: &generator)
       let seeds = clients.map { _ in UInt64.random(in: 0...UInt64.max, using: &generator) }
-      await withTaskGroup(of: Void.self) { group in
+      try await withThrowingTaskGroup(of: Void.self) { group in
+        defer { server.kill() }
         for number in 0..<2 {
           var writer = Writer(
             number: number, ledger: ledger, lease: 0, deletes: false,
             generator: SeededGenerator(seed: seeds[number]))
           group.addTask { await writer.run(clients[number]) }
         }
-        await Self.compact(
-          clients[2], seed: seeds[2], until: .now + .milliseconds(milliseconds))
+        try await Self.compact(clients[2], seed: seeds[2], attempts: compactions)
         // No compaction comes after this, so nothing changes what the hash covers.
-        hash = try? await Self.hash(clients[2], at: 0)
-        server.kill()
+        hash = try await Self.hash(clients[2], at: 0)
       }
     }
     try await server.start()
@@ -215,6 +220,7 @@ struct KillTests {
     }
     let stored = Dictionary(
       uniqueKeysWithValues: all.kvs.map { (String(decoding: $0.key, as: UTF8.self), $0) })
+    #expect(!newest.isEmpty && (hash?.compactRevision ?? 0) > 0, "\(replay)")
     for (key, write) in newest {
       let record = try #require(stored[key], "\(key) is lost; \(replay)")
       // A write that was not acknowledged may have come after.
@@ -223,7 +229,9 @@ struct KillTests {
         #expect(String(decoding: record.value, as: UTF8.self) == write.value, "\(key); \(replay)")
       }
     }
-    print("15 kills while compacting, \(ledger.acknowledged.count) acknowledged writes; \(replay)")
+    print(
+      "\(kills) kills while compacting, \(ledger.acknowledged.count) acknowledged writes; \(replay)"
+    )
   }
 
   private static func hash(
@@ -235,20 +243,23 @@ struct KillTests {
 
   /// Compacts to somewhere behind the present, again and again.
   private static func compact(
-    _ client: WireClient, seed: UInt64, until end: ContinuousClock.Instant
-  ) async {
+    _ client: WireClient, seed: UInt64, attempts: Int
+  ) async throws {
     var generator = SeededGenerator(seed: seed)
-    while ContinuousClock.now < end,
-      let now = try? await client.range(.with { $0.key = Data("w".utf8) }).header.revision
-    {
+    var now: Int64 = 0
+    for _ in 0..<attempts {
+      let goal = now + 20
+      try await waitUntil("revision \(goal)") {
+        now = try await client.range(.with { $0.key = Data("w".utf8) }).header.revision
+        return now >= goal
+      }
       let floor = max(1, now - Int64.random(in: 10...200, using: &generator))
       do {
         let _: Etcdserverpb_CompactionResponse = try await client.call(
           "KV/Compact", Etcdserverpb_CompactionRequest.with { $0.revision = floor })
       } catch let status as CallStatus where status.code == .outOfRange {
         continue
-      } catch { return }
-      try? await Task.sleep(for: .milliseconds(5))
+      }
     }
   }
 
@@ -260,8 +271,9 @@ struct KillTests {
       try await watch.create { $0.key = Data("a".utf8) }
       #expect(try await watch.next().created)
       try await client.put("a", "before")
-      server.process?.signal(SIGSTOP)
+      try await server.process?.pause()
       async let during = client.put("a", "during")
+      // The pause is longer than the election timeout.
       try await Task.sleep(for: .seconds(2))
       server.process?.signal(SIGCONT)
       let revision = try await during.header.revision

@@ -51,6 +51,9 @@ final class Ledger: Sendable {
 
   /// All acknowledged writes by their revision.
   var acknowledged: [Int64: [Write]] { state.withLock { $0.acknowledged } }
+  /// How many revisions were acknowledged.
+  var count: Int { state.withLock { $0.acknowledged.count } }
+
   /// Revisions that two writes were told to be theirs.
   var repeatedRevisions: [Int64] { state.withLock { $0.repeatedRevisions } }
 }

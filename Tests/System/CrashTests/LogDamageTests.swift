@@ -2,6 +2,7 @@ import EtcdProtocol
 import Foundation
 import ProcessHarness
 import SwiftProtobuf
+import TestSupport
 import Testing
 
 @Suite("a log that was hurt", .serialized)
@@ -26,6 +27,18 @@ struct LogDamageTests {
     let path = folder + "/" + (try #require(names.last))
     let bytes = try Data(contentsOf: URL(filePath: path))
     return (path, (try #require(bytes.lastIndex { $0 != 0 })) + 1)
+  }
+
+  /// The offset in the newest segment up to which the log is noted as synced; see `SyncMark` and `SyncMarkFile`.
+  private static func syncedEnd(_ server: ServerProcess) -> Int {
+    let path = server.dataDirectory + "/member/log/sync.mark"
+    guard let marks = FileManager.default.contents(atPath: path), marks.count >= 8_192 else {
+      return 0
+    }
+    let ends = [40, 4_096 + 40].map { offset in
+      marks[offset..<offset + 8].reversed().reduce(0) { $0 << 8 | Int($1) }
+    }
+    return max(ends[0], ends[1])
   }
 
   private enum Tear: CaseIterable {
@@ -84,10 +97,11 @@ struct LogDamageTests {
     try await server.start()
     let client = try await WireClient(port: server.clientPort)
     _ = try await client.put("key", String(repeating: "v", count: 300))
-    // Noted a second later, by a thread that looks twice a second.
-    try await Task.sleep(for: .seconds(4))
-    server.kill()
     let segment = try Self.newestSegment(server)
+    try await waitUntil("the write to be noted as synced") {
+      Self.syncedEnd(server) > segment.end - 90
+    }
+    server.kill()
     let file = try #require(FileHandle(forUpdatingAtPath: segment.path))
     try file.seek(toOffset: UInt64(segment.end - 90))
     try file.write(contentsOf: Data([0x55, 0xAA]))

@@ -1,5 +1,6 @@
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
 @Suite("A server that is told to stop")
@@ -8,14 +9,17 @@ struct StopTests {
   func logLevels(level: String) async throws {
     let server = try ServerProcess(.keelson, flags: ["--log-level", level])
     defer { server.kill() }
-    // The line that says that it is ready may not be written.
-    let timeouts = ["--dial-timeout=20s", "--command-timeout=20s"]
+    let control = try Programs.ours("keelsonctl")
     for command in [["put", "a", "1"], ["get", "a"]] {
       let child = try server.launch()
-      let done = try await server.control(timeouts + command)
+      // The line that says that it is ready may not be written.
+      try await eventually("the server to listen") {
+        try? await WireClient(port: server.clientPort)
+      }
+      let done = try await server.control(["--command-timeout=30s"] + command, program: control)
       #expect(done.code == 0 && done.output == (command[0] == "put" ? "OK\n" : "a\n1\n"))
       child.signal(SIGTERM)
-      #expect(try await child.wait(seconds: 20) == 0)
+      #expect(try await child.wait(seconds: 30) == 0)
     }
   }
 
@@ -28,7 +32,7 @@ struct StopTests {
       try await server.start()
       let child = try #require(server.process)
       for _ in 0..<2 { child.signal(SIGTERM) }
-      let code = try await child.wait(seconds: 10)
+      let code = try await child.wait(seconds: 30)
       #expect(code == 0 || code == 1, "\(server.log)")
     }
   }

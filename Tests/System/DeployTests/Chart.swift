@@ -11,12 +11,12 @@ enum Chart {
     var name: String
     /// Why Helm refuses the values.
     var error: String?
-    /// Warnings and errors of the linter.
-    var lint: [String]
+    /// Warnings and errors of the linter; nil unless it was asked for.
+    var lint: [String]?
     /// The objects, by the template that they come from.
     var objects: [String: [JSONValue]]
-    /// What Kubernetes' schemas object to.
-    var problems: [String]
+    /// What Kubernetes' schemas object to; nil unless it was asked for.
+    var problems: [String]?
     var notes: String
 
     /// The one object of a template; `.null` if there is none.
@@ -64,7 +64,8 @@ enum Chart {
   /// The defaults as `default`, and every set of the folder `ci`, rendered once for all tests.
   static let all = Task<[String: Rendering], any Error> {
     let files = try valueSets.map { ["name": $0, "file": "\(path)/ci/\($0)-values.yaml"] }
-    let renderings = try await render(cases: [["name": "default"]] + files)
+    let renderings = try await render(
+      cases: [["name": "default"]] + files, checks: ["lint", "schemas"])
     return Dictionary(uniqueKeysWithValues: renderings.map { ($0.name, $0) })
   }
 
@@ -74,19 +75,22 @@ enum Chart {
   }
 
   /// Renders values given as JSON.
-  static func render(values: [String], isUpgrade: Bool = false) async throws -> [Rendering] {
+  /// - Parameter checks: `lint` and `schemas`, which take longer than the rendering.
+  static func render(values: [String], isUpgrade: Bool = false, checks: [String] = []) async throws
+    -> [Rendering]
+  {
     try await render(
       cases: values.map {
         let values = try JSONSerialization.jsonObject(with: Data($0.utf8))
         return ["name": $0, "values": values, "upgrade": isUpgrade]
-      })
+      }, checks: checks)
   }
 
-  private static func render(cases: [[String: Any]]) async throws -> [Rendering] {
+  private static func render(cases: [[String: Any]], checks: [String]) async throws -> [Rendering] {
     let input = try JSONSerialization.data(withJSONObject: cases)
     let answer = try await run(
       try Programs.peer("python/bin/python3"),
-      [Programs.packageRoot + "/Tests/Support/Scripts/render_chart.py", path],
+      [Programs.packageRoot + "/Tests/Support/Scripts/render_chart.py", path] + checks,
       input: String(decoding: input, as: UTF8.self),
       environment: ["PYTHONDONTWRITEBYTECODE": "1"], seconds: 120)
     guard answer.code == 0 else { throw HarnessError(answer.errors) }

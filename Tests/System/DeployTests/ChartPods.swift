@@ -1,5 +1,6 @@
 import Foundation
 import ProcessHarness
+import TestSupport
 
 /// Pods of the chart's stateful set as processes of this machine: each has an address that ends with its ordinal, and runs
 /// the container's command.
@@ -160,12 +161,11 @@ final class ChartPods {
   func insist(
     _ ordinals: some Sequence<Int>, _ words: [String], seconds: Double = 60
   ) async throws -> String {
-    let deadline = ContinuousClock.now + .seconds(seconds)
-    while true {
+    var errors = ""
+    return try await eventually("\(words): \(errors)", seconds: seconds) {
       let answer = try await ask(ordinals, words)
-      if answer.code == 0 { return answer.output }
-      guard ContinuousClock.now < deadline else { throw HarnessError("\(words): \(answer.errors)") }
-      try await Task.sleep(for: .milliseconds(100))
+      errors = answer.errors
+      return answer.code == 0 ? answer.output : nil
     }
   }
 
@@ -185,16 +185,15 @@ final class ChartPods {
 
   /// Waits until these pods are the members, each with a vote and a client URL; what they printed if they do not become it.
   func settle(_ count: Int, seconds: Double = 60) async throws {
-    let deadline = ContinuousClock.now + .seconds(seconds)
+    func printed() -> String {
+      children.sorted { $0.key < $1.key }.map { "\n\($0.key): \($0.value.errors)" }.joined()
+    }
     var seen: [[String]] = []
-    while ContinuousClock.now < deadline {
+    try await waitUntil("\(count) members, not \(seen)\(printed())", seconds: seconds) {
       seen = try await members()
       let votes = seen.filter { $0.count == 6 && !$0[4].isEmpty && $0[5] == "false" }
-      if seen.count == count, votes.count == count { return }
-      try await Task.sleep(for: .milliseconds(100))
+      return seen.count == count && votes.count == count
     }
-    let printed = children.sorted { $0.key < $1.key }.map { "\($0.key): \($0.value.errors)" }
-    throw HarnessError("the members are \(seen); \(printed.joined(separator: "\n"))")
   }
 
   /// Makes the three secrets, as the chart's README does it.

@@ -18,7 +18,8 @@ struct ChartRestoreTests {
     try await pods.makeSecrets()
     let file = pods.folder.path + "/snapshot.db"
     try await withServer(.keelson) { server in
-      let padding = (0..<3_000).map { _ in UUID().uuidString }.joined()
+      var generator = SeededGenerator(seed: 1)
+      let padding = (0..<8_000).map { _ in String(generator.next(), radix: 36) }.joined()
       for words in [
         ["put", "greeting", "hello"], ["put", "padding"], ["snapshot", "save", file],
       ] {

@@ -1,5 +1,6 @@
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
 @Suite(
@@ -125,7 +126,7 @@ struct ChartStartTests {
 
   @Test(
     "a lost volume forgets no write, and its member comes back, while all others are away",
-    .timeLimit(.minutes(3)), arguments: Absence.possible)
+    .timeLimit(.minutes(3)), arguments: TestSettings.size([Absence.down], long: Absence.possible))
   func lostVolume(_ absence: Absence) async throws {
     let chart = try await Self.render(3, Self.plain)
     let pods = try ChartPods(chart, network: try absence.network(count: 3))
@@ -212,7 +213,7 @@ struct ChartStartTests {
     let pods = try ChartPods(chart)
     for ordinal in [1, 4] {
       let child = try pods.start(ordinal)
-      let says = try await child.wait(seconds: 20) {
+      let says = try await child.wait(seconds: 30) {
         $0.errors.contains("it may not begin a cluster of its own")
       }
       #expect(says, "\(child.errors)")

@@ -14,7 +14,7 @@ struct ChartTests {
       #expect(rendering.error == nil, "\(name)")
       #expect(rendering.lint == [], "\(name)")
       // The Prometheus operator's kinds are not Kubernetes' own.
-      let problems = rendering.problems.filter { !$0.contains("no schema: monitoring.coreos.com") }
+      let problems = rendering.problems?.filter { !$0.contains("no schema: monitoring.coreos.com") }
       #expect(problems == [], "\(name)")
       #expect(rendering.notes.contains("kubectl -n store rollout status"), "\(name)")
     }
@@ -213,6 +213,7 @@ struct ChartTests {
     #expect(monitor["spec"]["endpoints"][0]["scrapeTimeout"] == "10s")
     let wanted = monitor["spec"]["selector"]["matchLabels"]
     let service = chart["service-headless.yaml"]
+    #expect(!wanted.keys.isEmpty)
     for key in wanted.keys { #expect(service["metadata"]["labels"][key] == wanted[key]) }
     #expect(chart["service.yaml"]["metadata"]["labels"]["keelson.dev/service"].isAbsent)
     #expect(service["spec"]["ports"].named("metrics")["port"] == 9379)

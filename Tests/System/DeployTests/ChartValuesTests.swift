@@ -90,7 +90,7 @@ struct ChartValuesTests {
 
   @Test("what can't work is refused by its path")
   func refused() async throws {
-    let renderings = try await Chart.render(values: Self.refused.map(\.values))
+    let renderings = try await Chart.render(values: Self.refused.map(\.values), checks: ["lint"])
     for (rendering, expected) in zip(renderings, Self.refused) {
       let error = rendering.error ?? "accepted"
       #expect(error.contains(expected.message), "\(expected.values): \(error)")

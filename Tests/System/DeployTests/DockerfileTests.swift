@@ -68,15 +68,20 @@ struct DockerfileTests {
     }
   }
 
-  @Test("the last stage installs the libraries that the programs load, and no others")
+  private static let system =
+    (try? String(contentsOfFile: "/etc/os-release", encoding: .utf8)) ?? ""
+
+  @Test(
+    "the last stage installs the libraries that the programs load, and no others",
+    .enabled(
+      if: system.contains("VERSION_CODENAME=bookworm"),
+      "needs the package names of Debian 12, the image's system"))
   func libraries() async throws {
-    // Debian 12 is the image's system; other systems have other names for the same libraries.
-    let system = try String(contentsOfFile: "/etc/os-release", encoding: .utf8)
-    guard system.contains("VERSION_CODENAME=bookworm") else { return }
     let packages = try Self.packages()
     #expect(packages == packages.sorted())
     var direct: Set<String> = []
     var all: Set<String> = []
+    var owners: [String: String] = [:]
     for program in ["keelson", "keelsonctl"] {
       let path = try Programs.ours(program)
       let names = try await run("/usr/bin/readelf", ["-d", path]).output
@@ -86,7 +91,8 @@ struct DockerfileTests {
         let file = String(match.2)
         // Swift's own libraries are inside the image's programs.
         if file.contains("/swift/") { continue }
-        let owner = try await Self.owner(of: file)
+        if owners[file] == nil { owners[file] = try await Self.owner(of: file) }
+        let owner = try #require(owners[file])
         all.insert(owner)
         if names.contains(String(match.1)) { direct.insert(owner) }
       }
@@ -95,16 +101,15 @@ struct DockerfileTests {
     let essential: Set = ["libc6", "libgcc-s1"]
     #expect(Set(packages) == direct.subtracting(essential))
     var installed = essential.union(packages)
-    for package in packages {
-      let answer = try await run(
-        "/usr/bin/apt-cache",
-        [
-          "depends", "--recurse", "--installed", "--no-recommends", "--no-suggests",
-          "--no-conflicts", "--no-breaks", "--no-replaces", "--no-enhances", package,
-        ])
-      #expect(answer.code == 0, "apt does not know \(package)")
-      installed.formUnion(answer.output.split(separator: "\n").map { Self.plain(String($0)) })
-    }
+    let answer = try await run(
+      "/usr/bin/apt-cache",
+      [
+        "depends", "--recurse", "--installed", "--no-recommends", "--no-suggests",
+        "--no-conflicts", "--no-breaks", "--no-replaces", "--no-enhances",
+      ] + packages, seconds: 120)
+    let known = answer.output.split(separator: "\n").map { Self.plain(String($0)) }
+    #expect(Set(packages).subtracting(known) == [], "\(answer.errors)")
+    installed.formUnion(known)
     #expect(all.subtracting(installed) == [])
   }
 

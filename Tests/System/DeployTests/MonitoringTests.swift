@@ -31,7 +31,7 @@ struct MonitoringTests {
       ["check", "rules", Self.folder + "prometheus/keelson.rules.yaml"],
       ["test", "rules", Self.folder + "prometheus/keelson.rules.test.yaml"],
     ] {
-      let answer = try await run(try Programs.peer("bin/promtool"), words)
+      let answer = try await run(try Programs.peer("bin/promtool"), words, seconds: 180)
       #expect(answer.code == 0, "\(answer.output)\(answer.errors)")
     }
     let tests = try String(

@@ -11,7 +11,7 @@ struct ThreeMembersTests {
     let folder = try TemporaryDirectory()
     let control = try Programs.ours("keelsonctl")
     let programs = URL(filePath: control).deletingLastPathComponent().path
-    let port = Self.freePorts(9)
+    let port = LoopbackPorts.next(consecutive: 9)
     let script = try ChildProcess(
       Programs.packageRoot + "/deploy/three-members",
       [folder.path + "/members", "\(port)", "\(port + 6)"],
@@ -51,11 +51,4 @@ struct ThreeMembersTests {
     }
   }
 
-  /// The first of some ports in a row that nothing listens on.
-  private static func freePorts(_ count: Int) -> Int {
-    while true {
-      let ports = (0..<count).map { _ in LoopbackPorts.next() }
-      if ports.last == ports[0] + count - 1 { return ports[0] }
-    }
-  }
 }

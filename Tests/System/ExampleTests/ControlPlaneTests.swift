@@ -1,5 +1,6 @@
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
 /// Where there is no real kube-apiserver, a stand-in takes its place, and says how it was started.
@@ -126,19 +127,18 @@ struct ControlPlaneTests {
         Self.script, [$0, folder.path], environment: environment, in: folder.path)
     }
     defer { for child in children { child.kill() } }
-    let deadline = ContinuousClock.now + .seconds(60)
-    var answer: Finished
-    repeat {
-      try await Task.sleep(for: .milliseconds(200))
-      answer = try await run(
+    let server = children[1]
+    let listens = try await server.wait(seconds: 120) { $0.errors.contains("Serving securely") }
+    try #require(listens, "\(server.errors)")
+    try await waitUntil("the namespace default: \(server.errors)", seconds: 120) {
+      let answer = try await run(
         try Programs.peer("bin/kubectl"),
         [
           "--kubeconfig", folder.path + "/kubeconfig", "get", "namespaces", "-o",
           "jsonpath={.items[*].metadata.name}",
         ], environment: ["HOME": folder.path])
-    } while !answer.output.contains("default") && ContinuousClock.now < deadline
-    #expect(
-      answer.output.split(separator: " ").contains("default"), "\(answer)\(children[1].errors)")
+      return answer.output.split(separator: " ").contains("default")
+    }
   }
 
   /// How the script starts the API server, told by a stand-in.

@@ -20,37 +20,36 @@ struct ApplyStreamTests {
   }
 
   /// Runs an import of standard input with a folder of its own for temporary files.
-  /// - Returns: the highest memory and the most files in the folder.
+  /// - Returns: the peak memory, the number of files left in the folder, and the summary line.
   private static func spool(
     _ server: ServerProcess, _ text: String
-  ) async throws -> (peak: Int, files: Int, left: Int, outcome: String) {
+  ) async throws -> (peak: Int, left: Int, outcome: String) {
     let spool = try TemporaryDirectory()
     let child = try ChildProcess(
       Programs.ours("keelsonctl"),
       ["--endpoints", server.endpoint, "apply", "-f", "-", "--dry-run"], input: text,
       environment: ["TMPDIR": spool.path], in: server.folder.path)
     var peak = 0
-    var files = 0
     _ = try await child.wait(seconds: 120) {
       peak = max(peak, peakMemory($0))
-      files = max(
-        files, (try? FileManager.default.contentsOfDirectory(atPath: spool.path).count) ?? 0)
       return false
     }
     try await child.wait(seconds: 10)
     let left = try FileManager.default.contentsOfDirectory(atPath: spool.path).count
-    return (peak, files, left, String(child.output.split(separator: "\n").last ?? ""))
+    return (peak, left, String(child.output.split(separator: "\n").last ?? ""))
   }
 
   @Test("memory does not grow with standard input, which leaves no file behind")
   func memory() async throws {
     try await withServer(.keelson) { server in
-      let small = try await Self.spool(server, Self.manifests(100, bytes: 20_000))
+      // The small import runs long enough for a sample after its memory has levelled off.
+      let small = try await Self.spool(server, Self.manifests(400, bytes: 20_000))
       let large = try await Self.spool(server, Self.manifests(2_000, bytes: 20_000))
-      #expect(small.outcome == "100 created, 0 configured, 0 unchanged, 0 failed (dry run)")
+      #expect(small.outcome == "400 created, 0 configured, 0 unchanged, 0 failed (dry run)")
       #expect(large.outcome == "2000 created, 0 configured, 0 unchanged, 0 failed (dry run)")
       #expect(small.left == 0 && large.left == 0)
-      // 38 MB more of text; what grows a little is the allocator.
+      #expect(small.peak > 0 && large.peak > 0)
+      // 32 MB more of text; what grows a little is the allocator.
       #expect(large.peak < small.peak + (8 << 20), "\(small.peak) and \(large.peak)")
     }
   }
@@ -96,7 +95,7 @@ struct ApplyStreamTests {
       // The server rests until the import takes long.
       let hasBegun = try await child.wait(seconds: 60) { !$0.output.isEmpty }
       #expect(hasBegun && !child.hasEnded)
-      server.process?.signal(SIGSTOP)
+      try await server.process?.pause()
       try await Task.sleep(for: .seconds(3))
       server.process?.signal(SIGCONT)
       var shown = Data()

@@ -96,7 +96,7 @@ enum AuthCommandTable {
     Step("--user u:p2 role list"), Step("--user u:p2 user list"),
     Step("--user u:p2 user passwd u --interactive=false", input: "p3\n"),
     Step("--user u:p2 role add mine"), Step("--user u:p2 endpoint health"),
-    Step("--user u:p2 member list"), Step("--user u:p2 watch zz", lines: 0),
+    Step("--user u:p2 member list"), Step("--user u:p2 watch zz"),
     Step("--user u:p2 watch k --rev 1", lines: 9, meanwhile: [Step("--user root:r put k watched")]),
     Step(
       "--user u:p2 watch /a/w --rev 1", lines: 3,

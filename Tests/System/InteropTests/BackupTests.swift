@@ -3,21 +3,11 @@ import Foundation
 import HTTPTransport
 import ProcessHarness
 import SwiftProtobuf
+import TestSupport
 import Testing
 
 @Suite("full snapshots on a schedule", .serialized)
 struct BackupTests {
-  /// The newest backup in a folder, once there are so many.
-  private static func newest(in folder: String, after count: Int = 0) async throws -> String {
-    for _ in 0..<600 {
-      let names = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
-      let whole = names.filter { $0.hasSuffix(".db") }.sorted()
-      if whole.count > count, let last = whole.last { return folder + "/" + last }
-      try await Task.sleep(for: .milliseconds(50))
-    }
-    throw HarnessError("no backup appeared in \(folder)")
-  }
-
   /// The value of a metric without labels.
   private static func metric(_ name: String, of server: ServerProcess) async throws -> Double? {
     let page = try await HTTPResponse.fetch(
@@ -37,19 +27,19 @@ struct BackupTests {
       let client = try await WireClient(port: server.clientPort)
       for number in 0..<200 { try await client.put("k\(number % 60)", "value \(number)") }
       let revision = try await client.put("last", "one").header.revision
-      var file = ""
-      // One that was begun after the last write.
-      for count in 0..<3 where !file.hasSuffix("-r\(revision).db") {
-        file = try await Self.newest(in: backups, after: min(count, 2))
-        if !file.hasSuffix("-r\(revision).db") { try await Task.sleep(for: .seconds(1)) }
+      let name = try await eventually("a backup of revision \(revision)") {
+        (try? FileManager.default.contentsOfDirectory(atPath: backups))?
+          .filter { $0.hasSuffix("-r\(revision).db") }.max()
       }
-      #expect(file.hasSuffix("-r\(revision).db"), "\(file)")
+      let saved = folder.path + "/saved.db"
+      try FileManager.default.copyItem(atPath: backups + "/" + name, toPath: saved)
+      try await waitUntil("the backup to be counted") {
+        try await (Self.metric("keelson_backup_successes_total", of: server) ?? 0) >= 1
+      }
       #expect(try await Self.metric("keelson_backup_failures_total", of: server) == 0)
-      #expect((try await Self.metric("keelson_backup_successes_total", of: server) ?? 0) >= 1)
       let time = try await Self.metric("keelson_backup_last_success_timestamp_seconds", of: server)
       #expect(abs((time ?? 0) - Date().timeIntervalSince1970) < 600)
-      let saved = folder.path + "/saved.db"
-      try FileManager.default.copyItem(atPath: file, toPath: saved)
+
       for (kind, program) in [
         (ServerProcess.Kind.keelson, try Programs.ours("keelsonctl")),
         (.etcd, try Programs.peer("bin/etcdutl")),
@@ -88,7 +78,7 @@ struct BackupTests {
       [
         "--mount", "--propagation", "private", "/bin/sh", "-c",
         "mount -t tmpfs -o size=100k keelson-test \(mount.path) && echo mounted && exec sleep 600",
-      ], in: "/")
+      ], in: mount.path)
     defer { holder.kill() }
     #expect(try await holder.wait(seconds: 30) { $0.output.contains("mounted") })
     let server = try ServerProcess(
@@ -101,17 +91,16 @@ struct BackupTests {
       try await Self.metric("keelson_backup_failures_total", of: server) ?? 0
     }
     try await client.put("a", String(repeating: "x", count: 200_000))
-    for _ in 0..<600 where try await failures() < 2 {
-      try await Task.sleep(for: .milliseconds(50))
-    }
-    #expect(try await failures() >= 2)
+    try await waitUntil("two failed backups") { try await failures() >= 2 }
     #expect(server.log.contains("a backup failed"), "\(server.log)")
     #expect(server.log.contains("no room in"), "\(server.log)")
-    let listing = try await run(
-      "/usr/bin/nsenter",
-      ["--target", String(holder.pid), "--mount", "/bin/ls", "-A", mount.path + "/backups"])
-    // One of the empty store may be there; nothing half-written is.
-    #expect(!listing.output.contains(".part"), "\(listing.output)")
+    // A backup of the empty store may be there, and for a moment the file of the next attempt.
+    try await waitUntil("no partial file to be left") {
+      let listing = try await run(
+        "/usr/bin/nsenter",
+        ["--target", String(holder.pid), "--mount", "/bin/ls", "-A", mount.path + "/backups"])
+      return listing.code == 0 && !listing.output.contains(".part")
+    }
     try await client.put("b", "1")
   }
 }

@@ -82,19 +82,20 @@ struct CommandRunner: Sendable {
   private mutating func finish(_ step: Step, _ child: ChildProcess) async throws -> Outcome {
     var ending: String
     if let lines = step.lines {
-      let hasAll = try await child.wait(seconds: 10) { Self.lineCount($0.output) >= lines }
+      let hasAll = try await child.wait(seconds: 30) { Self.lineCount($0.output) >= lines }
       // A moment in which a line too many would come.
       if hasAll { try await Task.sleep(for: .milliseconds(100)) }
-      ending = hasAll ? "after \(lines) lines" : "without \(lines) lines"
+      let count = Self.lineCount(child.output)
+      ending = count == lines ? "after \(lines) lines" : "without \(lines) lines, but \(count)"
     } else {
-      let hasEnded = try await child.wait(seconds: 20) { $0.hasEnded }
+      let hasEnded = try await child.wait(seconds: 30) { $0.hasEnded }
       ending = hasEnded ? "" : "without an end"
     }
     if let code = child.exitCode {
       ending = "exit \(code)"
     } else {
       child.signal(SIGINT)
-      _ = try await child.wait(seconds: 5) { $0.hasEnded }
+      _ = try await child.wait(seconds: 30) { $0.hasEnded }
       child.kill()
     }
     let output =

@@ -7,7 +7,7 @@ struct Step: Sendable {
   var words: [String]
   /// What it reads from standard input.
   var input = ""
-  /// For commands that do not end: how many lines it prints before it is interrupted.
+  /// For commands that do not end: exactly how many lines it prints before it is interrupted.
   var lines: Int?
   /// What else happens while it runs.
   var meanwhile: [Step] = []
@@ -155,15 +155,16 @@ enum CommandTable {
       Step("put q1 1"), Step("put q2 2"), Step("del q1 --prev-kv -w fields"),
       Step("del q2 --from-key --prefix"), Step("del q2 --hex --prev-kv"),
       Step("put z 1"), Step("del z --from-key"),
-      Step("watch foo --rev 1", lines: 12), Step("watch foo --rev 1 --prev-kv", lines: 16),
+      Step("watch foo --rev 1", lines: 27), Step("watch foo --rev 1 --prev-kv", lines: 43),
       Step("watch foo --rev 2 -w json", lines: 1),
-      Step("watch p/ --prefix --rev 1 -w fields", lines: 40),
+      Step("watch p/ --prefix --rev 1 -w fields", lines: 74),
       Step("watch p/ --prefix --rev 1 --prev-kv -w json", lines: 1),
-      Step("watch p/2 p/5 --rev 1", lines: 12),
-      Step("watch --prefix '' --rev 1 --prev-kv", lines: 60),
-      Step("watch foo --hex --rev 1", lines: 6), Step("watch foo --rev -5", lines: 0),
+      Step("watch p/2 p/5 --rev 1", lines: 18),
+      Step("watch --prefix '' --rev 1 --prev-kv", lines: 1204),
+      Step("watch foo --hex --rev 1", lines: 27), Step("watch foo --rev -5"),
       Step(
-        "watch p/ --prefix --rev 1 -- sh -c 'echo $ETCD_WATCH_EVENT_TYPE $ETCD_WATCH_KEY'", lines: 9
+        "watch p/ --prefix --rev 1 -- sh -c 'echo $ETCD_WATCH_EVENT_TYPE $ETCD_WATCH_KEY'",
+        lines: 39
       ),
       Step(
         "watch live --prefix --rev $NEXT --prev-kv", lines: 13,
@@ -174,7 +175,7 @@ enum CommandTable {
         "watch live2 --rev $NEXT -w json", lines: 1,
         meanwhile: [Step("txn", input: "\nput live2 a\nput live3 b\n\n\n")]),
       Step("watch"), Step("watch a b --prefix"),
-      Step("watch -i", input: "watch foo --rev 1\n"), Step("watch -i", input: "\n"),
+      Step("watch -i", input: "watch nokey --rev 1\n"), Step("watch -i", input: "\n"),
       Step("watch -i", input: "nonsense\n"), Step("watch -i", input: "watch\n"),
       Step("watch -i foo", input: "progress\n"),
     ]
@@ -233,7 +234,7 @@ enum CommandTable {
       Step(
         "watch lk --prefix --rev $NEXT --prev-kv", lines: 10, meanwhile: [Step("lease revoke $L2")]),
       Step("lease revoke $L3"), Step("put lk v --lease $L3"),
-      Step("lock l1 echo held"), Step("lock l1 -- sh -c 'exit 3'"), Step("lock l1", lines: 1),
+      Step("lock l1 echo held"), Step("lock l1 -- sh -c 'exit 3'"), Step("lock l1", lines: 2),
       Step("put mirrored/1 a"), Step("put mirrored/2 b"), Step("put mirrored/3 c"),
       Step("put mirrored/4 d"),
       Step("elect e1 me", lines: 2), Step("get l1 --prefix"),

@@ -1,5 +1,6 @@
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
 /// The real etcdctl against etcd 3.5.1 and against Keelson: the same words, the same answers.
@@ -9,24 +10,24 @@ import Testing
 struct EtcdctlTests {
   @Test("every command that concerns one member")
   func commands() async throws {
-    try await Pair.reportWhatDiffersAgain {
-      let pair = try await Pair()
-      let before = try await pair.compare(
-        CommandTable.keys + CommandTable.transactions + CommandTable.deletionsAndWatches
-          + CommandTable.compaction)
-      pair.kill()
-      try await pair.start()
-      return before
-        + (try await pair.compare(
-          CommandTable.afterRestart + CommandTable.leases + CommandTable.member))
-    }
+    let pair = try await Pair()
+    let before = try await pair.compare(
+      CommandTable.keys + CommandTable.transactions + CommandTable.deletionsAndWatches
+        + CommandTable.compaction)
+    pair.kill()
+    try await pair.start()
+    let after = try await pair.compare(
+      CommandTable.afterRestart + CommandTable.leases + CommandTable.member)
+    Pair.report(before + after)
   }
 
   @Test("check perf and check datascale, which measure", .timeLimit(.minutes(5)))
   func checks() async throws {
     let pair = try await Pair()
     let (etcd, keelson) = (pair.left, pair.right)
-    for words in [["check", "perf", "--load", "s"], ["check", "datascale", "--load", "s"]] {
+    // `check perf` always takes a minute, and judges the speed of the machine.
+    for check in TestSettings.size(["datascale"], long: ["perf", "datascale"]) {
+      let words = ["check", check, "--load", "s"]
       async let left = etcd.control(words, seconds: 120)
       async let right = keelson.control(words, seconds: 120)
       let (expected, got) = try await (left, right)
@@ -112,15 +113,9 @@ final class Pair {
     try await right.start()
   }
 
-  /// A step after which the two had not printed the same.
-  struct Difference {
-    var step: String
-    var description: String
-  }
-
   /// Runs each step on both; says where they differ.
-  func compare(_ steps: [Step]) async throws -> [Difference] {
-    var differences: [Difference] = []
+  func compare(_ steps: [Step]) async throws -> [String] {
+    var differences: [String] = []
     for step in steps {
       let current = runners
       async let left = Self.run(step, current.left)
@@ -130,20 +125,16 @@ final class Pair {
       (runners.right, got) = try await right
       if expected.contains(where: { $0.ending.contains("without") }) {
         differences.append(
-          Difference(
-            step: step.text,
-            description: "etcdctl \(step.text): against etcd itself it ended \(expected)"))
+          "etcdctl \(step.text): against etcd itself it ended \(expected)")
       }
       if expected != got {
         let input = step.input.isEmpty ? "" : " < \(step.input.prefix(200).debugDescription)"
         differences.append(
-          Difference(
-            step: step.text,
-            description: """
-              etcdctl \(step.text)\(input)
-              etcd: \(expected.map(\.description).joined(separator: "\n"))
-              keelson: \(got.map(\.description).joined(separator: "\n"))
-              """))
+          """
+          etcdctl \(step.text)\(input)
+          etcd: \(expected.map(\.description).joined(separator: "\n"))
+          keelson: \(got.map(\.description).joined(separator: "\n"))
+          """)
       }
     }
     return differences
@@ -157,19 +148,9 @@ final class Pair {
     return (runner, outcomes)
   }
 
-  /// Records where they differ, if they do so again on servers of their own: where a line stands, or whether a
-  /// client retries, may be chance once.
-  static func reportWhatDiffersAgain(_ compare: () async throws -> [Difference]) async throws {
-    let first = try await compare()
-    if first.isEmpty { return }
-    for difference in first { print("differs once:", difference.description) }
-    let steps = Set(first.map(\.step))
-    report(try await compare().filter { steps.contains($0.step) })
-  }
-
-  static func report(_ differences: [Difference]) {
+  static func report(_ differences: [String]) {
     guard !differences.isEmpty else { return }
-    let descriptions = differences.map(\.description).joined(separator: "\n\n")
+    let descriptions = differences.joined(separator: "\n\n")
     Issue.record("\(differences.count) commands differ:\n\n\(descriptions)")
   }
 }

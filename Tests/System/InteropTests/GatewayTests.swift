@@ -42,10 +42,11 @@ struct GatewayTests {
     if let body = request.body { words += ["-X", "POST", "-d", body] }
     let child = try ChildProcess("/usr/bin/curl", words + request.options, in: server.folder.path)
     if let lines = request.lines {
-      _ = try await child.wait(seconds: 10) { lineCount(body(of: $0.output)) >= lines }
+      let hasAll = try await child.wait(seconds: 30) { lineCount(body(of: $0.output)) >= lines }
+      #expect(hasAll || child.exitCode == 0, "\(server.kind), \(request.path): \(child.output)")
       child.kill()
     } else {
-      _ = try await child.wait(seconds: 20) { $0.hasEnded }
+      #expect(try await child.wait(seconds: 30) == 0, "\(request.path): \(child.errors)")
     }
     let text = child.output.replacingOccurrences(of: "\r\n", with: "\n")
     guard let gap = text.range(of: "\n\n") else { return Shown(head: [text], body: child.errors) }

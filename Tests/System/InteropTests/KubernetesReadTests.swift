@@ -143,10 +143,8 @@ struct KubernetesReadTests {
         equals: try await store.range(Kubernetes.list("/registry/none/", limit: 0)))
 
       request.sortOrder = .descend
-      await #expect(throws: CallStatus.self) { try await Self.chunks(store, request) }
-      do { _ = try await Self.chunks(store, request) } catch let status as CallStatus {
-        #expect(status.code == .unimplemented)
-      }
+      let sorted = await #expect(throws: CallStatus.self) { try await Self.chunks(store, request) }
+      #expect(sorted?.code == .unimplemented)
       request = Kubernetes.list(Self.pods, limit: 0)
       // Nothing to sort by, so the target says nothing.
       request.sortTarget = .mod
@@ -154,9 +152,10 @@ struct KubernetesReadTests {
         store, request, equals: try await store.range(Kubernetes.list(Self.pods, limit: 0)))
       request.sortTarget = .key
       request.minModRevision = 3
-      do { _ = try await Self.chunks(store, request) } catch let status as CallStatus {
-        #expect(status.code == .unimplemented)
+      let filtered = await #expect(throws: CallStatus.self) {
+        try await Self.chunks(store, request)
       }
+      #expect(filtered?.code == .unimplemented)
       request = Kubernetes.list(Self.pods, limit: 0, revision: 1_000_000)
       do {
         _ = try await Self.chunks(store, request)

@@ -3,6 +3,7 @@ import Foundation
 import HTTPTransport
 import ProcessHarness
 import SwiftProtobuf
+import TestSupport
 import Testing
 
 @Suite("the Lock and Election services", .serialized)
@@ -37,11 +38,7 @@ struct LockTests {
 
   /// Waits until so many stand in line.
   private static func wait(_ client: WireClient, _ name: String, for count: Int64) async throws {
-    for _ in 0..<1_000 {
-      if try await waiters(client, name) == count { return }
-      try await Task.sleep(for: .milliseconds(10))
-    }
-    Issue.record("\(name) has not \(count) in line: \(try await waiters(client, name))")
+    try await waitUntil("\(count) waiters for \(name)") { try await waiters(client, name) == count }
   }
 
   @Test("the lock passes on in the order of arrival, with rising revisions")
@@ -126,7 +123,7 @@ struct LockTests {
           in: server.folder.path)
       }
       let holder = try etcdctl("lock", "mixed")
-      #expect(try await holder.wait(seconds: 10) { $0.output.hasPrefix("mixed/") })
+      #expect(try await holder.wait(seconds: 30) { $0.output.hasPrefix("mixed/") })
       let other = try await WireClient(port: server.clientPort)
       let lease = try await Self.lease(store)
       let served = Task { try await Self.lock(other, "mixed", lease) }
@@ -138,11 +135,11 @@ struct LockTests {
       #expect(!last.hasEnded)
       let _: V3lockpb_UnlockResponse = try await store.call(
         "/v3lockpb.Lock/Unlock", V3lockpb_UnlockRequest.with { $0.key = held.key })
-      #expect(try await last.wait(seconds: 10) == 0)
+      #expect(try await last.wait(seconds: 30) == 0)
       #expect(last.output == "mine\n")
 
       let leader = try etcdctl("elect", "office", "from etcdctl")
-      #expect(try await leader.wait(seconds: 10) { $0.output.contains("from etcdctl") })
+      #expect(try await leader.wait(seconds: 30) { $0.output.contains("from etcdctl") })
       let observer = try await store.stream("/v3electionpb.Election/Observe")
       try await observer.send(
         V3electionpb_LeaderRequest.with { $0.name = Data("office".utf8) }.serializedBytes())

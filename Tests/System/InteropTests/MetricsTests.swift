@@ -81,6 +81,7 @@ struct MetricsTests {
     let documented = try MetricTable()
     try await withServer(.etcd, flags: ["--metrics", "extensive"]) { server in
       let theirs = try Exposition.parse(try await page(server)).families
+      #expect(theirs.count > 50)
       for (name, family) in theirs where !name.hasPrefix("go_") && !name.hasPrefix("promhttp_") {
         if let row = documented.served[name] {
           #expect(row.type == family.type, "\(name)")

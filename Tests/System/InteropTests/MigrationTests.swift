@@ -3,6 +3,7 @@ import Foundation
 import ProcessHarness
 import SwiftProtobuf
 import Synchronization
+import TestSupport
 import Testing
 
 @Suite(
@@ -89,22 +90,21 @@ struct MigrationTests {
     }
   }
 
-  /// Watches two keys that are always written together; answers with false if they ever came apart.
-  private static func pairsStayTogether(_ target: ServerProcess, until hasEnded: () -> Bool)
-    async throws -> Bool
-  {
+  /// Reads two keys that are always written together until they have had 20 values, and expects that they never differ.
+  private static func expectPairsStayTogether(_ target: ServerProcess) async throws {
     let store = try await WireClient(port: target.clientPort)
-    while !hasEnded() {
-      let both = try await store.range(
+    var seen: Set<Data> = []
+    try await waitUntil("changes to reach the target") {
+      let values = try await store.range(
         .with {
           $0.key = Data("left".utf8)
           $0.rangeEnd = Data("rights".utf8)
-        })
-      if both.kvs.count == 2, both.kvs[0].value != both.kvs[1].value { return false }
-      if both.kvs.count == 1 { return false }
-      try await Task.sleep(for: .milliseconds(5))
+        }
+      ).kvs.map(\.value)
+      #expect(values.isEmpty || values == [values[0], values[0]])
+      seen.formUnion(values)
+      return seen.count >= 20
     }
-    return true
   }
 
   private static func migrate(
@@ -148,11 +148,7 @@ struct MigrationTests {
       source, target, ["--overwrite", "--cut-over", "--quiet", "3s"])
     let isWaiting = try await second.wait(seconds: 30) { $0.errors.contains("waiting until") }
     #expect(isWaiting, "\(second.errors)")
-    let together = try await {
-      let end = ContinuousClock.now + .seconds(1)
-      return try await Self.pairsStayTogether(target) { ContinuousClock.now >= end }
-    }()
-    #expect(together)
+    try await Self.expectPairsStayTogether(target)
     #expect(!second.hasEnded)
     writer.cancel()
     _ = try? await writer.value

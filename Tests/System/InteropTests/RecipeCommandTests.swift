@@ -1,5 +1,6 @@
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
 @Suite("recipes by processes that are killed", .serialized)
@@ -27,13 +28,9 @@ struct RecipeCommandTests {
       #expect(try await first.wait(seconds: 30) { $0.output.contains("rev ") })
       let second = try Self.start(words, server)
       defer { second.kill() }
-      for _ in 0..<600 {
-        if try await Self.ctl(server, "get", "l/", "--prefix", "--count-only", "-w", "fields")
+      try await waitUntil("the second process to wait for the lock") {
+        try await Self.ctl(server, "get", "l/", "--prefix", "--count-only", "-w", "fields")
           .output.contains("\"Count\" : 2")
-        {
-          break
-        }
-        try await Task.sleep(for: .milliseconds(50))
       }
       #expect(!second.output.contains("rev "))
       first.kill()

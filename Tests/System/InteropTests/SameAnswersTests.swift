@@ -3,6 +3,7 @@ import Foundation
 import HTTPTransport
 import ProcessHarness
 import SwiftProtobuf
+import TestSupport
 import Testing
 
 @Suite(
@@ -11,14 +12,14 @@ import Testing
 struct SameAnswersTests {
   @Test("have the same answers from Keelson as from etcd", .timeLimit(.minutes(3)))
   func sameAnswers() async throws {
-    let seed = SeededGenerator.fromEnvironment(else: 1)
+    let seed = SeededGenerator.fromEnvironment()
     var requests = RandomRequests(seed: seed.seed)
     try await withServer(.etcd) { etcd in
       try await withServer(.underTest) { keelson in
         let left = try await WireClient(port: etcd.clientPort)
         let right = try await WireClient(port: keelson.clientPort)
         var differences: [String] = []
-        for number in 0..<4_000 where differences.count < 10 {
+        for number in 0..<TestSettings.size(1_500, long: 4_000) where differences.count < 10 {
           let (method, request) = requests.next()
           async let first = Self.answer(left, method, request)
           async let second = Self.answer(right, method, request)
@@ -37,9 +38,9 @@ struct SameAnswersTests {
         }
         if differences.isEmpty {
           let watches = (0..<60).map { _ in requests.watch() }
-          async let first = Self.watch(left, watches)
-          async let second = Self.watch(right, watches)
-          let (expected, got) = try await (first, second)
+          let expected = try await Self.watch(left, watches)
+          let got = try await Self.watch(
+            right, watches, atLeast: expected.values.map(\.count).reduce(0, +))
           for (number, request) in watches.enumerated()
           where expected[Int64(number)] != got[Int64(number)] {
             differences.append(
@@ -59,19 +60,41 @@ struct SameAnswersTests {
   }
 
   /// What each of these watches, on one stream, is told of the past: events, and whether it is cancelled.
+  /// - Parameter count: how many events and cancellations to wait for, if the markers overtake them.
   private static func watch(
-    _ client: WireClient, _ requests: [Etcdserverpb_WatchCreateRequest]
+    _ client: WireClient, _ requests: [Etcdserverpb_WatchCreateRequest], atLeast count: Int = 0
   ) async throws -> [Int64: [String]] {
+    let revision = try await client.put("marker", "").header.revision
     let call = try await client.watches()
     for request in requests { try await call.send(.with { $0.createRequest = request }) }
     var told: [Int64: [String]] = [:]
-    // Until nothing has come for a while.
-    while let response = try? await call.next(seconds: 1.5) {
+    var total: Int { told.values.map(\.count).reduce(0, +) }
+    func note(_ response: Etcdserverpb_WatchResponse) throws {
       told[response.watchID, default: []] += try response.events.map { try $0.jsonString() }
       if response.canceled {
         told[response.watchID, default: []].append("cancelled, \(response.compactRevision)")
       }
     }
+    // etcd serves all watches of the past in rounds, and each further watch of the marker takes one more round.
+    var (marker, quietRounds): (Int64, Int) = (1_000, 0)
+    while quietRounds < 3 {
+      let before = total
+      marker += 1
+      try await call.create {
+        ($0.key, $0.startRevision, $0.watchID) = (Data("marker".utf8), revision, marker)
+      }
+      while true {
+        let response = try await call.next(seconds: 30)
+        if response.watchID != marker {
+          try note(response)
+        } else if !response.events.isEmpty {
+          break
+        }
+      }
+      quietRounds = total == before ? quietRounds + 1 : 0
+    }
+    // The caller reports what is missing after a timeout.
+    while total < count, let response = try? await call.next(seconds: 30) { try note(response) }
     return told
   }
 

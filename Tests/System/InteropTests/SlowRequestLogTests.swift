@@ -2,6 +2,7 @@ import EtcdProtocol
 import Foundation
 import ProcessHarness
 import SwiftProtobuf
+import TestSupport
 import Testing
 
 @Suite("the log's lines about slow requests", .serialized)
@@ -10,18 +11,15 @@ struct SlowRequestLogTests {
   private func lines(
     of method: String, _ count: Int, in server: ServerProcess
   ) async throws -> [[String: Any]] {
-    for _ in 0..<600 {
+    try await eventually("\(count) lines about \(method): \(server.log.suffix(2_000))") {
       let found = server.log.split(separator: "\n").compactMap { line in
         try? JSONSerialization.jsonObject(with: Data(line.utf8)) as? [String: Any]
       }.filter {
         $0["msg"] as? String == "a request took long"
           && $0["method"] as? String == "/etcdserverpb.KV/\(method)"
       }
-      if found.count >= count { return found }
-      try await Task.sleep(for: .milliseconds(50))
+      return found.count >= count ? found : nil
     }
-    Issue.record("the log never had \(count) lines about \(method):\n\(server.log)")
-    return []
   }
 
   private func milliseconds(_ line: [String: Any], _ steps: [String]) -> [Int] {

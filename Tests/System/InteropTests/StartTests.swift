@@ -4,6 +4,7 @@ import HTTPTransport
 import ProcessHarness
 import SwiftProtobuf
 import TestPeers
+import TestSupport
 import Testing
 
 /// How a server takes its addresses and says that it is there: each test runs against etcd and Keelson.
@@ -148,11 +149,10 @@ struct StartTests {
     defer { server.kill() }
     try await server.start(wrapper: ["/usr/bin/env", "NOTIFY_SOCKET=\(socket.path)"])
     var told = ""
-    for _ in 0..<3_000 where !told.contains("READY=1") {
+    try await waitUntil("READY=1, after \(told)") {
       told += socket.receive()
-      try await Task.sleep(for: .milliseconds(2))
+      return told.contains("READY=1")
     }
-    #expect(told.contains("READY=1"), "\(told)")
   }
 }
 

@@ -1,5 +1,6 @@
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
 @Suite(
@@ -8,14 +9,17 @@ import Testing
 struct StoredFormTests {
   @Test("Google's protobuf reads what is written, and what it writes is read, for every kind")
   func independentProtobuf() async throws {
+    let seed = TestSettings.seed ?? 1
     let answer = try await run(
       try Programs.peer("python/bin/python3"),
       [
         Programs.packageRoot + "/Tests/Support/Scripts/storage_protobuf.py",
         try Programs.ours("keelsonctl"),
-        Programs.packageRoot + "/Sources/Services/Registry/Schema/KubernetesSchema+Data.swift", "1",
+        Programs.packageRoot + "/Sources/Services/Registry/Schema/KubernetesSchema+Data.swift",
+        "\(seed)",
       ], environment: ["PYTHONDONTWRITEBYTECODE": "1"], seconds: 240)
-    #expect(answer.code == 0, "\(answer.errors)")
+    let replay = TestSettings.replay(seed: seed, filter: "StoredFormTests/independentProtobuf")
+    #expect(answer.code == 0, "\(answer.errors)\(replay)")
     #expect(answer.output.split(separator: "\n").count == 54)
   }
 

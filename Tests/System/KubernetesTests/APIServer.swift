@@ -1,5 +1,6 @@
 import Foundation
 import ProcessHarness
+import TestSupport
 
 /// A real kube-apiserver whose store is a cluster of members.
 struct APIServer: Sendable {
@@ -31,10 +32,11 @@ struct APIServer: Sendable {
         "--service-account-key-file=\(key)", "--service-account-signing-key-file=\(key)",
         "--service-cluster-ip-range=10.96.0.0/12", "--endpoint-reconciler-type=none",
       ] + flags, in: cluster.folder.path)
-    let deadline = ContinuousClock.now + .seconds(60)
-    while try await kubectl(["get", "--raw", "/readyz"]).output != "ok" {
-      guard !process.hasEnded, ContinuousClock.now < deadline else { throw HarnessError(log) }
-      try await Task.sleep(for: .milliseconds(100))
+    // Polling with kubectl is expensive, so it starts only when the server listens.
+    let listens = try await process.wait(seconds: 120) { $0.errors.contains("Serving securely") }
+    guard listens else { throw HarnessError(log) }
+    try await waitUntil("the kube-apiserver to be ready: \(log)", seconds: 120) {
+      try await kubectl(["get", "--raw", "/readyz"]).output == "ok"
     }
   }
 

@@ -1,5 +1,6 @@
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
 /// The real kubectl in the hands of people who may not do everything.
@@ -194,8 +195,8 @@ struct AccessTests {
     // The member ends the former token, and writes another file.
     for (file, isLetIn) in [(["--kubeconfig", old], false), ([], true)] {
       let words = file + ["get", "nodes"]
-      for _ in 0..<100 where try await (office.cluster.kubectl(words).code == 0) != isLetIn {
-        try await Task.sleep(for: .milliseconds(100))
+      try await waitUntil("\(words) to be \(isLetIn ? "accepted" : "refused")") {
+        try await (office.cluster.kubectl(words).code == 0) == isLetIn
       }
     }
     _ = try await thief.isUnknown("get nodes")

@@ -1,5 +1,6 @@
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
 /// Somebody who wants to be let in asks with the real kubectl, and the audit log has it all.
@@ -56,9 +57,9 @@ struct CertificateTests {
     #expect(try await run("get csr jane").contains("Pending"))
     #expect(try await run("certificate approve jane").contains("jane approved"))
     var certificate = ""
-    for _ in 0..<100 where certificate.isEmpty {
+    try await waitUntil("the certificate to be issued") {
       certificate = try await run("get csr jane -o jsonpath={.status.certificate}")
-      try await Task.sleep(for: .milliseconds(100))
+      return !certificate.isEmpty
     }
     #expect(try await run("get csr jane").contains("Approved,Issued"))
 
@@ -80,9 +81,9 @@ struct CertificateTests {
     // The server writes a moment later.
     var text = ""
     let expected = #"\"devs\" of ClusterRole \"view\" to Group \"devs\""#
-    for _ in 0..<100 where !text.contains(expected) || !text.contains(#""resource":"secrets""#) {
-      try await Task.sleep(for: .milliseconds(100))
+    try await waitUntil("the requests in the audit log: \(text.suffix(2_000))") {
       text = try String(contentsOfFile: log, encoding: .utf8)
+      return text.contains(expected) && text.contains(#""resource":"secrets""#)
     }
     let line = text.split(separator: "\n").first { $0.contains(expected) } ?? ""
     #expect(line.contains(#""user":{"username":"jane""#), "\(line)")

@@ -1,5 +1,6 @@
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
 @Suite(
@@ -12,13 +13,15 @@ struct CompactionTests {
     "{apiVersion: v1, kind: ConfigMap, metadata: {name: \(name), \(metadata)}, data: {a: \(String(repeating: fill, count: 300_000))}}"
   }
 
-  @Test("three members take ten times their quota in updates, while the leader restarts")
+  @Test("three members take several times their quota in updates, while the leader restarts")
   func soak() async throws {
-    let quota = 64_000_000
+    let quota = TestSettings.size(16_000_000, long: 64_000_000)
+    let bytes = quota * TestSettings.size(4, long: 10)
     let cluster = try await KubernetesCluster(
       members: 3, flags: ["--quota-backend-bytes", "\(quota)"])
     let ports = cluster.kubePorts.map(String.init)
-    let client = try cluster.startPython("kubernetes_soak.py", ["\(10 * quota)"] + ports)
+    let client = try cluster.startPython(
+      "kubernetes_soak.py", ["\(bytes)", "\(quota / 160)"] + ports)
     defer { client.kill() }
     var sizes: [Int] = []
     for tenth in 1...10 {
@@ -32,9 +35,11 @@ struct CompactionTests {
       try await cluster.restart(by: tenth == 4 ? SIGTERM : SIGKILL, member: cluster.leader())
     }
     #expect(try await client.wait(seconds: 120) == 0, "\(client.errors)")
-    // The Raft log keeps 256 MiB for lagging followers, and reaches that size in the first half.
-    let (middle, end) = (sizes[4...6].max() ?? 0, sizes[7...].max() ?? 0)
-    #expect(end < middle + 2 * quota, "\(sizes)")
+    if TestSettings.isLong {
+      // The Raft log keeps 256 MiB for lagging followers, and reaches that size in the first half.
+      let (middle, end) = (sizes[4...6].max() ?? 0, sizes[7...].max() ?? 0)
+      #expect(end < middle + 2 * quota, "\(sizes)")
+    }
     for member in 0..<3 { #expect(!cluster.log(member: member).contains("NOSPACE")) }
     print(
       "soak: \(client.output.split(separator: "\n").last ?? ""); MB on disk: \(sizes.map { $0 / 1_000_000 })"

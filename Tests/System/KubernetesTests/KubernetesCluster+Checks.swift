@@ -1,5 +1,6 @@
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
 extension KubernetesCluster {
@@ -31,15 +32,11 @@ extension KubernetesCluster {
 
   /// Waits until a condition holds.
   func eventually(
-    _ what: String, sourceLocation: SourceLocation = #_sourceLocation,
+    _ what: String, file: StaticString = #fileID, line: UInt = #line,
     _ holds: () async throws -> Bool
   ) async throws {
-    let deadline = ContinuousClock.now + .seconds(60)
-    while try await !holds() {
-      try #require(
-        ContinuousClock.now < deadline, "\(what); the log ends with \(log().suffix(2_000))",
-        sourceLocation: sourceLocation)
-      try await Task.sleep(for: .milliseconds(50))
-    }
+    try await waitUntil(
+      "\(what); the log ends with \(log().suffix(2_000))", seconds: 60, file: file, line: line,
+      holds)
   }
 }

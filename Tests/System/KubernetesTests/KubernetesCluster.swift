@@ -1,6 +1,7 @@
 import Foundation
 import ProcessHarness
 import Synchronization
+import TestSupport
 
 /// Members that serve the Kubernetes API beside etcd's, and the programs that people use with them.
 final class KubernetesCluster: Sendable {
@@ -124,17 +125,22 @@ final class KubernetesCluster: Sendable {
 
   /// The place of the member that leads.
   func leader() async throws -> Int {
+    try await TestSupport.eventually("a leader") { try await currentLeader() }
+  }
+
+  private func currentLeader() async throws -> Int? {
     for place in clientPorts.indices {
       let status = try await control(
         "etcdctl", ["endpoint", "status", "-w", "json"], member: place)
       let answer = try JSONSerialization.jsonObject(with: Data(status.output.utf8))
       guard let state = (answer as? [[String: Any]])?.first?["Status"] as? [String: Any],
         let header = state["header"] as? [String: Any],
-        let own = header["member_id"] as? UInt64, let leader = state["leader"] as? UInt64
+        let own = header["member_id"] as? UInt64,
+        let leader = (state["leader"] ?? UInt64(0)) as? UInt64
       else { throw HarnessError("\(status)") }
       if own == leader { return place }
     }
-    throw HarnessError("no member leads")
+    return nil
   }
 
   /// Writes a file of the test, and tells where it is.

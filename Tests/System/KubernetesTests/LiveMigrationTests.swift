@@ -1,5 +1,6 @@
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
 @Suite(
@@ -22,12 +23,9 @@ struct LiveMigrationTests {
   private func wait(
     for key: String, exists: Bool = true, in cluster: KubernetesCluster, member: Int = 0
   ) async throws {
-    let deadline = ContinuousClock.now + .seconds(60)
-    while true {
+    try await waitUntil("\(key) to \(exists ? "exist" : "be deleted")", seconds: 60) {
       let found = try await cluster.control("etcdctl", ["get", "--keys-only", key], member: member)
-      if found.code == 0, found.output.isEmpty != exists { return }
-      try #require(ContinuousClock.now < deadline, "\(key): \(found)")
-      try await Task.sleep(for: .milliseconds(50))
+      return found.code == 0 && found.output.isEmpty != exists
     }
   }
 

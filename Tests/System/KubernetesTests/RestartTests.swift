@@ -26,7 +26,8 @@ struct RestartTests {
     let server = try Self.server(["--quota-backend-bytes", "8000000"])
     defer { server.kill() }
     try await server.start()
-    let value = (0..<60_000).map { _ in String(UInt64.random(in: 0...UInt64.max)) }.joined()
+    var generator = SeededGenerator(seed: 1)
+    let value = (0..<60_000).map { _ in String(generator.next()) }.joined()
     var refusal = ""
     for number in 0..<20 where refusal.isEmpty {
       refusal = try await server.control(["put", "k\(number)"], input: value).errors

@@ -1,5 +1,6 @@
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
 /// A real kube-apiserver and the members below it, which serve the same objects.
@@ -76,12 +77,12 @@ struct SharedServerTests {
       "{apiVersion: shop.example/v1, kind: Gadget, metadata: {name: \(name), namespace: shop}, spec: {}}"
     }
     // It may know of the kind a moment later than of its definition.
-    var created = try await server.kubectl(["create", "-f", "-"], input: gadget("one"))
-    for _ in 0..<50 where created.code != 0 {
-      try await Task.sleep(for: .milliseconds(200))
-      created = try await server.kubectl(["create", "-f", "-"], input: gadget("one"))
+    var errors = ""
+    try await waitUntil("the kube-apiserver to create a gadget: \(errors)") {
+      let created = try await server.kubectl(["create", "-f", "-"], input: gadget("one"))
+      errors = created.errors
+      return created.code == 0
     }
-    #expect(created.code == 0, "\(created.errors)")
     #expect(try await watch.wait(seconds: 30) { $0.output.contains("one=3;") })
 
     try await cluster.restart(by: SIGKILL)
@@ -89,12 +90,10 @@ struct SharedServerTests {
     #expect(second.code == 0, "\(second.errors)")
     let words = ["-n", "shop", "get", "gadgets", "-o", "json", "--show-managed-fields"]
     // It connects again within seconds.
-    var there = try await server.kubectl(words)
-    for _ in 0..<50 where !there.output.contains(#""name": "two""#) {
-      try await Task.sleep(for: .milliseconds(200))
-      there = try await server.kubectl(words)
+    let there: Finished = try await eventually("the kube-apiserver to reconnect", seconds: 60) {
+      let listed = try await server.kubectl(words)
+      return listed.output.contains(#""name": "two""#) ? listed : nil
     }
-    #expect(there.output.contains(#""name": "two""#), "\(there)")
     #expect(there.output == (try await cluster.kubectl(words).output))
   }
 }

@@ -1,6 +1,7 @@
 import Foundation
 import HTTPTransport
 import ProcessHarness
+import TestSupport
 
 /// A headless Chromium, driven as W3C's WebDriver has it. It speaks with loopback alone.
 final class Browser: Sendable {
@@ -109,13 +110,15 @@ final class Browser: Sendable {
   }
 
   /// Waits until a text can be read.
-  func waits(for text: String, seconds: Double = 30) async throws {
-    let end = ContinuousClock.now + .seconds(seconds)
-    while try await !self.text.contains(text) {
-      guard ContinuousClock.now < end else {
-        throw HarnessError("the page never says \(text):\n\(try await self.text)")
-      }
-      try await Task.sleep(for: .milliseconds(100))
+  /// - Parameter refreshing: whether to make the overview page update itself, which it does only every five seconds.
+  func waits(for text: String, refreshing: Bool = false, seconds: Double = 60) async throws {
+    var shown = ""
+    try await waitUntil("the page to say \(text):\n\(shown)", seconds: seconds) {
+      // Drawing is expensive, so there are at most four updates a second.
+      let update = "return refresh().then(() => new Promise(done => setTimeout(done, 250, true)))"
+      if refreshing { _ = try await value(update, as: Bool.self) }
+      shown = try await self.text
+      return shown.contains(text)
     }
   }
 

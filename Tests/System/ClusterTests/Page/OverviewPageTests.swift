@@ -19,24 +19,25 @@ struct OverviewPageTests {
     try await Browser.with { browser in
       try await browser.show(width: 1_280)
       try await browser.open("http://127.0.0.1:\(asked.clientPort)/")
-      try await browser.waits(for: "All 3 members are connected, and \(leader.name) leads.")
+      try await browser.waits(
+        for: "All 3 members are connected, and \(leader.name) leads.", refreshing: true)
       let text = try await browser.text
       for node in cluster.nodes { #expect(text.contains("http://127.0.0.1:\(node.clientPort)")) }
       #expect(text.split(separator: "Leader").count == 2)
       try await look(at: browser, "three", for: cluster.nodes.map(\.name))
 
       third.process?.kill()
-      try await browser.waits(for: "m3 cannot be reached")
+      try await browser.waits(for: "m3 cannot be reached", refreshing: true)
       // If it led, the others elect a leader first.
-      try await browser.waits(for: "The other members go on serving.")
+      try await browser.waits(for: "The other members go on serving.", refreshing: true)
       #expect(try await browser.text.contains(/Not reached since \d\d:\d\d/))
       try await look(
         at: browser, "three-one-down", for: ["m3 cannot be reached", "Not reached since"])
 
       other.process?.kill()
-      try await browser.waits(for: "There is no leader")
+      try await browser.waits(for: "There is no leader", refreshing: true)
       asked.process?.kill()
-      try await browser.waits(for: "This member does not answer")
+      try await browser.waits(for: "This member does not answer", refreshing: true)
       #expect(try await browser.text.contains("m1"))
       try await browser.keepPicture("three-no-answer")
 
@@ -104,7 +105,7 @@ struct OverviewPageTests {
       #expect(try await browser.value("return document.querySelector('h1').textContent") == name)
       #expect(try await browser.value("return document.querySelectorAll('main b').length") == 0)
       #expect(try await server.control(["put", "greeting", "hello"], program: control).code == 0)
-      try await browser.waits(for: "1\u{a0}key")
+      try await browser.waits(for: "1\u{a0}key", refreshing: true)
       try await browser.waits(for: "Longest part: ")
       let values = try await browser.value(
         """
@@ -184,7 +185,7 @@ struct OverviewPageTests {
       }
       try await Browser.with { browser in
         try await browser.open("http://\(server.endpoint)/")
-        try await browser.waits(for: "The last backup failed")
+        try await browser.waits(for: "The last backup failed", refreshing: true)
         try await browser.waits(for: "The server certificate expires in 3\u{a0}days")
         try await browser.waits(for: "raise --quota-backend-bytes")
         #expect(try await !browser.text.contains("All is well"))

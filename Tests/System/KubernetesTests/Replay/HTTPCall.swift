@@ -4,6 +4,7 @@ import NIOPosix
 import NIOSSL
 import ProcessHarness
 import Synchronization
+import TestSupport
 
 /// One request to a member's Kubernetes API, on a connection of its own. What comes back can be read while it comes.
 final class HTTPCall: Sendable {
@@ -72,11 +73,11 @@ final class HTTPCall: Sendable {
     -> Answer
   {
     let deadline = ContinuousClock.now + .seconds(seconds)
-    while true {
+    return try await eventually("a response", seconds: seconds) { () throws -> Answer? in
       let found = answer.withLock { $0 }
       if found.hasEnded || isEnough(found) || ContinuousClock.now >= deadline { return found }
       if let failure = found.failure { throw HarnessError(failure) }
-      try await Task.sleep(for: .milliseconds(1))
+      return nil
     }
   }
 }

@@ -4,11 +4,12 @@ import NIOHTTP1
 import Primitives
 import ProcessHarness
 import Registry
+import TestSupport
 import Testing
 
 /// Requests that were sent to a kube-apiserver, sent to a member.
 ///
-/// `KEELSON_RECORDINGS_FOLDER=FOLDER swift test --filter ReplayTests` replays recordings that are not part of the project.
+/// `KEELSON_TEST_DATA=FOLDER make check FILTER=ReplayTests` replays recordings that are not part of the project.
 @Suite("A member answers as a kube-apiserver does", .serialized)
 struct ReplayTests {
   /// A member whose controllers leave to the recording what they would write.
@@ -24,7 +25,7 @@ struct ReplayTests {
       folder: cluster.folder.path + "/m0/kube")
     // Else the first token would take a revision more.
     #expect(try await cluster.control("keelsonctl", ["kube", "rotate-token-key"]).code == 0)
-    try await member.store.waitUntilQuiet()
+    try await member.waitForAggregatedRoles()
     return (cluster, member)
   }
 
@@ -56,8 +57,7 @@ struct ReplayTests {
     #expect(try await Self.replay(exchanges).held == exchanges.count)
   }
 
-  private static let needsRecordings = Comment(
-    "KEELSON_RECORDINGS_FOLDER does not name recordings of a kube-apiserver")
+  private static let needsRecordings = Comment(rawValue: TestSettings.dataReason)
 
   @Test("to all of recorded sessions", .enabled(if: Recordings.folder != nil, needsRecordings))
   func sessions() async throws {

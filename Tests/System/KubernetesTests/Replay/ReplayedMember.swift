@@ -5,6 +5,7 @@ import NIOSSL
 import Primitives
 import ProcessHarness
 import Registry
+import TestSupport
 
 /// A member, by both of its doors.
 struct ReplayedMember: Sendable {
@@ -63,6 +64,20 @@ struct ReplayedMember: Sendable {
     return try await HTTPCall(
       method, path, headers: headers, body: body, port: port,
       user == Self.certified ? certifiedContext : context)
+  }
+
+  /// Waits for the last writes of a new member: each aggregated ClusterRole has the rules of all roles that it selects.
+  func waitForAggregatedRoles() async throws {
+    try await waitUntil("the ClusterRoles to be aggregated") {
+      let path = "/apis/rbac.authorization.k8s.io/v1/clusterroles"
+      let roles = try await answer(to: "GET", path).object.list("items")
+      return ["view", "edit", "admin"].allSatisfy { name in
+        let own = roles.first { $0.text("metadata", "name") == name }?.list("rules") ?? []
+        let label = "rbac.authorization.k8s.io/aggregate-to-" + name
+        let selected = roles.filter { $0.text("metadata", "labels", label) == "true" }
+        return !own.isEmpty && selected.flatMap { $0.list("rules") }.allSatisfy { own.contains($0) }
+      }
+    }
   }
 
   /// What comes back to a request of the administrator.

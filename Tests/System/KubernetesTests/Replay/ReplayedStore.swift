@@ -15,17 +15,6 @@ struct ReplayedStore: Sendable {
     try await client.range(.with { $0.key = Data("/".utf8) }).header.revision
   }
 
-  /// Waits until a member that has started writes no more by itself.
-  func waitUntilQuiet() async throws {
-    var last: Int64 = 0
-    while true {
-      let now = try await revision()
-      if now == last { return }
-      last = now
-      try await Task.sleep(for: .seconds(1))
-    }
-  }
-
   /// Makes one revision, even if what is to be removed is gone already.
   @discardableResult
   func write(_ changes: [ReplayPlan.Change]) async throws -> Int64 {

@@ -4,6 +4,7 @@ import NIOHTTP1
 import NIOSSL
 import Primitives
 import Registry
+import TestSupport
 
 /// Sends recorded requests to a member, and compares what it answers.
 struct SessionReplay {
@@ -60,10 +61,9 @@ struct SessionReplay {
 
   /// The member makes this service again at once: before the next request, or its revision would come at any time.
   private func waitForOwnService(_ user: String) async throws {
-    while true {
+    try await waitUntil("the service to be created again") {
       let call = try await member.call("GET", Self.ownService, headers: [:], body: [], as: user)
-      if try await call.wait(seconds: 30).status == 200 { return }
-      try await Task.sleep(for: .milliseconds(5))
+      return try await call.wait(seconds: 30).status == 200
     }
   }
 
@@ -159,11 +159,11 @@ struct SessionReplay {
     let events = (exchange.line["events"]?.elements ?? []).map(\.value)
     for (place, event) in events.enumerated() {
       if let revision = event["object"]?.revision { _ = try await advance(to: revision, plan) }
-      _ = try await call.wait(seconds: 5) { answer in
+      _ = try await call.wait(seconds: 30) { answer in
         answer.body.count { $0 == UInt8(ascii: "\n") } > place
       }
     }
     let seconds = Double(exchange.parameter("timeoutSeconds") ?? "") ?? 60
-    return try await call.wait(seconds: seconds > 10 ? 0.1 : seconds + 5)
+    return try await call.wait(seconds: seconds > 10 ? 0.1 : seconds + 30)
   }
 }
