@@ -1,6 +1,7 @@
 import Environment
 import Glibc
 @testable import LinuxEnvironment
+import Simulation
 import Testing
 
 @Suite("The machine's files")
@@ -94,12 +95,23 @@ struct LinuxFileSystemTests {
     }
   }
 
-  @Test("descriptors close with their last reference, even thousands of them")
+  @Test("descriptors close with their last reference")
   func descriptors() throws {
     try inDirectory { disk, path in
       _ = try disk.open(path + "/f", .create)
-      // More than the usual limit on open files.
-      for _ in 0..<5000 { _ = try disk.open(path + "/f", .read) }
+      var wanted = stat()
+      try #require(stat(path + "/f", &wanted) == 0)
+      func openCount() throws -> Int {
+        try disk.list("/proc/self/fd").count { name in
+          var found = stat()
+          return stat("/proc/self/fd/" + name, &found) == 0 && found.st_ino == wanted.st_ino
+            && found.st_dev == wanted.st_dev
+        }
+      }
+      var files = try (0..<10).map { _ in try disk.open(path + "/f", .read) }
+      #expect(try openCount() == files.count)
+      files.removeAll()
+      #expect(try openCount() == 0)
     }
   }
 }
@@ -146,14 +158,14 @@ struct DirectFileTests {
 
   @Test("holds what was written at any offset and length, as another handle reads it")
   func content() throws {
-    var random = SystemRandomNumberGenerator()
+    let entropy = SeededEntropy(seed: 1)
     try withFile(64 * 4_096) { file in
       var expected = [UInt8](repeating: 0, count: 64 * 4_096)
       var offset = 100
       // One after the other, as a log is written, over whole and parts of blocks.
       while offset < expected.count - 20_000 {
-        let count = Int.random(in: 1...9_000, using: &random)
-        let bytes = (0..<count).map { _ in UInt8.random(in: 1...255, using: &random) }
+        let count = 1 + Int(entropy.next(below: 9_000))
+        let bytes = (0..<count).map { _ in 1 + UInt8(entropy.next(below: 255)) }
         try file.write(bytes, at: Int64(offset))
         expected.replaceSubrange(offset..<offset + count, with: bytes)
         offset += count

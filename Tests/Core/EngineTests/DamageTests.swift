@@ -1,6 +1,7 @@
 import Engine
 import Glibc
 import Primitives
+import TestSupport
 import Testing
 
 struct DamageTests {
@@ -29,7 +30,9 @@ struct DamageTests {
   @Test("no damage to any file ends the process, or passes for other data")
   func randomDamage() throws {
     let original = TemporaryDirectory()
-    var generator = SplitMix64(seed: 7)
+    let seed = TestSettings.seed ?? 7
+    let replay = TestSettings.replay(seed: seed, filter: "DamageTests/randomDamage")
+    var generator = SplitMix64(seed: seed)
     var engine = try RocksEngine(directory: original.path + "/engine")
     var states: [[[Bytes]]] = [[]]
     for slice in 0..<4 {
@@ -48,8 +51,7 @@ struct DamageTests {
     let files = names(in: original.path + "/engine").filter { $0 != "LOCK" && $0 != "LOG" }
     let sound = files.map { readFile(original.path + "/engine/" + $0) }
 
-    let rounds = getenv("KEELSON_DAMAGE_ROUNDS").flatMap { Int(String(cString: $0)) } ?? 150
-    for round in 0..<rounds {
+    for round in 0..<TestSettings.size(100, long: 1_000) {
       let copy = TemporaryDirectory()
       let victim = Int.random(in: 0..<files.count, using: &generator)
       for (file, bytes) in zip(files, sound) { writeFile(copy.path + "/" + file, bytes) }
@@ -71,10 +73,10 @@ struct DamageTests {
         let allowed = files[victim].hasPrefix("MANIFEST") ? states : states.suffix(1)
         #expect(
           allowed.contains(try contents(engine, .records)),
-          "round \(round), \(files[victim]), \(position)")
+          "round \(round), \(files[victim]), \(position); \(replay)")
       } catch let error as EngineError {
         if case .corrupt = error { continue }
-        Issue.record("round \(round), \(files[victim]), \(position): \(error)")
+        Issue.record("round \(round), \(files[victim]), \(position): \(error); \(replay)")
       }
     }
   }

@@ -1,10 +1,13 @@
 import Engine
 import Primitives
+import TestSupport
 import Testing
 
 /// A random history on both engines and on a dictionary; all three have to agree at every step.
 struct DifferentialTests {
-  @Test("both engines agree with a dictionary over random histories", arguments: 1...8)
+  @Test(
+    "both engines agree with a dictionary over random histories",
+    arguments: 1...TestSettings.size(3, long: 16))
   func randomHistories(seed: Int) throws {
     let directory = TemporaryDirectory()
     var options = RocksEngine.Options()

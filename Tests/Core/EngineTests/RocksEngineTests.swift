@@ -1,7 +1,19 @@
 import Engine
 import Glibc
 import Primitives
+import TestSupport
 import Testing
+
+extension Trait where Self == ConditionTrait {
+  /// Skips a test unless this process may mount a tmpfs.
+  fileprivate static var needsMount: Self {
+    .enabled("mounting a small tmpfs requires root") {
+      let directory = TemporaryDirectory()
+      return mount("tmpfs", directory.path, "tmpfs", 0, "size=1m") == 0
+        && umount2(directory.path, 2) == 0
+    }
+  }
+}
 
 struct RocksEngineTests {
   private func record(_ number: Int) -> Bytes {
@@ -62,7 +74,7 @@ struct RocksEngineTests {
       #expect(try snapshot.value(.meta, [0]) == record(200))
       #expect(try snapshot.value(.records, record(200)) == nil)
     }
-    // RocksDB would begin at once.
+    // RocksDB would start a compaction at once, and no event tells that it has not.
     for _ in 0..<30 {
       #expect(files() == before)
       usleep(10_000)
@@ -111,13 +123,16 @@ struct RocksEngineTests {
             {
               Unmanaged<RocksEngine>.fromOpaque($0!).takeRetainedValue().close(); return nil
             }, box.toOpaque())
+          // A timeout shows in `seen`.
+          try? blockUntil("the engine to refuse reads") {
+            (try? engine.value(.records, record(1))) == nil
+          }
         }
-        if seen >= 10 { usleep(10_000) }
         seen += 1
         return true
       }
     }
-    #expect(seen < 1_000)
+    #expect(seen == 11)
     pthread_join(closer, nil)
     #expect(throws: EngineError.self) { try snapshot.value(.records, record(1)) }
     #expect(throws: EngineError.self) { try engine.value(.records, record(1)) }
@@ -210,13 +225,12 @@ struct RocksEngineTests {
     #expect(detail.contains(name))
   }
 
-  @Test("a full disk is an error of its own, never an abort, and passes when there is space again")
+  @Test(
+    "a full disk is an error of its own, never an abort, and passes when there is space again",
+    .needsMount)
   func fullDisk() throws {
     let directory = TemporaryDirectory()
-    guard mount("tmpfs", directory.path, "tmpfs", 0, "size=4m") == 0 else {
-      print("skipped: a small file system could not be mounted (error \(errno)); it takes root")
-      return
-    }
+    try #require(mount("tmpfs", directory.path, "tmpfs", 0, "size=4m") == 0)
     defer { umount2(directory.path, 2) }
     let filler = directory.path + "/filler"
     var engine = try RocksEngine(directory: directory.path + "/engine")
@@ -258,13 +272,10 @@ struct RocksEngineTests {
     engine.close()
   }
 
-  @Test("an engine whose flush met a full disk goes on by itself once there is space")
+  @Test("an engine whose flush met a full disk goes on by itself once there is space", .needsMount)
   func fullDiskRecovery() throws {
     let directory = TemporaryDirectory()
-    guard mount("tmpfs", directory.path, "tmpfs", 0, "size=16m") == 0 else {
-      print("skipped: a small file system could not be mounted (error \(errno)); it takes root")
-      return
-    }
+    try #require(mount("tmpfs", directory.path, "tmpfs", 0, "size=16m") == 0)
     defer { umount2(directory.path, 2) }
     var options = RocksEngine.Options()
     options.memtableBytes = 256 << 10
@@ -274,10 +285,7 @@ struct RocksEngineTests {
     try fill(engine, 0..<100)
     #expect(throws: EngineError.self) { try engine.flush() }
     unlink(directory.path + "/filler")
-    for _ in 0..<100 {
-      if (try? engine.flush()) != nil { break }
-      usleep(100_000)
-    }
+    try blockUntil("a flush that succeeds") { (try? engine.flush()) != nil }
     try fill(engine, 100..<200)
     try engine.flush()
     #expect(try contents(engine, .records).count == 200)

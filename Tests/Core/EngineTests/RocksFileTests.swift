@@ -2,6 +2,7 @@ import CRocksDB
 import Engine
 import Glibc
 import Primitives
+import TestSupport
 import Testing
 
 /// Which files RocksDB makes of what an engine is given.
@@ -33,11 +34,6 @@ struct RocksFileTests {
     return files
   }
 
-  private func wait(until isTrue: () -> Bool) -> Bool {
-    for _ in 0..<600 where !isTrue() { usleep(50_000) }
-    return isTrue()
-  }
-
   @Test("records that come in order are moved to the first level as they are")
   func ordered() throws {
     let directory = TemporaryDirectory()
@@ -51,7 +47,7 @@ struct RocksFileTests {
       flushed = files
     }
     #expect(flushed.count == 9)
-    #expect(wait { engine.statistics.level0Files < 8 })
+    try blockUntil("a compaction of level 0") { engine.statistics.level0Files < 8 }
     #expect(recordFiles(directory.path) == flushed)
     #expect(try contents(engine, .records).count == 900)
   }
@@ -86,7 +82,10 @@ struct RocksFileTests {
     try engine.apply(batch)
     try engine.flush()
     try engine.reclaimSoon(.records, from: key(200), to: key(289))
-    #expect(wait { engine.sizeOnDisk < before - 80_000 })
+    // RocksDB deletes the old file some time after it has stopped counting it.
+    try blockUntil("the space to be reclaimed") {
+      engine.sizeOnDisk < before - 80_000 && !recordFiles(directory.path).isSuperset(of: flushed)
+    }
     #expect(recordFiles(directory.path).intersection(flushed).count == 5)
     #expect(try contents(engine, .records).count == 510)
   }

@@ -285,9 +285,11 @@ struct KeyIndexTests {
 
   @Test("refuses a bulk load that is out of order")
   func bulkLoadOutOfOrder() async {
-    await #expect(processExitsWith: .failure) {
+    let result = await #expect(processExitsWith: .failure, observing: [\.standardErrorContent]) {
       var index = KeyIndex()
       index.bulkLoad(sorted: [makeRecord([2], revision: 1), makeRecord([1], revision: 1)])
     }
+    let errors = String(decoding: result?.standardErrorContent ?? [], as: UTF8.self)
+    #expect(errors.contains("keys of a bulk load out of order"), "\(errors)")
   }
 }

@@ -185,7 +185,7 @@ struct ModelStore {
       return .transaction(succeeded, steps, revision: effective)
     case .compact(let target): return try compact(target.rawValue)
     case .grantLease(let id, let seconds):
-      if seconds > Limits.leaseSeconds { throw .leaseTimeTooLong }
+      if seconds > StoreLimits.leaseSeconds { throw .leaseTimeTooLong }
       if leases[id.rawValue] != nil { throw .leaseExists }
       leases[id.rawValue] = ModelLease(seconds: seconds)
       return .granted(id.rawValue, seconds, revision)

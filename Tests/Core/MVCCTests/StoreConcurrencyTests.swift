@@ -1,14 +1,26 @@
 import Engine
+import Foundation
 import MVCC
 import Primitives
 import Synchronization
+import TestSupport
 import Testing
 
 /// Tells other threads to end.
 private final class StopSign: Sendable {
   private let flag = Atomic(false)
   var isUp: Bool { flag.load(ordering: .acquiring) }
+  /// How many reads have started.
+  let reads = Atomic(0)
   func raise() { flag.store(true, ordering: .releasing) }
+}
+
+/// Runs each job on a new thread. The cooperative pool may have too few threads to run all tasks at once.
+private final class ThreadExecutor: TaskExecutor {
+  func enqueue(_ job: consuming ExecutorJob) {
+    let job = UnownedJob(job)
+    Thread.detachNewThread { job.runSynchronously(on: self.asUnownedTaskExecutor()) }
+  }
 }
 
 @Suite("Readers beside the writer")
@@ -72,6 +84,7 @@ struct StoreConcurrencyTests {
   private static func keepReading(_ store: Store, _ seed: UInt64, _ stop: StopSign) throws {
     var dice = SplitMix64(seed: seed)
     while !stop.isUp {
+      stop.reads.add(1, ordering: .relaxed)
       do throws(StoreError) {
         try read(store, &dice)
       } catch {
@@ -88,20 +101,30 @@ struct StoreConcurrencyTests {
     configuration.compactionSliceVersions = 10
     let store = try Store(engine: MemoryEngine(), configuration: configuration)
     let stop = StopSign()
+    let threads = ThreadExecutor()
     try await withThrowingTaskGroup(of: Void.self) { group in
-      group.addTask { @concurrent in
-        for index in 1...600 as ClosedRange<UInt64> { Self.write(store, index) }
+      group.addTask(executorPreference: threads) { @concurrent in
+        defer { stop.raise() }
+        var reads = 0
+        for index in 1...600 as ClosedRange<UInt64> {
+          Self.write(store, index)
+          guard index.isMultiple(of: 20) else { continue }
+          // Without this a busy machine could run all writes before the first read.
+          try blockUntil("another read") { stop.reads.load(ordering: .relaxed) > reads }
+          reads = stop.reads.load(ordering: .relaxed)
+        }
         store.finishBatch(appliedIndex: LogIndex(601))
-        stop.raise()
       }
-      group.addTask { @concurrent in
+      group.addTask(executorPreference: threads) { @concurrent in
         while !stop.isUp {
           try store.writeToEngine()
           _ = store.compactSlice()
         }
       }
       for seed in 0..<2 as Range<UInt64> {
-        group.addTask { @concurrent in try Self.keepReading(store, seed, stop) }
+        group.addTask(executorPreference: threads) { @concurrent in
+          try Self.keepReading(store, seed, stop)
+        }
       }
       try await group.waitForAll()
     }

@@ -8,7 +8,7 @@ import Testing
 struct StoreDeletionTests {
   /// A store whose deletions owe their tombstones, which come `slice` at a time.
   private static func owing(
-    _ slice: Int = 5, recentBytes: Int = Limits.recentRecordBytes
+    _ slice: Int = 5, recentBytes: Int = StoreLimits.recentRecordBytes
   ) throws -> SteppedStore {
     var configuration = StoreConfiguration()
     configuration.recentRecordBytes = recentBytes
@@ -134,7 +134,7 @@ struct StoreDeletionTests {
     "are left by a reader that has no time for them, and read by one that has",
     arguments: [true, false])
   func longHistory(isInMemory: Bool) throws {
-    let step = try Self.owing(recentBytes: isInMemory ? Limits.recentRecordBytes : 0)
+    let step = try Self.owing(recentBytes: isInMemory ? StoreLimits.recentRecordBytes : 0)
     try Self.fill(step)
     var request = WatchRequest(KeyRange(bytes("a"), end: bytes("zz")))
     request.startRevision = Revision(step.revision + 1)

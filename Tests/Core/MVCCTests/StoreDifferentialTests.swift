@@ -1,11 +1,13 @@
 import Engine
 import MVCC
 import Primitives
+import TestSupport
 import Testing
 
 /// Runs one history through a store and the model, with crashes, and compares everything that can be seen.
 struct Differential {
   let seed: UInt64
+  var replay: String { TestSettings.replay(seed: seed, filter: "StoreDifferentialTests") }
   var engine: any Engine
   /// Takes the engine back to an earlier state and answers what then stands in its place.
   let crash: (inout SplitMix64) throws -> any Engine
@@ -61,7 +63,7 @@ struct Differential {
       store.apply(log[position].command, at: LogIndex(UInt64(position + 1))))
     if seen != log[position].result {
       Issue.record(
-        "seed \(seed), command \(position): \(log[position].command) gave \(seen), not \(log[position].result)"
+        "\(replay): command \(position): \(log[position].command) gave \(seen), not \(log[position].result)"
       )
     }
   }
@@ -74,7 +76,7 @@ struct Differential {
       let seen: SeenResult
       do { seen = SeenResult(try store.range(range)) } catch { seen = .failed(error) }
       if seen != expected {
-        Issue.record("seed \(seed) at \(model.revision): \(range) gave \(seen), not \(expected)")
+        Issue.record("\(replay): at \(model.revision): \(range) gave \(seen), not \(expected)")
       }
       if RangeCursor.isStreamable(range) { try stream(range, expected) }
     }
@@ -101,7 +103,7 @@ struct Differential {
       seen = .failed(error)
     }
     if seen != expected {
-      Issue.record("seed \(seed): in chunks, \(range) gave \(seen), not \(expected)")
+      Issue.record("\(replay): in chunks, \(range) gave \(seen), not \(expected)")
     }
   }
 
@@ -114,7 +116,7 @@ struct Differential {
     let hash = try store.hashKV(at: Revision(target))
     if hash.hash != model.hash(at: target) {
       Issue.record(
-        "seed \(seed): hash at \(target), present \(model.revision), floor \(model.floor)")
+        "\(replay): hash at \(target), present \(model.revision), floor \(model.floor)")
     }
     #expect(hash.compactRevision.rawValue == model.floor)
     #expect(hash.revision.rawValue == model.revision)
@@ -144,12 +146,12 @@ struct Differential {
         let previous = model.versions[record.key]?.last { $0.revision < record.revision }
         let live = previous.flatMap { $0.isTombstone ? nil : $0 }
         if event.previous.map({ SeenRecord($0) }) != live {
-          Issue.record("seed \(seed): \(record.revision) replaced another than \(live as Any)")
+          Issue.record("\(replay): \(record.revision) replaced another than \(live as Any)")
         }
       }
       next = slice.through.next
     }
-    if seen != expected { Issue.record("seed \(seed): history from \(from) differs") }
+    if seen != expected { Issue.record("\(replay): history from \(from) differs") }
   }
 
   private mutating func housekeeping() throws {
@@ -170,8 +172,8 @@ struct Differential {
     while store.compactSlice() {}
     try store.writeToEngine()
     store.checkInvariants()
-    #expect(store.logicalBytes == model.logicalBytes, "seed \(seed)")
-    #expect(store.currentRevision.rawValue == model.revision, "seed \(seed)")
+    #expect(store.logicalBytes == model.logicalBytes, "\(replay)")
+    #expect(store.currentRevision.rawValue == model.revision, "\(replay)")
     #expect(store.compactedRevision.rawValue == max(0, model.floor))
     #expect(store.finishedCompactRevision == store.compactedRevision)
     #expect(store.unwrittenBytes == 0)
@@ -181,14 +183,14 @@ struct Differential {
       stored.append(SeenRecord(record))
       return true
     }
-    if stored != model.history { Issue.record("seed \(seed): the engine holds other versions") }
+    if stored != model.history { Issue.record("\(replay): the engine holds other versions") }
     let leases = model.leases.sorted { $0.key < $1.key }.map { id, lease in
       Lease(id: LeaseID(id), seconds: lease.seconds, remainingSeconds: lease.remaining)
     }
     #expect(store.leases() == leases)
     #expect(try snapshot.leases() == leases)
     for lease in leases {
-      #expect(store.keys(of: lease.id) == model.keys(of: lease.id.rawValue), "seed \(seed)")
+      #expect(store.keys(of: lease.id) == model.keys(of: lease.id.rawValue), "\(replay)")
     }
   }
 
@@ -213,12 +215,13 @@ struct Differential {
 @Suite("A store and a naive model go the same way")
 struct StoreDifferentialTests {
   #if DEBUG
-    static let commands = 400
+    // A replay must run as far as the optimised build did.
+    static let commands = TestSettings.size(TestSettings.seed == nil ? 400 : 2_000, long: 6_000)
   #else
-    static let commands = 6_000
+    static let commands = TestSettings.size(2_000, long: 6_000)
   #endif
 
-  @Test("in memory, with crashes", arguments: 0..<12 as Range<UInt64>)
+  @Test("in memory, with crashes", arguments: TestSettings.seeds(8, long: 24, first: 0))
   func memory(seed: UInt64) throws {
     let engine = MemoryEngine()
     var differential = try Differential(seed: seed, engine: engine) { dice in
@@ -229,7 +232,9 @@ struct StoreDifferentialTests {
     try differential.crashAndReopen()
   }
 
-  @Test("over RocksDB, with closings that flush nothing", arguments: 100..<103 as Range<UInt64>)
+  @Test(
+    "over RocksDB, with closings that flush nothing",
+    arguments: TestSettings.seeds(2, long: 6, first: 100))
   func rocks(seed: UInt64) throws {
     let directory = StoreDirectory()
     var engine = try RocksEngine(directory: directory.path + "/engine")

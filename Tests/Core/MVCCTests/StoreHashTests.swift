@@ -57,9 +57,11 @@ struct StoreHashTests {
     }
   }
 
-  @Test("a store and etcd that were told the same have the same hashes, compacted or not")
+  @Test(
+    "a store and etcd that were told the same have the same hashes, compacted or not",
+    .enabled(if: StorePeer.installation != nil, "KEELSON_PEERS has no etcd: run `make test`"))
   func peer() throws {
-    guard let peer = StorePeer() else { return }
+    let peer = try StorePeer()
     var pair = Pair(store: try Store(engine: MemoryEngine()), peer: peer)
     try pair.compare()
     var dice = SplitMix64(seed: 7)

@@ -80,9 +80,9 @@ struct StoreWriteTests {
   @Test("grants are refused for too long a time first, then for a lease that exists")
   func grants() throws {
     let step = try SteppedStore()
-    try step.apply(.grantLease(LeaseID(7), seconds: Limits.leaseSeconds))
+    try step.apply(.grantLease(LeaseID(7), seconds: StoreLimits.leaseSeconds))
     #expect(throws: StoreError.leaseTimeTooLong) {
-      try step.apply(.grantLease(LeaseID(7), seconds: Limits.leaseSeconds + 1))
+      try step.apply(.grantLease(LeaseID(7), seconds: StoreLimits.leaseSeconds + 1))
     }
     #expect(throws: StoreError.leaseExists) {
       try step.apply(.grantLease(LeaseID(7), seconds: 1))

@@ -239,7 +239,7 @@ struct StoredValuesTests {
     let expected = (0..<Self.keyCount).map { Bytes(Self.value($0).utf8) }
     DispatchQueue.concurrentPerform(iterations: 8) { thread in
       if thread == 0 {
-        try? step.store.loadValues()
+        #expect(throws: Never.self) { try step.store.loadValues() }
         return
       }
       for number in 0..<Self.keyCount {
@@ -247,10 +247,10 @@ struct StoredValuesTests {
           _ = step.store.evictValues()
           continue
         }
-        let known = expected[(number * thread) % Self.keyCount]
-        let read = SteppedStore.range("key/\((number * thread) % Self.keyCount)")
-        guard let record = try? step.store.range(read).records.first else { continue }
-        if record.value != known { Issue.record("another value of \(read)") }
+        let key = (number * thread) % Self.keyCount
+        let found = try? step.store.range(SteppedStore.range("key/\(key)")).records.map(\.value)
+        // Every tenth key was deleted.
+        #expect(found == (key.isMultiple(of: 10) ? [] : [expected[key]]), "key/\(key)")
       }
     }
     try expectAll(step)

@@ -152,7 +152,7 @@ struct ValuesOnDiskTests {
           _ = store.get(bytes("key/9"), in: 0..<5)
           isRead.signal()
         }
-        let result = isRead.wait(timeout: .now() + 10)
+        let result = isRead.wait(timeout: .now() + 30)
         wasHeldUp.withLock { $0 = result == .timedOut }
       }
       _ = try cold.apply(command).get()

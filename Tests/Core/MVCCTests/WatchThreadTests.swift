@@ -23,8 +23,9 @@ import Testing
     let complaints = Mutex<[String]>([])
     let delivered = Mutex(0)
     let toRead = Mutex<[WatchStream]>([])
+    let readerWork = DispatchSemaphore(value: 0)
     let clientCount = 3
-    let hasBegun = WatchClient.Counter()
+    let hasBegun = DispatchSemaphore(value: 0)
 
     @Sendable func hasAll(_ client: WatchClient) -> Bool {
       client.watches.values.allSatisfy {
@@ -34,7 +35,7 @@ import Testing
 
     Thread.detachNewThread {
       var random = WatchRandom(seed: 1)
-      while hasBegun.value.load(ordering: .acquiring) < clientCount { usleep(100) }
+      for _ in 0..<clientCount { hasBegun.wait() }
       for number in 0..<2500 {
         let place = Int.random(in: 0..<20, using: &random)
         let keys = WatchRandomTests.keys[place..<place + Int.random(in: 1...4, using: &random)]
@@ -51,12 +52,12 @@ import Testing
     }
     Thread.detachNewThread {
       while isOver.value.load(ordering: .acquiring) < clientCount {
+        readerWork.wait()
         let streams = toRead.withLock { list in
           defer { list = [] }
           return list
         }
         for stream in streams { stream.readHistory() }
-        if streams.isEmpty { usleep(100) }
       }
       finished.signal()
     }
@@ -67,7 +68,7 @@ import Testing
         for key in WatchRandomTests.keys.prefix(4) {
           _ = client.create(WatchRequest(KeyRange(key)))
         }
-        hasBegun.value.add(1, ordering: .acquiringAndReleasing)
+        hasBegun.signal()
         let deadline = Date(timeIntervalSinceNow: 30)
         while Date() < deadline {
           let isWriting = isWritten.value.load(ordering: .acquiring) == 0
@@ -86,6 +87,7 @@ import Testing
           if client.wantsHistory {
             client.wantsHistory = false
             toRead.withLock { $0.append(client.stream) }
+            readerWork.signal()
           }
           if isDrained {
             let statistics = client.stream.statistics
@@ -94,6 +96,7 @@ import Testing
             if !isWriting, isQuiet, hasAll(client) { break }
             usleep(50)
           } else if place == 2 {
+            // This client is slow, so that it falls behind.
             usleep(500)
           }
         }
@@ -102,6 +105,7 @@ import Testing
         delivered.withLock { $0 += client.outputs }
         client.stream.close()
         isOver.value.add(1, ordering: .acquiringAndReleasing)
+        readerWork.signal()
         finished.signal()
       }
     }

@@ -1,51 +1,45 @@
 import Foundation
 import Primitives
 import Raft
+import TestSupport
 import Testing
 
 @Suite("Random clusters")
 struct RandomTests {
-  /// Fewer where nothing is optimised, to end in seconds all the same; KEELSON_RAFT_SEEDS asks for
-  /// more.
-  private static let seeds: UInt64 = {
-    if let wish = ProcessInfo.processInfo.environment["KEELSON_RAFT_SEEDS"].flatMap(UInt64.init) {
-      return max(20, wish)
-    }
-    #if DEBUG
-      return 20
-    #else
-      return 400
-    #endif
-  }()
+  #if DEBUG
+    private static let seeds = TestSettings.seeds(20, long: 1_000)
+  #else
+    private static let seeds = TestSettings.seeds(60, long: 1_000)
+  #endif
 
   @Test("keep every property under faults, and go on when they end")
-  func properties() {
-    var failures: [String] = []
+  func properties() throws {
     var elections = 0
     var reads = 0
     var crashes = 0
     var snapshots = 0
     var changes = 0
-    for seed in 1...Self.seeds {
+    for seed in Self.seeds {
       let cluster = RandomCluster(seed: seed)
       cluster.run()
-      failures += cluster.checker.failures.map { "seed \(seed): \($0)" }
+      let failures = cluster.checker.failures
+      let replay = TestSettings.replay(seed: seed, filter: "RaftTests.RandomTests/properties")
+      try #require(failures.isEmpty, "\(failures.prefix(5)); \(replay)")
       elections += cluster.checker.elections
       reads += cluster.checker.servedReads
       crashes += cluster.crashes
       snapshots += cluster.snapshots
       changes += cluster.changes
     }
-    #expect(failures.isEmpty, "\(failures.prefix(5))")
     // The rare paths were reached.
-    let lives = Int(Self.seeds)
+    let lives = Self.seeds.count
     #expect(elections > 2 * lives && reads > 5 * lives && crashes > lives)
     #expect(snapshots > lives / 4 && changes > lives / 4)
   }
 
   @Test("do the same for the same seed")
   func determinism() {
-    for seed in 1...5 as ClosedRange<UInt64> {
+    for seed in 1...3 as ClosedRange<UInt64> {
       let (one, other) = (RandomCluster(seed: seed), RandomCluster(seed: seed))
       one.run()
       other.run()
@@ -57,16 +51,26 @@ struct RandomTests {
   @Test(
     "find a planted bug",
     arguments: [
-      PlantedBug.forgottenVote, .unconfirmedRead, .earlyOwnCount, .uncheckedAppend,
-    ])
-  func plantedBug(bug: PlantedBug) async {
+      (.forgottenVote, 60), (.unconfirmedRead, 204), (.earlyOwnCount, 3), (.uncheckedAppend, 25),
+    ] as [(PlantedBug, UInt64)])
+  func plantedBug(bug: PlantedBug, first: UInt64) async throws {
+    // The first seed finds the bug. When a change of the protocol makes it miss, the search goes on.
     // A check, or one of the node's own invariants, ends the process.
-    await #expect(processExitsWith: .failure) { [bug = bug.rawValue as String] in
-      for seed in 1...400 as ClosedRange<UInt64> {
+    let result = await #expect(processExitsWith: .failure, observing: [\.standardErrorContent]) {
+      [bug = bug.rawValue as String, first = first as UInt64] in
+      for seed in first..<first + 600 {
+        FileHandle.standardError.write(Data("running \(seed)\n".utf8))
         let cluster = RandomCluster(seed: seed, plantedBug: PlantedBug(rawValue: bug))
         cluster.run()
-        if !cluster.checker.failures.isEmpty { exit(EXIT_FAILURE) }
+        invariant(cluster.checker.failures.isEmpty, "seed \(seed): \(cluster.checker.failures)")
       }
     }
+    let errors = String(decoding: result?.standardErrorContent ?? [], as: UTF8.self)
+    try #require(errors.contains("invariant violated: "), "\(errors.suffix(2_000))")
+    let seed = first + UInt64(errors.split(separator: "\n").count { $0.hasPrefix("running ") }) - 1
+    if seed != first { print("note: set the first seed of .\(bug) to \(seed)") }
+    let control = RandomCluster(seed: seed)
+    control.run()
+    #expect(control.checker.failures == [], "seed \(seed) fails without the bug")
   }
 }

@@ -50,11 +50,14 @@ struct ScenarioTests {
     ])
   func plantedBug(name: String, bug: PlantedBug) async {
     // The node's own invariants may end the process first.
-    await #expect(processExitsWith: .failure) { [name, bug = bug.rawValue as String] in
+    let result = await #expect(processExitsWith: .failure, observing: [\.standardErrorContent]) {
+      [name, bug = bug.rawValue as String] in
       let file = ScenarioFiles.folder.appendingPathComponent(name)
       var scenario = Scenario(plantedBug: PlantedBug(rawValue: bug))
       _ = scenario.run(try String(contentsOf: file, encoding: .utf8))
-      if !scenario.failures.isEmpty { exit(EXIT_FAILURE) }
+      invariant(scenario.failures.isEmpty, "\(scenario.failures)")
     }
+    let errors = String(decoding: result?.standardErrorContent ?? [], as: UTF8.self)
+    #expect(errors.contains("invariant violated: "), "\(errors)")
   }
 }

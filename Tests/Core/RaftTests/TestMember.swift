@@ -182,9 +182,9 @@ final class TestMember {
     case .refuseReads(let reads): for read in reads { refused(read) }
     // No member here is damaged.
     case .memberLostState, .superseded: break
-    case .lostOwnState(let loss): fatalError("\(id) has lost its memory: \(loss)")
+    case .lostOwnState(let loss): invariant(false, "\(id) has lost its memory: \(loss)")
     case .contradiction(let other, let index):
-      fatalError("\(id) and \(other) contradict each other at \(index)")
+      invariant(false, "\(id) and \(other) contradict each other at \(index)")
     }
   }
 

@@ -4,6 +4,7 @@ import MVCC
 import Primitives
 import Raft
 import Simulation
+import TestSupport
 import Testing
 
 @testable import ReplicaCore
@@ -195,7 +196,8 @@ struct CommandCodecTests {
   @Test("survives any bytes: what it reads, it writes the same meaning of")
   func mutation() {
     let generator = CommandGenerator(entropy: SeededEntropy(seed: 3))
-    for _ in 0..<20_000 {
+    var decoded = 0
+    for _ in 0..<TestSettings.size(5_000, long: 20_000) {
       var encoded = generator.command().encoded(by: generator.author())
       for _ in 0...generator.below(4) where !encoded.isEmpty {
         switch generator.below(4) {
@@ -207,7 +209,9 @@ struct CommandCodecTests {
       }
       guard let command = try? Command.decode(encoded) else { continue }
       #expect((try? Command.decode(command.encoded())) == command)
+      decoded += 1
     }
+    #expect(decoded > 100)
   }
 
   @Test("an entry that names nobody is written as before there were users")
@@ -223,7 +227,7 @@ struct CommandCodecTests {
   @Test("refuses transactions that are nested deeper than requests may be")
   func depth() {
     var transaction = TransactionOperation()
-    for _ in 0...Limits.transactionDepth {
+    for _ in 0...ReplicaLimits.transactionDepth {
       var outer = TransactionOperation()
       outer.success = [.transaction(transaction)]
       transaction = outer

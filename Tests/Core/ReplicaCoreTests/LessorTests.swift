@@ -180,11 +180,12 @@ struct LessorTests {
   @Test("takes a lease of any length")
   func extremes() {
     var clock = Lessor(checkpointInterval: .seconds(300))
-    clock.start(LeaseID(1), grantedSeconds: Limits.leaseSeconds, remainder: 0, now: second(1))
+    clock.start(LeaseID(1), grantedSeconds: StoreLimits.leaseSeconds, remainder: 0, now: second(1))
     clock.start(LeaseID(2), grantedSeconds: .max, remainder: 0, now: second(1))
     clock.start(LeaseID(3), grantedSeconds: 0, remainder: 0, now: second(1))
     #expect(clock.takeDue(now: second(2)).expired == [LeaseID(3)])
     #expect(
-      clock.timeToLive(LeaseID(1), now: second(2))?.remainingSeconds == Limits.leaseSeconds - 1)
+      clock.timeToLive(LeaseID(1), now: second(2))?.remainingSeconds == StoreLimits.leaseSeconds - 1
+    )
   }
 }

@@ -81,7 +81,7 @@ struct RepairTests {
     #expect(state.change(.add(again)) == .invalidMembership)
     #expect(try ClusterState.decode(state.encoded()) == state)
     // Of very many, the latest.
-    let others = (10..<10 + UInt64(Limits.removedMembers)).map { MemberID($0) }
+    let others = (10..<10 + UInt64(ReplicaLimits.removedMembers)).map { MemberID($0) }
     state.noteRemoved(others)
     #expect(state.removed == others)
   }

@@ -3,15 +3,16 @@ import MVCC
 import Primitives
 import ReplicaCore
 import Simulation
+import TestSupport
 import Testing
 
 @Suite("A replica on a bad disk")
 struct SimulationTests {
   /// Fewer where nothing is optimised, to end in seconds all the same.
   #if DEBUG
-    private static let lives: UInt64 = 80
+    private static let seeds = TestSettings.seeds(40, long: 2_000)
   #else
-    private static let lives: UInt64 = 2_000
+    private static let seeds = TestSettings.seeds(200, long: 4_000)
   #endif
 
   /// A whole life: acts, faults, crashes and stops, as the seed has it.
@@ -40,16 +41,17 @@ struct SimulationTests {
   }
 
   @Test("loses nothing that was acknowledged, whatever the power and the disk do")
-  func crashes() {
-    var failures: [String] = []
+  func crashes() throws {
     var answers = 0
-    for seed in 1...Self.lives {
+    for seed in Self.seeds {
       let world = live(seed: seed)
       answers += world.answers
-      failures += world.failures
+      let replay = TestSettings.replay(
+        seed: seed, filter: "ReplicaCoreTests.SimulationTests/crashes")
+      try #require(world.failures.isEmpty, "\(world.failures.prefix(5)); \(replay)")
     }
-    #expect(failures.isEmpty, "\(failures.prefix(5))")
-    #expect(answers > 70 * Int(Self.lives))
+    // A few seeds of a replay may lie below the average.
+    if TestSettings.seed == nil || TestSettings.isLong { #expect(answers > 70 * Self.seeds.count) }
   }
 
   @Test("is checked by lives that notice a log cut too early")
@@ -70,14 +72,14 @@ struct SimulationTests {
 
   @Test("does the same for the same seed")
   func determinism() {
-    for seed in 1...40 as ClosedRange<UInt64> {
+    for seed in 1...TestSettings.size(10, long: 40) as ClosedRange<UInt64> {
       #expect(live(seed: seed).trace == live(seed: seed).trace, "seed \(seed)")
     }
   }
 
   @Test("keeps what is acknowledged when a disk fills up, and goes on when there is room again")
   func fullDisk() {
-    for seed in 1...100 as ClosedRange<UInt64> {
+    for seed in 1...TestSettings.size(25, long: 100) as ClosedRange<UInt64> {
       let world = World(seed: seed)
       world.flushesComplete = false
       world.start()

@@ -48,6 +48,7 @@ struct SlowEngineTests {
     let scene = try Scene(seed: 1)
     let (slow, leader) = (try #require(scene.slow.replica), try #require(scene.leader.replica))
     #expect(slow.hasWaitingEntries && slow.store.unwrittenBytes < 20_000)
+    #expect(!leader.followers.isEmpty)
     #expect(leader.followers.allSatisfy { $0.matchIndex == leader.logTerms.lastIndex })
     for _ in 0..<50 where slow.hasWaitingEntries {
       try slow.store.writeToEngine()

@@ -1,6 +1,7 @@
 import Environment
 import Primitives
 import Simulation
+import TestSupport
 import Testing
 
 @testable import WriteAheadLog
@@ -100,10 +101,9 @@ struct CrashTests {
   @Test("whenever the power goes, the log holds all that was acknowledged and nothing else")
   func powerLoss() throws {
     var cuts: UInt64 = 0
-    let wanted = environmentNumber("KEELSON_SEED")
-    let count = environmentNumber("KEELSON_SEEDS") ?? 120
-    for seed in wanted.map({ $0...$0 }) ?? 0...count {
-      let replay = "replay: KEELSON_SEED=\(seed) swift test --filter powerLoss"
+    let seeds = TestSettings.seeds(120, long: 2_000)
+    for seed in seeds {
+      let replay = TestSettings.replay(seed: seed, filter: "CrashTests/powerLoss")
       var run = try CrashRun(seed: seed)
       for round in 0..<5 as Range<UInt64> {
         run.fixture.disk.inject(
@@ -118,7 +118,7 @@ struct CrashTests {
       cuts += UInt64(run.cuts)
     }
     // The rare path is reached.
-    if wanted == nil { #expect(cuts > count / 10) }
+    #expect(cuts > UInt64(seeds.count / 10))
   }
 
   @Test("is checked by crashes that notice a mark that is written too early")

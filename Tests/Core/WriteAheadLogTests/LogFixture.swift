@@ -1,5 +1,4 @@
 import Environment
-import Glibc
 import Primitives
 import Simulation
 import Testing
@@ -61,12 +60,6 @@ func allEntries(_ log: WriteAheadLog, maxBytes: Int = 100) throws(LogError) -> [
     if some.isEmpty { break }
   }
   return entries
-}
-
-/// A number in the process's environment, or nil.
-func environmentNumber(_ name: String) -> UInt64? {
-  guard let text = getenv(name) else { return nil }
-  return UInt64(String(cString: text))
 }
 
 /// The error that a call throws, or nil.

@@ -4,11 +4,8 @@ import Testing
 
 @testable import keelsonctl
 
-/// Drives every parser with mutated inputs for a bounded time, each in a process of its own: an input that
-/// ends the process fails the test, and the test says how to repeat just that input.
-///
-/// `KEELSON_FUZZ_SECONDS` is the time for each parser (2); `KEELSON_FUZZ_SEED` starts elsewhere (1);
-/// `KEELSON_FUZZ_INPUT` runs the input of that number alone.
+/// Drives every parser with a fixed number of mutated inputs, each parser in a process of its own. An input
+/// that ends the process fails the test, which then prints how to replay the run.
 @Suite("Parsers take any bytes", .serialized)
 struct FuzzTests {
   @Test("and return", arguments: FuzzEntry.allCases)
@@ -19,7 +16,8 @@ struct FuzzTests {
       [name = name as String, path = path as String] in
       guard let entry = FuzzEntry(rawValue: name) else { fatalError("no entry \(name)") }
       let progress = Progress(path)
-      FuzzRun(corpus: entry.seeds).run(progress) { entry.run($0) }
+      let cost = entry == .gateway || entry == .expression ? 4 : 1
+      FuzzRun(corpus: entry.seeds, cost: cost).run(progress) { entry.run($0) }
     }
     Progress.report(path, test: "FuzzTests/entry", hasFailed: result == nil)
   }
@@ -33,7 +31,9 @@ struct FuzzTests {
         "c(\"\\x64\") < \"9\"\nver(`k`) != \"0\"\n\nget k --prefix --limit 5\n\ndel a b --prev-kv\n\n",
         "create(\"\\u00e9\") = \"-1\"\n\nput 'single \"quoted\"' v --prev-kv\nget -- --x\n\nget \"\"\n\n",
       ]
-      FuzzRun(corpus: texts.map { Bytes($0.utf8) }).run(Progress(path)) { fuzzTransactionText($0) }
+      FuzzRun(corpus: texts.map { Bytes($0.utf8) }, cost: 20).run(Progress(path)) {
+        fuzzTransactionText($0)
+      }
     }
     Progress.report(path, test: "FuzzTests/transactionText", hasFailed: result == nil)
   }

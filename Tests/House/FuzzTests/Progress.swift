@@ -1,4 +1,5 @@
 import Glibc
+import TestSupport
 import Testing
 
 /// The number of the input under way, in a file that outlives the process.
@@ -27,19 +28,18 @@ struct Progress {
     return path
   }
 
-  /// Prints how far a run came and removes its files; after a failure also what its process said.
+  /// Removes a run's files. After a failure it records the last input and the process's error output.
   static func report(_ path: String, test: String, hasFailed: Bool) {
-    let seed = FuzzSettings.seed
+    let seed = FuzzRun.seed
     let number = contents(path, last: 8).reversed().reduce(0 as UInt64) { $0 << 8 | UInt64($1) }
     let words = String(decoding: contents(wordsPath(path), last: 4_000), as: UTF8.self)
     unlink(path)
     unlink(wordsPath(path))
-    print("fuzz: \(path): seed \(seed), last input \(number)")
     guard hasFailed else { return }
     Issue.record(
       """
-      Input \(number) of seed \(seed) ended the process. Again:
-      KEELSON_FUZZ_SEED=\(seed) KEELSON_FUZZ_INPUT=\(number) swift test --filter \(test)
+      Input \(number) of seed \(seed) ended the process;
+      \(TestSettings.replay(seed: seed, filter: test))
       \(words)
       """)
   }

@@ -2,40 +2,65 @@ import Environment
 import Foundation
 import Primitives
 import Storage
+import Synchronization
+import TestSupport
 import Testing
 
 @testable import keelson_simulator
 
 @Suite("The simulator")
 struct KeelsonSimulatorTests {
-  /// Clusters of 10 simulated seconds each. Where nothing is optimised, fewer must do.
-  private static let seconds = 10
-  private static let fixedSeeds: ClosedRange<UInt64> = {
-    #if DEBUG
-      1...2
-    #else
-      1...56
-    #endif
-  }()
-  private static let randomSeeds = (fixedSeeds.count + 3) / 4
+  #if DEBUG
+    private static let isOptimized = false
+  #else
+    private static let isOptimized = true
+  #endif
 
-  @Test("finds nothing in a fixed set of clusters, which take every rare path, nor in random ones")
-  func seeds() {
+  /// Simulates one cluster, in which no check may fail.
+  @discardableResult
+  private static func simulate(seed: UInt64, seconds: Int = 10) throws -> Report {
+    let cluster = SimulatedCluster(seed: seed)
+    let report = cluster.run(seconds: seconds)
+    try #require(
+      cluster.violation == nil, "replay with: keelson-simulator --seed \(seed) --seconds \(seconds)"
+    )
+    return report
+  }
+
+  @Test("finds no violation in consecutive seeds")
+  func seeds() throws {
     var total = Report()
-    let first = UInt64(Date().timeIntervalSince1970)
-    for seed in Array(Self.fixedSeeds) + (0..<Self.randomSeeds).map({ first + UInt64($0) }) {
-      let cluster = SimulatedCluster(seed: seed)
-      total.add(cluster.run(seconds: Self.seconds))
-      if let violation = cluster.violation {
-        Issue.record(
-          "\(violation); replay with: keelson-simulator --seed \(seed) --seconds \(Self.seconds)")
-        return
+    let seeds = TestSettings.seeds(Self.isOptimized ? 8 : 2, long: 300)
+    for seed in seeds {
+      // An invariant ends the process, so the command has to be printed beforehand.
+      if TestSettings.seed != nil {
+        let replay = TestSettings.replay(seed: seed, filter: "KeelsonSimulatorTests/seeds")
+        FileHandle.standardError.write(Data("simulating seed \(seed); \(replay)\n".utf8))
       }
+      total.add(try Self.simulate(seed: seed))
     }
-    #expect(total.operations > 1_000 && total.faults > 50 && total.comparisons > 10_000)
-    #if !DEBUG
-      #expect(total.missingMarks.isEmpty, "never: \(total.missingMarks.map(\.rawValue))")
-    #endif
+    // The few seeds of a replay may be quiet ones.
+    if TestSettings.seed == nil || TestSettings.isLong {
+      #expect(total.operations > 1_000 && total.faults > 50 && total.comparisons > 10_000)
+    }
+  }
+
+  /// Seeds that together take every rare path. `keelson-simulator --seed N --seconds 10` lists the paths of one.
+  private static let rarePathSeeds: [UInt64] = [11, 17, 19, 22, 23, 27, 39]
+
+  @Test(
+    "takes every rare path",
+    .enabled(if: KeelsonSimulatorTests.isOptimized, "too slow in a debug build: run `make test`"))
+  func rarePaths() throws {
+    var total = Report()
+    for seed in Self.rarePathSeeds { total.add(try Self.simulate(seed: seed)) }
+    // A change of the protocol changes what each seed does. Further seeds then make up for the listed ones.
+    for seed in 1...150 as ClosedRange<UInt64> where !total.missingMarks.isEmpty {
+      let missing = total.missingMarks.count
+      total.add(try Self.simulate(seed: seed))
+      if total.missingMarks.count < missing { print("note: add \(seed) to rarePathSeeds") }
+    }
+    #expect(total.missingMarks.isEmpty, "never: \(total.missingMarks.map(\.rawValue))")
   }
 
   /// The founder of a cluster that began with one member gave another one its first entry, which does not say who began
@@ -50,10 +75,8 @@ struct KeelsonSimulatorTests {
       (32, 20), (18_944, 10), (2_212_900_249, 10), (2_212_319_368, 10), (2_223_010_104, 10),
       (13_543, 10),
     ] as [(UInt64, Int)])
-  func found(seed: UInt64, seconds: Int) {
-    let cluster = SimulatedCluster(seed: seed)
-    _ = cluster.run(seconds: seconds)
-    #expect(cluster.violation == nil)
+  func found(seed: UInt64, seconds: Int) throws {
+    try Self.simulate(seed: seed, seconds: seconds)
   }
 
   @Test("has a member whose disk was set back begin anew, and get its vote again")
@@ -80,51 +103,55 @@ struct KeelsonSimulatorTests {
   @Test("does the same for the same seed")
   func determinism() {
     let reports = (0..<2).map { _ in SimulatedCluster(seed: 3).run(seconds: 5) }
-    #expect(reports[0].steps == reports[1].steps)
+    #expect(reports[0].steps == reports[1].steps && reports[0].operations > 0)
     #expect(reports[0].operations == reports[1].operations)
     #expect(reports[0].events == reports[1].events)
     #expect(reports[0].comparisons == reports[1].comparisons)
   }
 
-  /// Where nothing is optimised, only those that are found within a few clusters.
-  private static let bounded: [PlantedBug] = {
-    #if DEBUG
-      SimulatorPlants.all.filter {
-        ![
-          .oldTermCommit, .unconfirmedRead, .forgottenVote, .hastyDeparture, .newDiskVoter,
-          .unnotedRemainder,
-        ].contains($0)
-      }
-    #else
-      SimulatorPlants.all
-    #endif
-  }()
-
-  /// Where the search for a fault begins, and how many clusters it may take. It begins a little before the first
-  /// one that finds the fault at present, so that it ends soon.
-  private static func search(for bug: PlantedBug) -> (first: UInt64, seeds: UInt64) {
+  /// A seed that finds the bug. When a change of the protocol makes it miss, the test searches on from there and prints
+  /// the new one.
+  private static func seed(for bug: PlantedBug) -> UInt64 {
     switch bug {
-    case .oldTermCommit: (3, 600)
-    case .forgottenVote: (97, 400)
-    case .unconfirmedRead: (154, 400)
-    case .hastyDeparture: (37, 400)
-    case .newDiskVoter: (3, 400)
-    case .unnotedRemainder: (66, 400)
-    case .saltlessLog: (21, 400)
-    default: (1, 40)
+    case .oldLeaseClock, .newDiskVoter, .trustedHeader: 4
+    case .hastyDeparture, .saltlessLog: 39
+    case .oldTermCommit: 60
+    case .unnotedRemainder: 68
+    case .forgottenVote: 99
+    case .unconfirmedRead: 321
+    default: 1
     }
   }
 
-  @Test("finds every fault that is planted", arguments: bounded)
-  func plants(bug: PlantedBug) async {
-    // A check, or one of the program's invariants, ends the process.
-    await #expect(processExitsWith: .failure) { [bug = bug.rawValue as String] in
-      let (first, seeds) = PlantedBug(rawValue: bug).map { Self.search(for: $0) } ?? (1, 1)
+  /// A debug build is too slow for the bugs that few seeds find.
+  private static let plantedBugs = SimulatorPlants.all.filter {
+    KeelsonSimulatorTests.isOptimized || KeelsonSimulatorTests.seed(for: $0) == 1
+  }
+
+  /// The seeds that some case of `plants` runs without a bug.
+  private static let controlSeeds = Mutex<Set<UInt64>>([])
+
+  @Test("finds every planted bug, with a seed that passes without it", arguments: plantedBugs)
+  func plants(bug: PlantedBug) async throws {
+    let first = Self.seed(for: bug)
+    // An invariant of the product may end the process before a check of the simulator fails.
+    let result = try await #require(processExitsWith: .failure, observing: [\.standardErrorContent])
+    {
+      [name = bug.rawValue as String, first = first as UInt64] in
       let options = try Options([
-        "--plant", bug, "--seed", "\(first)", "--seeds", "\(seeds)", "--seconds", "20",
+        "--plant", name, "--seed", "\(first)", "--seeds", "600", "--seconds", "20",
       ])
-      let status = KeelsonSimulator.run(options)
-      exit(status == 1 ? 1 : 0)
+      exit(KeelsonSimulator.run(options))
+    }
+    let errors = String(decoding: result.standardErrorContent, as: UTF8.self)
+    let runs = errors.split(separator: "\n").count { $0.hasPrefix("running: ") }
+    try #require(runs > 0, "\(errors)")
+    let seed = first + UInt64(runs - 1)
+    let isViolation = result.exitStatus == .exitCode(1) && errors.contains("\nseed \(seed): ")
+    try #require(isViolation || errors.contains("invariant violated: "), "\(errors.suffix(2_000))")
+    if seed != first { print("note: set seed(for: .\(bug)) to \(seed)") }
+    if Self.controlSeeds.withLock({ $0.insert(seed).inserted }) {
+      try Self.simulate(seed: seed, seconds: 20)
     }
   }
 

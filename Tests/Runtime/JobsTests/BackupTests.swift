@@ -5,6 +5,7 @@ import Primitives
 import ReplicaCore
 import SnapshotFile
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Jobs
@@ -34,9 +35,13 @@ struct BackupTests {
     let job = BackupJob(settings, of: member) { notices.add($0) }
     try job.start()
     job.noteServerReady()
-    for _ in 0..<3_000 {
-      if isDone(job.record.current) { break }
-      try await Task.sleep(for: .milliseconds(10))
+    do {
+      try await waitUntil("the backups: \(job.record.current), \(notices.all)") {
+        isDone(job.record.current)
+      }
+    } catch {
+      job.stop()
+      throw error
     }
     job.stop()
     let state = job.record.current

@@ -4,6 +4,7 @@ import Member
 import Primitives
 import Raft
 import ReplicaCore
+import TestSupport
 import Testing
 
 @Suite("A cluster of members", .timeLimit(.minutes(3)))
@@ -55,7 +56,8 @@ struct ClusterMemberTests {
 
   @Test("goes on when its leader is gone, and the leader comes back as a follower")
   func leaderLoss() async throws {
-    let cluster = try TestCluster(["a", "b", "c"])
+    // A read at the old leader has to time out.
+    let cluster = try TestCluster(["a", "b", "c"]) { $0.patience = .milliseconds(700) }
     defer { cluster.stopAll() }
     let leader = try await cluster.leader()
     let name = cluster.name(leader)

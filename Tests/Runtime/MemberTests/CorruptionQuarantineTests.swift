@@ -2,19 +2,20 @@ import MVCC
 import Member
 import Primitives
 import ReplicaCore
+import TestSupport
 import Testing
 
 @Suite("A member in doubt", .timeLimit(.minutes(3)))
 struct CorruptionQuarantineTests {
   @Test("has a member that was accused for a moment compare its history all the same")
   func shortAccusation() async throws {
-    let cluster = try TestCluster(["a", "b", "c"])
+    let cluster = try TestCluster(["a", "b", "c"]) { $0.patience = .milliseconds(700) }
     defer { cluster.stopAll() }
     for number in 0..<20 { try await cluster["a"].putEventually("k\(number)", "value") }
     try await cluster.converge()
     let damaged = try #require(try await cluster.followers().first)
     try damaged.lose(SubRevision(main: Revision(11), sub: 0))
-    // What it would have waited for at its start is over by then.
+    // The deadline of the comparison at its start must have passed.
     try await Task.sleep(for: damaged.configuration.requestTimeout)
     let leader = try await cluster.leader()
     for action in [AlarmAction.activate, .deactivate] {

@@ -3,6 +3,7 @@ import Environment
 import Primitives
 import ReplicaCore
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Member

@@ -1,3 +1,4 @@
+import Dispatch
 import Environment
 import Glibc
 import MVCC
@@ -5,6 +6,7 @@ import Primitives
 import Raft
 import ReplicaCore
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Member
@@ -14,16 +16,18 @@ private final class Answer: Sendable {
   let thread = Mutex<pthread_t?>(nil)
   let error = Mutex<ProposalError?>(nil)
   let count = Atomic<Int>(0)
+  private let arrival = DispatchSemaphore(value: 0)
 
   func note(_ result: Result<CommandResult, ProposalError>) {
     thread.withLock { $0 = pthread_self() }
     if case .failure(let failure) = result { error.withLock { $0 = failure } }
     count.add(1, ordering: .releasing)
+    arrival.signal()
   }
 
   /// Waits for it, without leaving the thread.
   func wait() {
-    while count.load(ordering: .acquiring) == 0 { usleep(100) }
+    if count.load(ordering: .acquiring) == 0 { arrival.wait() }
   }
 }
 
@@ -84,9 +88,9 @@ struct InlineTurnTests {
     defer { member.stop() }
     #expect(member.settle())
     member.proposeHere(.store(.grantLease(LeaseID(7), seconds: 2))).wait()
-    for _ in 0..<3_000 where !member.store.leases().isEmpty { usleep(10_000) }
-    #expect(member.store.leases().isEmpty)
-    #expect(member.statistics.expiredLeases == 1)
+    try blockUntil("the lease to expire") {
+      member.store.leases().isEmpty && member.statistics.expiredLeases == 1
+    }
   }
 
   @Test("many threads that would all have their turns are answered once each, to the end")

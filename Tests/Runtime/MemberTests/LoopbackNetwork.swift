@@ -3,6 +3,7 @@ import Primitives
 import Raft
 import ReplicaCore
 import Synchronization
+import TestSupport
 
 /// Members of one process that reach each other by calls, with connections that can be cut.
 final class LoopbackNetwork: Sendable {
@@ -97,7 +98,9 @@ private final class LoopbackLink: PeerMessenger {
       do {
         let sink = try peerHandler.receiveSnapshot(from: member, metadata: metadata)
         network.noteStateBegun()
-        while network.holdsStates { try await Task.sleep(for: .milliseconds(5)) }
+        try await waitUntil("the test to release the snapshot", seconds: 180) {
+          !network.holdsStates
+        }
         while let chunk = try next() { try sink.append(chunk) }
         try sink.finish()
         network.noteState()

@@ -4,6 +4,7 @@ import Member
 import Primitives
 import ReplicaCore
 import Synchronization
+import TestSupport
 import Testing
 
 extension Member {
@@ -151,7 +152,9 @@ struct MemberTests {
     let granted = await member.carryOut(.store(.grantLease(LeaseID(7), seconds: 600)))
     #expect(granted.isSuccess)
     #expect(await member.put("leased", "x", lease: LeaseID(7)).isSuccess)
-    try await Task.sleep(for: .milliseconds(1_200))
+    try await waitUntil("a whole second of the lease to pass") {
+      try await member.timeToLive(LeaseID(7)).get().remainingSeconds <= 598
+    }
     member.stop()
 
     member = try start()
@@ -186,7 +189,7 @@ struct MemberTests {
     try await eventually("the end of the lease") { member.store.leases().isEmpty ? true : nil }
     #expect(try member.value("a") == nil)
     #expect(member.store.currentRevision == last.revision.next)
-    #expect(member.statistics.expiredLeases == 1)
+    try await waitUntil("the expiry to be counted") { member.statistics.expiredLeases == 1 }
     #expect(await member.timeToLive(LeaseID(7)).error == .store(.leaseNotFound))
   }
 

@@ -2,6 +2,7 @@ import Member
 import Primitives
 import Raft
 import ReplicaCore
+import TestSupport
 import Testing
 
 @Suite("A cluster whose members change", .timeLimit(.minutes(3)))

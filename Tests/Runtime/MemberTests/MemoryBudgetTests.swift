@@ -2,6 +2,7 @@ import MVCC
 import Member
 import Primitives
 import ReplicaCore
+import TestSupport
 import Testing
 
 @Suite("The memory budget", .timeLimit(.minutes(2)))

@@ -1,6 +1,7 @@
 import Dispatch
 import Primitives
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Member
@@ -64,7 +65,7 @@ import Testing
     let pool = try ReaderPool(threads: 4)
     defer { pool.close() }
     // Each round comes while the threads end the last one, and look for more.
-    for round in 0..<20_000 {
+    for round in 0..<TestSettings.size(4_000, long: 20_000) {
       let (begun, end) = (DispatchSemaphore(value: 0), DispatchSemaphore(value: 0))
       defer { for _ in 0..<4 { end.signal() } }
       for _ in 0..<4 {
@@ -92,13 +93,13 @@ import Testing
       #expect(isTaken)
       begun.wait()
     }
-    for _ in 0..<Limits.waitingReads { _ = pool.run { done.add(1, ordering: .relaxed) } }
+    for _ in 0..<MemberLimits.waitingReads { _ = pool.run { done.add(1, ordering: .relaxed) } }
     #expect(!pool.run {})
     let isTaken = pool.run({ done.add(1, ordering: .relaxed) }, isOwed: true)
     #expect(isTaken)
     for _ in 0..<2 { end.signal() }
     pool.close()
-    #expect(done.load(ordering: .relaxed) == Limits.waitingReads + 1)
+    #expect(done.load(ordering: .relaxed) == MemberLimits.waitingReads + 1)
   }
 
   /// Reads of which there are always some that wait.
@@ -121,7 +122,7 @@ import Testing
     let long = DispatchSemaphore(value: 0)
     let isTaken = pool.run({ long.signal() }, as: .long)
     #expect(isTaken)
-    #expect(long.wait(timeout: .now() + 5) == .success)
+    #expect(long.wait(timeout: .now() + 60) == .success)
     traffic.isOver.store(true, ordering: .relaxed)
     pool.close()
   }

@@ -6,6 +6,7 @@ import Member
 import Primitives
 import Raft
 import ReplicaCore
+import TestSupport
 import Testing
 
 /// What an earlier release has written is there in this one, whole.

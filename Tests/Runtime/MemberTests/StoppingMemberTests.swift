@@ -3,6 +3,7 @@ import Primitives
 import Raft
 import ReplicaCore
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Member
@@ -24,13 +25,14 @@ struct StoppingMemberTests {
     let leader = try await cluster.leader()
     let member = isLeader ? leader : try #require(try await cluster.followers().first)
     let name = cluster.name(member)
+    let writers = Names()
     try await withThrowingTaskGroup(of: Bool.self) { group in
       for writer in 0..<40 {
         group.addTask {
           // Until the member takes no more.
           for number in 0..<100_000 {
             switch await member.put("\(writer)/\(number)", "value") {
-            case .success: continue
+            case .success: if number == 4 { writers.add("\(writer)") }
             case .failure(let error):
               #expect(error == .stopped, "write \(number) of \(writer)")
               return number > 0
@@ -39,11 +41,11 @@ struct StoppingMemberTests {
           return false
         }
       }
-      try await Task.sleep(for: .milliseconds(300))
+      try await waitUntil("all writers to be under way") { writers.all.count == 40 }
       cluster.stop(name)
       var wrote = 0
       for try await hasWritten in group where hasWritten { wrote += 1 }
-      #expect(wrote > 0)
+      #expect(wrote == 40)
     }
   }
 
@@ -54,6 +56,7 @@ struct StoppingMemberTests {
     let leader = cluster.name(try await cluster.leader())
     let member = try #require(try await cluster.followers().first)
     let end = End()
+    let writers = Names()
     try await withThrowingTaskGroup(of: Int.self) { group in
       for writer in 0..<40 {
         group.addTask {
@@ -63,11 +66,13 @@ struct StoppingMemberTests {
             #expect(error != .stopped, "write \(number) of \(writer)")
             if error == .stopped { break }
             number += 1
+            if number == 5 { writers.add("\(writer)") }
           }
           return number
         }
       }
-      try await Task.sleep(for: .milliseconds(200))
+      defer { end.come() }
+      try await waitUntil("all writers to be under way") { writers.all.count == 40 }
       cluster.stop(leader)
       try await member.putEventually("last", "value")
       end.come()
@@ -91,15 +96,20 @@ struct StoppingMemberTests {
     "as a leader that was removed waits until the one that is left knows of it, but not for ever",
     arguments: [true, false])
   func removedLeader(isHeard: Bool) async throws {
-    // It waits for ten election timeouts. Other tests may take the processors for some seconds of these.
-    let cluster = try TestCluster(["a", "b"]) { $0.electionTimeoutMilliseconds = 1_500 }
+    // It waits for ten election timeouts.
+    let cluster = try TestCluster(["a", "b"])
     defer { cluster.stopAll() }
     let leader = try await cluster.leader()
     let other = try #require(try await cluster.followers().first)
     let name = cluster.name(leader)
     // From the moment at which it has applied its removal, what it says is lost.
+    let lost = Names()
     cluster.network.lose { [id = leader.id] message in
-      message.from == id && !leader.members.contains { $0.id == id }
+      guard message.from == id, !leader.members.contains(where: { $0.id == id }) else {
+        return false
+      }
+      lost.add("\(message.content)")
+      return true
     }
     #expect(await leader.remove(leader.id).isSuccess)
     let hasStopped = End()
@@ -109,7 +119,8 @@ struct StoppingMemberTests {
       hasStopped.come()
     }
     defer { thread.join() }
-    try await Task.sleep(for: .milliseconds(800))
+    let before = lost.all.count
+    try await waitUntil("the leader to repeat its notice") { lost.all.count >= before + 20 }
     #expect(!hasStopped.hasCome && other.members.count == 2)
     if isHeard { cluster.network.lose { _ in false } }
     try await eventually("an end") { hasStopped.hasCome ? true : nil }

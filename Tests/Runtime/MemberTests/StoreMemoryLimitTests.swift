@@ -2,6 +2,7 @@ import MVCC
 import Primitives
 import ReplicaCore
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Member

@@ -4,6 +4,7 @@ import Member
 import Primitives
 import ReplicaCore
 import Synchronization
+import TestSupport
 import Testing
 
 /// Names that any thread may add to.
@@ -43,8 +44,7 @@ final class TestCluster {
     configuration.peerURLs = ["http://\(name):2380"]
     configuration.clientURLs = ["http://\(name):2379"]
     configuration.heartbeatMilliseconds = 20
-    configuration.electionTimeoutMilliseconds = 400
-    configuration.patience = .milliseconds(700)
+    // Timeouts keep their defaults: with shorter ones a busy machine causes elections and failed requests.
     configuration.onRemoved = { [removals] in removals.add(name) }
     configuration.log = { [notices] in notices.add("\(name): \($0.message)") }
     configuration.connect = { [network] in network.connect($0) }
@@ -102,21 +102,6 @@ final class TestCluster {
       members.values.allSatisfy { $0.store.currentRevision >= target } ? true : nil
     }
   }
-}
-
-/// Something that was waited for.
-struct NeverCame: Error, CustomStringConvertible { let description: String }
-
-/// Looks again until there is something, for at most half a minute.
-@discardableResult
-func eventually<Value>(
-  _ what: String, _ look: () async throws -> Value?
-) async throws -> Value {
-  for _ in 0..<3_000 {
-    if let value = try await look() { return value }
-    try await Task.sleep(for: .milliseconds(10))
-  }
-  throw NeverCame(description: "never came: \(what)")
 }
 
 extension WatchStream {

@@ -3,6 +3,7 @@ import MVCC
 import Primitives
 import ReplicaCore
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Member
@@ -63,7 +64,7 @@ struct WriteTimingsTests {
     let (_, steps) = await withCheckedContinuation { continuation in
       member.propose(Self.put("first")) { _, _ in
         member.propose(Self.put("second")) { continuation.resume(returning: ($0, $1)) }
-        // On the replica's thread.
+        // This keeps the replica's thread busy.
         usleep(120_000)
       }
     }
@@ -81,6 +82,7 @@ struct WriteTimingsTests {
       let others = try await cluster.followers()
       for member in others { cluster.network.isolate(member.id) }
       async let write = Self.carryOut(Self.put("key"), by: leader)
+      // The length of the partition is what the timings must show.
       try await Task.sleep(for: .milliseconds(150))
       for member in others { cluster.network.isolate(member.id, false) }
       let (result, steps) = await write

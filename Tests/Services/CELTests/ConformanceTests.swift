@@ -1,23 +1,24 @@
+import TestSupport
 import CEL
 import Foundation
 import Testing
 
-/// Runs the language's own conformance cases (google/cel-spec, `tests/simple/testdata`), where
-/// `KEELSON_CEL_CASES` names the folder that holds them.
+/// Runs the language's own conformance cases (google/cel-spec, `tests/simple/testdata`).
+/// They are in the folder `cel` below `KEELSON_TEST_DATA`.
 @Suite("The language's conformance cases")
 struct ConformanceTests {
-  private static let folder = ProcessInfo.processInfo.environment["KEELSON_CEL_CASES"]
+  private static let folder = TestSettings.dataFolder("cel")
 
   @Test(
     "hold",
-    .enabled(if: ConformanceTests.folder != nil, "KEELSON_CEL_CASES names no folder with the cases")
+    .enabled(if: ConformanceTests.folder != nil, "\(TestSettings.dataReason)")
   )
   func cases() throws {
     let folder = URL(fileURLWithPath: try #require(Self.folder))
     let files = try FileManager.default.contentsOfDirectory(
       at: folder, includingPropertiesForKeys: nil
     ).filter { $0.pathExtension == "textproto" }.sorted { $0.path < $1.path }
-    #expect(!files.isEmpty)
+    var held = 0
     for file in files {
       var counts = (held: 0, all: 0, outOfScope: 0)
       let proto = try TextProto(String(contentsOf: file, encoding: .utf8))
@@ -37,10 +38,13 @@ struct ConformanceTests {
           }
         }
       }
+      held += counts.held
       print(
         "\(file.lastPathComponent): \(counts.held) of \(counts.all) hold, "
           + "\(counts.outOfScope) are about protobuf messages or functions of their own")
     }
+    // A case that cannot be read counts as out of scope, so the total guards the reader.
+    #expect(held >= 1_699)
   }
 
   private static let timeZone: TimeZoneSource = { name in

@@ -1,26 +1,29 @@
 import Primitives
 import CEL
+import TestSupport
 import Testing
 
 /// Expressions that nobody thought of, held against `ModelTerm`.
 @Suite("Generated expressions")
 struct GeneratedExpressionTests {
-  @Test("10,000 have the value, or the error, that the language's rules give them")
+  @Test("have the value, or the error, that the language's rules give them")
   func values() throws {
     var errors = 0
-    for seed in UInt64(0)..<10_000 {
+    let seeds = TestSettings.seeds(2_000, long: 20_000, first: 0)
+    for seed in seeds {
+      var replay: String { TestSettings.replay(seed: seed, filter: "GeneratedExpressionTests") }
       var maker = TermMaker(seed: seed)
       let term = maker.term(maker.anyType(), depth: 4)
       let found = outcome(term.source, checking: .kubernetes)
       if let value = term.value() {
-        #expect(found == value.described, "seed \(seed): \(term.source)")
+        #expect(found == value.described, "\(term.source); \(replay)")
       } else {
         errors += 1
-        #expect(found.hasPrefix("error: "), "seed \(seed): \(term.source)")
+        #expect(found.hasPrefix("error: "), "\(term.source); \(replay)")
       }
     }
     // Both kinds must be there for this to say something.
-    #expect((500..<9_000).contains(errors))
+    #expect((seeds.count / 20..<seeds.count * 9 / 10).contains(errors))
   }
 }
 

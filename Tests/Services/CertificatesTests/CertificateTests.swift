@@ -184,12 +184,13 @@ struct CertificateTests {
     let authority = try CertificateIssuer.makeAuthority(commonName: "ca", validSeconds: 86_400)
     let long = String(repeating: "a-long-label.", count: 18) + "example"
     let hosts = ["a.example", "*.b.example", "10.1.2.3", "::1", long]
+    let start = Date().timeIntervalSince1970
     let details = try #require(
       CertificateDetails(der: try Self.client("ann\u{1B}[1m", hosts, by: authority)))
     #expect(details.subject == "ann?[1m")
     #expect(details.issuer == "ca")
     #expect(details.hosts == hosts)
-    #expect(abs(Double(details.end) - Date().timeIntervalSince1970 - 3_600) < 60)
+    #expect((start - 1...Date().timeIntervalSince1970).contains(Double(details.end) - 3_600))
     #expect(details.lapse == nil)
     #expect(CertificateDetails.moment(1_798_759_500) == "2026-12-31 23:25 UTC")
     #expect(CertificateDetails(der: [1, 2, 3]) == nil)

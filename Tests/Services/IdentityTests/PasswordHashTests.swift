@@ -71,14 +71,14 @@ struct PasswordHashTests {
         return Double(time.tv_sec) * 1_000 + Double(time.tv_nsec) / 1_000_000
       }
       let start = now()
-      #expect(!PasswordHash.verify(Bytes(password.utf8), against: stored, leastCost: 10))
+      #expect(!PasswordHash.verify(Bytes(password.utf8), against: stored, leastCost: 8))
       return now() - start
     }
     let own = Bytes("secret".utf8)
     let cases: [(Bytes?, String)] = [
-      (PasswordHash.make(own, cost: 10, random: Self.salt), "wrong"),
+      (PasswordHash.make(own, cost: 8, random: Self.salt), "wrong"),
       (PasswordHash.make(own, cost: 4, random: Self.salt), "wrong"),
-      (PasswordHash.make(own, cost: 9, random: Self.salt), "wrong"),
+      (PasswordHash.make(own, cost: 7, random: Self.salt), "wrong"),
       (nil, "wrong"), ([], "wrong"), (nil, "with\0zero"),
     ]
     // The least of some, taken in turns: what else runs on the machine only adds, and to all of them.

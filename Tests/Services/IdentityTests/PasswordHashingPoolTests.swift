@@ -1,7 +1,8 @@
 import Access
-import Glibc
+import Dispatch
 import Primitives
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Identity
@@ -12,18 +13,17 @@ struct PasswordHashingPoolTests {
   private final class Bench: Sendable {
     let pool: PasswordHashingPool
     let done = Mutex<[String]>([])
-    private let isOpen = Mutex(false)
+    private let gate = DispatchSemaphore(value: 0)
     private let hasBegun = Mutex(false)
 
-    /// Who waits here sleeps: threads of tests that keep a processor busy would leave none for the pool's.
     init(maxCount: Int) async throws {
       pool = PasswordHashingPool(threads: 1, maxCount: maxCount)
       pool.run(for: LoginSource(remoteAddress: "", user: "")) {
         self.hasBegun.withLock { $0 = true }
-        while !self.isOpen.withLock({ $0 }) { usleep(1_000) }
+        self.gate.wait()
       } refuse: {
       }
-      while !hasBegun.withLock({ $0 }) { try await Task.sleep(for: .milliseconds(1)) }
+      try await waitUntil("the thread to be busy") { hasBegun.withLock { $0 } }
     }
 
     func add(_ address: String, _ user: String) {
@@ -38,8 +38,8 @@ struct PasswordHashingPoolTests {
 
     /// Lets everything run, and waits until so much has come to its end.
     func open(_ count: Int) async throws -> [String] {
-      isOpen.withLock { $0 = true }
-      while done.withLock({ $0.count }) < count { try await Task.sleep(for: .milliseconds(1)) }
+      gate.signal()
+      try await waitUntil("\(count) results") { done.withLock { $0.count } >= count }
       return done.withLock { $0 }
     }
   }

@@ -7,7 +7,9 @@ struct RememberedTokenTests {
   @Test("are forgotten when they are too many, or too long")
   func bounds() {
     let long = String(repeating: "x", count: 1 << 20)
-    for (ending, count) in [("", Limits.verifiedTokens), (long, Limits.verifiedTokenBytes >> 20)] {
+    for (ending, count) in [
+      ("", IdentityLimits.verifiedTokens), (long, IdentityLimits.verifiedTokenBytes >> 20),
+    ] {
       let tokens = RememberedTokens<Int>()
       for number in 1..<count { tokens.note(number, for: "\(number)" + ending) }
       #expect(tokens.finding(for: "1" + ending) == 1)

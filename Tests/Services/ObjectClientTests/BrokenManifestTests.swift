@@ -6,7 +6,7 @@ import Testing
 @testable import Registry
 
 /// `Broken` holds a manifest in each file, and the messages that it must give in one of the same name that ends in
-/// `.expected`. `KEELSON_RECORD=1 swift test --filter BrokenManifestTests` writes the messages anew, for review.
+/// `.expected`. `KEELSON_REWRITE=1 make check FILTER=BrokenManifestTests` writes the messages anew, for review.
 @Suite("Broken manifests")
 struct BrokenManifestTests {
   static let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
@@ -28,7 +28,7 @@ struct BrokenManifestTests {
       .map { $0.hasPrefix("test.yaml:") ? String($0.dropFirst("test.yaml:".count)) : $0 }
     let expectation = Self.folder.appendingPathComponent(
       (file as NSString).deletingPathExtension + ".expected")
-    if ProcessInfo.processInfo.environment["KEELSON_RECORD"] != nil {
+    if ProcessInfo.processInfo.environment["KEELSON_REWRITE"] != nil {
       try (found.joined(separator: "\n") + "\n").write(
         to: expectation, atomically: true, encoding: .utf8)
     }

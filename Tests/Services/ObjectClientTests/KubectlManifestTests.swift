@@ -9,7 +9,9 @@ import Testing
 /// a server for, the kinds that roles are about and the objects that it exposes, a small one tells it.
 @Suite(
   "Manifests that kubectl makes",
-  .enabled(if: ProcessInfo.processInfo.environment["KEELSON_PEERS"] != nil))
+  .enabled(
+    if: ProcessInfo.processInfo.environment["KEELSON_PEERS"] != nil,
+    "KEELSON_PEERS is not set: run `make test`"))
 struct KubectlManifestTests {
   static let commands = [
     "create clusterrole metrics --verb=get --non-resource-url=/metrics",

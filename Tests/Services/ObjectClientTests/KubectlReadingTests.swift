@@ -8,7 +8,9 @@ import Testing
 /// store. The columns of a kind are not compared: an API server, which there is none of here, fills them in.
 @Suite(
   "Objects as kubectl shows them",
-  .enabled(if: ProcessInfo.processInfo.environment["KEELSON_PEERS"] != nil))
+  .enabled(
+    if: ProcessInfo.processInfo.environment["KEELSON_PEERS"] != nil,
+    "KEELSON_PEERS is not set: run `make test`"))
 struct KubectlReadingTests {
   /// Amounts, numbers, texts with numbers in them, lists, maps, absent fields.
   private static let objects: [Value] = [

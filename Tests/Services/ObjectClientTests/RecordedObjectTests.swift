@@ -1,3 +1,4 @@
+import TestSupport
 import Foundation
 import Primitives
 import Synchronization
@@ -8,11 +9,9 @@ import Testing
 
 /// Manifests, and what a kube-apiserver made of each: lines of JSON with `name` and `input`, then `stored`, or `refused`
 /// with its `causes`.
-///
-/// `KEELSON_RECORDINGS=FILE swift test --filter RecordedObjectTests` names the file; without it the tests are skipped.
 @Suite(
   "Recordings of kube-apiserver",
-  .enabled(if: ProcessInfo.processInfo.environment["KEELSON_RECORDINGS"] != nil))
+  .enabled(if: TestSettings.dataFolder("apiserver") != nil, "\(TestSettings.dataReason)"))
 struct RecordedObjectTests {
   /// What differs on purpose; docs/import.md gives the reasons.
   private static let differences: Set = [
@@ -39,7 +38,7 @@ struct RecordedObjectTests {
   }
 
   private static func recordings() throws -> [Recording] {
-    let path = ProcessInfo.processInfo.environment["KEELSON_RECORDINGS"] ?? ""
+    let path = try #require(TestSettings.dataFolder("apiserver")) + "/objects.jsonl"
     return try String(contentsOfFile: path, encoding: .utf8).split(separator: "\n").compactMap {
       let line = expanded(try Value(json: Bytes($0.utf8)))
       // Requests for parts of objects, and by others than administrators, are for a served API.
@@ -71,8 +70,10 @@ struct RecordedObjectTests {
 
   private static func apply(_ object: Value, to store: FakeStore) async throws -> Outcome {
     var outcome = Outcome()
+    // Each object that a store receives gets other numbers, and so another UID.
+    let numbers = Mutex(SplitMix64(seed: UInt64(store.state.withLock { $0.records.count })))
     var manifests = ManifestImport(
-      into: store, now: { 1_700_000_000 }, random: { UInt64.random(in: 0...(.max)) })
+      into: store, now: { 1_700_000_000 }, random: { numbers.withLock { $0.next() } })
     _ = try await manifests.run([MemoryFile(String(decoding: object.json, as: UTF8.self))]) {
       switch $0 {
       case .imported(_, let action, _): outcome.actions.append(action)
@@ -140,6 +141,7 @@ struct RecordedObjectTests {
 
   @Test("applying what a server stored, with the manifest that it came from, changes nothing")
   func unchanged() async throws {
+    var count = 0
     for recording in try Self.recordings() {
       guard recording.line["strict"] == nil, let wanted = recording.line["stored"],
         recording.input[path: "metadata", "name"] != nil
@@ -151,7 +153,11 @@ struct RecordedObjectTests {
       let own = try await ObjectReader(noted).object(
         type, namespace: namespace, name: wanted.text("metadata", "name"))
       // Refused on purpose, as the other test shows: there is no annotation to begin with.
-      guard let own else { continue }
+      guard let own else {
+        #expect(Self.differences.contains(recording.name), "\(recording.name) was not stored")
+        continue
+      }
+      count += 1
       let store = try await Self.store(for: recording)
       var live = try #require(Self.unmasked(wanted).object)
       var metadata = try #require(live["metadata"]?.object)
@@ -168,6 +174,7 @@ struct RecordedObjectTests {
       let outcome = try await Self.apply(recording.input, to: store)
       #expect(outcome.actions == [.unchanged], "\(recording.name): \(outcome.errors)")
     }
+    #expect(count > 250)
   }
 
   // MARK: Comparison

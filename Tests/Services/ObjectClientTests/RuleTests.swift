@@ -326,7 +326,9 @@ struct RuleTests {
 
   @Test(
     "rules of a definition know what time it is in a zone",
-    .enabled(if: FileManager.default.fileExists(atPath: "/usr/share/zoneinfo/Europe/Berlin")))
+    .enabled(
+      if: FileManager.default.fileExists(atPath: "/usr/share/zoneinfo/Europe/Berlin"),
+      "tzdata is not installed"))
   func zonedRules() async throws {
     let definition =
       "{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: calls.a.example}, "

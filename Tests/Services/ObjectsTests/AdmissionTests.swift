@@ -280,10 +280,15 @@ struct AdmissionTests {
     #expect(
       refusal("three", #""clusterIP": "None", "clusterIPs": \#(list)"#).hasSuffix(
         "'None' must be the first and only value"))
-    let many = Array(repeating: #""10.0.0.1""#, count: 20_000).joined(separator: ",")
-    let begin = ContinuousClock.now
-    #expect(refusal("many", #""clusterIPs": [\#(many)]"#).contains("may only hold up to 2 values"))
-    #expect(ContinuousClock.now - begin < .seconds(5))
+    func cost(_ count: Int) -> Double {
+      let many = Array(repeating: #""10.0.0.1""#, count: count).joined(separator: ",")
+      return processorTime {
+        let message = refusal("many", #""clusterIPs": [\#(many)]"#)
+        #expect(message.contains("may only hold up to 2 values"))
+      }
+    }
+    // Linear work grows by a factor of 50, and quadratic work by 2,500.
+    #expect(cost(20_000) / cost(400) < 400)
     // Such a service may be there from earlier.
     let claims = ServiceClaims(json(#"{"spec": {"clusterIP": "None", "clusterIPs": \#(list)}}"#))
     #expect(claims.isEmpty)

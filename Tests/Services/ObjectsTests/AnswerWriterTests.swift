@@ -227,6 +227,7 @@ struct AnswerWriterTests {
     // Bytes that have changed are JSON or a refusal, and no end of the program.
     var random: UInt64 = 0x9e37_79b9_7f4a_7c15
     let writer = Self.writer("pods")
+    var answers = 0
     for _ in 0..<4000 {
       var other = record
       for _ in 0..<3 {
@@ -236,8 +237,10 @@ struct AnswerWriterTests {
       }
       if let answer = try? writer.answer(other) {
         #expect(throws: Never.self) { try Value(json: answer) }
+        answers += 1
       }
     }
+    #expect(answers > 100)
     record.value = Bytes("k8s:enc:aescbc:v1:key:x".utf8)
     #expect(throws: APIError.self) { try Self.writer("pods").answer(record) }
   }

@@ -89,7 +89,7 @@ struct AuditRecordTests {
   func long() throws {
     var record = try Self.record(
       "POST", "/api/v1/namespaces/a/pods", userAgent: String(repeating: "u", count: 2_000))
-    record.note(body: .string(String(repeating: "x", count: Limits.auditedBodyBytes)))
+    record.note(body: .string(String(repeating: "x", count: ObjectLimits.auditedBodyBytes)))
     let line = Self.line(record)
     #expect(line.utf8.count < 3_000)
     #expect(line.contains(#""audit.k8s.io/truncated":"true""#) && line.contains("u...TRUNCATED"))

@@ -121,6 +121,7 @@ struct ControlledCluster {
   private(set) var writesMax = 0
   /// How often controllers were called.
   private(set) var calls = 0
+  private var numbers = SeededNumbers(seed: 1)
 
   static let description: ClusterDescription = {
     var cluster = ClusterDescription()
@@ -140,6 +141,8 @@ struct ControlledCluster {
     self =
       try selection == ControllerSelection()
       ? Self.begun.get() : ControlledCluster(beginning: selection)
+    // Tests that start from the same cached cluster must not draw from one sequence.
+    numbers = SeededNumbers(seed: 2)
   }
 
   private init(beginning selection: ControllerSelection) throws {
@@ -154,7 +157,7 @@ struct ControlledCluster {
     _ = store.takeChanges()
   }
 
-  var moment: Moment { Moment(seconds: time, random: .random(in: 0 ... .max)) }
+  var moment: Moment { Moment(seconds: time, random: numbers.next()) }
 
   /// The keys of the changes since the last call that concern a controller.
   mutating func takeChanges() -> [Bytes] { store.takeChanges(for: &controllers) }

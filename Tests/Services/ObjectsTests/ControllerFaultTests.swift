@@ -1,5 +1,6 @@
 import Primitives
 import Registry
+import TestSupport
 import Testing
 
 @testable import Objects
@@ -157,7 +158,8 @@ struct ControllerFaultTests {
 
   @Test("whatever is deleted in whichever way, those stay who have an owner, and nobody else")
   func randomFamilies() throws {
-    for seed in 1...40 as ClosedRange<UInt64> {
+    for seed in TestSettings.seeds(20, long: 200) {
+      let replay = TestSettings.replay(seed: seed, filter: "ControllerFaultTests/randomFamilies")
       var crowd = try Crowd(seed)
       for _ in 0..<40 { try crowd.act() }
       var cluster = crowd.cluster
@@ -171,14 +173,14 @@ struct ControllerFaultTests {
           safe.insert(name)
         }
         guard let found = try cluster.get(object) else {
-          #expect(!safe.contains(name), "seed \(seed): \(name) is gone")
+          #expect(!safe.contains(name), "\(name) is gone; \(replay)")
           continue
         }
         let metadata = try #require(ObjectMetadata(found.json))
-        #expect(!metadata.isDeleted, "seed \(seed): \(name) is half deleted")
+        #expect(!metadata.isDeleted, "\(name) is half deleted; \(replay)")
         for owner in metadata.owners {
           let other = try cluster.get("v1", "ConfigMap", owner.name)
-          #expect(other?.text("metadata", "uid") == owner.uid, "seed \(seed): \(name) is alone")
+          #expect(other?.text("metadata", "uid") == owner.uid, "\(name) is alone; \(replay)")
         }
       }
     }

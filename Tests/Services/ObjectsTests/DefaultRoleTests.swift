@@ -35,12 +35,13 @@ struct DefaultRoleTests {
   @Test("those in namespaces are made as soon as the namespaces are there, and not tried before")
   func namespaces() throws {
     var store = MemoryStore()
+    let numbers = SeededNumbers(seed: 1)
     var controllers = ObjectControllers(ControlledCluster.description)
     /// Has the controllers decide once, with what has changed, and tells how many such objects they make.
     func step() throws -> (writes: [ControllerWrite], count: Int) {
       let changed = store.takeChanges(for: &controllers)
       let step = try controllers.reconcile(
-        store, changed: changed, at: Moment(seconds: 0, random: .random(in: 0 ... .max)))
+        store, changed: changed, at: Moment(seconds: 0, random: numbers.next()))
       let roles = step.writes.filter { $0.controller == "default-roles" && $0.type.isNamespaced }
       return (step.writes, roles.count)
     }

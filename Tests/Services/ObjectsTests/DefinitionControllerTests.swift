@@ -1,3 +1,4 @@
+import TestSupport
 import KubernetesRecordings
 import Primitives
 import Registry
@@ -90,7 +91,7 @@ struct DefinitionControllerTests {
 
   @Test(
     "a definition is established as kube-apiserver does it",
-    .enabled(if: Recordings.folder != nil))
+    .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
   func recorded() throws {
     let objects = try RecordedExchange.all().flatMap(\.objects).filter {
       $0["kind"] == "CustomResourceDefinition"

@@ -1,3 +1,4 @@
+import TestSupport
 import KubernetesRecordings
 import Primitives
 import Registry
@@ -143,7 +144,7 @@ struct NamespaceControllerTests {
 
   @Test(
     "the certificates are published as kube-controller-manager does it",
-    .enabled(if: Recordings.folder != nil))
+    .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
   func recordedCertificates() throws {
     let wanted = try #require(
       try RecordedExchange.all().flatMap(\.objects).first {
@@ -161,7 +162,7 @@ struct NamespaceControllerTests {
 
   @Test(
     "an empty namespace goes as kube-controller-manager lets it go",
-    .enabled(if: Recordings.folder != nil))
+    .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
   func recorded() throws {
     let exchange = try #require(
       try RecordedExchange.all().last { $0.title == "kubectl delete namespace team" })

@@ -16,7 +16,7 @@ struct NodeIndexTests {
   /// Notes an object in each of the forms in which servers store it, and has `body` look at the index.
   private static func each(
     _ type: String, _ name: String, _ text: String, in index: NodeIndex = NodeIndex(),
-    _ body: (inout NodeIndex) -> Void
+    _ body: (inout NodeIndex) throws -> Void
   ) throws {
     let kind = ResourceType.known(type)
     let object = try yaml(text).with("apiVersion", .string(kind.storageVersion))
@@ -24,7 +24,7 @@ struct NodeIndexTests {
     for bytes in [object.json, try ObjectCodec.encodeForStorage(object, kind).bytes] {
       var index = index
       index.update(key(type, name), bytes)
-      body(&index)
+      try body(&index)
     }
   }
 
@@ -76,12 +76,12 @@ struct NodeIndexTests {
     let secret = "{name: x, namespace: shop}"
     let volume = """
       {spec: {claimRef: {name: p-v, namespace: shop},
-       csi: {driver: d, volumeHandle: h, nodeStageSecretRef: \(secret), controllerExpandSecretRef: {name: y, namespace: shop}}}}
+       csi: {driver: d, volumeHandle: h, nodeStageSecretRef: \(secret), controllerExpandSecretRef: {name: "y", namespace: shop}}}}
       """
     try Self.each("pods", "p", "{spec: {nodeName: n1, volumes: [\(template)]}}") { index in
       #expect(index.isNeeded(Self.key("persistentvolumeclaims", "p-v"), by: "n1"))
       #expect(!index.isNeeded(Self.key("persistentvolumes", "pv"), by: "n1"))
-      try? Self.each("persistentvolumes", "pv", volume, in: index) { index in
+      try Self.each("persistentvolumes", "pv", volume, in: index) { index in
         for (type, name, isNeeded) in [
           ("persistentvolumes", "pv", true), ("secrets", "x", true), ("secrets", "y", false),
         ] {
@@ -94,45 +94,49 @@ struct NodeIndexTests {
     }
   }
 
-  /// Far more than it takes unless the cost grows with the square of the number.
-  private static let patience = Duration.seconds(5)
-
-  @Test("is found at once in a pod that names fifty thousand objects")
+  @Test("is found in linear time in a pod that names tens of thousands of objects")
   func many() throws {
-    let secrets = (0..<50_000).map { Value.object(["name": .string("s\($0)")]) }
-    let spec: Value = .object(["nodeName": "n1", "imagePullSecrets": .array(secrets)])
-    let pods = ResourceType.known("pods")
-    let pod = Value.object(["apiVersion": "v1", "kind": "Pod", "spec": spec])
-    let bytes = try ObjectCodec.encodeForStorage(pod, pods).bytes
-    var index = NodeIndex()
-    let time = ContinuousClock().measure { index.update(Self.key("pods", "p"), bytes) }
-    #expect(time < Self.patience)
-    #expect(index.isNeeded(Self.key("secrets", "s49999"), by: "n1"))
-    #expect(!index.isNeeded(Self.key("secrets", "s50000"), by: "n1"))
-  }
-
-  @Test("includes a Secret that all volumes share, which is known at once")
-  func shared() throws {
-    var index = NodeIndex()
-    for (claim, node) in [("c5000", "n1"), ("other", "n2")] {
-      let volume = "{name: v, persistentVolumeClaim: {claimName: \(claim)}}"
-      let pod = try yaml("{spec: {nodeName: \(node), volumes: [\(volume)]}}")
-      index.update(Self.key("pods", node), pod.json)
-    }
-    for number in 0..<10_000 {
-      let volume = """
-        {"spec":{"claimRef":{"name":"c\(number)","namespace":"shop"},
-         "csi":{"nodeStageSecretRef":{"name":"x","namespace":"shop"}}}}
-        """
-      index.update(Self.key("persistentvolumes", "v\(number)"), Bytes(volume.utf8))
-    }
-    let secret = Self.key("secrets", "x")
-    let time = ContinuousClock().measure {
-      for _ in 0..<1_000 {
-        #expect(index.isNeeded(secret, by: "n1") && !index.isNeeded(secret, by: "n2"))
+    func cost(_ count: Int) throws -> Double {
+      let secrets = (0..<count).map { Value.object(["name": .string("s\($0)")]) }
+      let spec: Value = .object(["nodeName": "n1", "imagePullSecrets": .array(secrets)])
+      let pod = Value.object(["apiVersion": "v1", "kind": "Pod", "spec": spec])
+      let bytes = try ObjectCodec.encodeForStorage(pod, ResourceType.known("pods")).bytes
+      return processorTime {
+        var index = NodeIndex()
+        index.update(Self.key("pods", "p"), bytes)
+        #expect(index.isNeeded(Self.key("secrets", "s\(count - 1)"), by: "n1"))
+        #expect(!index.isNeeded(Self.key("secrets", "s\(count)"), by: "n1"))
       }
     }
-    #expect(time < Self.patience)
+    // Linear work grows by a factor of 50, and quadratic work by 2,500.
+    #expect(try cost(50_000) / cost(1_000) < 400)
+  }
+
+  @Test("includes a Secret that all volumes share, which is found without a scan of the volumes")
+  func shared() throws {
+    func cost(volumes: Int) throws -> Double {
+      var index = NodeIndex()
+      for (claim, node) in [("c\(volumes / 2)", "n1"), ("other", "n2")] {
+        let volume = "{name: v, persistentVolumeClaim: {claimName: \(claim)}}"
+        let pod = try yaml("{spec: {nodeName: \(node), volumes: [\(volume)]}}")
+        index.update(Self.key("pods", node), pod.json)
+      }
+      for number in 0..<volumes {
+        let volume = """
+          {"spec":{"claimRef":{"name":"c\(number)","namespace":"shop"},
+           "csi":{"nodeStageSecretRef":{"name":"x","namespace":"shop"}}}}
+          """
+        index.update(Self.key("persistentvolumes", "v\(number)"), Bytes(volume.utf8))
+      }
+      let secret = Self.key("secrets", "x")
+      return processorTime {
+        for _ in 0..<1_000 {
+          #expect(index.isNeeded(secret, by: "n1") && !index.isNeeded(secret, by: "n2"))
+        }
+      }
+    }
+    // A scan would grow by a factor of 1,000.
+    #expect(try cost(volumes: 10_000) / cost(volumes: 10) < 20)
   }
 
   @Test("stays as long as one of them needs it")

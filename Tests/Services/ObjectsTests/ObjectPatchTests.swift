@@ -24,6 +24,7 @@ struct ObjectPatchTests {
 
   @Test("that look like the object do at once what their members do one by one", arguments: 1...4)
   func members(seed: UInt64) throws {
+    var count = 0
     for (place, type) in Schema.types.enumerated() where type.field(named: "spec") != nil {
       var maker = ObjectMaker(state: seed << 32 | UInt64(place))
       let object = maker.object(type)
@@ -36,8 +37,10 @@ struct ObjectPatchTests {
         #expect(
           Value.object(MergePatch.merged(patch, into: object)).jsonText
             == Value.object(steps).jsonText, "\(type.name), seed \(seed)")
+        count += 1
       }
     }
+    #expect(count > 50)
   }
 
   @Test(

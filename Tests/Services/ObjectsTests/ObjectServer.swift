@@ -50,6 +50,7 @@ struct ObjectServer {
   var conversion: @Sendable (ConversionCall) -> WebhookAnswer = { _ in .none("nobody is there") }
   /// Seconds since 1970; each request comes a second later.
   var time: Int64 = 1_767_323_045
+  private let numbers = SeededNumbers(seed: 1)
 
   /// A store as a server has it after its start.
   init() {
@@ -144,7 +145,7 @@ struct ObjectServer {
     let write = try ObjectWrite(
       verb, type: type, version: version, namespace: path.namespace, name: path.name ?? "",
       subresource: path.part, body: body?.object, patch: patch, options: options, kinds: kinds,
-      at: Moment(seconds: time, random: .random(in: 0 ... .max)))
+      at: Moment(seconds: time, random: numbers.next()))
     var outcome = try carryOut(
       write, AnswerWriter(type, version: version, form: AnswerForm(.json), now: 0))
     outcome.warnings = (body?.warnings ?? []) + outcome.warnings
@@ -183,7 +184,7 @@ struct ObjectServer {
       kinds: kinds)
     let (answer, warnings) = try TokenRequest(
       path.name ?? "", in: path.namespace ?? "", options: options, rules: tokenRules,
-      authority: roles, at: Moment(seconds: time, random: .random(in: 0 ... .max))
+      authority: roles, at: Moment(seconds: time, random: numbers.next())
     ).answer(body.object) { key throws(APIError) in
       records[key]
     } sign: { _ throws(APIError) in

@@ -1,3 +1,4 @@
+import TestSupport
 import KubernetesRecordings
 import Primitives
 import Registry
@@ -5,8 +6,8 @@ import Testing
 
 @testable import Objects
 
-/// `KEELSON_RECORDINGS_FOLDER=FOLDER swift test --filter RecordedAccessTests` decides what a kube-apiserver decided.
-@Suite("Recorded decisions", .enabled(if: Recordings.folder != nil))
+/// `KEELSON_TEST_DATA=FOLDER make check FILTER=RecordedAccessTests` decides what a kube-apiserver decided.
+@Suite("Recorded decisions", .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
 struct RecordedAccessTests {
   /// A cluster with the recorded roles, and those who ask.
   private struct Stage {

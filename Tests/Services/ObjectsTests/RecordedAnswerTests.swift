@@ -1,3 +1,4 @@
+import TestSupport
 import KubernetesRecordings
 import Primitives
 import Testing
@@ -5,7 +6,9 @@ import Testing
 @testable import Objects
 @testable import Registry
 
-@Suite("Objects as an API server answered them", .enabled(if: Recordings.folder != nil))
+@Suite(
+  "Objects as an API server answered them",
+  .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
 struct RecordedAnswerTests {
   /// What the recordings mask, with something of the kind.
   static let masks = [

@@ -1,3 +1,4 @@
+import TestSupport
 import Foundation
 import KubernetesRecordings
 import Primitives
@@ -6,7 +7,8 @@ import Testing
 @testable import Objects
 @testable import Registry
 
-@Suite("Documents about the API", .enabled(if: Recordings.folder != nil))
+@Suite(
+  "Documents about the API", .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
 struct RecordedDiscoveryTests {
   static let documents = APIDocuments(.kubernetes, serverAddress: "127.0.0.1:33002")
 
@@ -101,6 +103,7 @@ struct RecordedDiscoveryTests {
     )
     for other in others.prefix(25) { print(other) }
     #expect(others.isEmpty)
+    #expect(documents > 20 && paths > 100 && schemas > 100)
   }
 
   private static func isForeign(_ path: String) -> Bool {

@@ -1,3 +1,4 @@
+import TestSupport
 import KubernetesRecordings
 import Primitives
 import Testing
@@ -168,7 +169,9 @@ struct ReadingServer {
   }
 }
 
-@Suite("Recorded requests that read", .enabled(if: Recordings.folder != nil))
+@Suite(
+  "Recorded requests that read",
+  .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
 struct RecordedReadingTests {
   /// Exchanges whose answers have another reason to differ.
   static let exceptions = [
@@ -222,6 +225,7 @@ struct RecordedReadingTests {
       "recorded reads that hold: \(held), others: \(others.count), tables: \(skipped)")
     for other in others.prefix(30) { print(other) }
     #expect(others.isEmpty)
+    #expect(held > 100)
   }
 
   private static func difference(

@@ -1,3 +1,4 @@
+import TestSupport
 import KubernetesRecordings
 import Primitives
 import Testing
@@ -5,7 +6,7 @@ import Testing
 @testable import Objects
 @testable import Registry
 
-@Suite("Recorded tables", .enabled(if: Recordings.folder != nil))
+@Suite("Recorded tables", .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
 struct RecordedTableTests {
   static let exceptions = [
     "kubectl get events":
@@ -86,6 +87,7 @@ struct RecordedTableTests {
     print("tables that hold: \(held) with \(rows) rows, whose objects are not known: \(unknown)")
     for other in others.prefix(20) { print(other) }
     #expect(others.isEmpty)
+    #expect(held > 10 && rows > 10)
   }
 
   /// A table without prose.

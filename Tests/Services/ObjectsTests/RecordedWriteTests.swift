@@ -1,3 +1,4 @@
+import TestSupport
 import KubernetesRecordings
 import Primitives
 import Testing
@@ -5,8 +6,10 @@ import Testing
 @testable import Objects
 @testable import Registry
 
-/// `KEELSON_RECORDINGS_FOLDER=FOLDER swift test --filter RecordedWriteTests` replays what a kube-apiserver did.
-@Suite("Recorded requests that write", .enabled(if: Recordings.folder != nil))
+/// `KEELSON_TEST_DATA=FOLDER make check FILTER=RecordedWriteTests` replays what a kube-apiserver did.
+@Suite(
+  "Recorded requests that write",
+  .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
 struct RecordedWriteTests {
   /// Holds outcomes against what is expected of them.
   private struct Judge {

@@ -1,3 +1,4 @@
+import TestSupport
 import KubernetesRecordings
 import Registry
 import Testing
@@ -75,7 +76,9 @@ struct RequestAttributesTests {
     }
   }
 
-  @Test("the same as by kube-apiserver", .enabled(if: Recordings.folder != nil))
+  @Test(
+    "the same as by kube-apiserver",
+    .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
   func recorded() throws {
     var count = 0
     for exchange in try RecordedExchange.all() where exchange.status == 403 {
@@ -91,7 +94,9 @@ struct RequestAttributesTests {
     #expect(count >= 5)
   }
 
-  @Test("that it is public, where everybody may get it", .enabled(if: Recordings.folder != nil))
+  @Test(
+    "that it is public, where everybody may get it",
+    .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
   func publicPaths() throws {
     var count = 0
     for line in try Recordings.lines("access.jsonl") {

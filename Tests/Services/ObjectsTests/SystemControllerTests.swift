@@ -1,3 +1,4 @@
+import TestSupport
 import KubernetesRecordings
 import Primitives
 import Registry
@@ -142,7 +143,9 @@ struct SystemControllerTests {
     #expect(!held[35...].contains(true))
   }
 
-  @Test("the service is the one that kube-apiserver makes", .enabled(if: Recordings.folder != nil))
+  @Test(
+    "the service is the one that kube-apiserver makes",
+    .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
   func recorded() throws {
     let wanted = try #require(
       try RecordedExchange.all().flatMap(\.objects).first {

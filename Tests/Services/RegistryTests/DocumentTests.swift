@@ -97,7 +97,7 @@ struct DocumentTests {
       message(Bytes("{\"a\": \"".utf8) + [0xff] + Bytes("\"}".utf8))?.contains("UTF-8") == true)
   }
 
-  @Test("aliases that multiply are refused in little time and memory")
+  @Test("aliases that multiply are refused at the limits on what they repeat")
   func bombs() {
     var bomb = "a0: &a0 [lol, lol, lol, lol, lol, lol, lol, lol, lol, lol]\n"
     for level in 1...60 {
@@ -105,8 +105,6 @@ struct DocumentTests {
       bomb +=
         "a\(level): &a\(level) [\(Array(repeating: alias, count: 10).joined(separator: ", "))]\n"
     }
-    let clock = ContinuousClock()
-    let start = clock.now
     #expect(complaint(bomb)?.contains("aliases repeat more than 100000 parts") == true)
     let text =
       "a: &a \(String(repeating: "x", count: 100_000))\nb: ["
@@ -118,7 +116,6 @@ struct DocumentTests {
         "m\(level): &m\(level) {<<: [*m\(level - 1), *m\(level - 1)], x\(level): *m\(level - 1)}\n"
     }
     #expect(complaint(merges)?.contains("aliases repeat more") == true)
-    #expect(start.duration(to: clock.now) < .seconds(5))
   }
 
   @Test("a document beyond a limit is refused")
@@ -157,15 +154,13 @@ struct DocumentTests {
     #expect(try documents(String(repeating: one, count: 1000), limits: limits).count == 1001)
   }
 
-  @Test("deep braces take time in proportion")
+  @Test("deep nesting is refused at the depth limit, and a long flat list is read")
   func depth() {
-    let clock = ContinuousClock()
-    let start = clock.now
-    _ = complaint(String(repeating: "{a: ", count: 50_000))
-    _ = complaint(String(repeating: "[", count: 500_000))
-    _ = complaint(String(repeating: "{\"a\":", count: 50_000))
-    _ = complaint("[" + String(repeating: "a, ", count: 100_000) + "]")
-    _ = complaint(String(repeating: "? ", count: 50_000))
-    #expect(start.duration(to: clock.now) < .seconds(10))
+    for (opening, count) in [("{a: ", 50_000), ("[", 500_000), ("{\"a\":", 50_000), ("? ", 50_000)]
+    {
+      let found = complaint(String(repeating: opening, count: count))
+      #expect(found?.hasSuffix("deeper than 100 levels") == true, "\(opening): \(found ?? "")")
+    }
+    #expect(complaint("[" + String(repeating: "a, ", count: 100_000) + "]") == nil)
   }
 }

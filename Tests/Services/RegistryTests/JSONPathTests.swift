@@ -120,7 +120,7 @@ struct JSONPathTests {
     }
   }
 
-  @Test("a path that multiplies what it finds is refused in little time")
+  @Test("a path that multiplies what it finds is refused at a bound")
   func bound() throws {
     var value: Value = 1
     for _ in 0..<60 { value = .array([value, value]) }
@@ -134,7 +134,9 @@ struct JSONPathTests {
 
   @Test(
     "kubectl finds and refuses the same",
-    .enabled(if: ProcessInfo.processInfo.environment["KEELSON_PEERS"] != nil))
+    .enabled(
+      if: ProcessInfo.processInfo.environment["KEELSON_PEERS"] != nil,
+      "KEELSON_PEERS is not set: run `make test`"))
   func peer() throws {
     let value = try Value(json: Bytes(Self.document.utf8))
     let mark = "\u{1}"

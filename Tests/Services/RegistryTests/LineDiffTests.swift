@@ -39,7 +39,9 @@ struct LineDiffTests {
     #expect(LineDiff.hunks("a\n", "") == "@@ -1 +0,0 @@\n-a\n")
   }
 
-  @Test("patch turns one text into the other", .enabled(if: access("/usr/bin/patch", X_OK) == 0))
+  @Test(
+    "patch turns one text into the other",
+    .enabled(if: access("/usr/bin/patch", X_OK) == 0, "patch is not installed"))
   func patch() throws {
     var random = SplitMix64(seed: 3)
     let folder = FileManager.default.temporaryDirectory

@@ -192,7 +192,7 @@ struct ObjectCodecTests {
       ),
     ])
   func misfits(text: String, message: String) throws {
-    guard case .object(var object) = try Value(json: Bytes(text.utf8)) else { return }
+    var object = try #require(try Value(json: Bytes(text.utf8)).object)
     object["apiVersion"] = "apps/v1"
     object["kind"] = "Deployment"
     let error = #expect(throws: CodecError.self) {

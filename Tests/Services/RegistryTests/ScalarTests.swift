@@ -51,7 +51,9 @@ struct ScalarTests {
 
   @Test(
     "kubectl reads the same",
-    .enabled(if: ProcessInfo.processInfo.environment["KEELSON_PEERS"] != nil))
+    .enabled(
+      if: ProcessInfo.processInfo.environment["KEELSON_PEERS"] != nil,
+      "KEELSON_PEERS is not set: run `make test`"))
   func peer() throws {
     let peers = try #require(ProcessInfo.processInfo.environment["KEELSON_PEERS"])
     let folder = FileManager.default.temporaryDirectory

@@ -1,4 +1,5 @@
 import Primitives
+import TestSupport
 import Testing
 
 @testable import Registry
@@ -82,7 +83,7 @@ struct SelectorTests {
       "\n", "$", "99999999999999999999",
     ]
     let object = Self.object(["a": "b"])
-    for _ in 0..<20_000 {
+    for _ in 0..<TestSettings.size(5_000, long: 20_000) {
       let text = (0..<Int.random(in: 0..<12, using: &random))
         .map { _ in parts.randomElement(using: &random) ?? "" }.joined()
       _ = try? LabelSelector(text).matches(object)

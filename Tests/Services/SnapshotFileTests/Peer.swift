@@ -1,6 +1,7 @@
 import Glibc
 import SnapshotFile
 import TestPeers
+import TestSupport
 import Testing
 
 /// The real etcd's programs, and a directory for their files.
@@ -10,13 +11,8 @@ final class Peer {
   private(set) var errors = ""
   private let programs: String
 
-  /// Nil, with the reason printed, where the programs are not installed.
-  init?() {
-    guard let programs = RealEtcd.programs else {
-      print("skipped: KEELSON_PEERS does not name a folder whose bin has etcd, etcdctl and etcdutl")
-      return nil
-    }
-    self.programs = programs
+  init() throws {
+    programs = try #require(RealEtcd.programs)
     var template = Array("/tmp/keelson-peer-XXXXXX".utf8CString)
     guard mkdtemp(&template) != nil else { fatalError("mkdtemp: error \(errno)") }
     directory = String(
@@ -45,29 +41,28 @@ final class Peer {
         """)
   }
 
-  /// Starts the test's server number `number` (0 or 1) and waits until it answers; nil if it does not within 20
-  /// seconds.
-  func startServer(_ number: Int, dataDirectory: String) -> PeerServer? {
+  /// Starts the test's server number `number` (0 or 1) and waits until it answers.
+  func startServer(_ number: Int, dataDirectory: String) throws -> PeerServer {
     let client = 21_400 + Int(getpid()) % 400 * 4 + number * 2
     let urls = "http://127.0.0.1:\(client)"
     let peers = "http://127.0.0.1:\(client + 1)"
-    let process = try? Tool.spawn(
+    let process = try Tool.spawn(
       [
         programs + "/etcd",
         "--data-dir", "\(directory)/\(dataDirectory)", "--listen-client-urls", urls,
         "--advertise-client-urls", urls, "--listen-peer-urls", peers,
         "--initial-advertise-peer-urls", peers, "--initial-cluster", "default=\(peers)",
       ], output: directory + "/server.log")
-    guard let process else { return nil }
     let server = PeerServer(process: process, endpoint: "--endpoints 127.0.0.1:\(client)")
-    for _ in 0..<100 {
-      usleep(200_000)
-      if run("etcdctl", "\(server.endpoint) endpoint health").contains("is healthy") {
-        return server
+    do {
+      try blockUntil("etcd to start") {
+        run("etcdctl", "\(server.endpoint) endpoint health").contains("is healthy")
       }
+    } catch {
+      server.stop()
+      throw error
     }
-    server.stop()
-    return nil
+    return server
   }
 }
 

@@ -1,15 +1,17 @@
 import Glibc
 import Primitives
 import SnapshotFile
+import TestPeers
 import Testing
 
 /// Exchanges files with the real etcd. The tests need `KEELSON_PEERS`, a folder whose `bin` has etcd, etcdctl and
 /// etcdutl.
-@Suite(.serialized)
+@Suite(
+  .serialized, .enabled(if: RealEtcd.isInstalled, "KEELSON_PEERS has no etcd: run `make test`"))
 struct PeerTests {
   @Test("etcdutl checks, restores and etcd serves a snapshot of ours, to the last revision")
   func ours() throws {
-    guard let peer = Peer() else { return }
+    let peer = try Peer()
     var records = sampleRecords(3_000)
     records.append(
       SnapshotRecord(
@@ -21,7 +23,7 @@ struct PeerTests {
     try peer.expectStatus(path, SnapshotStatus(of: reader.database))
 
     peer.run("etcdutl", "snapshot restore \(path) --data-dir \(peer.directory)/restored")
-    let server = try #require(peer.startServer(0, dataDirectory: "restored"))
+    let server = try peer.startServer(0, dataDirectory: "restored")
     defer { server.stop() }
     #expect(peer.run("etcdctl", "\(server.endpoint) get last --print-value-only") == "word\n")
     // Every version is there: at each revision etcd answers what the record says.
@@ -41,8 +43,8 @@ struct PeerTests {
 
   @Test("a snapshot and a database file of etcd's are read as etcd has them")
   func theirs() throws {
-    guard let peer = Peer() else { return }
-    let server = try #require(peer.startServer(1, dataDirectory: "data"))
+    let peer = try Peer()
+    let server = try peer.startServer(1, dataDirectory: "data")
     for number in 0..<40 {
       peer.run("etcdctl", "\(server.endpoint) put key\(number % 10) \(number)")
     }

@@ -1,11 +1,12 @@
 import Foundation
 package import Primitives
 package import Registry
+import TestSupport
 
 /// What a kube-apiserver did, recorded; the folder is named by the environment.
 package enum Recordings {
   /// Nil if there are none, so that tests of them are skipped.
-  package static let folder = ProcessInfo.processInfo.environment["KEELSON_RECORDINGS_FOLDER"]
+  package static let folder = TestSettings.dataFolder("apiserver")
 
   /// The lines of a file, each a document whose members are in the order of the file.
   package static func lines(_ name: String, replacing masks: [String: String] = [:]) throws
