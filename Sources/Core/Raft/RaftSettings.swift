@@ -1,4 +1,4 @@
-public import Primitives
+internal import Primitives
 
 /// Times and bounds of a node.
 public struct RaftSettings: Hashable, Sendable {
@@ -27,12 +27,12 @@ public struct RaftSettings: Hashable, Sendable {
 
   /// Describes a node; by default as etcd has it, ten heartbeats to an election timeout.
   public init(
-    electionTicks: Int = 10, heartbeatTicks: Int = 1, appendBytes: Int = Limits.raftAppendBytes,
-    inFlightMessages: Int = Limits.raftInFlightMessages,
-    inFlightBytes: Int = Limits.raftInFlightBytes,
-    uncommittedBytes: Int = Limits.raftUncommittedBytes,
-    windowBytes: Int = Limits.raftWindowBytes, loadBytes: Int = Limits.raftLoadBytes,
-    waitingReads: Int = Limits.raftWaitingReads
+    electionTicks: Int = 10, heartbeatTicks: Int = 1, appendBytes: Int = RaftLimits.raftAppendBytes,
+    inFlightMessages: Int = RaftLimits.raftInFlightMessages,
+    inFlightBytes: Int = RaftLimits.raftInFlightBytes,
+    uncommittedBytes: Int = RaftLimits.raftUncommittedBytes,
+    windowBytes: Int = RaftLimits.raftWindowBytes, loadBytes: Int = RaftLimits.raftLoadBytes,
+    waitingReads: Int = RaftLimits.raftWaitingReads
   ) {
     invariant(
       heartbeatTicks > 0 && electionTicks > heartbeatTicks,

@@ -26,7 +26,7 @@ public struct LogConfiguration: Hashable, Sendable {
   /// Describes a layout; by default the one for production. The salt has no default, because a log without one works
   /// as well, until somebody stores what passes for its records.
   public init(
-    segmentBytes: Int = Self.usualSegmentBytes, batchBytes: Int = Limits.logBatchBytes,
+    segmentBytes: Int = Self.usualSegmentBytes, batchBytes: Int = LogLimits.logBatchBytes,
     spareSegments: Int = 2, salt: UInt64, keepsMarks: Bool = true
   ) {
     self.segmentBytes = segmentBytes

@@ -12,9 +12,9 @@ internal import Telemetry
 /// What every service needs: the member, and the bounds that requests are held to.
 public struct APIConfiguration: Sendable {
   /// Bytes of a request; beyond: InvalidArgument, "request is too large".
-  public var maxRequestBytes = Limits.requestBytes
+  public var maxRequestBytes = ProtocolLimits.requestBytes
   /// Operations in a transaction, per list.
-  public var maxTransactionOperations = Limits.transactionOperations
+  public var maxTransactionOperations = EtcdLimits.transactionOperations
   /// The shortest lifetime of a lease, in seconds: one and a half election timeouts, as in etcd.
   public var minimumLeaseSeconds: Int64 = 2
   /// Whether the JSON gateway is served below /v3/.
@@ -35,7 +35,8 @@ public struct APIConfiguration: Sendable {
 
   /// The largest body of a gateway's request: that of the largest message in base64, and what JSON puts around it.
   public var maxGatewayBodyBytes: Int {
-    (maxRequestBytes + Limits.messageOverheadBytes) / 3 * 4 + Limits.messageOverheadBytes
+    (maxRequestBytes + ProtocolLimits.messageOverheadBytes) / 3 * 4
+      + ProtocolLimits.messageOverheadBytes
   }
 }
 

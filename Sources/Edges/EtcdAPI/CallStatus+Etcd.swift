@@ -45,7 +45,7 @@ extension CallStatus {
   static let noSpace = CallStatus(.resourceExhausted, "etcdserver: mvcc: database space exceeded")
   static let tooManyRequests = CallStatus(.resourceExhausted, "etcdserver: too many requests")
   static let answerTooLarge = CallStatus(
-    .resourceExhausted, "etcdserver: the answer is larger than \(Limits.answerBytes) bytes")
+    .resourceExhausted, "etcdserver: the answer is larger than \(ProtocolLimits.answerBytes) bytes")
   static let noMemory = CallStatus(
     .resourceExhausted,
     "etcdserver: there is not enough memory for this answer at present; ask for fewer keys at a time"

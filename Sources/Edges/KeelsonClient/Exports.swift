@@ -13,7 +13,6 @@
 @_exported public import struct Primitives.KeyRange
 @_exported public import struct Primitives.LeaseID
 @_exported public import struct Primitives.UnownedByteReader
-@_exported public import enum Primitives.Limits
 @_exported public import struct Primitives.LogEntry
 @_exported public import struct Primitives.LogIndex
 @_exported public import struct Primitives.MemberID

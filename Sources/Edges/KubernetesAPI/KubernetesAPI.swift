@@ -55,7 +55,9 @@ public struct KubernetesAPI: HTTPHandler {
   /// What a client is told whose object is longer than any may be: what a server needs that reads no such body.
   public static var longBodyAnswer: (contentType: String, body: Bytes) {
     let form = AnswerForm(.json)
-    return (form.contentType, APIError.tooLarge(bytesMax: Limits.objectBodyBytes).answer(form))
+    return (
+      form.contentType, APIError.tooLarge(bytesMax: KubernetesLimits.objectBodyBytes).answer(form)
+    )
   }
 
   /// Has done what happens to objects after the answer, whenever the member leads: namespaces empty themselves, dependents
@@ -169,7 +171,7 @@ final class KubernetesContext: Sendable {
   let serverAddress: String
   let controllers = Mutex(ControllerState.idle)
   /// For changes of services, which may take something.
-  let serviceTurns = TurnQueue(waitingMax: Limits.waitingServiceChanges)
+  let serviceTurns = TurnQueue(waitingMax: KubernetesLimits.waitingServiceChanges)
   private let revisionWindow: Duration?
 
   /// The oldest revision that clients may read.

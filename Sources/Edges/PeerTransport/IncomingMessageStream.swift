@@ -79,7 +79,7 @@ final class IncomingMessageStream: @unchecked Sendable {
   private func serve(_ number: UInt64, _ method: PeerMethod, _ payload: Bytes) {
     let hasRoom = replies.withLock { replies in
       replies.open += 1
-      return replies.open <= Limits.peerCalls
+      return replies.open <= PeerLimits.peerCalls
     }
     if method == .ping { return reply(number, .success(payload)) }
     guard hasRoom else {

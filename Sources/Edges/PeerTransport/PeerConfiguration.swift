@@ -19,9 +19,9 @@ public struct PeerConfiguration: Sendable {
   /// knows yet; nil means it may. It may block, and is asked once for each certificate, host and member.
   public var refusal: (@Sendable (PeerIdentity, _ peerURLs: [String]) -> PeerRefusal?)?
   /// The largest request that clients may make: what one log entry is at most.
-  public var maxRequestBytes = Limits.requestBytes
+  public var maxRequestBytes = ProtocolLimits.requestBytes
   /// Bytes of a snapshot that are sent in one second, over all receivers.
-  public var stateBytesPerSecond = Limits.stateBytesPerSecond
+  public var stateBytesPerSecond = PeerLimits.stateBytesPerSecond
   /// Where to tell what an operator may want to know.
   public var log: @Sendable (MemberNotice) -> Void = { _ in }
 

@@ -75,7 +75,7 @@ final class PeerConnection: @unchecked Sendable {
     self.peerHandler = peerHandler
     self.counters = counters
     loop = dialer.loop
-    let limit = purpose == .prompt ? Limits.peerPromptBytes : Limits.peerBulkBytes
+    let limit = purpose == .prompt ? PeerLimits.peerPromptBytes : PeerLimits.peerBulkBytes
     shared = Mutex(Shared(queue: PeerSendQueue(limitBytes: limit), urls: urls))
     let runner = Task { await self.run() }
     shared.withLock { $0.runner = runner }
@@ -168,13 +168,13 @@ final class PeerConnection: @unchecked Sendable {
 
   private func pump() {
     while let stream {
-      if unsentBytes >= Limits.streamBufferBytes {
+      if unsentBytes >= TransportLimits.streamBufferBytes {
         // The pump stays claimed: what makes room goes on.
         isStalled = true
         return
       }
       let items = shared.withLock { shared in
-        let items = shared.queue.take(upTo: Limits.peerFrameBytes)
+        let items = shared.queue.take(upTo: PeerLimits.peerFrameBytes)
         if items.isEmpty { shared.isPumpDue = false }
         return items
       }
@@ -189,7 +189,7 @@ final class PeerConnection: @unchecked Sendable {
 
   private func didSend(_ count: Int) {
     unsentBytes -= count
-    guard isStalled, unsentBytes <= Limits.streamBufferBytes / 2 else { return }
+    guard isStalled, unsentBytes <= TransportLimits.streamBufferBytes / 2 else { return }
     isStalled = false
     loop.execute { self.pump() }
   }

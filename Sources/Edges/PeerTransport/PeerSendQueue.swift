@@ -44,7 +44,7 @@ struct PeerSendQueue: Sendable {
     _ method: PeerMethod, _ payload: Bytes, deadline: ContinuousClock.Instant,
     _ completion: @escaping Completion
   ) -> Bool {
-    guard calls.count < Limits.peerCalls else { return false }
+    guard calls.count < PeerLimits.peerCalls else { return false }
     let item = PeerItem.request(number: lastCall + 1, method, payload)
     let bytes = item.byteCount
     guard isEmpty || byteCount + bytes <= limitBytes else { return false }

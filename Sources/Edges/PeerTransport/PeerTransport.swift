@@ -75,7 +75,7 @@ public final class PeerTransport: PeerMessenger {
     }
     // A frame is what it gathers and one message more, which holds one entry at least.
     server.maxRequestBytes =
-      configuration.maxRequestBytes + 2 * Limits.raftAppendBytes + Limits.peerFrameBytes
+      configuration.maxRequestBytes + 2 * RaftLimits.raftAppendBytes + PeerLimits.peerFrameBytes
     server.keepalive.minimumPingIntervalSeconds = 0.5
     server.keepalive.permitsPingsWithoutCalls = true
     return server
@@ -120,7 +120,7 @@ public final class PeerTransport: PeerMessenger {
     guard let peer = peersTable.withLock({ $0.table[member] }) else {
       return completion(.failure(.unreachable))
     }
-    let peerConnection = payload.count <= Limits.peerShortCallBytes ? peer.prompt : peer.bulk
+    let peerConnection = payload.count <= PeerLimits.peerShortCallBytes ? peer.prompt : peer.bulk
     peerConnection.call(method, payload, timeout: timeout, completion: completion)
   }
 

@@ -141,7 +141,7 @@ final class SnapshotStream: @unchecked Sendable {
       return lose()
     }
     waiting += 1
-    guard waiting <= Limits.stateChunksInFlight + 1 else {
+    guard waiting <= PeerLimits.stateChunksInFlight + 1 else {
       call.finish(CallStatus(.resourceExhausted, "too many parts of a snapshot at once"))
       return lose()
     }

@@ -9,7 +9,7 @@ internal import Telemetry
 
 /// Streams one snapshot to one member, over a connection of its own, and goes on over another when that breaks.
 ///
-/// Chunks that the receiver has not taken stay in memory, `Limits.stateChunksInFlight` of them at most: the
+/// Chunks that the receiver has not taken stay in memory, `PeerLimits.stateChunksInFlight` of them at most: the
 /// receiver says which it expects, so nothing is lost or sent for nothing when the connection is made again.
 struct SnapshotSender: Sendable {
   let member: MemberID
@@ -102,7 +102,7 @@ struct SnapshotSender: Sendable {
 
   /// Reads and sends chunks while there is room in the window.
   private func fill(_ window: inout Window, _ stream: ClientStream) async throws {
-    while !window.isRead, window.chunks.count < Limits.stateChunksInFlight {
+    while !window.isRead, window.chunks.count < PeerLimits.stateChunksInFlight {
       let next = next
       let chunk: RaftSnapshotChunk?
       do {

@@ -47,7 +47,7 @@ final class PeerServer: Sendable {
     for point in Listening.all(settings.listenURLs) {
       var configuration = transport.serverConfiguration
       // The other members come in when clients do not any more.
-      configuration.reservedDescriptors = Limits.reservedDescriptors / 2
+      configuration.reservedDescriptors = TransportLimits.reservedDescriptors / 2
       if point.isSecure {
         configuration.tls = tls
         configuration.acceptsPlainText = point.isPlain

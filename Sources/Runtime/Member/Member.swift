@@ -135,7 +135,7 @@ public final class Member: Sendable {
   /// Has a command replicated, made durable and applied.
   ///
   /// `timeout` bounds the wait for a leader and for its turn; by default it is
-  /// `MemberConfiguration.requestTimeout`. Beyond `Limits.queuedProposals` waiting ones it is
+  /// `MemberConfiguration.requestTimeout`. Beyond `ReplicaLimits.queuedProposals` waiting ones it is
   /// refused at once with `tooManyRequests`, on the caller's thread. Cost there: the encoding and a
   /// lock. What needs more room also waits while the engine is far behind.
   ///
@@ -160,7 +160,7 @@ public final class Member: Sendable {
     _ completion: @escaping Submission.ProposalCompletion
   ) {
     let payload = command.encoded(by: author)
-    if payload.count > shared.configuration.requestBytes + Limits.messageOverheadBytes {
+    if payload.count > shared.configuration.requestBytes + ProtocolLimits.messageOverheadBytes {
       return completion(.failure(.requestTooLarge), nil)
     }
     let submission = Submission(

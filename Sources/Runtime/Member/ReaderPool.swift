@@ -56,7 +56,7 @@ final class ReaderPool: Sendable {
     _ body: @escaping @Sendable () -> Void, as kind: Kind = .short, isOwed: Bool = false
   ) -> Bool {
     let (isTaken, idle) = state.withLock { state -> (Bool, FutexSignal?) in
-      if state.isClosed || !isOwed && state[kind].count >= Limits.waitingReads {
+      if state.isClosed || !isOwed && state[kind].count >= MemberLimits.waitingReads {
         return (false, nil)
       }
       state[kind].append(body)

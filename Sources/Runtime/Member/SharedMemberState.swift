@@ -30,7 +30,7 @@ final class SharedMemberState: Sendable {
   let id: MemberID
   let store: Store
   let watches: WatchHub
-  let queue = SubmissionQueue(bound: Limits.queuedProposals)
+  let queue = SubmissionQueue(bound: ReplicaLimits.queuedProposals)
   let engineWork: EngineWork
   let delayedWrites = DelayedWrites()
   /// For turns on threads that bring what is to be done.

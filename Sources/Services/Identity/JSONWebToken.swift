@@ -13,7 +13,7 @@ public struct JSONWebToken: Sendable {
   let signature: Bytes
 
   /// Nil for anything else, for a longer one than is read, and for one that asks for what is not known here.
-  public init?(_ token: Bytes, bytesMax: Int = Limits.signedTokenBytes) {
+  public init?(_ token: Bytes, bytesMax: Int = IdentityLimits.signedTokenBytes) {
     guard token.count <= bytesMax else { return nil }
     let parts = token.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
     guard parts.count == 3, let header = Base64URL.decode(parts[0]).flatMap(FlatJSON.init),

@@ -89,7 +89,7 @@ final class PasswordHashingPool: Sendable {
   private let threads: Int
   private let maxCount: Int
 
-  init(threads: Int, maxCount: Int = Limits.queuedHashes) {
+  init(threads: Int, maxCount: Int = IdentityLimits.queuedHashes) {
     self.threads = threads
     self.maxCount = maxCount
   }

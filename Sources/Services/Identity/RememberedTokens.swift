@@ -22,8 +22,8 @@ public final class RememberedTokens<Finding: Sendable>: Sendable {
     let byteCount = token.utf8.count
     state.withLock { state in
       if state.findings[token] == nil {
-        if state.findings.count >= Limits.verifiedTokens
-          || state.byteCount + byteCount > Limits.verifiedTokenBytes
+        if state.findings.count >= IdentityLimits.verifiedTokens
+          || state.byteCount + byteCount > IdentityLimits.verifiedTokenBytes
         {
           state = State()
         }

@@ -17,7 +17,7 @@ public final class SimpleTokens: Sendable {
 
   /// - Parameter lifetime: from a token's last use to its end (`--auth-token-ttl`).
   public init(
-    lifetime: Duration, clock: any Clock, maxCount: Int = Limits.simpleTokens
+    lifetime: Duration, clock: any Clock, maxCount: Int = IdentityLimits.simpleTokens
   ) {
     self.lifetime = lifetime
     self.clock = clock

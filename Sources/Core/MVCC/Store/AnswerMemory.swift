@@ -46,7 +46,7 @@ public final class MemoryShare: Sendable {
   /// Takes more, before it is used.
   /// - Throws: `noMemory` if there is not so much, or if it is more than any answer may be long.
   func take(_ more: Int) throws(StoreError) {
-    if bytes + more > Limits.answerBytes || !change(to: bytes + more) { throw .noMemory }
+    if bytes + more > ProtocolLimits.answerBytes || !change(to: bytes + more) { throw .noMemory }
   }
 
   /// Gives back what is beyond `most`, because it was let go of or is shared by now.

@@ -66,7 +66,7 @@ extension Store {
   /// - Returns: nil if that does not tell. Cost otherwise: up to a look at each key.
   public func hasMemory(for command: StoreCommand, mayTakeLong: Bool = true) -> Bool? {
     if !command.mayNeedEngine(hasValuesInEngine) { return true }
-    let most = min(configuration.answerMemoryBytes, Limits.answerBytes)
+    let most = min(configuration.answerMemoryBytes, ProtocolLimits.answerBytes)
     var needs = MemoryNeeds(store: self, mayTakeLong: mayTakeLong)
     let bytes: Int
     switch command {

@@ -78,7 +78,7 @@ extension Store {
     _ id: LeaseID, _ seconds: Int64, to owner: Bytes, _ state: inout StoreState
   ) throws(StoreError) -> StoreResult {
     if id == .none { throw .leaseNotFound }
-    if seconds > Limits.leaseSeconds { throw .leaseTimeTooLong }
+    if seconds > StoreLimits.leaseSeconds { throw .leaseTimeTooLong }
     if state.leases.contains(id) { throw .leaseExists }
     let lease = Lease(id: id, seconds: seconds, remainingSeconds: 0, owner: owner)
     state.leases.insert(lease)

@@ -3,18 +3,18 @@ public import Primitives
 /// The bounds that a store is opened with.
 public struct StoreConfiguration: Sendable {
   /// Bytes of recent records that are kept in memory. Records that the engine lacks stay beyond it.
-  public var recentRecordBytes = Limits.recentRecordBytes
+  public var recentRecordBytes = StoreLimits.recentRecordBytes
   /// Keys that a read visits before it lets the writer go on.
-  public var rangeSliceRecords = Limits.rangeSliceRecords
+  public var rangeSliceRecords = StoreLimits.rangeSliceRecords
   /// Keys that a range deletion, or the end of a lease, deletes on the spot. More are gone as quickly, and their tombstones
   /// are written behind it: `Store.writeTombstones`.
-  public var keysDeletedAtOnce = Limits.keysDeletedAtOnce
+  public var keysDeletedAtOnce = StoreLimits.keysDeletedAtOnce
   /// Tombstones that one call of that writes, about.
   public var tombstoneSliceKeys = 200
   /// Bytes of dropped versions that the engine may hold, or half as many as it holds of others.
-  public var droppedBytes = Limits.droppedBytes
+  public var droppedBytes = StoreLimits.droppedBytes
   /// Dropped versions that the engine may hold, or as many as there are keys.
-  public var droppedVersions = Limits.droppedVersions
+  public var droppedVersions = StoreLimits.droppedVersions
   /// Versions that one slice of compaction drops.
   public var compactionSliceVersions = 250
   /// Bytes of one batch to the engine, about.

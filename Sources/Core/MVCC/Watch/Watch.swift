@@ -70,7 +70,7 @@ struct Watch: Sendable {
 /// What a hub's streams may hold and do at once.
 struct WatchLimits: Sendable {
   /// Watches on a stream. Beyond: refused.
-  var watches = Limits.watchesPerStream
+  var watches = StoreLimits.watchesPerStream
   /// Positions of events that may wait on a stream, of 16 bytes, besides those for each watch. Beyond: the
   /// watch falls behind.
   var pendingEvents = 8192
@@ -93,7 +93,7 @@ struct WatchLimits: Sendable {
   /// Positions of one watch that are looked up at once.
   var lookup = 256
   /// Bytes of events in a response that asked for fragments.
-  var fragmentBytes = Limits.watchFragmentBytes
+  var fragmentBytes = StoreLimits.watchFragmentBytes
   #if DEBUG || PLANTED_BUGS
     /// Whether some events are not offered to anybody: for tests to find.
     var dropsEvents = false

@@ -14,7 +14,7 @@ public struct WatchRequest: Hashable, Sendable {
   public var previous = false
   /// Reports progress while the watch is idle.
   public var progressNotify = false
-  /// Splits responses beyond `Limits.watchFragmentBytes`.
+  /// Splits responses beyond `StoreLimits.watchFragmentBytes`.
   public var fragment = false
   /// The identifier that the client chose; 0: the stream chooses one.
   public var watchID: Int64 = 0

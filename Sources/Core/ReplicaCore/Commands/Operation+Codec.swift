@@ -186,7 +186,7 @@ extension ByteReader {
   /// Transactions are nested no deeper than requests may be, so that reading them needs bounded
   /// stack.
   mutating func readTransaction(depth: Int) throws(DecodingError) -> TransactionOperation {
-    guard depth <= Limits.transactionDepth else { throw .malformed }
+    guard depth <= ReplicaLimits.transactionDepth else { throw .malformed }
     var transaction = TransactionOperation()
     transaction.comparisons = try readList(minimumBytes: 5) { (reader) throws(DecodingError) in
       try reader.readComparison()

@@ -72,7 +72,7 @@ extension Replica {
     guard let leader = otherLeader, let timeout = configuration.forwardTimeout,
       Envelope.of(proposal.payload) == nil
     else { return effects.append(.answer(proposal.id, .failure(.noLeader))) }
-    guard forwarded.count < Limits.queuedProposals else {
+    guard forwarded.count < ReplicaLimits.queuedProposals else {
       return effects.append(.answer(proposal.id, .failure(.tooManyRequests)))
     }
     let number = forwarded.add(

@@ -428,7 +428,7 @@ public final class Replica {
       guard let state = statesUnderWay[follower.member] else { continue }
       let reached = max(state, follower.matchIndex)
       let isNear =
-        reached >= oldest && kept.rawValue <= reached.rawValue + Limits.entriesHeldForState
+        reached >= oldest && kept.rawValue <= reached.rawValue + ReplicaLimits.entriesHeldForState
       if follower.isActive, isNear, reached < kept {
         held = min(held, reached)
       } else if !follower.isActive || !isNear || follower.matchIndex >= kept {

@@ -189,9 +189,9 @@ public struct ReplicaConfiguration: Sendable {
   /// Bytes that the engine may lack before entries wait in the log to be applied, unless the member leads or is alone.
   public var unwrittenBytes = Int.max
   /// Bytes of the log that may wait so, to whole segments. Beyond them, the member takes no further entries.
-  public var unappliedLogBytes = Limits.unappliedLogBytes
+  public var unappliedLogBytes = ReplicaLimits.unappliedLogBytes
   /// Bytes of the log that stay at most for a member that is being sent a snapshot.
-  public var bytesHeldForState = Limits.bytesHeldForState
+  public var bytesHeldForState = ReplicaLimits.bytesHeldForState
   /// Raft's times and bounds.
   public var raft: RaftSettings
   /// A number that no other start and no other member has: elections are timed by it.
@@ -208,15 +208,15 @@ public struct ReplicaConfiguration: Sendable {
 
   /// Describes a replica; by default with etcd's figures.
   public init(
-    member: MemberID, quotaBytes: Int64 = Limits.quotaBytes, snapshotCount: UInt64 = 10_000,
+    member: MemberID, quotaBytes: Int64 = ReplicaLimits.quotaBytes, snapshotCount: UInt64 = 10_000,
     snapshotLogBytes: Int = 64 * 1024 * 1024, catchUpEntries: UInt64 = 5_000,
-    catchUpBytes: Int = Limits.logBytesForFollowers,
+    catchUpBytes: Int = ReplicaLimits.logBytesForFollowers,
     raft: RaftSettings = RaftSettings(), seed: UInt64 = 0, forwardTimeout: Duration? = nil
   ) {
     self.forwardTimeout = forwardTimeout
     self.catchUpEntries = catchUpEntries
     catchUpEntriesBytesMax = max(
-      Limits.logBytesForFollowers, Int(min(catchUpEntries, 1 << 40)) * 4_096)
+      ReplicaLimits.logBytesForFollowers, Int(min(catchUpEntries, 1 << 40)) * 4_096)
     self.catchUpBytes = catchUpBytes
     self.raft = raft
     self.seed = seed

@@ -49,7 +49,7 @@ public struct ClusterState: Hashable, Sendable {
   public private(set) var alarms: [Alarm]
   /// What may be written, since every member has understood it once. It never falls: what was written stays.
   public private(set) var level: FeatureLevel
-  /// Members that were removed, in the order in which they were, the latest `Limits.removedMembers` of them: one
+  /// Members that were removed, in the order in which they were, the latest `ReplicaLimits.removedMembers` of them: one
   /// that comes back with its old data is told so.
   public private(set) var removed: [MemberID]
 
@@ -160,7 +160,7 @@ public struct ClusterState: Hashable, Sendable {
 
   /// Notes members that do not belong to the cluster any more.
   mutating func noteRemoved(_ gone: [MemberID]) {
-    removed = (removed + gone).suffix(Limits.removedMembers)
+    removed = (removed + gone).suffix(ReplicaLimits.removedMembers)
   }
 
   /// The members that vote.

@@ -48,7 +48,7 @@ public final class RaftSnapshotReader {
 
   /// Begins with the first record of a snapshot.
   public init(
-    _ snapshot: StoreSnapshot, chunkBytes: Int = Limits.stateChunkBytes
+    _ snapshot: StoreSnapshot, chunkBytes: Int = ReplicaLimits.stateChunkBytes
   ) throws(ReplicaError) {
     let (state, term) = try ClusterTable.load(snapshot.engine)
     metadata = SnapshotMetadata(

@@ -10,6 +10,6 @@ public func fuzzRequests(_ bytes: Bytes) {
   _ = try? DeleteRangeOperation.decode(bytes, in: all)
   _ = try? CompactionRequest.decode(bytes, in: all)
   if let transaction = try? TransactionOperation.decode(bytes, in: all) {
-    _ = try? transaction.operation.check(limit: Limits.transactionOperations)
+    _ = try? transaction.operation.check(limit: EtcdLimits.transactionOperations)
   }
 }

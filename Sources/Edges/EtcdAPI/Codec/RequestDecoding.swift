@@ -1,3 +1,4 @@
+internal import ReplicaCore
 internal import MVCC
 internal import Primitives
 
@@ -8,7 +9,7 @@ internal import Primitives
 enum RequestDecodingError: Error, Hashable, Sendable {
   /// The bytes are no protobuf, or end early.
   case malformed(DecodingError)
-  /// Transactions are nested more deeply than `Limits.transactionDepth`.
+  /// Transactions are nested more deeply than `ReplicaLimits.transactionDepth`.
   case tooDeep
   /// A transaction has more operations than it may.
   case tooManyOperations
@@ -226,7 +227,7 @@ extension TransactionOperation {
   fileprivate static func decode(
     _ bytes: Bytes, in range: Range<Int>, depth: Int, limit: Int, _ isSerializable: inout Bool?
   ) throws(RequestDecodingError) -> TransactionOperation {
-    if depth > Limits.transactionDepth { throw .tooDeep }
+    if depth > ReplicaLimits.transactionDepth { throw .tooDeep }
     var fields = Fields(bytes, range)
     var operation = TransactionOperation()
     while let (field, wireType) = try fields.next() {

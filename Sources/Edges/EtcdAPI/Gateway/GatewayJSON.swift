@@ -1,3 +1,4 @@
+internal import ReplicaCore
 internal import HTTPTransport
 internal import Primitives
 internal import SwiftProtobuf
@@ -9,7 +10,7 @@ enum GatewayJSON {
     var options = JSONDecodingOptions()
     options.ignoreUnknownFields = true
     // Each nested transaction is two messages deep.
-    options.messageDepthLimit = 4 * Limits.transactionDepth
+    options.messageDepthLimit = 4 * ReplicaLimits.transactionDepth
     return options
   }()
 

@@ -54,7 +54,7 @@ struct JSONGateway: Sendable {
       deadline: deadline)
     let call = InProcessCall(
       route.method, origin,
-      maxMessageBytes: context.configuration.maxRequestBytes + Limits.messageOverheadBytes)
+      maxMessageBytes: context.configuration.maxRequestBytes + ProtocolLimits.messageOverheadBytes)
     GatewayCall(route.form, call, request.body, responder, context).start()
   }
 

@@ -10,14 +10,14 @@ struct MetricHistory: Sendable {
   /// Adds the values at a time. Where the clock has gone back, all before is forgotten.
   mutating func add(_ values: [String: Double], at time: Int64) {
     if let last = times.last, last >= time { self = MetricHistory() }
-    for name in values.keys where series[name] == nil && series.count < Limits.recentSeries {
+    for name in values.keys where series[name] == nil && series.count < EtcdLimits.recentSeries {
       series[name] = times.map { _ in .nan }
     }
     times.append(time)
     for place in series.values.indices {
       series.values[place].append(values[series[place].key] ?? .nan)
     }
-    guard times.count > Limits.recentSamples else { return }
+    guard times.count > EtcdLimits.recentSamples else { return }
     times.removeFirst()
     for place in series.values.indices { series.values[place].removeFirst() }
     series = series.filter { !$0.value.allSatisfy(\.isNaN) }

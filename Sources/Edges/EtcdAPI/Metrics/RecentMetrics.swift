@@ -38,7 +38,7 @@ final class RecentMetrics: Sendable {
   func follow() {
     Task { [weak self] in
       while self?.takeSample() != nil {
-        try await Task.sleep(for: .seconds(Limits.recentSampleSeconds))
+        try await Task.sleep(for: .seconds(EtcdLimits.recentSampleSeconds))
       }
     }
   }

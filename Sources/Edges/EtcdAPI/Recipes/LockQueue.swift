@@ -49,7 +49,7 @@ final class LockQueue: @unchecked Sendable {
     if lease != 0 { return body(lease) }
     inner.ask(
       inner.methods.grantLease,
-      Etcdserverpb_LeaseGrantRequest.with { $0.ttl = Limits.orphanLeaseSeconds },
+      Etcdserverpb_LeaseGrantRequest.with { $0.ttl = EtcdLimits.orphanLeaseSeconds },
       as: Etcdserverpb_LeaseGrantResponse.self
     ) { body($0.id) }
   }
@@ -101,7 +101,7 @@ final class LockQueue: @unchecked Sendable {
     if !isWaiting {
       let count = context.waitingCalls.add(1, ordering: .relaxed).newValue
       isWaiting = true
-      if count > Limits.waitingCalls { return inner.caller.finish(.tooManyRequests) }
+      if count > EtcdLimits.waitingCalls { return inner.caller.finish(.tooManyRequests) }
     }
     var last = Etcdserverpb_RangeRequest(prefix: prefix)
     last.sortOrder = .descend

@@ -62,7 +62,7 @@ struct KVService: Sendable {
     let inPieces = call.takesPieces
     let isShort =
       records <= APIContext.shortRangeKeys
-      && (inPieces || result.length(header) <= Limits.wholeAnswerBytes)
+      && (inPieces || result.length(header) <= TransportLimits.wholeAnswerBytes)
     let isElsewhere =
       !isShort
       && context.runRead(ofRecords: records) {
@@ -79,11 +79,11 @@ struct KVService: Sendable {
   ) {
     let length = result.length(header)
     // One that is too long is refused before anybody makes it.
-    if length > (inPieces ? Limits.wholeAnswerBytes : Limits.answerBytes) {
+    if length > (inPieces ? TransportLimits.wholeAnswerBytes : ProtocolLimits.answerBytes) {
       let answer = StreamedAnswer(
         result, header: header, length: length, elsewhere: context.runRead)
       hop { call.finish(answer) }
-    } else if length > Limits.wholeAnswerBytes, !call.hasRoom(forWholeAnswer: length) {
+    } else if length > TransportLimits.wholeAnswerBytes, !call.hasRoom(forWholeAnswer: length) {
       let text = "too much memory for \(length) bytes: ask for fewer keys, or over gRPC"
       hop { call.finish(CallStatus(.resourceExhausted, text)) }
     } else {
@@ -230,7 +230,7 @@ struct KVService: Sendable {
         let result = try store.range(range)
         finish(result, result.revision, records: result.records.count)
       case .transaction(let transaction):
-        guard let result = try store.read(transaction, maxBytes: Limits.answerBytes) else {
+        guard let result = try store.read(transaction, maxBytes: ProtocolLimits.answerBytes) else {
           return refuse(.answerTooLarge)
         }
         finish(result, result.revision, records: result.recordCount)

@@ -30,7 +30,7 @@ struct LeaseService: Sendable {
   }
 
   private func grant(_ request: Etcdserverpb_LeaseGrantRequest, _ call: ServerCall) {
-    if request.ttl > Limits.leaseSeconds { return call.finish(.leaseTimeTooLong) }
+    if request.ttl > StoreLimits.leaseSeconds { return call.finish(.leaseTimeTooLong) }
     let lease = request.id == 0 ? context.member.makeLeaseID() : LeaseID(request.id)
     let seconds = max(request.ttl, context.configuration.minimumLeaseSeconds)
     context.propose(.store(.grantLease(lease, seconds: seconds)), for: call) { result in
@@ -157,7 +157,7 @@ struct LeaseService: Sendable {
       let answer = LeaseAnswer(memory)
       let isWhole =
         answer.append { context.header().append(to: &$0) } && content(answer) && answer.end()
-      let isLongInOnePiece = !call.takesPieces && answer.count > Limits.wholeAnswerBytes
+      let isLongInOnePiece = !call.takesPieces && answer.count > TransportLimits.wholeAnswerBytes
       if !isWhole || isLongInOnePiece && !call.hasRoom(forWholeAnswer: answer.count) {
         return call.execute { call.finish(.noMemory) }
       }
@@ -345,7 +345,7 @@ private final class KeepAliveStream: @unchecked Sendable {
       }
     }
     pending += 1
-    if pending >= Limits.renewalsUnderWay { call.pauseReading() }
+    if pending >= EtcdLimits.renewalsUnderWay { call.pauseReading() }
     context.member.renewLease(LeaseID(id)) { result in
       self.call.execute { self.renewed(id, result) }
     }
@@ -367,7 +367,7 @@ private final class KeepAliveStream: @unchecked Sendable {
 
   /// Lets renewals come again, unless there is another reason to hold them back.
   private func readOn() {
-    if !isDeciding, pending < Limits.renewalsUnderWay { call.resumeReading() }
+    if !isDeciding, pending < EtcdLimits.renewalsUnderWay { call.resumeReading() }
   }
 
   /// Reads a `LeaseKeepAliveRequest`: as a rule its one field, else whatever it is.

@@ -15,7 +15,7 @@ final class RangeStreamer: @unchecked Sendable {
   private let operation: RangeOperation
   // Used by one reader thread at a time; a new read starts only after the last one has answered.
   private var cursor: RangeCursor?
-  private var chunkKeys = Limits.rangeStreamFirstKeys
+  private var chunkKeys = EtcdLimits.rangeStreamFirstKeys
 
   init(_ operation: RangeOperation, call: ServerCall, context: APIContext) {
     self.operation = operation

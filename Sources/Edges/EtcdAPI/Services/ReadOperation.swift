@@ -22,7 +22,7 @@ enum ReadOperation: Sendable {
     switch self {
     case .range(let range): return store.estimatedCost(of: range)
     case .transaction(let transaction):
-      let most = Limits.keysReadByTransaction
+      let most = EtcdLimits.keysReadByTransaction
       let cost = store.estimatedCost(of: transaction, atMost: most)
       if cost > most { throw .readsTooMuch(most) }
       return cost

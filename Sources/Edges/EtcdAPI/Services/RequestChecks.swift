@@ -66,7 +66,7 @@ extension Command {
   /// - Parameter mayTakeLong: false: on an event loop.
   /// - Returns: about how many keys it looks at, and many if it takes long to tell what it reads from disk.
   func checkReads(in store: Store, mayTakeLong: Bool = false) throws(CallStatus) -> Int {
-    let most = Limits.keysReadByTransaction
+    let most = EtcdLimits.keysReadByTransaction
     let count =
       switch self {
       case .store(.transaction(let transaction)): store.keysRead(by: transaction, atMost: most)

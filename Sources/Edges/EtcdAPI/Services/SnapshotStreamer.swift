@@ -32,7 +32,7 @@ final class SnapshotStreamer: @unchecked Sendable {
   func start() {
     let count = context.openSnapshots.add(1, ordering: .relaxed).newValue
     isCounted = true
-    if count > Limits.openSnapshots { return call.finish(.tooManyRequests) }
+    if count > EtcdLimits.openSnapshots { return call.finish(.tooManyRequests) }
     do throws(CallStatus) {
       ongoingPermission = try context.access.allowOngoing(
         .permission(.maintenance(.snapshot)), for: call)
@@ -50,7 +50,7 @@ final class SnapshotStreamer: @unchecked Sendable {
         if self.snapshot == nil { self.remaining = writer.byteCount }
         self.snapshot = writer
         var chunk: Bytes = []
-        while chunk.count < Limits.snapshotChunkBytes, let piece = try writer.next() {
+        while chunk.count < SnapshotLimits.snapshotChunkBytes, let piece = try writer.next() {
           chunk += piece
         }
         if chunk.isEmpty { throw SnapshotCutShort(missingBytes: self.remaining) }
@@ -83,10 +83,12 @@ final class SnapshotStreamer: @unchecked Sendable {
 
   /// Goes on when the client has read on. Until then the call holds the streamer, but not for ever.
   private func awaitClient() {
-    let timer = call.eventLoop?.scheduleTask(in: .seconds(Limits.snapshotStallSeconds)) { [call] in
+    let timer = call.eventLoop?.scheduleTask(in: .seconds(EtcdLimits.snapshotStallSeconds)) {
+      [call] in
       call.finish(
         CallStatus(
-          .aborted, "etcdserver: the snapshot was not read for \(Limits.snapshotStallSeconds) s"))
+          .aborted, "etcdserver: the snapshot was not read for \(EtcdLimits.snapshotStallSeconds) s"
+        ))
     }
     call.onWritable = {
       timer?.cancel()

@@ -304,7 +304,7 @@ private final class WatchConnection: @unchecked Sendable {
   ) -> Response {
     let shown = withoutCompacted(events)
     let length = StreamedEvents.length(of: shown)
-    if length > Limits.wholeAnswerBytes {
+    if length > TransportLimits.wholeAnswerBytes {
       let head = response(id, revision) { $0.appendBoolField(7, isFragment) }
       return .streamed(
         StreamedEvents(shown, head: head, length: length, elsewhere: context.runRead))

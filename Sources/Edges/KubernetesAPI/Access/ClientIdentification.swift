@@ -255,7 +255,8 @@ final class ClientIdentification: Sendable {
     // What was checked before need not be read again.
     if accounts.knows(token) { return .accounts }
     if let openID, openID.knows(token) { return .openID }
-    guard let read = JSONWebToken(Bytes(token.utf8), bytesMax: Limits.bearerTokenBytes) else {
+    guard let read = JSONWebToken(Bytes(token.utf8), bytesMax: KubernetesLimits.bearerTokenBytes)
+    else {
       return nil
     }
     let name = (try? Value(json: read.claims))?["iss"]?.text ?? ""

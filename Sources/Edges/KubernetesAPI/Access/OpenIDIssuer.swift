@@ -89,7 +89,8 @@ final class OpenIDIssuer: Sendable {
     if let known = checked.finding(for: text), known.end >= now {
       return TokenFinding(known.requester, for: audiences, rules)
     }
-    guard let token = JSONWebToken(Bytes(text.utf8), bytesMax: Limits.bearerTokenBytes) else {
+    guard let token = JSONWebToken(Bytes(text.utf8), bytesMax: KubernetesLimits.bearerTokenBytes)
+    else {
       return .nobody(nil)
     }
     guard methods.contains(token.method) else {
@@ -137,7 +138,9 @@ final class OpenIDIssuer: Sendable {
     let (begins, waits) = state.withLock { state -> (Bool, Bool) in
       let begins = !state.isFetching && Self.mayBegin(state, at: now)
       if begins { (state.isFetching, state.attempt) = (true, now) }
-      guard let completion, state.isFetching, state.waiting.count < Limits.waitingTokenChecks else {
+      guard let completion, state.isFetching,
+        state.waiting.count < KubernetesLimits.waitingTokenChecks
+      else {
         return (begins, false)
       }
       state.waiting.append(completion)
@@ -176,7 +179,7 @@ final class OpenIDIssuer: Sendable {
     request.headers = [("accept", "application/json")]
     request.send(
       to: .tcp(host: address.host, port: address.port), trusting: configuration.trust,
-      seconds: Self.fetchSeconds, limit: Limits.issuerDocumentBytes
+      seconds: Self.fetchSeconds, limit: KubernetesLimits.issuerDocumentBytes
     ) { result in
       switch result {
       case .failure(let error): self.end(nil, "\(url): \(error.message)")

@@ -53,7 +53,8 @@ final class ServiceAccountTokens: Sendable {
       if var known = checked.finding(for: text), keys.contains(where: { $0.id == known.keyID }) {
         return try finding(of: text, &known, for: audiences, isLast: isLast)
       }
-      guard let token = JSONWebToken(Bytes(text.utf8), bytesMax: Limits.bearerTokenBytes) else {
+      guard let token = JSONWebToken(Bytes(text.utf8), bytesMax: KubernetesLimits.bearerTokenBytes)
+      else {
         return .nobody(nil)
       }
       let named = keys.filter { token.keyID == nil || $0.id == token.keyID }

@@ -51,7 +51,7 @@ extension StoredIndex {
     let new = IndexWaiters.Waiter(
       revision: needed(through: revision), since: RequestTimes.now, body: body)
     let isFirst = waiters.withLock { waiters -> Bool? in
-      if waiters.all.count >= Limits.waitingObjectReads { return nil }
+      if waiters.all.count >= KubernetesLimits.waitingObjectReads { return nil }
       waiters.all.append(new)
       defer { waiters.areServed = true }
       return !waiters.areServed

@@ -95,7 +95,7 @@ public final class AuditLog: Sendable {
     if !record.tells(of: stage) { return }
     let event = Event(record: record, stage: stage, time: time, byteCount: record.byteCount)
     let isTaken = state.withLock { state in
-      if state.isClosed || state.byteCount + event.byteCount > Limits.auditQueueBytes {
+      if state.isClosed || state.byteCount + event.byteCount > KubernetesLimits.auditQueueBytes {
         return false
       }
       state.byteCount += event.byteCount

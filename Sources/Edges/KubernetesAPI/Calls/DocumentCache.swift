@@ -79,7 +79,9 @@ final class DocumentCache: Sendable {
     let place = state.withLock { state -> Place in
       if state.kinds != kinds { state.forget(kinds) }
       if let kept = state.documents[key] { return .answered(.success(kept)) }
-      if state.orders.reduce(0, { $0 + $1.completions.count }) >= Limits.waitingObjectReads {
+      if state.orders.reduce(0, { $0 + $1.completions.count })
+        >= KubernetesLimits.waitingObjectReads
+      {
         return .answered(.failure(.tooManyRequests))
       }
       if let order = state.orders.firstIndex(where: { $0.key == key && $0.kinds == kinds }) {

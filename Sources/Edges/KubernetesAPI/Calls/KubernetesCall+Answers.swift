@@ -164,7 +164,7 @@ extension APIError {
   /// Why the store took no write.
   init(_ error: ProposalError) {
     switch error {
-    case .requestTooLarge: self = .tooLarge(bytesMax: Limits.requestBytes)
+    case .requestTooLarge: self = .tooLarge(bytesMax: ProtocolLimits.requestBytes)
     case .tooManyRequests: self = .tooManyRequests
     case .stopped: self = .stopping
     case .timeout, .leaderChanged, .connectionLost:

@@ -156,7 +156,7 @@ struct PagePieces: AnswerPieces {
     self.options = options
     self.prefix = prefix
     self.writer = writer
-    limit = Int(min(options.limit, Limits.listPageObjects))
+    limit = Int(min(options.limit, KubernetesLimits.listPageObjects))
   }
 
   mutating func appendNext(to piece: inout Bytes) throws(APIError) -> AnswerProgress {
@@ -168,7 +168,9 @@ struct PagePieces: AnswerPieces {
         guard options.selector.matches(stored) else { continue }
         records.append(stored)
         byteCount += stored.value.count
-        guard records.count == limit || byteCount >= Limits.listPageBytes else { continue }
+        guard records.count == limit || byteCount >= KubernetesLimits.listPageBytes else {
+          continue
+        }
         let isLast = index + 1 == chunk.records.count && chunk.isLast
         piece = try page(isLast ? nil : stored.key)
         return .complete

@@ -36,7 +36,7 @@ final class OpenStreams: Sendable {
   ) throws(APIError) -> Token {
     try state.withLock { (state) throws(APIError) in
       if state.isClosed { throw .stopping }
-      if state.open.count >= Limits.openObjectStreams { throw .tooManyRequests }
+      if state.open.count >= KubernetesLimits.openObjectStreams { throw .tooManyRequests }
       state.last += 1
       state.open[state.last] = Stream(end: end, onDoubt: onDoubt)
       return state.last

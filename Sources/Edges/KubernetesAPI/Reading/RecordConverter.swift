@@ -76,7 +76,7 @@ struct RecordConverter: Sendable {
       guard let call = batch.call else { return goOn(batch.replacements) }
       let share = context.readWebhooks.share()
       try context.readWebhooks.ask(
-        call, seconds: Double(Limits.conversionSeconds), holding: share
+        call, seconds: Double(ObjectLimits.conversionSeconds), holding: share
       ) { outcome in
         do throws(APIError) { goOn(try batch.replacements(with: outcome.get())) } catch {
           completion(.failure(error))

@@ -78,7 +78,7 @@ private final class ReaderPlaces: Sendable {
         state.busy += 1
         return true
       }
-      if state.waitingCount >= Limits.waitingObjectReads { return nil }
+      if state.waitingCount >= KubernetesLimits.waitingObjectReads { return nil }
       state.waiting[line.rawValue].append(body)
       return false
     }

@@ -270,7 +270,8 @@ final class ObjectTransaction: @unchecked Sendable {
   private func ask(_ plan: WritePlan) {
     // Whoever wants an address does not wait for somebody else's webhook.
     endTurns()
-    let deadline = webhookDeadline ?? ContinuousClock.now + .seconds(Limits.webhookSeconds)
+    let deadline =
+      webhookDeadline ?? ContinuousClock.now + .seconds(KubernetesLimits.webhookSeconds)
     webhookDeadline = deadline
     let rest = deadline - ContinuousClock.now
     if rest <= .zero { return completion(.failure(.webhooksTooSlow)) }

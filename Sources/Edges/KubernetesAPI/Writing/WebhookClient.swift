@@ -26,9 +26,10 @@ final class WebhookClient: Sendable {
   private let store: Store
   private let metrics: WebhookMetrics
   private let readers: ReaderThreads
-  private let memory = ByteBudget(limit: Limits.webhookBytes)
+  private let memory = ByteBudget(limit: KubernetesLimits.webhookBytes)
   private let connections = HTTP1Connections(
-    countMax: Limits.idleWebhookConnections, idleSeconds: Double(Limits.idleWebhookSeconds))
+    countMax: KubernetesLimits.idleWebhookConnections,
+    idleSeconds: Double(KubernetesLimits.idleWebhookSeconds))
   private let clock = LinuxClock()
   private let state = Mutex(State())
 
@@ -105,8 +106,10 @@ final class WebhookClient: Sendable {
     state.withLock { state in
       var counts = state.counts
       for call in calls { counts[call.webhookIdentity, default: 0] += 1 }
-      guard state.count + calls.count <= Limits.webhookCalls,
-        calls.allSatisfy({ counts[$0.webhookIdentity, default: 0] <= Limits.callsOfOneWebhook })
+      guard state.count + calls.count <= KubernetesLimits.webhookCalls,
+        calls.allSatisfy({
+          counts[$0.webhookIdentity, default: 0] <= KubernetesLimits.callsOfOneWebhook
+        })
       else { return false }
       state.count += calls.count
       state.counts = counts
@@ -148,7 +151,7 @@ final class WebhookClient: Sendable {
     request.body = body
     request.room = { share.take($0) }
     request.send(
-      to: endpoint, trusting: trust, seconds: seconds, limit: Limits.webhookAnswerBytes,
+      to: endpoint, trusting: trust, seconds: seconds, limit: ObjectLimits.webhookAnswerBytes,
       over: connections
     ) { result in
       switch result {

@@ -1,3 +1,4 @@
+internal import ReplicaCore
 internal import EtcdAPI
 internal import HTTPTransport
 internal import Identity
@@ -52,7 +53,7 @@ struct ServerSettings: Sendable {
   var keepalive = KeepalivePolicy()
   /// Seconds that an HTTP/1.1 client may take to send a request.
   var httpRequestSeconds = 120.0
-  var maxConcurrentStreams: UInt32 = Limits.concurrentStreams
+  var maxConcurrentStreams: UInt32 = TransportLimits.concurrentStreams
   /// Why the flags cannot begin a cluster; to be told only where no member lies yet.
   private(set) var bootstrapProblem: FlagError?
   /// Where the members of a new cluster find each other, if `member` does not name them.
@@ -160,7 +161,7 @@ struct ServerSettings: Sendable {
   private mutating func readStorage(_ values: FlagValues) throws(FlagError) {
     let quota = values.number("quota-backend-bytes")
     // A negative quota switches the check off, as in etcd.
-    member.quotaBytes = quota == 0 ? Limits.quotaBytes : quota < 0 ? Int64.max : quota
+    member.quotaBytes = quota == 0 ? ReplicaLimits.quotaBytes : quota < 0 ? Int64.max : quota
     let memory = Int(values.number("memory-budget"))
     member.memoryBytes = memory == 0 ? ResourceLimits.present.storeBytes : memory
     let snapshotCount = values.number("snapshot-count")

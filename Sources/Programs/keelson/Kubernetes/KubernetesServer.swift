@@ -147,7 +147,7 @@ final class KubernetesServer: Sendable {
     configuration.tls = tls
     let times = TLSFileTimes(tls)
     configuration.tlsGeneration = { times.generation }
-    configuration.maxBodyBytes = Limits.objectBodyBytes
+    configuration.maxBodyBytes = KubernetesLimits.objectBodyBytes
     // Clients written in Go ask each half minute whether a connection lives that they do not use.
     configuration.keepalive.permitsPingsWithoutCalls = true
     configuration.longBodyAnswer = KubernetesAPI.longBodyAnswer

@@ -20,7 +20,7 @@ final class DelayedWrites: Sendable {
   private let state = Mutex(State())
 
   /// - Parameter limit: bytes of writes that may wait.
-  init(limit: Int = min(Limits.delayedWriteBytes, ResourceLimits.present.budgetBytes / 4)) {
+  init(limit: Int = min(MemberLimits.delayedWriteBytes, ResourceLimits.present.budgetBytes / 4)) {
     self.limit = limit
   }
 
@@ -34,7 +34,8 @@ final class DelayedWrites: Sendable {
   ) -> ProposalError? {
     state.withLock { state in
       if state.isClosed { return .stopped }
-      let isFull = state.bytes + bytes > limit || state.waiting.count >= Limits.queuedProposals
+      let isFull =
+        state.bytes + bytes > limit || state.waiting.count >= ReplicaLimits.queuedProposals
       if isFull, !state.waiting.isEmpty { return .tooManyRequests }
       if state.waiting.isEmpty { onFirst() }
       state.waiting.append((submission, bytes))

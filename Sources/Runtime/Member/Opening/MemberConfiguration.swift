@@ -61,7 +61,7 @@ public struct MemberConfiguration: Sendable {
   /// only.
   public var clusterToken = "etcd-cluster"
   /// Bytes that keys and values may take (`--quota-backend-bytes`).
-  public var quotaBytes = Limits.quotaBytes
+  public var quotaBytes = ReplicaLimits.quotaBytes
   /// Bytes of memory for keys and their newest values, about; beyond it values stay in the engine (`--memory-budget`).
   public var memoryBytes = Int.max
   /// Applied entries between two flushes of the engine, after which the log is cut
@@ -86,7 +86,7 @@ public struct MemberConfiguration: Sendable {
   /// Flushed entries that stay in the log for followers that lag (`--snapshot-catchup-entries`).
   public var catchUpEntries: UInt64 = 5_000
   /// Flushed bytes of the log that stay, too, where there are other members.
-  public var catchUpBytes = Limits.logBytesForFollowers
+  public var catchUpBytes = ReplicaLimits.logBytesForFollowers
   /// How often a leader says that it leads (`--heartbeat-interval`).
   public var heartbeatMilliseconds = 100
   /// Seconds at least between two comparisons of the members' histories, which follow compactions; 0: none
@@ -115,7 +115,7 @@ public struct MemberConfiguration: Sendable {
   /// Seconds between progress notifications of idle watches (`--watch-progress-notify-interval`).
   public var watchProgressSeconds: Int64 = 600
   /// Bytes of an encoded command (`--max-request-bytes`).
-  public var requestBytes = Limits.requestBytes
+  public var requestBytes = ProtocolLimits.requestBytes
   /// How long a follower waits before it campaigns (`--election-timeout`); a lease lives no shorter
   /// than half as long again.
   public var electionTimeoutMilliseconds = 1_000

@@ -15,7 +15,7 @@ extension ReplicaThread {
         call(leader, [proposal])
         continue
       }
-      if bytes + proposal.payload.count > Limits.forwardBytes, !batch.isEmpty {
+      if bytes + proposal.payload.count > MemberLimits.forwardBytes, !batch.isEmpty {
         call(leader, batch)
         batch = []
         bytes = 0

@@ -264,7 +264,9 @@ final class ReplicaThread: @unchecked Sendable {
 
   /// Keeps a request until there is a leader, or its time is over.
   func park(_ submission: Submission) {
-    guard parked.count < Limits.queuedProposals else { return submission.refuse(.tooManyRequests) }
+    guard parked.count < ReplicaLimits.queuedProposals else {
+      return submission.refuse(.tooManyRequests)
+    }
     parked.append(submission)
   }
 

@@ -92,7 +92,7 @@ final class SubmissionQueue: Sendable {
   func add(read completion: @escaping ReadCompletion) -> ProposalError? {
     state.withLock { (state) -> ProposalError? in
       if state.isClosed { return .stopped }
-      if state.reads.count >= Limits.raftWaitingReads { return .tooManyRequests }
+      if state.reads.count >= RaftLimits.raftWaitingReads { return .tooManyRequests }
       state.reads.append(completion)
       return nil
     }
@@ -104,7 +104,9 @@ final class SubmissionQueue: Sendable {
     state.withLock { state in
       for message in messages {
         let bytes = message.estimatedBytes
-        if state.messageBytes + bytes > Limits.peerInboxBytes, !state.messages.isEmpty { return }
+        if state.messageBytes + bytes > MemberLimits.peerInboxBytes, !state.messages.isEmpty {
+          return
+        }
         state.messageBytes += bytes
         state.messages.append(message)
         if !message.isAboutReads { state.longMessages += 1 }

@@ -137,7 +137,7 @@ public struct AuditRecord: Sendable {
   public mutating func note(body sent: Value) {
     guard level == .request else { return }
     let json = sent.goJSON
-    isShortened = json.count > Limits.auditedBodyBytes
+    isShortened = json.count > ObjectLimits.auditedBodyBytes
     body = isShortened ? nil : json
   }
 

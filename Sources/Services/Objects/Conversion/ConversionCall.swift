@@ -38,7 +38,7 @@ public struct ConversionCall: WebhookQuestion {
   }
 
   /// Seconds that it has for an answer.
-  public var timeoutSeconds: Int64 { Limits.conversionSeconds }
+  public var timeoutSeconds: Int64 { ObjectLimits.conversionSeconds }
 
   /// What tells the webhook apart from all others.
   public var webhookIdentity: String { "CustomResourceDefinition/\(type.qualifiedName)" }

@@ -100,7 +100,7 @@ public final class SnapshotWriter {
 
   /// Passes the whole file to `sink`, in pieces of about `chunkBytes`.
   public func write(
-    chunkBytes: Int = Limits.snapshotChunkBytes, to sink: (Bytes) throws -> Void
+    chunkBytes: Int = SnapshotLimits.snapshotChunkBytes, to sink: (Bytes) throws -> Void
   ) throws {
     var chunk: Bytes = []
     while let piece = try next() {

@@ -62,7 +62,7 @@ public final class InProcessCall: @unchecked Sendable {
   /// - Parameter maxMessageBytes: the largest message that may be sent to the method.
   public init(
     _ method: InProcessMethod, _ origin: Origin,
-    maxMessageBytes: Int = Limits.requestBytes + Limits.messageOverheadBytes
+    maxMessageBytes: Int = ProtocolLimits.requestBytes + ProtocolLimits.messageOverheadBytes
   ) {
     route = method.route
     client = method.client

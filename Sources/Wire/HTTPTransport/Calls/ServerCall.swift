@@ -263,10 +263,10 @@ public final class ServerCall: @unchecked Sendable {
 
   /// Ends the call if a message is longer than clients take, in grpc-go's words.
   private func refuses(_ source: any StreamedMessage) -> Bool {
-    if source.count <= Limits.answerBytes { return false }
+    if source.count <= ProtocolLimits.answerBytes { return false }
     let text = "grpc: trying to send message larger than max"
     finish(
-      CallStatus(.resourceExhausted, "\(text) (\(source.count) vs. \(Limits.answerBytes))"))
+      CallStatus(.resourceExhausted, "\(text) (\(source.count) vs. \(ProtocolLimits.answerBytes))"))
     return true
   }
 
@@ -303,7 +303,7 @@ public final class ServerCall: @unchecked Sendable {
   /// Whether a `StreamedMessage` is sent piece by piece, and not made whole first. It never changes.
   public var takesPieces: Bool { session != nil }
 
-  /// Whether there is room for an answer that is longer than `Limits.wholeAnswerBytes`, and must be made in one piece all the
+  /// Whether there is room for an answer that is longer than `TransportLimits.wholeAnswerBytes`, and must be made in one piece all the
   /// same, because this process made the call itself. Any thread.
   public func hasRoom(forWholeAnswer count: Int) -> Bool {
     local?.takeRoom(forAnswer: count) ?? true

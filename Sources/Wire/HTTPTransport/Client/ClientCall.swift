@@ -87,7 +87,7 @@ struct ResponseHead {
 
   mutating func add(name: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer) -> Bool {
     listBytes += name.count + value.count
-    if listBytes > Limits.headerListBytes { return false }
+    if listBytes > TransportLimits.headerListBytes { return false }
     if unsafe equals(name, ":status") {
       httpStatus = Int(unsafe text(value))
     } else if unsafe equals(name, "grpc-status") {

@@ -45,7 +45,7 @@ public final class ClientConnection: Sendable {
       .channelOption(
         .writeBufferWaterMark,
         value: ChannelOptions.Types.WriteBufferWaterMark(
-          low: Limits.streamBufferBytes / 2, high: Limits.streamBufferBytes))
+          low: TransportLimits.streamBufferBytes / 2, high: TransportLimits.streamBufferBytes))
     let ready = loop.makePromise(of: HTTP2ClientHandler.self)
     let greeting = loop.makePromise(of: Void.self)
     let gate = bootstrap.channelInitializer { channel in

@@ -20,7 +20,7 @@ final class ClientConnectionState: Sendable {
   private let flag = Atomic<Bool>(true)
   private let first = Mutex<String?>(nil)
   private let openStreams = Atomic<Int>(0)
-  private let streamsMax = Atomic<Int>(Int(Limits.concurrentStreams))
+  private let streamsMax = Atomic<Int>(Int(TransportLimits.concurrentStreams))
 
   var isOpen: Bool { flag.load(ordering: .acquiring) }
 
@@ -36,7 +36,7 @@ final class ClientConnectionState: Sendable {
   }
 
   func limitStreams(to count: Int) {
-    streamsMax.store(min(count, Int(Limits.concurrentStreams)), ordering: .relaxed)
+    streamsMax.store(min(count, Int(TransportLimits.concurrentStreams)), ordering: .relaxed)
   }
 
   /// Counts a stream; false, and not counted, if there is no room for one that needs it.

@@ -69,7 +69,7 @@ public final class ClientStream: Sendable {
     connection.onLoop {
       if let call = box.call { connection.handler.session.send(message, on: call) }
     }
-    let isFull = state.withLock { $0.unsentBytes > Limits.streamBufferBytes }
+    let isFull = state.withLock { $0.unsentBytes > TransportLimits.streamBufferBytes }
     if isFull { try await waitForRoom().get() }
   }
 
@@ -78,7 +78,7 @@ public final class ClientStream: Sendable {
       await withCheckedContinuation { continuation in
         let result: Result<Void, CallStatus>? = state.withLock { state in
           if let end = state.end { return .failure(end) }
-          if state.unsentBytes <= Limits.streamBufferBytes { return .success(()) }
+          if state.unsentBytes <= TransportLimits.streamBufferBytes { return .success(()) }
           state.senders.append(continuation)
           return nil
         }
@@ -128,7 +128,7 @@ public final class ClientStream: Sendable {
         state.head = 0
       }
       state.bufferedBytes -= message.count
-      let resumes = state.isPaused && state.bufferedBytes < Limits.streamBufferBytes / 2
+      let resumes = state.isPaused && state.bufferedBytes < TransportLimits.streamBufferBytes / 2
       if resumes { state.isPaused = false }
       return (.success(message), resumes)
     }
@@ -172,7 +172,7 @@ public final class ClientStream: Sendable {
       }
       state.messages.append(message)
       state.bufferedBytes += message.count
-      let pauses = !state.isPaused && state.bufferedBytes >= Limits.streamBufferBytes
+      let pauses = !state.isPaused && state.bufferedBytes >= TransportLimits.streamBufferBytes
       if pauses { state.isPaused = true }
       return (nil, pauses)
     }
@@ -184,7 +184,7 @@ public final class ClientStream: Sendable {
     typealias Sender = CheckedContinuation<Result<Void, CallStatus>, Never>
     let senders: [Sender] = state.withLock { state in
       state.unsentBytes = max(0, state.unsentBytes - count)
-      guard state.unsentBytes <= Limits.streamBufferBytes / 2 else { return [] }
+      guard state.unsentBytes <= TransportLimits.streamBufferBytes / 2 else { return [] }
       let waiting = state.senders
       state.senders = []
       return waiting

@@ -37,10 +37,10 @@ final class HTTP2ClientSession: HTTP2Session {
       isServer: false,
       settings: [
         (NGHTTP2_SETTINGS_ENABLE_PUSH, 0),
-        (NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, UInt32(Limits.streamWindowBytes)),
-        (NGHTTP2_SETTINGS_MAX_HEADER_LIST_SIZE, UInt32(Limits.headerListBytes)),
+        (NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, UInt32(TransportLimits.streamWindowBytes)),
+        (NGHTTP2_SETTINGS_MAX_HEADER_LIST_SIZE, UInt32(TransportLimits.headerListBytes)),
       ],
-      connectionWindow: Limits.connectionWindowBytes, mailbox: mailbox, now: now)
+      connectionWindow: TransportLimits.connectionWindowBytes, mailbox: mailbox, now: now)
   }
 
   override var openStreams: Int { calls.count }

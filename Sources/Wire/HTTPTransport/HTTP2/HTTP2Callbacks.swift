@@ -17,7 +17,7 @@ struct HTTP2Callbacks: @unchecked Sendable {
   /// Entries in a SETTINGS frame.
   private static let settingsEntries = 32
   /// nghttp2's own bound on resets, a backstop behind the server session's.
-  private static let resetBurst: UInt64 = 10 * UInt64(Limits.resetsPerSecond)
+  private static let resetBurst: UInt64 = 10 * UInt64(TransportLimits.resetsPerSecond)
 
   private init() {
     var callbacks: OpaquePointer?

@@ -49,7 +49,7 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadTurnTaker {
   /// that their clients can be told.
   private static let parserLimits = {
     var limits = NIOHTTPDecoderLimitConfiguration()
-    limits.maxHeaderFieldCount = Limits.headerListBytes / 32
+    limits.maxHeaderFieldCount = TransportLimits.headerListBytes / 32
     limits.maxHeaderListSize = limits.maxHeaderFieldSize
     return limits
   }()
@@ -129,7 +129,7 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadTurnTaker {
         HTTPRequestDecoder(
           leftOverBytesStrategy: .dropBytes, informationalResponseStrategy: .drop,
           limitConfiguration: Self.parserLimits),
-        maximumBufferSize: Limits.headerListBytes * 2)
+        maximumBufferSize: TransportLimits.headerListBytes * 2)
       do {
         try context.pipeline.syncOperations.addHandler(parser, position: .after(self))
       } catch {

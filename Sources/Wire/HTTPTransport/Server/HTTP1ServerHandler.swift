@@ -224,7 +224,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
     headers.reserve(512)
     if let server { headers.append("host", server) }
     for (name, value) in head.headers { headers.append(name, Self.withoutSpaceAtEnd(value)) }
-    guard headers.byteCount <= Limits.headerListBytes else {
+    guard headers.byteCount <= TransportLimits.headerListBytes else {
       refuse(431, Bytes("the header fields are too large\n".utf8))
       return
     }

@@ -35,7 +35,7 @@ extension HTTP2ServerSession {
     let bytes = max(0, assembledBytes - Self.freeBytes)
     let portions = (bytes + Self.portionBytes - 1) / Self.portionBytes
     if shortRequests.count > portions { shortRequests.removeLast(shortRequests.count - portions) }
-    if assembledBytes > Limits.assembledRequestBytes { return refuseShortRequests() }
+    if assembledBytes > TransportLimits.assembledRequestBytes { return refuseShortRequests() }
     while shortRequests.count < portions {
       guard let room = requests.take(Self.portionBytes) else { return refuseShortRequests() }
       shortRequests.append(room)

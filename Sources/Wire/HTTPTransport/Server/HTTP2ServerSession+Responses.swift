@@ -21,7 +21,7 @@ extension HTTP2ServerSession {
   /// Whether a message of so many bytes is compressed. That takes an event loop up to 20 µs for each KiB, so those that are made
   /// in pieces go as they are, as gRPC lets each message.
   func compresses(_ count: Int, on call: ServerCall) -> Bool {
-    call.state.compressesAnswers && count <= Limits.wholeAnswerBytes
+    call.state.compressesAnswers && count <= TransportLimits.wholeAnswerBytes
   }
 
   /// Sends a message; the last one ends the call with OK.

@@ -37,8 +37,8 @@ final class HTTP2ServerSession: HTTP2Session {
   var pings = PingPolicy()
   /// Whether data was sent since the client's last ping, which makes the next one legitimate.
   private var hasSentData = false
-  private var resets = RateCounter(limit: Limits.resetsPerSecond)
-  private var idleFrames = RateCounter(limit: Limits.resetsPerSecond)
+  private var resets = RateCounter(limit: TransportLimits.resetsPerSecond)
+  private var idleFrames = RateCounter(limit: TransportLimits.resetsPerSecond)
   var earliestDeadline: NIODeadline?
   var frames = FrameBoundaryTracker()
   /// When the frame or header block that has come in part must be whole.
@@ -61,9 +61,9 @@ final class HTTP2ServerSession: HTTP2Session {
       settings: [
         (NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS, configuration.maxConcurrentStreams),
         (NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, UInt32(requests.windowBytes)),
-        (NGHTTP2_SETTINGS_MAX_HEADER_LIST_SIZE, UInt32(Limits.headerListBytes)),
+        (NGHTTP2_SETTINGS_MAX_HEADER_LIST_SIZE, UInt32(TransportLimits.headerListBytes)),
       ],
-      connectionWindow: Limits.connectionWindowBytes, mailbox: mailbox, now: now)
+      connectionWindow: TransportLimits.connectionWindowBytes, mailbox: mailbox, now: now)
     let instant = now()
     pings.start(at: instant, configuration.keepalive)
     frameDeadline = instant + .lasting(configuration.handshakeSeconds)
@@ -74,12 +74,14 @@ final class HTTP2ServerSession: HTTP2Session {
 
   /// Whether a stream that has `count` bytes waiting may buffer more.
   func mayBuffer(_ count: Int) -> Bool {
-    count < Limits.streamBufferBytes && bufferedBytes < Limits.connectionBufferBytes
+    count < TransportLimits.streamBufferBytes
+      && bufferedBytes < TransportLimits.connectionBufferBytes
   }
 
   /// Bytes of answers that may wait before further requests are left unread.
   private var answerLimit: Int {
-    budget.isExceeded ? Limits.connectionBufferBytes : Limits.connectionAnswerBytes
+    budget.isExceeded
+      ? TransportLimits.connectionBufferBytes : TransportLimits.connectionAnswerBytes
   }
 
   /// All gRPC calls that are open.
@@ -185,7 +187,7 @@ final class HTTP2ServerSession: HTTP2Session {
       consume(stream: call.streamID, bytes.count)
       return
     }
-    if bufferedBytes >= Limits.connectionBufferBytes, !call.state.isStarved,
+    if bufferedBytes >= TransportLimits.connectionBufferBytes, !call.state.isStarved,
       bufferedBytes >= answerLimit
     {
       call.state.isStarved = true

@@ -1,7 +1,7 @@
 internal import Glibc
 internal import NIOCore
 public import NIOPosix
-public import Primitives
+internal import Primitives
 internal import Synchronization
 
 /// Serves gRPC and HTTP/1.1 on any number of listeners.
@@ -28,8 +28,8 @@ public final class HTTPServer: Sendable {
   ///   - wholeAnswerBytes: the same with answers that are made in one piece; beyond, such an answer is refused.
   ///   - metrics: where long requests are counted that wait, over all listeners.
   public convenience init(
-    eventLoops: Int = 1, heldBytes: Int = Limits.heldAnswerBytes,
-    requestBytes: Int = Limits.heldRequestBytes, wholeAnswerBytes: Int = .max,
+    eventLoops: Int = 1, heldBytes: Int = TransportLimits.heldAnswerBytes,
+    requestBytes: Int = TransportLimits.heldRequestBytes, wholeAnswerBytes: Int = .max,
     metrics: TransportMetrics = TransportMetrics()
   ) {
     self.init(
@@ -41,8 +41,8 @@ public final class HTTPServer: Sendable {
   /// A server without listeners, on event loops that others use as well, and that outlive it.
   public convenience init(on group: MultiThreadedEventLoopGroup) {
     self.init(
-      group: group, ownsGroup: false, heldBytes: Limits.heldAnswerBytes,
-      requestBytes: Limits.heldRequestBytes)
+      group: group, ownsGroup: false, heldBytes: TransportLimits.heldAnswerBytes,
+      requestBytes: TransportLimits.heldRequestBytes)
   }
 
   private init(
@@ -81,7 +81,7 @@ public final class HTTPServer: Sendable {
       .childChannelOption(
         .writeBufferWaterMark,
         value: ChannelOptions.Types.WriteBufferWaterMark(
-          low: Limits.streamBufferBytes / 2, high: Limits.streamBufferBytes)
+          low: TransportLimits.streamBufferBytes / 2, high: TransportLimits.streamBufferBytes)
       )
       .childChannelInitializer { channel in acceptor.accept(channel) }
     do {

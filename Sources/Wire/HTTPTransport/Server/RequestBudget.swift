@@ -98,7 +98,7 @@ final class RequestBudget: Sendable {
     self.answerLimit = answerLimit
     self.metrics = metrics
     self.onWait = onWait
-    windowBytes = min(Limits.streamWindowBytes, max(Self.shortestWindow, limit / 512))
+    windowBytes = min(TransportLimits.streamWindowBytes, max(Self.shortestWindow, limit / 512))
   }
 
   /// Whether requests wait for room.
@@ -263,8 +263,8 @@ final class RequestAllowance: @unchecked Sendable {
   func hasStalled(at count: Int, _ now: NIODeadline) -> Bool {
     let begin = begin ?? now
     self.begin = begin
-    if now - begin >= .seconds(Limits.slowRequestSeconds) { return true }
-    if count == seen { return now - seenAt >= .seconds(Limits.stalledRequestSeconds) }
+    if now - begin >= .seconds(TransportLimits.slowRequestSeconds) { return true }
+    if count == seen { return now - seenAt >= .seconds(TransportLimits.stalledRequestSeconds) }
     (seen, seenAt) = (count, now)
     return false
   }

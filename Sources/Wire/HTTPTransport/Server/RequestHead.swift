@@ -67,7 +67,7 @@ final class RequestHead {
   /// Takes a field; false if the list is too long, or if `isMalformed`.
   func add(name: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer) -> Bool {
     listBytes += name.count + value.count + Self.fieldOverhead
-    if listBytes > Limits.headerListBytes { return false }
+    if listBytes > TransportLimits.headerListBytes { return false }
     guard isRequest else {
       // Trailers say nothing that counts here.
       isMalformed = unsafe name.first == UInt8(ascii: ":")

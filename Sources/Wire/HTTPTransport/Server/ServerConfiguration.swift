@@ -34,9 +34,9 @@ public struct ServerConfiguration: Sendable {
   /// Told why a connection is refused or cut off; on an event loop's thread.
   public var onConnectionProblem: (@Sendable (String) -> Void)?
   /// Descriptors of 1,024 that connections leave to the process' files, and of more.
-  public var reservedDescriptors = Limits.reservedDescriptors
-  /// The largest request body. A gRPC message may be `Limits.messageOverheadBytes` longer.
-  public var maxRequestBytes = Limits.requestBytes
+  public var reservedDescriptors = TransportLimits.reservedDescriptors
+  /// The largest request body. A gRPC message may be `ProtocolLimits.messageOverheadBytes` longer.
+  public var maxRequestBytes = ProtocolLimits.requestBytes
   /// The largest body of a request that is not gRPC, which as JSON takes more room; nil means `maxRequestBytes`.
   public var maxBodyBytes: Int?
   /// What is answered when a body is longer, with its media type.
@@ -44,20 +44,20 @@ public struct ServerConfiguration: Sendable {
     contentType: "text/plain", body: Bytes("the request body is too large\n".utf8)
   )
   /// Streams that a connection may have open.
-  public var maxConcurrentStreams = Limits.concurrentStreams
+  public var maxConcurrentStreams = TransportLimits.concurrentStreams
   /// Pings.
   public var keepalive = KeepalivePolicy()
   /// Seconds for the TLS handshake, for the first bytes of a connection, and for the preface and settings of HTTP/2.
-  public var handshakeSeconds = Double(Limits.handshakeSeconds)
+  public var handshakeSeconds = Double(TransportLimits.handshakeSeconds)
   /// Seconds that an HTTP/2 frame, or a header block, may take to arrive whole.
-  public var frameSeconds = Double(Limits.frameSeconds)
+  public var frameSeconds = Double(TransportLimits.frameSeconds)
   /// Seconds that an HTTP/1.1 connection may be idle between requests, or take to send one.
   public var httpIdleSeconds = 120.0
   /// What is counted; may be shared by several listeners.
   public var metrics = TransportMetrics()
 
   /// The largest gRPC message.
-  var maxMessageBytes: Int { maxRequestBytes + Limits.messageOverheadBytes }
+  var maxMessageBytes: Int { maxRequestBytes + ProtocolLimits.messageOverheadBytes }
 
   /// The largest body of a request that is not gRPC.
   var bodyLimit: Int { maxBodyBytes ?? maxRequestBytes }

@@ -32,12 +32,12 @@ final class StalledClientMonitor: @unchecked Sendable {
   private static let negligibleBytes = 65_536
   private static let lookInterval = TimeAmount.seconds(1)
   /// How long a client may take nothing, and how long when the server holds too much.
-  private static let patience = TimeAmount.lasting(Double(Limits.stalledClientSeconds))
+  private static let patience = TimeAmount.lasting(Double(TransportLimits.stalledClientSeconds))
   private static let shortPatience = TimeAmount.seconds(1)
   /// How often its pace is looked at, which counts only in the latter case: some bytes now and then are no reason to hold an
   /// answer for ever.
   private static let paceInterval = TimeAmount.seconds(10)
-  private static let slowBytes = 10 * Limits.slowClientBytesPerSecond
+  private static let slowBytes = 10 * TransportLimits.slowClientBytesPerSecond
   /// How often a connection that ends is looked at, and how long a client that has everything may take to close its side:
   /// a socket that is closed with unread input resets the connection, and the client may never see why.
   private static let endInterval = TimeAmount.milliseconds(20)

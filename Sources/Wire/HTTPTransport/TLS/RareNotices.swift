@@ -10,9 +10,9 @@ final class RareNotices: Sendable {
   func isDue(_ notice: String, at now: ContinuousClock.Instant = .now) -> Bool {
     told.withLock { told in
       if let last = told[notice], now - last < Self.pause { return false }
-      if told.count >= Limits.certificateNotices {
+      if told.count >= TransportLimits.certificateNotices {
         told = told.filter { now - $0.value < Self.pause }
-        if told.count >= Limits.certificateNotices { return false }
+        if told.count >= TransportLimits.certificateNotices { return false }
       }
       told[notice] = now
       return true

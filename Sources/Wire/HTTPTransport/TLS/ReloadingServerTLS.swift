@@ -125,7 +125,7 @@ final class ReloadingServerTLS: Sendable {
   /// else would.
   func followFiles(of listener: any Channel) {
     guard generation != nil, state.withLock({ $0.reading.verifier }) != nil else { return }
-    let pause = TimeAmount.seconds(Int64(Limits.certificateCheckSeconds))
+    let pause = TimeAmount.seconds(Int64(TransportLimits.certificateCheckSeconds))
     let task = listener.eventLoop.scheduleRepeatedTask(initialDelay: pause, delay: pause) { _ in
       _ = self.current()
     }
@@ -137,7 +137,7 @@ final class ReloadingServerTLS: Sendable {
     if shown.isEmpty { return }
     intermediates.withLock { known in
       for certificate in shown where !known.contains(certificate) {
-        if known.count == Limits.intermediateCertificates { known.removeFirst() }
+        if known.count == TransportLimits.intermediateCertificates { known.removeFirst() }
         known.append(certificate)
       }
     }

@@ -41,7 +41,7 @@ extension WebhookAnswer {
 
   private static let limits: DocumentLimits = {
     var limits = DocumentLimits()
-    limits.bytes = Limits.webhookAnswerBytes
+    limits.bytes = ObjectLimits.webhookAnswerBytes
     // Objects may be as deep as whole documents, and lie within one here.
     limits.depth += 3
     return limits
