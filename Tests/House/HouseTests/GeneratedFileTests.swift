@@ -1,0 +1,20 @@
+import Foundation
+import Testing
+
+@Suite("Generated source files")
+struct GeneratedFileTests {
+  @Test(
+    "match their inputs",
+    arguments: ["generate-schema", "generate-default-roles", "generate-protocol"])
+  func current(generator: String) throws {
+    let errors = Pipe()
+    let process = Process()
+    process.executableURL = ImportDirectionTests.root.appending(path: "scripts/" + generator)
+    process.arguments = ["--check"]
+    process.standardError = errors
+    try process.run()
+    let message = String(decoding: errors.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
+    process.waitUntilExit()
+    #expect(process.terminationStatus == 0, "\(message)")
+  }
+}
