@@ -4,23 +4,25 @@ SHELL := /bin/bash
 DATA ?= data
 RELEASE := .build-release
 TESTING := .build-test
-# Test builds hold the faults that tests plant; releases do not. An index for editors, and an optimised BoringSSL, would take a
-# third of the time.
-TEST_FLAGS := -c release --scratch-path $(TESTING) --disable-index-store \
-  -Xswiftc -enable-testing -Xswiftc -DPLANTED_BUGS -Xcxx -O0
-# With Swift's libraries inside, programs call them directly: requests take some 5 % less of the processor.
-RELEASE_FLAGS := -c release --scratch-path $(RELEASE) --static-swift-stdlib
+CHECK := .build-check
+# The C++ is nearly all BoringSSL, whose 283 files spend half of their compile time on the same standard headers.
+PRECOMPILED = -Xcxx -include-pch -Xcxx $(CURDIR)/$(1)/standard-headers.pch
+CHECK_FLAGS := --scratch-path $(CHECK) --disable-index-store -Xswiftc -use-ld=lld -Xcxx -g0 $(call PRECOMPILED,$(CHECK))
+# Optimised, because instruction counts and timeouts would mean little otherwise. Only this build and debug builds contain the
+# faults that tests plant.
+TEST_FLAGS := -c release --scratch-path $(TESTING) --disable-index-store -debug-info-format none \
+  -Xswiftc -enable-testing -Xswiftc -DPLANTED_BUGS -Xcxx -O0 $(call PRECOMPILED,$(TESTING))
+# Linking Swift's libraries statically saves about 5 % of the CPU time of a request.
+RELEASE_FLAGS := -c release --scratch-path $(RELEASE) --static-swift-stdlib \
+  -Xswiftc -gline-tables-only -Xcxx -gline-tables-only $(call PRECOMPILED,$(RELEASE))
 PEERS := $(CURDIR)/.peers
 # Where `make install` puts things; DESTDIR goes in front.
 PREFIX ?= $(or $(prefix),/usr/local)
 SYSCONFDIR ?= $(or $(sysconfdir),$(if $(filter /usr /usr/local,$(PREFIX)),/etc,$(PREFIX)/etc))
 INSTALL := PREFIX='$(PREFIX)' SYSCONFDIR='$(SYSCONFDIR)' DESTDIR='$(DESTDIR)' scripts/install-programs
-RUN_TESTS := KEELSON_PROGRAMS=$(CURDIR)/$(TESTING)/release \
-  scripts/run-tests
-PROCESS_TESTS := ^(PeerTransportTests|KeelsonClientTests|KeelsonClientServiceTests|keelsonctlTests|InteropTests|KubernetesTests|CrashTests|ClusterTests|SecurityTests|DeployTests|ExampleTests)
-export KEELSON_PEERS := $(PEERS)
 
-.PHONY: help run build install uninstall package test lint fuzz bench bench-quick bench-build check-instructions simulate clean
+.PHONY: help run build install uninstall package check test test-long test-build lint fuzz bench bench-quick bench-build \
+  check-instructions simulate clean
 
 help:
 	@echo "make run              build a release and serve on 127.0.0.1:6443 and :2379, data in ./$(DATA), with sample objects"
@@ -28,7 +30,9 @@ help:
 	@echo "make install          install the built programs below PREFIX (/usr/local), and the settings in /etc/keelson"
 	@echo "make uninstall        remove them again, but not settings and data"
 	@echo "make package          build a .deb and a tarball for machines without Swift, in $(RELEASE)/packages"
-	@echo "make test             install what is needed, lint, build with testing enabled, run every test"
+	@echo "make check FILTER=…   build in debug, and run the tests that match a regular expression"
+	@echo "make test             install what is needed, lint, build, run the tests with fixed seeds, count instructions"
+	@echo "make test-long        run the tests as long campaigns, with a fresh seed or SEED; FILTER selects some"
 	@echo "make lint             check the formatting"
 	@echo "make fuzz             run the parsers under libFuzzer, FUZZ_SECONDS each (60)"
 	@echo "make bench            measure Keelson against etcd in one run, and write docs/benchmarks.md (45 minutes)"
@@ -37,8 +41,13 @@ help:
 	@echo "make simulate         simulate clusters until you press Ctrl-C, or SEEDS of them, from SEED on (default: the time)"
 	@echo "make clean            remove build folders"
 
+# Primitives comes first, because SwiftPM would compile its C part after all of BoringSSL, and so start the longest chain of
+# modules minutes late. The two products then only need to be linked.
 build:
 	@scripts/install-host-packages
+	@scripts/precompile-headers $(RELEASE) -O2
+	swift build $(RELEASE_FLAGS) --target Primitives
+	swift build $(RELEASE_FLAGS) --target ShippedPrograms
 	swift build $(RELEASE_FLAGS) --product keelson
 	swift build $(RELEASE_FLAGS) --product keelsonctl
 
@@ -52,24 +61,36 @@ uninstall:
 package: build
 	@scripts/package $(RELEASE)/release $(RELEASE)/packages
 
-run: build
+run:
+	@[ -x $(RELEASE)/release/keelson ] || echo "The first build takes 10 to 15 minutes on two processors. Later runs start in seconds."
+	@$(MAKE) --no-print-directory build
 	@scripts/run-with-samples $(RELEASE)/release $(DATA)
 
-# Few tests run at a time, or a test's time limit would pass while it waits for a thread behind hundreds of others. Those that
-# start real programs or hold connections to their times run last, so that neither kind waits for the other's processors.
-test: export KEELSON_TESTING = 1
-test:
-	@scripts/install-host-packages --tests
-	@$(MAKE) --no-print-directory lint
-	swift build $(TEST_FLAGS) --build-tests
-	SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=6 $(RUN_TESTS) --again $(TEST_FLAGS) --skip-build \
-	  --skip '$(PROCESS_TESTS)'
-	SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=2 $(RUN_TESTS) --again $(TEST_FLAGS) --skip-build \
-	  --filter '$(PROCESS_TESTS)'
+check:
+	@[ -n "$$FILTER" ] || { echo "usage: make check FILTER=REGEX, as in FILTER=RaftTests; \`make test\` runs all tests" >&2; exit 2; }
+	@scripts/install-host-packages
+	@scripts/precompile-headers $(CHECK) -O0
+	swift build $(CHECK_FLAGS) --build-tests
+	@$(if $(wildcard $(PEERS)/installed),KEELSON_PEERS=$(PEERS)) KEELSON_TEST_SEED=$(SEED) scripts/run-tests $(CHECK)/debug "$$FILTER"
+
+test: lint test-build
+	KEELSON_PEERS=$(PEERS) KEELSON_TEST_SEED= KEELSON_TEST_LONG= scripts/run-tests $(TESTING)/release
 	@scripts/check-instructions $(TESTING)/release 5
 
+test-long: test-build
+	@seed=$(or $(SEED),$$(date +%s)); \
+	  KEELSON_PEERS=$(PEERS) KEELSON_TEST_SEED=$$seed KEELSON_TEST_LONG=1 scripts/run-tests $(TESTING)/release "$$FILTER"; status=$$?; \
+	  echo "replay with: make test-long SEED=$$seed$${FILTER:+ FILTER='$$FILTER'}"; exit $$status
+
+test-build: export KEELSON_TESTING = 1
+test-build:
+	@scripts/install-host-packages --tests
+	@scripts/precompile-headers $(TESTING) -O0
+	swift build $(TEST_FLAGS) --target Primitives
+	swift build $(TEST_FLAGS) --build-tests
+
 lint:
-	swift format lint --strict --configuration .swift-format --recursive Package.swift Sources Tests Fuzzing examples --ignore-unparsable-files
+	swift format lint --strict --parallel --configuration .swift-format --recursive Package.swift Sources Tests Fuzzing examples --ignore-unparsable-files
 
 fuzz:
 	@scripts/fuzz $${FUZZ_SECONDS:-60}
@@ -92,8 +113,9 @@ bench-build: build
 # A violation ends it, with the command that runs its seed again.
 simulate:
 	@scripts/install-host-packages
+	@scripts/precompile-headers $(RELEASE) -O2
 	swift build $(RELEASE_FLAGS) --product keelson-simulator
 	$(RELEASE)/release/keelson-simulator --seed $${SEED:-$$(date +%s)} --seeds $${SEEDS:-1000000}
 
 clean:
-	rm -rf .build $(RELEASE) $(TESTING)
+	rm -rf .build $(CHECK) $(RELEASE) $(TESTING)

@@ -14,17 +14,21 @@ let strict: [SwiftSetting] = [
 /// Shipped code also marks each use of an unsafe construct.
 let shipped = strict + [.strictMemorySafety()]
 
-/// `make test` compiles these programs without optimisation, in a tenth of the time: their tests wait for servers.
-let quick: [SwiftSetting] =
-  Context.environment["KEELSON_TESTING"] == nil ? [] : [.unsafeFlags(["-Onone"])]
+/// Turns optimisation off in release builds too, which compile about four times as fast then. Without the second flag, the
+/// compiler would read the module twice, to emit its interface early.
+let noOptimization = SwiftSetting.unsafeFlags(
+  ["-Onone", "-no-emit-module-separately-wmo"], .when(configuration: .release))
+
+/// For code that runs once for a start or a command, and leaves the work to other modules.
+let unoptimized = shipped + [noOptimization]
+
+/// `make test` sets this variable. Its build does not optimise the load generator, which only has to keep up with valgrind.
+let isTesting = Context.environment["KEELSON_TESTING"] != nil
 
 /// A module of ours, by its folder below Sources.
-func module(_ path: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = [])
-  -> Target
-{
+func module(_ path: String, _ dependencies: [Target.Dependency] = []) -> Target {
   .target(
-    name: name(path), dependencies: dependencies, path: "Sources/" + path, exclude: exclude,
-    swiftSettings: shipped)
+    name: name(path), dependencies: dependencies, path: "Sources/" + path, swiftSettings: shipped)
 }
 
 /// Code in C, by its folder below Sources.
@@ -56,10 +60,18 @@ func tests(_ path: String, _ dependencies: [Target.Dependency] = [], exclude: [S
   -> Target
 {
   .testTarget(
-    name: name(path) + "Tests", dependencies: dependencies, path: "Tests/" + path + "Tests",
+    name: name(path) + "Tests", dependencies: dependencies + ["TestSupport"],
+    path: "Tests/" + path + "Tests",
     exclude: exclude,
     swiftSettings: strict
-      + (optimizedTests.contains(path) ? [] : [.unsafeFlags(["-Onone"])]))
+      + (optimizedTests.contains(path) ? [] : [noOptimization]))
+}
+
+/// A module that several test targets share, by its folder below Tests/Support.
+func support(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
+  .target(
+    name: name, dependencies: dependencies, path: "Tests/Support/" + name,
+    swiftSettings: strict + [noOptimization])
 }
 
 func name(_ path: String) -> String { String(path.split(separator: "/").last!) }
@@ -81,7 +93,8 @@ let package = Package(
     // Ranges, so that packages that take the client library agree on versions with what else they use.
     .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
     .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.6"),
-    .package(url: "https://github.com/apple/swift-protobuf", from: "1.39.0"),
+    // No traits: SwiftPM passes their flags in a varying order, which recompiles the library after every new build plan.
+    .package(url: "https://github.com/apple/swift-protobuf", from: "1.39.0", traits: []),
     .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
     .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
     .package(url: "https://github.com/apple/swift-metrics", from: "2.13.0"),
@@ -217,7 +230,7 @@ let package = Package(
         "KeelsonClient",
         "KubernetesAPI", "Access", "Descriptors", "LinuxEnvironment", "ReplicaCore",
         .product(name: "Logging", package: "swift-log"),
-      ]),
+      ], settings: unoptimized),
     program(
       "Programs/keelsonctl",
       [
@@ -226,7 +239,7 @@ let package = Package(
         "Identity", "Jobs",
         .product(name: "SwiftProtobuf", package: "swift-protobuf"),
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
-      ], settings: shipped + quick),
+      ], settings: unoptimized),
     program(
       "Programs/keelson-bench",
       nio + [
@@ -234,18 +247,21 @@ let package = Package(
         .product(name: "NIOSSL", package: "swift-nio-ssl"),
         .product(name: "SwiftProtobuf", package: "swift-protobuf"),
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
-      ], settings: shipped + quick),
+      ], settings: isTesting ? unoptimized : shipped),
     program(
       "Programs/keelson-simulator",
       [
         "Primitives", "Environment", "Simulation", "ClientHistory", "Raft", "WriteAheadLog",
         "Engine", "MVCC", "ReplicaCore", "Storage",
       ]),
+    // `swift build` takes one product or target. This one lets it compile both shipped programs in one pass.
+    module("Programs/ShippedPrograms", ["keelson", "keelsonctl"]),
     .executableTarget(
       name: "ClientExample", dependencies: ["KeelsonClient"], path: "examples/clients/swift",
       swiftSettings: shipped),
 
     // Tests.
+    support("TestSupport"),
     tests("House/House"),
     tests(
       "Programs/KeelsonSimulator",
@@ -307,7 +323,7 @@ let package = Package(
       "Edges/EtcdAPI",
       [
         "EtcdAPI", "EtcdProtocol", "HTTPTransport", "MVCC", "Primitives", "Member", "Identity",
-        "Access", "Telemetry", "Simulation",
+        "Access", "Telemetry", "Simulation", "ReplicaCore",
         .product(name: "SwiftProtobuf", package: "swift-protobuf"),
       ]),
     tests(
@@ -330,13 +346,11 @@ let package = Package(
     tests(
       "Services/ObjectClient", ["ObjectClient", "Objects", "Registry", "Primitives"],
       exclude: ["Broken"]),
-    .target(
-      name: "KubernetesRecordings", dependencies: ["Registry", "Primitives"],
-      path: "Tests/Support/KubernetesRecordings", swiftSettings: strict),
+    support("KubernetesRecordings", ["Registry", "Primitives", "TestSupport"]),
     tests(
       "Services/Objects",
       ["Objects", "Registry", "Primitives", "Certificates", "KubernetesRecordings"]),
-    .target(name: "TestPeers", path: "Tests/Support/TestPeers", swiftSettings: strict),
+    support("TestPeers", ["TestSupport"]),
     tests(
       "Edges/KeelsonClient",
       nio + [
@@ -380,13 +394,12 @@ let package = Package(
       ],
       path: "Fuzzing/FuzzEntries", swiftSettings: strict),
     tests("House/Fuzz", ["FuzzEntries", "Primitives", "keelsonctl"]),
-    .target(
-      name: "ProcessHarness",
-      dependencies: nio + [
-        "HTTPTransport", "EtcdProtocol", "Primitives",
+    support(
+      "ProcessHarness",
+      nio + [
+        "HTTPTransport", "EtcdProtocol", "Primitives", "TestSupport",
         .product(name: "SwiftProtobuf", package: "swift-protobuf"),
-      ],
-      path: "Tests/Support/ProcessHarness", swiftSettings: strict),
+      ]),
     tests(
       "System/Interop",
       ["ProcessHarness", "TestPeers", "HTTPTransport", "EtcdProtocol", "Primitives"] + [

@@ -1,6 +1,5 @@
 import Foundation
 import ProcessHarness
-import TestSupport
 import Testing
 
 /// `scripts/package` packs the programs under test, and they are used where there is no Swift.
@@ -178,7 +177,6 @@ struct PackageTests {
 
   @Test(
     "the .deb serves in a Debian without Swift, and leaves settings and data alone",
-    .enabled(if: TestSettings.isLong, "downloads a Debian system: run `make test-long`"),
     .enabled(if: canMakeDebian, "needs Debian and its package mmdebstrap"), .timeLimit(.minutes(6)))
   func debian() async throws {
     let root = try CleanRoot()
