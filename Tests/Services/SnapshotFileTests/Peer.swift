@@ -43,7 +43,7 @@ final class Peer {
 
   /// Starts the test's server number `number` (0 or 1) and waits until it answers.
   func startServer(_ number: Int, dataDirectory: String) throws -> PeerServer {
-    let client = 21_400 + Int(getpid()) % 400 * 4 + number * 2
+    let client = 21_000 + Int(getpid()) % 240 * 4 + number * 2
     let urls = "http://127.0.0.1:\(client)"
     let peers = "http://127.0.0.1:\(client + 1)"
     let process = try Tool.spawn(

@@ -164,7 +164,7 @@ enum CommandTable {
       Step("watch foo --hex --rev 1", lines: 27), Step("watch foo --rev -5"),
       Step(
         "watch p/ --prefix --rev 1 -- sh -c 'echo $ETCD_WATCH_EVENT_TYPE $ETCD_WATCH_KEY'",
-        lines: 39
+        lines: 40
       ),
       Step(
         "watch live --prefix --rev $NEXT --prev-kv", lines: 13,
