@@ -62,7 +62,7 @@ package: build
 	@scripts/package $(RELEASE)/release $(RELEASE)/packages
 
 run:
-	@[ -x $(RELEASE)/release/keelson ] || echo "The first build takes 10 to 15 minutes on two processors. Later runs start in seconds."
+	@[ -x $(RELEASE)/release/keelson ] || echo "The first build takes 10 to 20 minutes on two processors. Later runs start in seconds."
 	@$(MAKE) --no-print-directory build
 	@scripts/run-with-samples $(RELEASE)/release $(DATA)
 
