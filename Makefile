@@ -41,8 +41,8 @@ help:
 	@echo "make simulate         simulate clusters until you press Ctrl-C, or SEEDS of them, from SEED on (default: the time)"
 	@echo "make clean            remove build folders"
 
-# Primitives comes first, because SwiftPM would compile its C part after all of BoringSSL, and so start the longest chain of
-# modules minutes late. The two products then only need to be linked.
+# Primitives comes first, or its C part, and with it nearly all our modules, would wait for BoringSSL. The two products only need
+# to be linked.
 build:
 	@scripts/install-host-packages
 	@scripts/precompile-headers $(RELEASE) -O2
