@@ -6,7 +6,7 @@ import ProcessHarness
 import Registry
 import Testing
 
-/// `KEELSON_TEST_DATA=FOLDER make check FILTER=RecordedDoorTests` has each door decide what a kube-apiserver decided.
+/// `KEELSON_TEST_DATA=FOLDER make check FILTER=RecordedDoorTests` checks both APIs against the decisions of a kube-apiserver.
 @Suite(
   "Recorded decisions are the same by each door",
   .enabled(

@@ -95,7 +95,7 @@ struct RequestAttributesTests {
   }
 
   @Test(
-    "that it is public, where everybody may get it",
+    "that it is public, if any user may get it",
     .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
   func publicPaths() throws {
     var count = 0
