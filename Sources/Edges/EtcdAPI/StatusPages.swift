@@ -11,6 +11,7 @@ final class StatusPages: HTTPHandler {
   private let member: Member
   private let metrics: MetricRegistry
   private let recentMetrics: RecentMetrics
+  private let linearizableRead: SharedHealthCheck
   private let healthSuccesses: Counter
   private let healthFailures: Counter
 
@@ -18,6 +19,9 @@ final class StatusPages: HTTPHandler {
     self.member = member
     self.metrics = metrics
     self.recentMetrics = recentMetrics
+    linearizableRead = SharedHealthCheck(timeout: member.configuration.requestTimeout) { done in
+      Self.read(from: member) { done($0.map { CallStatus($0).message }) }
+    }
     healthSuccesses = metrics.counter(
       "etcd_server_health_success", help: "Requests to /health that found no problem.")
     healthFailures = metrics.counter(
@@ -53,7 +57,9 @@ final class StatusPages: HTTPHandler {
       respond(200, "application/json", recentMetrics.text(after: after), responder)
     case "/debug/vars": variables(responder)
     default:
-      if let check = Self.check(request.path) { probe([check], query, responder) }
+      if let check = Self.check(request.path) {
+        probe([check], query, responder, isExcludable: false)
+      }
     }
   }
 
@@ -91,14 +97,29 @@ final class StatusPages: HTTPHandler {
       return answer(unhealthy: readFailure().map { "RANGE ERROR:\($0)" }, responder)
     }
     if member.status.leader == .none { return answer(unhealthy: "RAFT NO LEADER", responder) }
-    member.linearizableRead { result in
-      responder.execute {
-        switch result {
-        case .success: self.answer(unhealthy: nil, responder)
-        case .failure(let error):
-          self.answer(unhealthy: "RANGE ERROR:\(CallStatus(error).message)", responder)
-        }
+    if member.isQuarantined, !excluded.contains("CORRUPT") {
+      return answer(unhealthy: "RANGE ERROR:\(CallStatus.corrupt.message)", responder)
+    }
+    linearizableRead.run(for: responder) { failure in
+      self.answer(unhealthy: failure.map { "RANGE ERROR:\($0)" }, responder)
+    }
+  }
+
+  /// Makes a linearizable read that waits for the replica thread, and so for a disk that hangs.
+  private static func read(
+    from member: Member, completion: @escaping @Sendable (ProposalError?) -> Void
+  ) {
+    guard member.servesReadsAlone else {
+      return member.linearizableRead {
+        if case .failure(let error) = $0 { completion(error) } else { completion(nil) }
       }
+    }
+    // The only voter reads keys without that thread, but not leases.
+    member.leaseTimeToLive(.none) {
+      guard case .failure(let error) = $0, error != .store(.leaseNotFound) else {
+        return completion(nil)
+      }
+      completion(error)
     }
   }
 
@@ -135,26 +156,41 @@ final class StatusPages: HTTPHandler {
     ]
   }
 
-  private func probe(_ checks: [Check], _ query: Query, _ responder: HTTPResponder) {
-    let excluded = Set(query.all("exclude"))
+  private func probe(
+    _ checks: [Check], _ query: Query, _ responder: HTTPResponder, isExcludable: Bool = true
+  ) {
+    let excluded = isExcludable ? Set(query.all("exclude")) : []
     let wanted = checks.filter { !excluded.contains($0.rawValue) }
-    let results = wanted.map { ($0, failure(of: $0)) }
+    let isVerbose = query.contains("verbose")
+    let report: SharedHealthCheck.Completion = { failure in
+      let results = wanted.map { ($0, self.failure(of: $0, linearizableRead: failure)) }
+      self.report(results, isVerbose: isVerbose, responder)
+    }
+    guard wanted.contains(.linearizableRead) else { return report(nil) }
+    guard member.isReady else { return report("the member does not serve yet") }
+    linearizableRead.run(for: responder, completion: report)
+  }
+
+  private func report(_ results: [(Check, String?)], isVerbose: Bool, _ responder: HTTPResponder) {
     let failed = results.contains { $0.1 != nil }
     let list = results.map { check, failure in
       failure.map { "[-]\(check.rawValue) failed: \($0)\n" } ?? "[+]\(check.rawValue) ok\n"
     }.joined()
     // As etcd has it: a word when all is well, and the list when it is asked for or something failed.
-    let text = failed ? list + "\n" : query.contains("verbose") ? list + "ok\n" : "ok\n"
+    let text = failed ? list + "\n" : isVerbose ? list + "ok\n" : "ok\n"
     respond(failed ? 503 : 200, "text/plain; charset=utf-8", text, responder)
   }
 
-  private func failure(of check: Check) -> String? {
+  private func failure(of check: Check, linearizableRead: String?) -> String? {
     switch check {
     case .dataCorruption:
-      member.alarms.contains { $0.kind == .corrupt } ? "alarm activated: CORRUPT" : nil
-    case .serializableRead: readFailure()
-    case .linearizableRead: member.isReady ? nil : "the member does not serve yet"
-    case .nonLearner: member.status.isLearner ? "the member is a learner" : nil
+      if member.alarms.contains(where: { $0.kind == .corrupt }) {
+        return "alarm activated: CORRUPT"
+      }
+      return member.isQuarantined ? "the member's data has not been verified yet" : nil
+    case .serializableRead: return readFailure()
+    case .linearizableRead: return linearizableRead
+    case .nonLearner: return member.status.isLearner ? "not supported for learner" : nil
     }
   }
 

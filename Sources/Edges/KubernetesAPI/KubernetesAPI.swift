@@ -147,6 +147,7 @@ final class KubernetesContext: Sendable {
   /// Nil if nobody is told who does what.
   let auditLog: AuditLog?
   let slowRequests: SlowRequestLog
+  let storeHealth: SharedHealthCheck
   let streams: OpenStreams
   let events = SharedEvents()
   let convertedChanges = ConvertedChanges()
@@ -192,6 +193,7 @@ final class KubernetesContext: Sendable {
     self.revisionWindow = revisionWindow
     self.auditLog = auditLog
     self.slowRequests = slowRequests
+    storeHealth = HealthPages.storeCheck(of: member)
     self.metrics = metrics
     streams = metrics.streams
     let roles =

@@ -32,6 +32,8 @@ public enum KubernetesLimits {
   public static let idleWebhookSeconds: Int64 = 30
   /// The time for all admission webhooks of one request. Then it gets 504.
   public static let webhookSeconds: Int64 = 34
+  /// The time for the read of `/readyz` and `/healthz`, as in kube-apiserver. Then the check fails.
+  public static let healthCheckSeconds: Int64 = 2
   /// Events that wait to be written to the audit log. More are dropped and counted.
   public static let auditQueueBytes = 16 * 1024 * 1024
 }

@@ -32,6 +32,10 @@ public enum TransportLimits {
   public static let assembledRequestBytes = 67_108_864
   /// The header list of a request, as in etcd. A larger one gets its stream refused.
   public static let headerListBytes = 65_536
+  /// The percent-encoded message of a gRPC status. A longer one is truncated: many clients accept only 8 KiB of metadata.
+  public static let statusMessageBytes = 4_096
+  /// Probes of one API that wait for its health check. Further ones get the previous result.
+  public static let waitingProbes = 1_024
   /// The default of `--max-concurrent-streams`, for each connection.
   public static let concurrentStreams: UInt32 = 16_384
   /// The time for a TLS handshake and the first bytes of a connection. Then it is closed.

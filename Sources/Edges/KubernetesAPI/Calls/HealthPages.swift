@@ -1,7 +1,9 @@
 internal import HTTPTransport
+internal import MVCC
 internal import Member
 internal import Objects
 internal import Primitives
+internal import ReplicaCore
 
 /// `/healthz`, `/livez` and `/readyz`, with what they consist of.
 enum HealthPages {
@@ -15,35 +17,63 @@ enum HealthPages {
       return false
     }
     if !withParts, parts.count > 1 || call.request.method != "GET" { return false }
-    let member = call.context.member
-    // A member that lives is not to be restarted because others are away.
-    var checks = [("ping", true), ("log", true)]
-    if page != "livez" { checks.append(("etcd", member.isReady && member.hasLeader)) }
-    if page == "readyz" { checks.append(("shutdown", !call.context.streams.isClosed)) }
-    let text: String
-    let isGood: Bool
-    if parts.count == 2 {
-      guard let check = checks.first(where: { $0.0 == parts[1] }) else {
+    // Unlike kube-apiserver's, /livez has no check of the store: a restart does not bring a quorum back.
+    var checks = ["ping", "log"]
+    if page != "livez" { checks.append("etcd") }
+    if page == "readyz" { checks += ["etcd-readiness", "shutdown"] }
+    var excluded = Set(call.query.all.lazy.filter { $0.name == "exclude" }.map(\.value))
+    let isSingle = parts.count == 2
+    if isSingle {
+      guard checks.contains(parts[1]) else {
         call.respond(
           404, Bytes("404 page not found\n".utf8), contentType: "text/plain; charset=utf-8")
         return true
       }
-      isGood = check.1
-      text = isGood ? "ok" : "failed"
-    } else {
-      let excluded = Set(call.query.all.lazy.filter { $0.name == "exclude" }.map(\.value))
-      isGood = checks.allSatisfy { $0.1 || excluded.contains($0.0) }
-      let lines = checks.map { name, isGood in
-        if excluded.contains(name) { return "[+]\(name) excluded: ok\n" }
-        return isGood ? "[+]\(name) ok\n" : "[-]\(name) failed: reason withheld\n"
-      }.joined()
-      let isVerbose = call.query.flag("verbose") ?? false
-      text =
-        isGood && !isVerbose ? "ok" : lines + "\(page) check \(isGood ? "passed" : "failed")\n"
+      (checks, excluded) = ([parts[1]], [])
     }
-    call.respond(
-      isGood ? 200 : 500, Bytes(text.utf8), contentType: "text/plain; charset=utf-8",
-      headers: [("x-content-type-options", "nosniff")])
+    let report: SharedHealthCheck.Completion = { [checks, excluded] storeFailure in
+      var failed = storeFailure == nil ? [] : storeChecks
+      if call.context.streams.isClosed { failed.insert("shutdown") }
+      failed = failed.intersection(checks).subtracting(excluded)
+      let lines = checks.map { name in
+        if excluded.contains(name) { return "[+]\(name) excluded: ok\n" }
+        return failed.contains(name) ? "[-]\(name) failed: reason withheld\n" : "[+]\(name) ok\n"
+      }.joined()
+      var text = failed.isEmpty ? "ok" : "failed"
+      if !isSingle, !failed.isEmpty || call.query.flag("verbose") == true {
+        text = lines + "\(page) check \(failed.isEmpty ? "passed" : "failed")\n"
+      }
+      call.respond(
+        failed.isEmpty ? 200 : 500, Bytes(text.utf8), contentType: "text/plain; charset=utf-8",
+        headers: [("x-content-type-options", "nosniff")])
+    }
+    if storeChecks.subtracting(excluded).isDisjoint(with: checks) {
+      report(nil)
+    } else {
+      call.context.storeHealth.run(for: call.responder, completion: report)
+    }
     return true
+  }
+
+  private static let storeChecks: Set = ["etcd", "etcd-readiness"]
+
+  /// A linearizable read that waits for the replica thread, and so for a disk that hangs.
+  static func storeCheck(of member: Member) -> SharedHealthCheck {
+    SharedHealthCheck(timeout: .seconds(KubernetesLimits.healthCheckSeconds)) { done in
+      guard member.isReady, member.hasLeader else { return done("there is no leader") }
+      if member.isQuarantined { return done("the member's data may be corrupt") }
+      guard member.servesReadsAlone else {
+        return member.linearizableRead {
+          if case .failure(let error) = $0 { done("\(error)") } else { done(nil) }
+        }
+      }
+      // The only voter reads keys without that thread, but not leases.
+      member.leaseTimeToLive(.none) {
+        guard case .failure(let error) = $0, error != .store(.leaseNotFound) else {
+          return done(nil)
+        }
+        done("\(error)")
+      }
+    }
   }
 }

@@ -38,14 +38,19 @@ extension KubernetesCall {
   /// Answers how the parts of a cluster are that this server knows of: the store alone.
   func showComponents(_ path: ObjectPath) throws(APIError) {
     try chooseForm(for: path.name == nil ? .list : .object)
+    context.storeHealth.run(for: responder) { failure in
+      self.answering { () throws(APIError) in try self.showStore(path, failure: failure) }
+    }
+  }
+
+  private func showStore(_ path: ObjectPath, failure: String?) throws(APIError) {
     let name = "etcd-0"
-    let isHealthy = context.member.isReady && context.member.hasLeader
     let component: Value.Object = [
       "metadata": .object(["name": .string(name)]),
       "conditions": .array([
         .object([
-          "type": "Healthy", "status": isHealthy ? "True" : "False",
-          "message": isHealthy ? "ok" : "there is no leader",
+          "type": "Healthy", "status": failure == nil ? "True" : "False",
+          "message": .string(failure ?? "ok"),
         ])
       ]),
     ]

@@ -113,6 +113,7 @@ final class KubernetesCall: @unchecked Sendable {
       }
     }
     if HealthPages.answer(self, withParts: isUnlimited) { return }
+    if context.member.isQuarantined { throw .unavailable("etcdserver: corrupt cluster") }
     if let kinds = context.kinds.version(for: request.path) { return try routeKnowing(kinds) }
     onReaderThread {
       self.answering { () throws(APIError) in

@@ -1,0 +1,101 @@
+import Foundation
+import ProcessHarness
+import TestSupport
+import Testing
+
+/// Stops a member's replica thread, as a sync that never returns does. The other threads keep running.
+private struct StoppedReplicaThread {
+  private let resumption = DispatchSemaphore(value: 0)
+
+  init(of pid: pid_t) async throws {
+    let tasks = "/proc/\(pid)/task"
+    @Sendable func stat(_ task: String) -> String {
+      (try? String(contentsOfFile: "\(tasks)/\(task)/stat", encoding: .utf8)) ?? ""
+    }
+    // A sleeping thread holds no lock that the others need.
+    let thread = try await eventually("the replica thread to sleep") {
+      try FileManager.default.contentsOfDirectory(atPath: tasks)
+        .first { stat($0).contains("(keelson-replica) S") }.flatMap { Int($0) }
+    }
+    let error: Int32 = await withCheckedContinuation { [resumption] continuation in
+      // The kernel resumes a tracee when the tracing thread exits.
+      Thread.detachNewThread {
+        // Swift does not import variadic C functions.
+        typealias Ptrace = @convention(c) (Int, Int, Int, Int) -> Int
+        let ptrace = unsafeBitCast(dlsym(nil, "ptrace"), to: Ptrace.self)
+        let (seize, interrupt) = (0x4206, 0x4207)
+        let isStopped = ptrace(seize, thread, 0, 0) == 0 && ptrace(interrupt, thread, 0, 0) == 0
+        continuation.resume(returning: isStopped ? 0 : errno)
+        if isStopped { resumption.wait() }
+      }
+    }
+    guard error == 0 else { throw HarnessError("ptrace failed with errno \(error)") }
+    try await waitUntil("the replica thread to stop") { stat("\(thread)").contains(") t ") }
+  }
+
+  func resume() { resumption.signal() }
+}
+
+@Suite("a member whose disk hangs", .timeLimit(.minutes(3)))
+struct HangingDiskTests {
+  private enum Role: CaseIterable {
+    case onlyMember, leader, follower
+  }
+
+  private static func get(_ url: String) async throws -> (status: Int, body: String) {
+    let words = ["-sk", "--noproxy", "*", "--max-time", "30", "-w", "%{http_code}", url]
+    let output = try await run("/usr/bin/curl", words, seconds: 60).output
+    return (Int(output.suffix(3)) ?? 0, String(output.dropLast(3)))
+  }
+
+  @Test(
+    "is alive but not ready on every port, until the disk responds",
+    arguments: TestSettings.size([Role.onlyMember, .leader], long: Role.allCases))
+  private func probes(role: Role) async throws {
+    let cluster = try TestCluster(role == .onlyMember ? 1 : 3)
+    var urls: [String: (metrics: String, kube: String)] = [:]
+    for node in cluster.nodes {
+      let metrics = "http://127.0.0.1:\(LoopbackPorts.next())"
+      let kube = "https://127.0.0.1:\(LoopbackPorts.next())"
+      urls[node.name] = (metrics, kube)
+      try cluster.start(
+        node, extra: ["--listen-metrics-urls", metrics, "--listen-kube-urls", kube])
+    }
+    let leader = try await cluster.leader()
+    let node = role == .follower ? try #require(cluster.nodes.first { $0 !== leader }) : leader
+    let (metrics, kube) = try #require(urls[node.name])
+    let etcd = "http://127.0.0.1:\(node.clientPort)"
+    var reads = [kube + "/readyz", kube + "/healthz", kube + "/readyz?exclude=etcd"]
+    var others = [kube + "/livez", kube + "/readyz?exclude=etcd&exclude=etcd-readiness"]
+    for base in [etcd, metrics] {
+      reads += ["/readyz", "/readyz/linearizable_read?exclude=linearizable_read", "/health"]
+        .map { base + $0 }
+      others += [
+        "/livez", "/readyz/serializable_read", "/readyz?exclude=linearizable_read",
+        "/health?serializable=true",
+      ].map { base + $0 }
+    }
+    func allPass() async throws {
+      for url in reads {
+        try await waitUntil(url, seconds: 60) { try await Self.get(url).status == 200 }
+      }
+    }
+    try await allPass()
+
+    let thread = try await StoppedReplicaThread(of: try #require(node.process).pid)
+    do {
+      defer { thread.resume() }
+      async let kubeReady = Self.get(kube + "/readyz")
+      let etcdReady = try await Self.get(etcd + "/readyz").body
+      #expect(etcdReady.contains("[-]linearizable_read failed"), "\(etcdReady)")
+      #expect(etcdReady.contains("[+]serializable_read ok"), "\(etcdReady)")
+      #expect(try await kubeReady.body.contains("[-]etcd-readiness failed"))
+      for url in reads {
+        #expect(try await Self.get(url).status == (url.hasPrefix(kube) ? 500 : 503), "\(url)")
+      }
+      for url in others { #expect(try await Self.get(url).status == 200, "\(url)") }
+    }
+    try await allPass()
+    withExtendedLifetime(cluster) {}
+  }
+}
