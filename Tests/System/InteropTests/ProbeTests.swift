@@ -106,6 +106,17 @@ struct ProbeTests {
     }
   }
 
+  @Test("a call ends although its status message would exceed a header block")
+  func longStatus() async throws {
+    try await withStore { store, _ in
+      let status = await #expect(throws: CallStatus.self) {
+        let _: Etcdserverpb_RangeResponse = try await store.call(
+          "KV/" + String(repeating: "%", count: 30_000), Etcdserverpb_RangeRequest(), seconds: 20)
+      }
+      #expect(status?.code == .unimplemented)
+    }
+  }
+
   @Test("an unknown method is unimplemented, and a message that cannot be read is no crash")
   func strangeCalls() async throws {
     try await withStore { store, _ in

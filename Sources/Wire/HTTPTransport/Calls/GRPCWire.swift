@@ -49,16 +49,25 @@ extension TimeAmount {
 enum PercentEncoding {
   private static let digits = Array("0123456789ABCDEF".utf8)
 
-  static func encode(_ text: String) -> String {
-    if text.utf8.allSatisfy(isPlain) { return text }
+  /// Encodes a text. If that takes more than `limit` bytes, it is truncated between two scalars, and ends with "...".
+  static func encode(_ text: String, limit: Int = TransportLimits.statusMessageBytes) -> String {
+    if text.utf8.count <= limit, text.utf8.allSatisfy(isPlain) { return text }
+    let ellipsis = "..."
     var encoded: Bytes = []
+    var cut = 0
     for byte in text.utf8 {
+      if !UTF8.isContinuation(byte), encoded.count + ellipsis.utf8.count <= limit {
+        cut = encoded.count
+      }
       if isPlain(byte) {
         encoded.append(byte)
       } else {
         encoded.append(UInt8(ascii: "%"))
         encoded.append(digits[Int(byte >> 4)])
         encoded.append(digits[Int(byte & 15)])
+      }
+      if encoded.count > limit {
+        return String(decoding: encoded[..<cut], as: UTF8.self) + ellipsis
       }
     }
     return String(decoding: encoded, as: UTF8.self)

@@ -228,6 +228,11 @@ final class HTTP2ClientSession: HTTP2Session {
     }
   }
 
+  override func didDropHeaders(stream: Int32) {
+    // nghttp2 reports a refused stream, which callers would retry in vain.
+    call(stream)?.status = CallStatus(.internalError, "the request's header list is too large")
+  }
+
   override func didClose(stream: Int32, code: UInt32) {
     guard let call = calls.removeValue(forKey: stream) else { return }
     if lastCall === call { lastCall = nil }

@@ -139,6 +139,16 @@ struct HTTP2Callbacks: @unchecked Sendable {
       }
       return 0
     }
+    unsafe nghttp2_session_callbacks_set_on_frame_not_send_callback(callbacks) {
+      _, frame, error, context in
+      // With the other errors, the stream or the connection is already closing.
+      guard let frame = unsafe frame, error == NGHTTP2_ERR_FRAME_SIZE_ERROR.rawValue else {
+        return 0
+      }
+      let stream = unsafe frame.pointee.hd.stream_id
+      unsafe HTTP2Callbacks.session(context) { $0.didDropHeaders(stream: stream) }
+      return 0
+    }
   }
 
   private static let frameHeaderBytes = 9

@@ -267,6 +267,8 @@ class HTTP2Session {
   /// A frame came that brings nothing forward: SETTINGS, PRIORITY, or DATA without bytes.
   func didReceiveIdleFrame() {}
   func didSendEnd(stream: Int32) {}
+  /// nghttp2 has dropped a header block of more than 64 KiB. It closes the stream only if the block is a request.
+  func didDropHeaders(stream: Int32) {}
   func didClose(stream: Int32, code: UInt32) {}
   func didFinishReceiving() {}
   /// Called after a round of output if `hasFollowUp`; true if it made more.

@@ -326,6 +326,8 @@ final class HTTP2ServerSession: HTTP2Session {
     if !isHeard { reset(stream: stream, NGHTTP2_NO_ERROR) }
   }
 
+  override func didDropHeaders(stream: Int32) { reset(stream: stream, NGHTTP2_INTERNAL_ERROR) }
+
   override func didClose(stream: Int32, code: UInt32) {
     guard let closed = streams.removeValue(forKey: stream) else { return }
     switch closed {
