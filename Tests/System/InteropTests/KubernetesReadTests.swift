@@ -142,26 +142,62 @@ struct KubernetesReadTests {
         store, Kubernetes.list("/registry/none/", limit: 0),
         equals: try await store.range(Kubernetes.list("/registry/none/", limit: 0)))
 
-      request.sortOrder = .descend
-      let sorted = await #expect(throws: CallStatus.self) { try await Self.chunks(store, request) }
-      #expect(sorted?.code == .unimplemented)
-      request = Kubernetes.list(Self.pods, limit: 0)
-      // Nothing to sort by, so the target says nothing.
-      request.sortTarget = .mod
-      try await Self.expectStream(
-        store, request, equals: try await store.range(Kubernetes.list(Self.pods, limit: 0)))
-      request.sortTarget = .key
-      request.minModRevision = 3
-      let filtered = await #expect(throws: CallStatus.self) {
-        try await Self.chunks(store, request)
-      }
-      #expect(filtered?.code == .unimplemented)
       request = Kubernetes.list(Self.pods, limit: 0, revision: 1_000_000)
       do {
         _ = try await Self.chunks(store, request)
         Issue.record("a stream at a future revision ended well")
       } catch let status as CallStatus {
         #expect(status.code == .outOfRange)
+      }
+    }
+  }
+
+  @Test("a streamed list has the order of Range, or is refused as by etcd 3.7")
+  func sortedStream() async throws {
+    try await withStore { store, _ in
+      // Each target gives another order, and the values exceed one chunk and one piece.
+      for number in (0..<30).map({ $0 * 7 % 30 }) + (0..<20).map({ $0 * 11 % 17 }) {
+        try await store.put(
+          Self.key(number), String(repeating: "\(number * 13 % 31)", count: 2_000))
+      }
+      func refusal(_ request: RangeRequest) async -> CallStatus? {
+        await #expect(throws: CallStatus.self) { try await Self.chunks(store, request) }
+      }
+      let options: [(inout RangeRequest) -> Void] = [
+        { _ in }, { $0.limit = 12 }, { $0.keysOnly = true }, { $0.countOnly = true },
+        { $0.revision = 25 }, { $0.serializable = true },
+      ]
+      var orders: Set<[Data]> = []
+      for target in RangeRequest.SortTarget.allCases {
+        for order in RangeRequest.SortOrder.allCases {
+          for (index, option) in options.enumerated() {
+            var request = Kubernetes.list(Self.pods, limit: 0)
+            (request.sortTarget, request.sortOrder) = (target, order)
+            option(&request)
+            guard order == .none || (order == .ascend && target == .key) else {
+              let text = "RangeStream does not support custom sort orders"
+              #expect(await refusal(request) == CallStatus(.unimplemented, text))
+              continue
+            }
+            var merged = Etcdserverpb_RangeResponse()
+            for chunk in try await Self.chunks(store, request) {
+              try merged.merge(serializedBytes: try chunk.serializedData())
+            }
+            let isEqual = try await store.range(request) == merged
+            #expect(isEqual, "\(request)")
+            if index == 0 { orders.insert(merged.kvs.map(\.key)) }
+          }
+        }
+      }
+      #expect(orders.count == RangeRequest.SortTarget.allCases.count)
+      for filter in [
+        \RangeRequest.minModRevision, \.maxModRevision, \.minCreateRevision, \.maxCreateRevision,
+      ] {
+        var request = Kubernetes.list(Self.pods, limit: 0)
+        request.sortTarget = .mod
+        request[keyPath: filter] = 3
+        let text = "RangeStream does not support revision filters"
+        #expect(await refusal(request) == CallStatus(.unimplemented, text))
       }
     }
   }

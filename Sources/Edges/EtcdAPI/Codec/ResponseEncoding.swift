@@ -269,3 +269,17 @@ extension TransactionResult.Step {
     }
   }
 }
+
+/// A whole range as one `etcdserverpb.RangeStreamResponse`.
+struct SingleRangeChunk: EncodedResult {
+  let range: RangeResult
+
+  var memoryShares: [MemoryShare] { range.memoryShares }
+
+  func length(_ header: ResponseHeader) -> Int { nestedLength(range.length(header)) }
+
+  func append(_ header: ResponseHeader, to writer: inout some AnswerSink) {
+    writer.appendLengthDelimited(1, length: range.length(header))
+    range.append(header, to: &writer)
+  }
+}

@@ -131,7 +131,7 @@ extension APIContext {
 enum RequestSummary {
   static func describe(_ read: ReadOperation) -> String {
     switch read {
-    case .range(let range): describe(range)
+    case .range(let range), .sortedStream(let range): describe(range)
     case .transaction(let transaction): describe(transaction)
     }
   }

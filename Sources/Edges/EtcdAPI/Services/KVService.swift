@@ -229,6 +229,9 @@ struct KVService: Sendable {
       case .range(let range):
         let result = try store.range(range)
         finish(result, result.revision, records: result.records.count)
+      case .sortedStream(let range):
+        let result = try store.range(range)
+        finish(SingleRangeChunk(range: result), result.revision, records: result.records.count)
       case .transaction(let transaction):
         guard let result = try store.read(transaction, maxBytes: ProtocolLimits.answerBytes) else {
           return refuse(.answerTooLarge)
@@ -239,16 +242,16 @@ struct KVService: Sendable {
   }
 
   private func rangeStream(_ message: Bytes, _ call: ServerCall) {
-    var request: (operation: RangeOperation, isSerializable: Bool)
+    let request: (operation: RangeOperation, isSerializable: Bool)
     do throws(CallStatus) {
       request = try decoded(message, RangeOperation.decode)
       try request.operation.check()
-      // Without an order there is nothing to sort by: the keys come in their own.
-      if request.operation.sortOrder == .none { request.operation.sortTarget = .key }
-      if !RangeCursor.isStreamable(request.operation) {
-        throw CallStatus(.unimplemented, "etcdserver: range stream with sort or revision filters")
-      }
+      try request.operation.checkStream()
     } catch { return call.finish(error) }
+    // A target without an order means ascending, as in Range.
+    guard RangeCursor.isStreamable(request.operation) else {
+      return read(.sortedStream(request.operation), isSerializable: request.isSerializable, call)
+    }
     let streamer = RangeStreamer(request.operation, call: call, context: context)
     if request.isSerializable {
       streamer.start()

@@ -6,12 +6,14 @@ internal import Synchronization
 /// What is answered without the log: a range, or a transaction that writes nothing.
 enum ReadOperation: Sendable {
   case range(RangeOperation)
+  /// A `RangeStream` call that must be sorted, and so cannot be read in chunks.
+  case sortedStream(RangeOperation)
   case transaction(TransactionOperation)
 
   /// What the caller has to be allowed.
   var demand: Authorizer.OngoingDemand {
     switch self {
-    case .range(let range): .read(range.keys)
+    case .range(let range), .sortedStream(let range): .read(range.keys)
     case .transaction(let transaction): .transaction(transaction)
     }
   }
@@ -20,7 +22,7 @@ enum ReadOperation: Sendable {
   /// - Throws: what the client is told if it is a transaction that reads too much.
   func cost(in store: Store) throws(CallStatus) -> Int {
     switch self {
-    case .range(let range): return store.estimatedCost(of: range)
+    case .range(let range), .sortedStream(let range): return store.estimatedCost(of: range)
     case .transaction(let transaction):
       let most = EtcdLimits.keysReadByTransaction
       let cost = store.estimatedCost(of: transaction, atMost: most)

@@ -11,6 +11,17 @@ extension RangeOperation {
   func check() throws(CallStatus) {
     if keys.key.isEmpty { throw .emptyKey }
   }
+
+  /// Throws etcd's error for the options that `RangeStream` does not support.
+  func checkStream() throws(CallStatus) {
+    guard sortOrder == .none || (sortOrder == .ascending && sortTarget == .key) else {
+      throw CallStatus(.unimplemented, "RangeStream does not support custom sort orders")
+    }
+    let filters = [minModRevision, maxModRevision, minCreateRevision, maxCreateRevision]
+    guard filters.allSatisfy({ $0 == .zero }) else {
+      throw CallStatus(.unimplemented, "RangeStream does not support revision filters")
+    }
+  }
 }
 
 extension PutOperation {
