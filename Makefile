@@ -22,7 +22,7 @@ SYSCONFDIR ?= $(or $(sysconfdir),$(if $(filter /usr /usr/local,$(PREFIX)),/etc,$
 INSTALL := PREFIX='$(PREFIX)' SYSCONFDIR='$(SYSCONFDIR)' DESTDIR='$(DESTDIR)' scripts/install-programs
 
 .PHONY: help run build install uninstall package check test test-long test-build lint fuzz bench bench-quick bench-build \
-  check-instructions simulate clean
+  check-instructions simulate torture clean
 
 help:
 	@echo "make run              build a release and serve on 127.0.0.1:6443 and :2379, data in ./$(DATA), with sample objects"
@@ -39,6 +39,7 @@ help:
 	@echo "make bench-quick      the same with short windows, in two minutes, to $(RELEASE)/benchmarks.md"
 	@echo "make check-instructions  count the instructions for a request, and fail if scripts/instructions allows fewer"
 	@echo "make simulate         simulate clusters until you press Ctrl-C, or SEEDS of them, from SEED on (default: the time)"
+	@echo "make torture          run real clusters through random faults for MINUTES (5), from SEED on (default: the time)"
 	@echo "make clean            remove build folders"
 
 # Primitives comes first, or its C part, and with it nearly all our modules, would wait for BoringSSL. The two products only need
@@ -116,6 +117,12 @@ simulate:
 	@scripts/precompile-headers $(RELEASE) -O2
 	swift build $(RELEASE_FLAGS) --product keelson-simulator
 	$(RELEASE)/release/keelson-simulator --seed $${SEED:-$$(date +%s)} --seeds $${SEEDS:-1000000}
+
+# PROGRAMS is a folder with other programs to test. PREVIOUS is one with an older release's, from which some rounds upgrade.
+torture: test-build
+	KEELSON_TEST_SEED=$(or $(SEED),$$(date +%s)) KEELSON_TORTURE_MINUTES=$(or $(MINUTES),5) \
+	  KEELSON_TORTURE_PROGRAMS=$(abspath $(PROGRAMS)) KEELSON_TORTURE_PREVIOUS=$(abspath $(PREVIOUS)) \
+	  scripts/run-tests $(TESTING)/release TortureTests/campaign
 
 clean:
 	rm -rf .build $(CHECK) $(RELEASE) $(TESTING)

@@ -68,7 +68,7 @@ public final class Network: Sendable {
     try? Self.ip("link", "del", bridge)
   }
 
-  private func cable(_ place: Int) -> String { "\(stem)\(["a", "b", "c", "d", "e"][place])" }
+  private func cable(_ place: Int) -> String { "\(stem)\(Array("abcdefghij")[place])" }
 
   /// What members' addresses begin with; the rest is the member's place, one digit.
   public var hosts: String { "\(subnet).1" }
@@ -85,18 +85,29 @@ public final class Network: Sendable {
   /// Puts it back.
   public func mend(_ place: Int) throws { try Self.ip("link", "set", cable(place), "up") }
 
+  /// Drops the packets that a member sends to `others`, and only those. Clients still reach every member.
+  public func dropPackets(from place: Int, to others: [Int]) throws {
+    // No interface has this hardware address, so the sender sees no error.
+    let entries = others.map {
+      "neigh replace \(host($0)) lladdr 02:00:00:00:00:01 dev eth0 nud permanent\n"
+    }
+    try Self.ip(
+      "-n", spaces[place], "-batch", "-",
+      input: "neigh flush dev eth0 nud permanent\n" + entries.joined())
+  }
+
   private static let program =
     ["/usr/sbin/ip", "/sbin/ip", "/usr/bin/ip"].first {
       FileManager.default.isExecutableFile(atPath: $0)
     } ?? "/sbin/ip"
 
-  private static func ip(_ arguments: String...) throws {
+  private static func ip(_ arguments: String..., input: String = "") throws {
     guard FileManager.default.isExecutableFile(atPath: program) else {
       throw HarnessError("there is no ip program")
     }
     let folder = try TemporaryDirectory()
     defer { withExtendedLifetime(folder) {} }
-    let child = try ChildProcess(program, arguments, in: folder.path)
+    let child = try ChildProcess(program, arguments, input: input, in: folder.path)
     let command = "ip " + arguments.joined(separator: " ")
     try blockUntil(command) { child.hasEnded }
     if child.exitCode != 0 { throw HarnessError("\(command) failed: \(child.errors)") }

@@ -14,6 +14,10 @@ struct LoadClient: Sendable {
   var generator: SeededGenerator
   /// How long an answer is waited for.
   var seconds: Int64 = 3
+  /// The time between two requests.
+  var pause = Duration.zero
+  /// The client chooses a member again after this many requests.
+  var requestsPerConnection = Int.max
 
   init(
     cluster: TestCluster, nodes: [Node]? = nil, history: History, generator: SeededGenerator
@@ -31,7 +35,13 @@ struct LoadClient: Sendable {
         try? await Task.sleep(for: .milliseconds(20))
         continue
       }
-      do { while !Task.isCancelled { try await step(client) } } catch {}
+      do {
+        for _ in 0..<requestsPerConnection {
+          try Task.checkCancellation()
+          if pause > .zero { try await Task.sleep(for: pause) }
+          try await step(client)
+        }
+      } catch {}
       await client.connection.close()
     }
   }

@@ -70,8 +70,11 @@ final class History: Sendable {
         found.append(violation)
       }
     }
-    return found
-      + LinearizabilityChecker.check(
-        state.withLock { $0.operations }, in: .init(history: history))
+    return found + violations(in: history)
+  }
+
+  /// The responses that contradict real time, or what each revision wrote.
+  func violations(in history: RevisionHistory) -> [Violation] {
+    LinearizabilityChecker.check(state.withLock { $0.operations }, in: .init(history: history))
   }
 }

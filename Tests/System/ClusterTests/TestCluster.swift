@@ -35,11 +35,12 @@ final class Node: Sendable {
 
   func peerURL(_ scheme: String) -> String { "\(scheme)://\(host):\(peerPort)" }
 
-  func launch(_ flags: [String], scheme: String = "http") throws {
+  /// - Parameter program: another `keelson` than the one under test.
+  func launch(_ flags: [String], scheme: String = "http", program: String? = nil) throws {
     oldLogs.withLock { $0 = log(before: $0) }
     let words =
       wrapper + [
-        try Programs.ours("keelson"), "--name", name, "--data-dir", dataDirectory,
+        try program ?? Programs.ours("keelson"), "--name", name, "--data-dir", dataDirectory,
         "--listen-client-urls", "http://\(host):\(clientPort)",
         "--advertise-client-urls", "http://\(host):\(clientPort)",
         "--listen-peer-urls", peerURL(scheme), "--initial-advertise-peer-urls", peerURL(scheme),

@@ -1,0 +1,109 @@
+/// What the campaign has done to a cluster. It decides which faults stay within the assumptions of docs/replication.md, and
+/// which members must serve. Machines are identified by their index in `TestCluster.nodes`.
+struct ClusterModel {
+  enum Role {
+    case spare, learner
+    /// Also a member that the leader is going to promote by itself.
+    case voter
+    /// No longer a member, but it still has its data and may still run.
+    case removed
+  }
+
+  enum Process { case running, paused, down }
+
+  /// A disk that is not intact becomes so when its member is seen to have caught up.
+  enum Disk { case intact, empty, rolledBack, damaged }
+
+  struct Machine {
+    var peerURL: String
+    var role = Role.spare
+    var process = Process.down
+    var disk = Disk.empty
+    /// The member ID, or 0 until the member has been listed.
+    var id: UInt64 = 0
+    /// The step that added the member.
+    var addedAt = 0
+    /// Whether it starts with the flags that bootstrapped the cluster.
+    var isFounder = false
+    var runsPreviousRelease = false
+    var hasImage = false
+    /// Whether the current process has served, and so has finished its recovery.
+    var hasServed = false
+    var exitsSinceDamage = 0
+    var maxRequestBytes = 0
+  }
+
+  let founderCount: Int
+  var machines: [Machine]
+  /// Pairs of machines that cannot reach each other.
+  var brokenLinks: Set<Set<Int>> = []
+
+  init(peerURLs: [String], founderCount: Int) {
+    self.founderCount = founderCount
+    machines = peerURLs.enumerated().map { index, url in
+      index < founderCount
+        ? Machine(peerURL: url, role: .voter, isFounder: true) : Machine(peerURL: url)
+    }
+  }
+
+  subscript(index: Int) -> Machine {
+    get { machines[index] }
+    set { machines[index] = newValue }
+  }
+
+  func indices(where condition: (Machine) -> Bool) -> [Int] {
+    machines.indices.filter { condition(machines[$0]) }
+  }
+
+  /// Voters and learners, oldest first.
+  var members: [Int] {
+    indices { $0.role == .voter || $0.role == .learner }
+      .sorted { (self[$0].addedAt, $0) < (self[$1].addedAt, $1) }
+  }
+
+  var voters: [Int] { members.filter { self[$0].role == .voter } }
+  var running: [Int] { members.filter { self[$0].process == .running } }
+  var hasPreviousRelease: Bool { members.contains { self[$0].runsPreviousRelease } }
+
+  func areConnected(_ first: Int, _ second: Int) -> Bool { !brokenLinks.contains([first, second]) }
+
+  /// The members that must serve: they run, reach each other, and include a majority of the voters with intact disks.
+  ///
+  /// It is nil too if another running member reaches only some of them, because that member could be the leader.
+  var quorum: [Int]? {
+    func neighbours(_ index: Int) -> [Int] { running.filter { areConnected(index, $0) } }
+    return running.map(neighbours).first { group in
+      group.allSatisfy { neighbours($0) == group } && hasMajorityWithData(group)
+    }
+  }
+
+  private func hasMajorityWithData(_ group: [Int]) -> Bool {
+    2 * group.count { self[$0].role == .voter && self[$0].disk == .intact } > voters.count
+  }
+
+  /// The model as it would be after a change.
+  func after(_ change: (inout ClusterModel) -> Void) -> ClusterModel {
+    var model = self
+    change(&model)
+    return model
+  }
+
+  private var foundersWithoutData: [Int] {
+    members.filter { self[$0].isFounder && self[$0].disk != .intact }
+  }
+
+  /// Whether founders without data could bootstrap the cluster again. Only a member with data that reaches them stops that.
+  var foundersCouldBootstrap: Bool { 2 * foundersWithoutData.count > founderCount }
+
+  /// Whether these members may lose their data together, and restart at once.
+  func toleratesLoss(of victims: [Int]) -> Bool {
+    let model = after { model in
+      for index in victims { (model[index].disk, model[index].process) = (.empty, .running) }
+    }
+    guard model.hasMajorityWithData(model.members) else { return false }
+    guard model.foundersCouldBootstrap else { return true }
+    // If all founders are empty, they do not wait for any other member.
+    return model.foundersWithoutData.count < founderCount
+      && Set(model.foundersWithoutData).isSubset(of: model.quorum ?? [])
+  }
+}

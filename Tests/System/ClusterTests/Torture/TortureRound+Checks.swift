@@ -1,0 +1,113 @@
+import ClientHistory
+import EtcdProtocol
+import Foundation
+import ProcessHarness
+import SwiftProtobuf
+
+/// The liveness check between steps, and the check of the whole history at the end.
+extension TortureRound {
+  /// How long a cluster may take to recover. It only ends a round that hangs, and is not a bound on speed.
+  static let deadlineSeconds = 60.0
+
+  /// Waits until each member of `group` has caught up. Voters must also serve both APIs, list the right members, and have the
+  /// same hash.
+  func checkLiveness(of group: [Int]) async throws {
+    note("check \(names(group))")
+    let voters = group.filter { model[$0].role == .voter }
+    try await retry("none of \(names(voters)) acknowledges a write") {
+      try await write(at: pick(voters)!)
+    }
+    let revision = checkedRevision
+    // A hash depends on the compacted revision, and a compaction may be under way.
+    var hashes: [Int64: (index: Int, hash: UInt32)] = [:]
+    for index in voters {
+      let response = try await retry("\(name(index)) does not serve") {
+        try await checkVoter(index, hashingAt: revision)
+      }
+      if let other = hashes[response.compactRevision], other.hash != response.hash {
+        throw Violation(
+          .stateMachines,
+          "\(name(other.index)) and \(name(index)) have different hashes at revision \(revision)")
+      }
+      hashes[response.compactRevision] = (index, response.hash)
+      (model[index].disk, model[index].hasServed) = (.intact, true)
+    }
+    for index in group where model[index].role == .learner {
+      try await retry("the learner \(name(index)) does not catch up") {
+        try await checkLearner(index, hasReached: revision)
+      }
+      (model[index].disk, model[index].hasServed) = (.intact, true)
+    }
+  }
+
+  /// Waits until every client has made progress, stops them, and checks all that they saw.
+  func checkHistory() async throws {
+    note("check the history")
+    let counts = workload.progress
+    try await retry("a client makes no progress") {
+      for (client, count) in workload.progress where count == counts[client] {
+        throw HarnessError(client)
+      }
+    }
+    await workload.stopClients()
+    try await retry("the last write fails") { try await write(at: pick(model.voters)!) }
+    try await retry("the watches do not reach revision \(checkedRevision)") {
+      let last = workload.revisions.last
+      if last < checkedRevision { throw HarnessError("they are at \(last)") }
+    }
+    try supervise()
+    if let violation = workload.violations.first { throw violation }
+  }
+
+  /// Repeats `attempt` until it succeeds, and supervises the members meanwhile.
+  /// - Throws: any `Violation` at once, and one that begins with `failure` at the deadline.
+  func retry<Value>(_ failure: String, _ attempt: () async throws -> Value) async throws -> Value {
+    let deadline = ContinuousClock.now + .seconds(Self.deadlineSeconds)
+    // The number of attempts depends on timing, and must not shift the draws that follow.
+    let saved = random
+    defer { random = saved }
+    while true {
+      let isLate = ContinuousClock.now >= deadline
+      try supervise()
+      do { return try await attempt() } catch {
+        if error is Violation { throw error }
+        if isLate {
+          throw Violation(.progress, "\(failure) within \(Int(Self.deadlineSeconds)) s: \(error)")
+        }
+      }
+      try await Task.sleep(for: .milliseconds(150))
+    }
+  }
+
+  private func checkVoter(
+    _ index: Int, hashingAt revision: Int64
+  ) async throws -> Etcdserverpb_HashKVResponse {
+    try await write(at: index)
+    let listed = try await listMembers(at: index)
+    for member in model.members {
+      guard let entry = listed.first(where: { $0.peerUrls == [model[member].peerURL] }),
+        listed.count == model.members.count
+      else { throw HarnessError("it lists other members: \(listed.flatMap(\.peerUrls))") }
+      // Other voters may be learners for a while, until they have recovered.
+      if member == index ? entry.isLearner : model[member].role == .learner && !entry.isLearner {
+        throw HarnessError("it lists \(name(member)) with isLearner = \(entry.isLearner)")
+      }
+      model[member].id = entry.id
+    }
+    _ = try await workload.configMaps.list(at: index, name: "none")
+    return try await cluster.nodes[index].call(
+      "Maintenance/HashKV", Etcdserverpb_HashKVRequest.with { $0.revision = revision })
+  }
+
+  private func checkLearner(_ index: Int, hasReached revision: Int64) async throws {
+    let request = Etcdserverpb_RangeRequest.with {
+      $0.key = Data("probe".utf8)
+      $0.serializable = true
+    }
+    let response: Etcdserverpb_RangeResponse = try await cluster.nodes[index].call(
+      "KV/Range", request)
+    if response.header.revision < revision {
+      throw HarnessError("it is at revision \(response.header.revision), not \(revision)")
+    }
+  }
+}

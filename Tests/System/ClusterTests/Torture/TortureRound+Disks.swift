@@ -1,0 +1,102 @@
+import Foundation
+import ProcessHarness
+
+/// Lost, damaged and rolled-back disks, within the assumptions of docs/replication.md and ADR 15.
+extension TortureRound {
+  /// Gives a minority new disks at the same time. It favours the oldest members, which include the founders.
+  func wipe() async throws -> Bool {
+    let order = chance(60) ? model.members : model.members.shuffled(using: &random)
+    let count = !model.hasPreviousRelease && chance(70) ? 2 : 1
+    var victims: [Int] = []
+    for index in order where victims.count < count && model.toleratesLoss(of: victims + [index]) {
+      victims.append(index)
+    }
+    if victims.isEmpty { return false }
+    for index in victims { try kill(index) }
+    for index in victims { try erase(index) }
+    try await restartAfterLoss(victims)
+    return true
+  }
+
+  /// Deletes or truncates one file. The member stops gracefully first, because damage to the last writes before a crash is not
+  /// detectable (ADR 3).
+  func damage() async throws -> Bool {
+    let candidates = model.running.filter { model[$0].hasServed && model.toleratesLoss(of: [$0]) }
+    guard let index = pick(candidates) else { return false }
+    try await stop(index)
+    let root = cluster.nodes[index].dataDirectory + "/member/"
+    let files = try FileManager.default.subpathsOfDirectory(atPath: root).sorted().compactMap {
+      name -> (name: String, size: Int)? in
+      let values = try URL(filePath: root + name).resourceValues(forKeys: [
+        .isRegularFileKey, .fileSizeKey,
+      ])
+      // RocksDB never reads its text logs and option files.
+      let isRead = !name.contains("/LOG") && !name.contains("/OPTIONS")
+      return values.isRegularFile == true && isRead ? (name, values.fileSize ?? 0) : nil
+    }
+    let file = files.randomElement(using: &random)!
+    if file.size == 0 || chance(50) {
+      note("delete \(file.name) of \(name(index))")
+      try FileManager.default.removeItem(atPath: root + file.name)
+    } else {
+      // Log segments are preallocated, so most of their length holds no data.
+      let size = Int.random(in: 0..<file.size, using: &random) >> pick([0, 4, 8])!
+      note("truncate \(file.name) of \(name(index)) from \(file.size) to \(size) bytes")
+      guard truncate(root + file.name, size) == 0 else { throw HarnessError("errno \(errno)") }
+    }
+    model[index].disk = .damaged
+    model[index].exitsSinceDamage = 0
+    try await restartAfterLoss([index])
+    return true
+  }
+
+  /// Copies the disk of a running member, as a snapshot of its virtual machine would.
+  func saveImage() async throws -> Bool {
+    // An image of a sole voter would elect itself.
+    guard model.voters.count > 1, let index = pick(model.running.filter { model[$0].hasServed })
+    else { return false }
+    note("save an image of \(name(index))")
+    let node = cluster.nodes[index]
+    try await node.pause()
+    try replace(image(of: index), with: node.dataDirectory)
+    node.process?.signal(SIGCONT)
+    model[index].hasImage = true
+    return true
+  }
+
+  /// Restores an image by the rules of docs/clusters.md: the member starts while the leader and all other members run.
+  func rollBack() async throws -> Bool {
+    guard model.voters.count > 2, let index = pick(model.members.filter { model[$0].hasImage })
+    else { return false }
+    try await repairAll()
+    try kill(index)
+    try await checkLiveness(of: model.running)
+    note("roll back the disk of \(name(index))")
+    try replace(cluster.nodes[index].dataDirectory, with: image(of: index))
+    model[index].disk = .rolledBack
+    try start(index)
+    try await checkLiveness(of: model.members)
+    return true
+  }
+
+  func erase(_ index: Int) throws {
+    model[index].disk = .empty
+    guard FileManager.default.fileExists(atPath: cluster.nodes[index].dataDirectory) else { return }
+    note("wipe the disk of \(name(index))")
+    try FileManager.default.removeItem(atPath: cluster.nodes[index].dataDirectory)
+  }
+
+  private func restartAfterLoss(_ victims: [Int]) async throws {
+    for index in victims { try start(index) }
+    // Another fault could separate the founders from all members that have data.
+    if model.foundersCouldBootstrap { try await checkLiveness(of: model.quorum!) }
+  }
+
+  private func image(of index: Int) -> String { "\(folder.path)/\(name(index)).image" }
+
+  private func replace(_ path: String, with source: String) throws {
+    let files = FileManager.default
+    if files.fileExists(atPath: path) { try files.removeItem(atPath: path) }
+    try files.copyItem(atPath: source, toPath: path)
+  }
+}
