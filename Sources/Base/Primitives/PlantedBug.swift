@@ -29,7 +29,7 @@ public enum PlantedBug: String, CaseIterable, Hashable, Sendable {
   case earlyMark = "early-mark"
   /// A member with a new disk votes as the one that it was when the cluster began.
   case newDiskVoter = "new-disk-voter"
-  /// A leader that was removed leaves after an election timeout, whether the others have heard of it or not.
+  /// A leader commits its own removal before the others can know of it, and stops after an election timeout.
   case hastyDeparture = "hasty-departure"
   /// A lease is renewed without regard to the remainder that is on its way into the log.
   case unnotedRemainder = "unnoted-remainder"
@@ -41,6 +41,12 @@ public enum PlantedBug: String, CaseIterable, Hashable, Sendable {
 
   /// A follower says of what it had a deposed leader propose that it was not done.
   case deniedForward = "denied-forward"
+  /// An initial member with a new disk refuses members that joined later, so they cannot stop its bootstrap.
+  case blindBootstrap = "blind-bootstrap"
+  /// A member refuses members that were added while it was down.
+  case refusedNewcomer = "refused-newcomer"
+  /// A member applies its limit for client requests to messages of other members.
+  case clientLimitForPeers = "client-limit-for-peers"
 
   /// Whether this build can have any.
   public static var isPossible: Bool {
