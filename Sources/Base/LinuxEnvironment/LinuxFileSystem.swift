@@ -5,6 +5,13 @@ internal import Glibc
 ///
 /// Descriptors are closed on `exec`, interrupted calls are repeated, short writes completed.
 public final class LinuxFileSystem: FileSystem {
+  // O_DIRECT, a macro that Swift does not import. Its value depends on the architecture.
+  #if arch(arm64)
+    private static let directFlag: Int32 = 0o200000
+  #else
+    private static let directFlag: Int32 = 0o40000
+  #endif
+
   /// The one file system; it has no state.
   public init() {}
 
@@ -19,8 +26,20 @@ public final class LinuxFileSystem: FileSystem {
       unsafe Glibc.open(path, flags | O_CLOEXEC, 0o600)
     }
     let file = LinuxFile(path: path, descriptor: descriptor)
-    if access == .direct, let direct = try DirectIOFile.over(file) { return direct }
+    if access == .direct { return try Self.withDirectWrites(file, DirectIOLayout()) }
     return file
+  }
+
+  /// The same file with direct writes, if its size and its file system allow them.
+  static func withDirectWrites(
+    _ file: any File, _ layout: DirectIOLayout
+  ) throws(FileError) -> any File {
+    let size = try file.size()
+    guard layout.fits(fileBytes: size) else { return file }
+    let descriptor = unsafe Glibc.open(file.path, O_WRONLY | O_CLOEXEC | directFlag)
+    guard descriptor >= 0 else { return file }
+    let direct = LinuxFile(path: file.path, descriptor: descriptor)
+    return DirectIOFile(file, direct: direct, size: size, layout: layout)
   }
 
   public func rename(_ path: String, to newPath: String) throws(FileError) {

@@ -5,7 +5,8 @@ internal import Synchronization
 ///
 /// What was not synced may be lost at `crash`, torn at sectors, or reordered; names that were not synced
 /// may be lost or stay. Bits can be flipped, space can run out, and any call can be made to fail. A process
-/// crash, which loses nothing, is simulated by dropping what uses the disk and calling `detach`.
+/// crash, which loses nothing, is simulated by dropping what uses the disk and calling `detach`; the fault `kill`
+/// places it between two calls. Each piece of a direct write is a call of its own.
 public final class SimulatedDisk: SimulatedFileSystem {
   private struct State {
     /// The first one is the root directory's; those of directories hold nothing.
@@ -23,14 +24,21 @@ public final class SimulatedDisk: SimulatedFileSystem {
 
   /// Bytes that reach the platter together.
   public let sectorBytes: Int
+  private let directIO: DirectIOLayout
   private let state = Mutex(State())
 
   /// An empty disk with a root directory.
-  public init(sectorBytes: Int = 512) { self.sectorBytes = sectorBytes }
+  ///
+  /// - Parameter directIO: how direct writes are split; by default a block is a sector. As on Linux, it applies to
+  ///   files that are a whole number of blocks long.
+  public init(sectorBytes: Int = 512, directIO: DirectIOLayout? = nil) {
+    self.sectorBytes = sectorBytes
+    self.directIO = directIO ?? DirectIOLayout(blockBytes: sectorBytes)
+  }
 
   // MARK: Faults
 
-  /// The calls so far, on the disk and all its files.
+  /// The calls so far, on the disk and all its files. Until an injected fault strikes, only those that it counts.
   public var calls: Int { state.withLock { $0.calls } }
 
   /// Makes a call fail, or none; calls are counted anew.
@@ -42,10 +50,15 @@ public final class SimulatedDisk: SimulatedFileSystem {
   }
 
   /// Whether the power went during a call, and `crash` has to decide what is left.
-  public var hasLostPower: Bool {
+  public var hasLostPower: Bool { hasStruck(.powerLoss) }
+
+  /// Whether the process was killed before a call. `detach` and `crash` may both follow.
+  public var wasKilled: Bool { hasStruck(.kill) }
+
+  private func hasStruck(_ kind: DiskFault.Kind) -> Bool {
     state.withLock { state in
       guard let fault = state.fault else { return false }
-      return fault.kind == .powerLoss && fault.call <= state.calls
+      return fault.kind == kind && fault.call <= state.calls
     }
   }
 
@@ -152,7 +165,8 @@ public final class SimulatedDisk: SimulatedFileSystem {
   // MARK: Files
 
   public func open(_ path: String, _ access: FileAccess) throws(FileError) -> any File {
-    try perform(FileAttempt(.open, path)) { state, attempt throws(FileError) in
+    try perform(FileAttempt(.open, path), creates: access == .create) {
+      (state, attempt) throws(FileError) -> any File in
       if access == .create {
         if state.isReadOnly { throw .readOnly(attempt) }
         guard state.tree.inode(at: path) == nil else { throw .alreadyExists(attempt) }
@@ -162,8 +176,10 @@ public final class SimulatedDisk: SimulatedFileSystem {
       }
       guard let inode = state.tree.inode(at: path) else { throw .notFound(attempt) }
       if state.tree.isDirectory(inode) { throw .inputOutput(attempt, errno: Self.isDirectory) }
-      return SimulatedFile(
-        disk: self, path: path, inode: inode, epoch: state.epoch, isDirect: access == .direct)
+      let file = SimulatedFile(disk: self, path: path, inode: inode, epoch: state.epoch)
+      let size = Int64(state.inodes[inode].content.count)
+      guard access == .direct, directIO.fits(fileBytes: size) else { return file }
+      return DirectIOFile(file, direct: file, size: size, layout: directIO)
     }
   }
 
@@ -271,9 +287,10 @@ public final class SimulatedDisk: SimulatedFileSystem {
       do throws(FileError) {
         try Self.count(&state, attempt)
       } catch {
-        if state.fault?.kind != .powerLoss {
+        guard let fault = state.fault else { throw error }
+        if !fault.endsProcess {
           onFailure(&state.inodes[inode])
-        } else if state.fault?.call == state.calls, attempt.operation == .write {
+        } else if fault.kind == .powerLoss, fault.call == state.calls, attempt.operation == .write {
           _ = body(&state.inodes[inode])
         }
         throw error
@@ -294,11 +311,12 @@ public final class SimulatedDisk: SimulatedFileSystem {
   }
 
   private func perform<Result>(
-    _ attempt: FileAttempt, _ body: (inout State, FileAttempt) throws(FileError) -> Result
+    _ attempt: FileAttempt, creates: Bool = false,
+    _ body: (inout State, FileAttempt) throws(FileError) -> Result
   ) throws(FileError) -> Result {
     try state.withLock { state throws(FileError) in
       do throws(FileError) {
-        try Self.count(&state, attempt)
+        try Self.count(&state, attempt, creates: creates)
       } catch {
         if let fault = state.fault, fault.kind == .powerLoss, fault.call == state.calls,
           attempt.operation == .rename || attempt.operation == .remove
@@ -311,10 +329,15 @@ public final class SimulatedDisk: SimulatedFileSystem {
     }
   }
 
-  private static func count(_ state: inout State, _ attempt: FileAttempt) throws(FileError) {
+  private static func count(
+    _ state: inout State, _ attempt: FileAttempt, creates: Bool = false
+  ) throws(FileError) {
+    if let fault = state.fault, state.calls < fault.call, !creates, !fault.counts(attempt) {
+      return
+    }
     state.calls += 1
     guard let fault = state.fault else { return }
-    let isOnce = fault.duration == .once && fault.kind != .powerLoss
+    let isOnce = fault.duration == .once && !fault.endsProcess
     let hits = isOnce ? state.calls == fault.call : state.calls >= fault.call
     if hits, let error = fault.error(for: attempt) { throw error }
   }

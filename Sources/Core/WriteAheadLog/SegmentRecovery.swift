@@ -205,7 +205,8 @@ struct SegmentRecovery {
         }
       }
       // What was read may be in memory only, if a process was killed before its sync. If that sync failed, a further one
-      // does not write it either: so the last batch is written again.
+      // does not write it either: so the last batch is written again. It may have been acknowledged, so this must
+      // not change any of its bytes even for a moment (`DirectIOLayout.pieceLength`).
       let batch = try last.file.readSegment(last.end - lastBatch, at: Int64(lastBatch))
       if !batch.isEmpty { try last.file.write(batch, at: Int64(lastBatch)) }
       try last.file.synchronizeData()

@@ -218,9 +218,9 @@ struct DirectFileTests {
   func refused() throws {
     try withFile(16 * 4_096) { file in
       // No device has blocks this small.
-      let small = try #require(
-        try DirectIOFile.over(
-          LinuxFile(path: file.path, descriptor: open(file.path, O_RDWR)), blockBytes: 64))
+      let small = try LinuxFileSystem.withDirectWrites(
+        disk.open(file.path, .readWrite), DirectIOLayout(blockBytes: 64))
+      #expect(small is DirectIOFile)
       try small.write([1, 2, 3], at: 70)
       try small.write([4, 5], at: 73)
       try small.synchronizeData()

@@ -279,7 +279,7 @@ struct CrashTests {
       let (log, _) = try fixture.open()
       try log.append(contentsOf: (1...5).map { entry($0, bytes: 100) })
       // Written, but killed before the sync.
-      fixture.disk.inject(DiskFault(call: 2, duration: .forGood, kind: .powerLoss))
+      fixture.disk.inject(.kill(beforeWriteOrSync: 2))
       #expect(throws: LogError.self) { try log.sync() }
       fixture.disk.inject(nil)
       fixture.disk.detach()

@@ -7,7 +7,7 @@ import Testing
 
 /// A disk with one log directory, and small segments.
 struct LogFixture {
-  let disk = SimulatedDisk(sectorBytes: 64)
+  var disk = SimulatedDisk(sectorBytes: 64)
   var configuration = LogConfiguration(segmentBytes: 4096, salt: 7)
   static let directory = "/log"
 
