@@ -22,17 +22,18 @@ struct TortureProfile {
 
   init(using random: inout SeededGenerator) {
     func draw(_ values: Int...) -> Int { values.randomElement(using: &random)! }
-    founderCount = draw(1, 3, 3, 3, 3, 5)
-    voterCount = draw(2, 3, 3, 5, 5, 5, 5)
-    stepCount = draw(20, 30, 40)
+    founderCount = draw(1, 3, 3, 3, 3, 3, 3, 5)
+    voterCount = draw(2, 3, 3, 5, 5, 5, 5, 5)
+    stepCount = draw(15, 20, 30)
     upgrades = draw(0, 1) == 1
     processes = draw(0, 1, 1, 2)
     network = draw(0, 0, 1, 2)
-    membership = draw(1, 2, 4)
+    membership = draw(1, 2, 3)
     disks = draw(0, 1, 2, 4)
     maintenance = draw(0, 1, 2)
-    largePuts = draw(0, 0, 1)
-    repairs = draw(1, 3)
+    largePuts = draw(0, 0, 0, 1)
+    // Without repairs, a member stays absent until the quorum is lost or the round ends.
+    repairs = draw(0, 1, 3)
   }
 
   /// Draws a step, which may turn out to be impossible in this state.
@@ -44,19 +45,20 @@ struct TortureProfile {
   private func weight(of step: TortureStep, in model: ClusterModel) -> Int {
     let missing = voterCount - model.members.count
     return switch step {
-    case .kill: 4 * processes + 1
+    case .kill: 4 * processes + 2
     case .killAll: processes
     case .restart, .pause: 2 * processes
     case .interruptStart: 3 * processes
     case .partition: 4 * network
     case .breakLink: network
     case .revive, .heal: model.quorum == nil ? 40 : 4 * repairs
-    case .add: membership * (missing > 0 ? 12 : missing == 0 ? 4 : 0)
-    case .promote: 12 * membership
+    case .add: membership * (missing > 0 ? 12 : missing == 0 ? 5 : 0)
+    case .promote: 16 * membership
     case .update: membership
-    case .remove: membership * (missing < 0 ? 8 : missing == 0 ? 1 : 0)
-    case .moveLeader: 3 * membership
-    case .wipe: 4 * disks
+    case .remove: membership * (missing < 0 ? 12 : missing == 0 ? 1 : 0)
+    case .moveLeader: 3
+    // From five voters on, two disks may be lost together.
+    case .wipe: disks * (model.voters.count < 5 ? 2 : 8)
     case .damage, .rollBack: 2 * disks
     case .saveImage: disks
     case .maintain: 3 * maintenance

@@ -12,6 +12,7 @@ extension TortureRound {
   /// Waits until each member of `group` has caught up. Voters must also serve both APIs, list the right members, and have the
   /// same hash.
   func checkLiveness(of group: [Int]) async throws {
+    if checkedGroup == group { return }
     note("check \(names(group))")
     let voters = group.filter { model[$0].role == .voter }
     try await retry("none of \(names(voters)) acknowledges a write") {
@@ -38,6 +39,7 @@ extension TortureRound {
       }
       (model[index].disk, model[index].hasServed) = (.intact, true)
     }
+    checkedGroup = group
   }
 
   /// Waits until every client has made progress, stops them, and checks all that they saw.

@@ -27,7 +27,7 @@ extension TortureRound {
       model.after { $0[index].role = .voter }.quorum != nil
       || model.members.allSatisfy { quorum.contains($0) || model[$0].process == .down }
     let isLearner = !isVoterSafe || chance(60)
-    let gainsVote = !isLearner || chance(50)
+    let gainsVote = !isLearner || chance(60)
     let kind = !isLearner ? "voter" : gainsVote ? "learner, promoted when ready" : "learner"
     let request = Etcdserverpb_MemberAddRequest.with {
       $0.peerUrls = [url]
@@ -46,6 +46,7 @@ extension TortureRound {
       try start(index)
     }
     try await checkLiveness(of: quorum + [index])
+    if gainsVote, chance(60) { await moveLeader(to: index) }
     return true
   }
 
@@ -60,8 +61,10 @@ extension TortureRound {
       "promote \(name(index))", "MemberPromote",
       Etcdserverpb_MemberPromoteRequest.with { $0.id = id }, in: quorum
     ) { members in members.contains { $0.id == id && !$0.isLearner } }
-    if isPromoted { model[index].role = .voter }
+    guard isPromoted else { return true }
+    model[index].role = .voter
     try await checkLiveness(of: quorum)
+    if chance(60) { await moveLeader(to: index) }
     return true
   }
 
@@ -93,7 +96,7 @@ extension TortureRound {
 
   func remove() async throws -> Bool {
     guard let quorum = model.quorum,
-      let index = pick(model.members, favouring: model.members.first),
+      let index = chance(70) ? model.members.first : pick(model.members),
       let others = model.after({ $0[index].role = .removed }).quorum
     else { return false }
     try await checkLiveness(of: quorum)
@@ -111,11 +114,12 @@ extension TortureRound {
     return true
   }
 
-  /// Favours the newest voter, which the members that were absent do not know.
-  func moveLeader() async throws -> Bool {
-    guard let quorum = model.quorum, let leader = await leader() else { return false }
-    let candidates = model.voters.filter { $0 != leader && quorum.contains($0) }
-    guard let index = pick(candidates, favouring: candidates.last) else { return false }
+  /// - Parameter successor: a new voter, which the absent members do not know. By default it is any voter of the quorum.
+  @discardableResult
+  func moveLeader(to successor: Int? = nil) async -> Bool {
+    guard let quorum = model.quorum, let leader = await leader(),
+      let index = successor ?? pick(model.voters.filter { $0 != leader && quorum.contains($0) })
+    else { return false }
     note("move the leadership from \(name(leader)) to \(name(index))")
     do {
       let _: Etcdserverpb_MoveLeaderResponse = try await cluster.nodes[leader].call(

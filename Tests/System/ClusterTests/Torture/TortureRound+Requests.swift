@@ -16,9 +16,9 @@ extension TortureRound {
     guard let index = pick(model.running) else { return false }
     let node = cluster.nodes[index]
     // The checkers need every revision, so only those that a watch has recorded may be compacted.
-    let revision = workload.revisions.last - Int64.random(in: 0...50, using: &random)
+    let revision = max(1, workload.revisions.last - Int64.random(in: 0...50, using: &random))
     note("defragment, snapshot and compact to \(revision) at \(node.name)")
-    let compaction = Etcdserverpb_CompactionRequest.with { $0.revision = max(1, revision) }
+    let compaction = Etcdserverpb_CompactionRequest.with { $0.revision = revision }
     workload.spawn {
       let _: Etcdserverpb_CompactionResponse? = try? await node.call("KV/Compact", compaction)
     }

@@ -21,6 +21,8 @@ final class TortureRound {
   var leaving: Int?
   /// The highest revision that a liveness check has written.
   var checkedRevision: Int64 = 0
+  /// The members of the last liveness check, until the next entry in the journal.
+  var checkedGroup: [Int]?
   /// What happened, with times that match the members' logs.
   private(set) var journal: [String] = []
   private var stepCounts: [TortureStep: Int] = [:]
@@ -116,7 +118,7 @@ final class TortureRound {
     case .promote: try await promote()
     case .update: try await update()
     case .remove: try await remove()
-    case .moveLeader: try await moveLeader()
+    case .moveLeader: await moveLeader()
     case .wipe: try await wipe()
     case .damage: try await damage()
     case .saveImage: try await saveImage()
@@ -156,6 +158,7 @@ final class TortureRound {
 
   func note(_ text: String) {
     let time = Date.now.formatted(.iso8601.time(includingFractionalSeconds: true))
+    checkedGroup = nil
     journal.append("\(time) [\(stepNumber)] \(text)")
   }
 
