@@ -21,4 +21,8 @@ public enum ReplicaLimits {
   public static let stateChunkBytes = 262_144
   /// IDs of removed members that a cluster stores. At the limit, the oldest is dropped.
   public static let removedMembers = 1_000
+  /// Peers whose introductions a member remembers. At the limit, the oldest is dropped.
+  public static let introducedPeers = 64
+  /// Peer URLs that are taken from one introduction. Further ones are ignored.
+  public static let introducedURLs = 16
 }

@@ -1,37 +1,43 @@
 internal import Environment
 internal import Primitives
 public import Raft
+internal import ReplicaCore
 
-/// The number of a data directory, in `member/instance`: what other members know a member's memory by.
+/// The file `member/instance`, with the random ID by which other members recognise this data directory (ADR 15).
 extension DataDirectory {
   static let instanceName = "instance"
 
-  /// The number; one that an earlier release made gets one.
+  /// Reads the ID. A missing or damaged file is written again.
+  ///
+  /// Log and engine still hold all that the member has promised, so it keeps the ID that its member list records. The
+  /// directory of an earlier release has none, and gets a new one.
   public func instance() throws(StorageError) -> MemberInstance {
-    let path = memberPath + "/" + Self.instanceName
-    let bytes: Bytes
-    do throws(FileError) { bytes = try files.open(path, .read).read(64, at: 0) } catch {
-      if case .notFound = error { return try renewInstance() }
-      throw .file(reason: "\(error)")
-    }
-    let text = String(decoding: bytes, as: UTF8.self)
-    guard text.hasSuffix("\n"), let number = UInt64(text.dropLast(), radix: 16), number > 0 else {
-      throw .damaged(
-        reason:
-          "\(path) holds no number; remove it, and the member begins anew with the others' state")
-    }
-    return MemberInstance(rawValue: number)
-  }
-
-  /// Draws another number, durably: what was promised before is not known any more.
-  public func renewInstance() throws(StorageError) -> MemberInstance {
-    let instance = drawInstance()
+    if let instance = try readInstance() { return instance }
+    let recorded = try identity().flatMap { notedCluster()?.member($0.member)?.instance }
     do throws(FileError) {
+      // During a repair, the member list describes the data that was moved aside.
+      let isRepairing = try files.exists(damagedPath)
+      let isCurrent = recorded != .unknown && !isRepairing
+      let instance = (isCurrent ? recorded : nil) ?? drawInstance()
       try files.replace(memberPath, Self.instanceName, with: Self.text(of: instance))
+      return instance
     } catch {
       throw .file(reason: "\(error)")
     }
-    return instance
+  }
+
+  private func readInstance() throws(StorageError) -> MemberInstance? {
+    let bytes: Bytes
+    do throws(FileError) {
+      bytes = try files.open(memberPath + "/" + Self.instanceName, .read).read(64, at: 0)
+    } catch {
+      if case .notFound = error { return nil }
+      throw .file(reason: "\(error)")
+    }
+    let text = String(decoding: bytes, as: UTF8.self)
+    guard text.hasSuffix("\n"), let number = UInt64(text.dropLast(), radix: 16), number > 0
+    else { return nil }
+    return MemberInstance(rawValue: number)
   }
 
   func drawInstance() -> MemberInstance {

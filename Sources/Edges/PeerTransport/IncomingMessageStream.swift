@@ -2,6 +2,7 @@ internal import HTTPTransport
 internal import Member
 internal import Primitives
 internal import Raft
+internal import ReplicaCore
 internal import Synchronization
 internal import Telemetry
 
@@ -18,26 +19,25 @@ final class IncomingMessageStream: @unchecked Sendable {
   }
 
   private let call: ServerCall
-  private let from: MemberID
-  private let instance: MemberInstance
+  private var peer: PeerIntroduction
   private let to: MemberID
   private let peerHandler: any PeerHandler
   private let counters: PeerCounters
   private let replies = Mutex(Replies())
 
   init(
-    _ call: ServerCall, from: MemberID, _ instance: MemberInstance, to: MemberID,
+    _ call: ServerCall, from peer: PeerIntroduction, to: MemberID,
     peerHandler: any PeerHandler, counters: PeerCounters
   ) {
-    self.instance = instance
     self.call = call
-    self.from = from
+    self.peer = peer
     self.to = to
     self.peerHandler = peerHandler
     self.counters = counters
   }
 
   func begin() {
+    call.setMessageLimit(bytes: PeerDirectory.messageBytesMax)
     call.sendHeaders()
     call.onMessage = { self.take($0) }
     call.onHalfClose = { self.call.finish() }
@@ -47,26 +47,24 @@ final class IncomingMessageStream: @unchecked Sendable {
   private func take(_ frame: Bytes) {
     counters.receivedBytes.add(frame.count)
     let items: [PeerItem]
+    let introduction: PeerIntroduction?
     do throws(DecodingError) {
-      items = try PeerFrame.decode(frame, from: from, instance, to: to)
+      items = try PeerFrame.decode(frame, from: peer.member, peer.instance, to: to)
+      introduction = try items.first?.introduction(of: peer.member)
     } catch {
       counters.receiveFailures.add()
       call.finish(CallStatus(.invalidArgument, "a frame cannot be read"))
       return
     }
-    if peerHandler.isRemoved(from) {
-      // The last word of a leader that was removed: without it the others would wait for an election timeout.
-      let last = items.compactMap(\.callToCampaign)
-      if !last.isEmpty { peerHandler.receive(last) }
-      call.finish(CallStatus(.failedPrecondition, PeerRefusal.removed.message))
-      return
-    }
+    if let introduction { peer = introduction }
+    let verdict = introduction == nil ? peerHandler.verdict(on: peer) : peerHandler.admit(peer)
     var messages: [Message] = []
     messages.reserveCapacity(items.count)
     for item in items {
       switch item {
-      case .message(let message): messages.append(message)
-      case .request(let number, let method, let payload): serve(number, method, payload)
+      case .message(let message): if verdict.allows(message) { messages.append(message) }
+      case .request(let number, let method, let payload):
+        if !verdict.isRefusal { serve(number, method, payload) }
       case .reply:
         counters.receiveFailures.add()
         call.finish(CallStatus(.invalidArgument, "an answer came to no question"))
@@ -74,6 +72,9 @@ final class IncomingMessageStream: @unchecked Sendable {
       }
     }
     if !messages.isEmpty { peerHandler.receive(messages) }
+    if let refusal = PeerRefusal(verdict, of: peer.member) {
+      call.finish(CallStatus(.failedPrecondition, refusal.message))
+    }
   }
 
   private func serve(_ number: UInt64, _ method: PeerMethod, _ payload: Bytes) {
@@ -86,13 +87,13 @@ final class IncomingMessageStream: @unchecked Sendable {
       return reply(
         number, .failure(PeerRefusal(.unavailable, "too many questions wait for an answer")))
     }
-    guard peerHandler.counts(instance, of: from) else {
+    guard peerHandler.counts(peer.instance, of: peer.member) else {
       return reply(
         number,
         .failure(PeerRefusal(.forbidden, "the cluster knows another data directory of this member"))
       )
     }
-    peerHandler.serve(method, from: from, payload) { result in self.reply(number, result) }
+    peerHandler.serve(method, from: peer.member, payload) { result in self.reply(number, result) }
   }
 
   /// Any thread.
@@ -119,13 +120,5 @@ final class IncomingMessageStream: @unchecked Sendable {
     let frame = PeerFrame.encode(items)
     counters.sentBytes.add(frame.count)
     call.send(frame)
-  }
-}
-
-extension PeerItem {
-  /// The message by which a leader hands its leadership on, if this is one.
-  fileprivate var callToCampaign: Message? {
-    guard case .message(let message) = self, case .campaignNow = message.content else { return nil }
-    return message
   }
 }

@@ -18,8 +18,6 @@ public struct PeerConfiguration: Sendable {
   /// Whether a certificate may speak for the member that has these peer URLs, or, without any, for one that nobody
   /// knows yet; nil means it may. It may block, and is asked once for each certificate, host and member.
   public var refusal: (@Sendable (PeerIdentity, _ peerURLs: [String]) -> PeerRefusal?)?
-  /// The largest request that clients may make: what one log entry is at most.
-  public var maxRequestBytes = ProtocolLimits.requestBytes
   /// Bytes of a snapshot that are sent in one second, over all receivers.
   public var stateBytesPerSecond = PeerLimits.stateBytesPerSecond
   /// Where to tell what an operator may want to know.
@@ -38,7 +36,7 @@ enum PeerTimes {
   static let connectSeconds = 3.0
   /// The first pause after a failure; each further one is twice as long.
   static let firstPause = Duration.milliseconds(20)
-  /// The longest pause.
+  /// The longest pause. `MemberConfiguration.bootstrapDelay` must be longer.
   static let longestPause = Duration.seconds(1)
   /// Between two pings.
   static let pingInterval = Duration.seconds(1)

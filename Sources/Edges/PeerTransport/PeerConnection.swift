@@ -3,6 +3,7 @@ internal import Member
 internal import NIOCore
 internal import Primitives
 internal import Raft
+internal import ReplicaCore
 internal import Synchronization
 internal import Telemetry
 
@@ -35,6 +36,10 @@ final class PeerConnection: @unchecked Sendable {
   private struct Shared {
     var queue: PeerSendQueue
     var urls: [PeerURL]
+    /// The URL of the last connection that was made.
+    var connectedURL: PeerURL?
+    /// Whether this member's introduction may have changed since the stream last carried it.
+    var isIntroductionDue = false
     var phase = Phase.connecting
     var welcome: PeerWelcome?
     /// Whether the loop will look at the queue without being asked.
@@ -61,6 +66,7 @@ final class PeerConnection: @unchecked Sendable {
   private var pings: RepeatedTask?
   private var isPinging = false
   private var framesReceived = 0
+  private var bytesSent = 0
 
   /// gRPC's prefix of a message.
   private static let prefixBytes = 5
@@ -86,14 +92,16 @@ final class PeerConnection: @unchecked Sendable {
 
   var isOpen: Bool { shared.withLock { $0.phase == .open } }
 
-  /// Goes to other addresses from the next attempt on.
-  func move(to urls: [PeerURL]) {
-    let hasMoved = shared.withLock { shared in
-      if shared.urls == urls { return false }
+  /// Adopts the member's URLs, and sends this member's introduction ahead of later messages.
+  func update(_ urls: [PeerURL]) {
+    let (hasMoved, isPumpNeeded) = shared.withLock { shared in
       shared.urls = urls
-      return true
+      shared.isIntroductionDue = true
+      let hasMoved = shared.connectedURL.map { !urls.contains($0) } ?? false
+      return (hasMoved, Self.claimPump(&shared))
     }
     if hasMoved { loop.execute { self.stream?.cancel() } }
+    if isPumpNeeded { loop.execute { self.pump() } }
   }
 
   /// Connects at once where the next attempt waits for its time: the member has been heard of.
@@ -174,7 +182,11 @@ final class PeerConnection: @unchecked Sendable {
         return
       }
       let items = shared.withLock { shared in
-        let items = shared.queue.take(upTo: PeerLimits.peerFrameBytes)
+        var items = shared.queue.take(upTo: PeerLimits.peerFrameBytes)
+        if shared.isIntroductionDue {
+          shared.isIntroductionDue = false
+          items.insert(PeerItem(peerHandler.introduction), at: 0)
+        }
         if items.isEmpty { shared.isPumpDue = false }
         return items
       }
@@ -189,6 +201,7 @@ final class PeerConnection: @unchecked Sendable {
 
   private func didSend(_ count: Int) {
     unsentBytes -= count
+    bytesSent += count
     guard isStalled, unsentBytes <= TransportLimits.streamBufferBytes / 2 else { return }
     isStalled = false
     loop.execute { self.pump() }
@@ -228,12 +241,12 @@ final class PeerConnection: @unchecked Sendable {
   private func ping() {
     if isPinging || stream == nil { return }
     isPinging = true
-    let (start, framesBefore) = (ContinuousClock.Instant.now, framesReceived)
+    let (start, before) = (ContinuousClock.Instant.now, (frames: framesReceived, bytes: bytesSent))
     shared.withLock { shared in
       shared.queue.prependPing(deadline: start + PeerTimes.pingTimeout) { [weak self] result in
         let end = ContinuousClock.Instant.now
         guard let self else { return }
-        loop.execute { self.didPing(result, end - start, framesBefore) }
+        loop.execute { self.didPing(result, end - start, before) }
       }
       if !shared.isExpiryDue {
         shared.isExpiryDue = true
@@ -244,7 +257,7 @@ final class PeerConnection: @unchecked Sendable {
   }
 
   private func didPing(
-    _ result: Result<Bytes, PeerCallError>, _ time: Duration, _ framesBefore: Int
+    _ result: Result<Bytes, PeerCallError>, _ time: Duration, _ before: (frames: Int, bytes: Int)
   ) {
     isPinging = false
     switch result {
@@ -253,7 +266,9 @@ final class PeerConnection: @unchecked Sendable {
       counters.roundTrips.observe(nanoseconds: nanoseconds)
       counters.lastRoundTrip.store(max(1, nanoseconds), ordering: .relaxed)
     case .failure(.timeout):
-      if framesReceived == framesBefore { stream?.cancel() }
+      // On a slow link, the ping may wait behind one large entry that is still making progress.
+      let isSending = bytesSent - before.bytes >= PeerLimits.peerFrameBytes
+      if framesReceived == before.frames, !isSending { stream?.cancel() }
     case .failure: break
     }
   }
@@ -265,17 +280,17 @@ final class PeerConnection: @unchecked Sendable {
     var outage = Outage(peerConnection: self)
     var turn = 0
     while let urls = runningURLs() {
-      turn += 1
       guard !urls.isEmpty else {
         try? await Task.sleep(for: PeerTimes.longestPause)
         continue
       }
       let url = urls[turn % urls.count]
+      turn += 1
       do throws(PeerDialer.Failure) {
         let (connection, welcome) = try await dialer.connect(to: member, at: url)
         outage.ends()
         let begin = ContinuousClock.Instant.now
-        let status = await carry(connection, welcome)
+        let status = await carry(connection, to: url, welcome)
         await connection.close()
         counters.disconnections.add()
         if begin.duration(to: .now) > PeerTimes.longestPause { backOff.reset() }
@@ -302,12 +317,16 @@ final class PeerConnection: @unchecked Sendable {
   }
 
   /// Carries frames until the stream ends.
-  private func carry(_ connection: ClientConnection, _ welcome: PeerWelcome) async -> CallStatus {
+  private func carry(_ connection: ClientConnection, to url: PeerURL, _ welcome: PeerWelcome) async
+    -> CallStatus
+  {
     await withCheckedContinuation { continuation in
       loop.execute {
         let isRunning = self.shared.withLock { shared in
           if shared.phase == .stopped { return false }
           shared.phase = .open
+          shared.connectedURL = url
+          shared.isIntroductionDue = true
           shared.welcome = welcome
           shared.isPumpDue = true
           return true

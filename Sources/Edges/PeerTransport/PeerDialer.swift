@@ -3,6 +3,7 @@ internal import Member
 internal import NIOCore
 internal import NIOPosix
 internal import Primitives
+internal import ReplicaCore
 internal import Synchronization
 
 /// Makes connections to other members and greets them.
@@ -18,8 +19,13 @@ final class PeerDialer: Sendable {
   let configuration: PeerConfiguration
   /// The loop on which all connections to other members live.
   let group: MultiThreadedEventLoopGroup
+  private let peerHandler: any PeerHandler
 
-  init(_ configuration: PeerConfiguration, group: MultiThreadedEventLoopGroup) {
+  init(
+    _ configuration: PeerConfiguration, peerHandler: any PeerHandler,
+    group: MultiThreadedEventLoopGroup
+  ) {
+    self.peerHandler = peerHandler
     self.configuration = configuration
     self.group = group
   }
@@ -35,7 +41,8 @@ final class PeerDialer: Sendable {
       at: url, tls: configuration.clientTLS, group: group, keepsAlive: keepsAlive)
     let hello = PeerHello(
       cluster: configuration.cluster, from: configuration.member, to: member,
-      protocols: PeerProtocol.spoken, version: configuration.version)
+      protocols: PeerProtocol.spoken, version: configuration.version,
+      introduction: peerHandler.introduction)
     do {
       let answer = try await connection.unary(
         PeerPath.hello, message: hello.encoded(),

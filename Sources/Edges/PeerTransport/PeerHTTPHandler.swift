@@ -1,16 +1,12 @@
 internal import HTTPTransport
+internal import Member
 internal import Primitives
 internal import ReplicaCore
 
 /// What the peer port answers to plain HTTP, as etcd's tools expect: `/version` and `/members`.
 struct PeerHTTPHandler: HTTPHandler {
   let cluster: ClusterID
-  let members: @Sendable () -> [ClusterMember]
-
-  init(cluster: ClusterID, members: @escaping @Sendable () -> [ClusterMember]) {
-    self.cluster = cluster
-    self.members = members
-  }
+  let peerHandler: any PeerHandler
 
   func handle(_ request: HTTPRequest, responder: HTTPResponder) {
     guard request.method == "GET" else { return responder.respond(status: 405) }
@@ -29,7 +25,7 @@ struct PeerHTTPHandler: HTTPHandler {
   }
 
   private var memberList: String {
-    let items = members().map { member in
+    let items = peerHandler.members.map { member in
       var fields = [
         "\"id\":\(member.id.rawValue)", "\"peerURLs\":\(list(member.peerURLs))",
       ]

@@ -1,6 +1,7 @@
 internal import Member
 public import Primitives
 internal import Raft
+public import ReplicaCore
 
 /// The protocols that this release speaks.
 enum PeerProtocol {
@@ -35,12 +36,15 @@ public struct PeerHello: Hashable, Sendable {
   public var protocols: ClosedRange<UInt32>
   /// Its release.
   public var version: String
+  /// The sender's history and URLs. Earlier releases neither send nor read them.
+  public var introduction: PeerIntroduction
 
   /// Describes a greeting.
   public init(
     cluster: ClusterID, from: MemberID, to: MemberID, protocols: ClosedRange<UInt32>,
-    version: String
+    version: String, introduction: PeerIntroduction? = nil
   ) {
+    self.introduction = introduction ?? PeerIntroduction(member: from)
     self.cluster = cluster
     self.from = from
     self.to = to
@@ -59,6 +63,7 @@ public struct PeerHello: Hashable, Sendable {
     writer.appendVarint(UInt64(protocols.lowerBound))
     writer.appendVarint(UInt64(protocols.upperBound))
     writer.append(counted: version)
+    if introduction.recordedInstances != nil { writer.append(introduction) }
     return writer.bytes
   }
 
@@ -72,9 +77,10 @@ public struct PeerHello: Hashable, Sendable {
     guard let oldest = UInt32(exactly: try reader.readVarint()),
       let newest = UInt32(exactly: try reader.readVarint()), oldest <= newest
     else { throw .malformed }
+    let version = try reader.readCountedText()
     return PeerHello(
-      cluster: cluster, from: from, to: to, protocols: oldest...newest,
-      version: try reader.readCountedText())
+      cluster: cluster, from: from, to: to, protocols: oldest...newest, version: version,
+      introduction: reader.isAtEnd ? nil : try reader.readIntroduction(of: from))
   }
 }
 
@@ -126,6 +132,9 @@ struct StreamIdentity: Hashable, Sendable {
   var protocolNumber: UInt32
   /// The instance of the member that speaks; unknown before the protocol `PeerProtocol.instances`.
   var instance: MemberInstance
+
+  /// What is known about the sender until an introduction arrives on the stream.
+  var introduction: PeerIntroduction { PeerIntroduction(member: from, instance: instance) }
 
   var text: String {
     let text = "\(cluster) \(from) \(to) \(protocolNumber)"

@@ -15,4 +15,6 @@ public enum PeerLimits {
   public static let peerShortCallBytes = 16_384
   /// Unanswered calls to one member. More are refused.
   public static let peerCalls = 20_000
+  /// URLs or instances in a member's introduction. One with more is refused.
+  public static let introductionListItems = 1_024
 }

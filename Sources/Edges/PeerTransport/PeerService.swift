@@ -2,6 +2,7 @@ internal import HTTPTransport
 internal import Member
 internal import NIOPosix
 internal import Primitives
+internal import ReplicaCore
 internal import Synchronization
 
 /// What answers other members on the peer port: the greeting, and the streams of those who were greeted.
@@ -53,7 +54,7 @@ final class PeerService: Sendable {
       call.finish(CallStatus(.invalidArgument, "the greeting cannot be read"))
       return
     }
-    admit(call, as: hello.from) { refusal in
+    checkCertificate(call, of: hello.introduction) { refusal in
       let answer: Result<PeerWelcome, PeerRefusal> =
         if let refusal = refusal ?? self.refusal(of: hello) {
           .failure(refusal)
@@ -64,7 +65,9 @@ final class PeerService: Sendable {
               version: self.configuration.version))
         }
       switch answer {
-      case .success: self.greetingObserver.withLock { $0 }?(hello.from)
+      case .success:
+        self.remember(call.peer, as: hello.from)
+        self.greetingObserver.withLock { $0 }?(hello.from)
       case .failure(let refusal): self.note(refusal, hello, call)
       }
       call.finish(PeerWelcome.encode(answer))
@@ -75,15 +78,16 @@ final class PeerService: Sendable {
     let identity = StreamIdentity(
       cluster: hello.cluster, from: hello.from, to: hello.to,
       protocolNumber: PeerProtocol.common(hello.protocols) ?? 0)
-    if let refusal = refusal(of: identity) { return refusal }
+    if let refusal = mismatch(of: identity) { return refusal }
     if PeerProtocol.common(hello.protocols) == nil {
       return .incompatible(
         theirs: "\(hello.protocols.lowerBound) to \(hello.protocols.upperBound)")
     }
-    return nil
+    return PeerRefusal(peerHandler.admit(hello.introduction), of: hello.from)
   }
 
-  private func refusal(of identity: StreamIdentity) -> PeerRefusal? {
+  /// Why a connection has reached the wrong cluster or member; nil if it has not.
+  private func mismatch(of identity: StreamIdentity) -> PeerRefusal? {
     if identity.cluster != configuration.cluster {
       return PeerRefusal(
         .clusterMismatch,
@@ -105,13 +109,6 @@ final class PeerService: Sendable {
         "a member with the identifier \(identity.from) calls itself; two members have the same data,"
           + " or a peer URL of another leads here")
     }
-    if peerHandler.isRemoved(identity.from) { return .removed }
-    if peerHandler.peerURLs(of: identity.from) == nil {
-      return PeerRefusal(
-        .forbidden,
-        "member \(identity.from) does not belong to the cluster, as far as this member knows; if it was added a"
-          + " moment ago, it is let in when this one has heard of it")
-    }
     return nil
   }
 
@@ -125,25 +122,28 @@ final class PeerService: Sendable {
         ]))
   }
 
-  /// Asks once whether a certificate may speak for a member; `body` runs on the call's event loop.
-  private func admit(
-    _ call: ServerCall, as member: MemberID, _ body: @escaping @Sendable (PeerRefusal?) -> Void
+  /// Checks whether the caller's certificate is valid for a member; `body` runs on the call's event loop.
+  private func checkCertificate(
+    _ call: ServerCall, of member: PeerIntroduction,
+    _ body: @escaping @Sendable (PeerRefusal?) -> Void
   ) {
-    guard let check = configuration.refusal, let visitor = visitor(call.peer, member) else {
-      return body(nil)
-    }
-    let peerURLs = peerHandler.peerURLs(of: member) ?? []
-    if visitors.withLock({ $0.contains(visitor) }) { return body(nil) }
-    let peer = call.peer
+    guard let check = configuration.refusal, let visitor = visitor(call.peer, member.member),
+      !visitors.withLock({ $0.contains(visitor) })
+    else { return body(nil) }
+    let (peer, peerURLs) = (call.peer, peerHandler.certificateURLs(of: member))
     NIOThreadPool.singleton.submit { _ in
       let refusal = check(peer, peerURLs)
-      if refusal == nil {
-        self.visitors.withLock { visitors in
-          if visitors.count >= Self.rememberedVisitors { visitors.removeAll() }
-          visitors.insert(visitor)
-        }
-      }
       call.execute { body(refusal) }
+    }
+  }
+
+  /// Lets a certificate open streams for a member. Only an accepted greeting may do this: for an unknown member, the
+  /// certificate is checked against no URLs.
+  private func remember(_ peer: PeerIdentity, as member: MemberID) {
+    guard let visitor = visitor(peer, member) else { return }
+    visitors.withLock { visitors in
+      if visitors.count >= Self.rememberedVisitors { visitors.removeAll() }
+      visitors.insert(visitor)
     }
   }
 
@@ -164,7 +164,8 @@ final class PeerService: Sendable {
       call.finish(CallStatus(.invalidArgument, "the stream does not say whose it is"))
       return nil
     }
-    if let refusal = refusal(of: identity) {
+    let verdict = peerHandler.verdict(on: identity.introduction)
+    if let refusal = mismatch(of: identity) ?? PeerRefusal(verdict, of: identity.from) {
       call.finish(CallStatus(.failedPrecondition, refusal.message))
       return nil
     }
@@ -184,8 +185,7 @@ final class PeerService: Sendable {
   private func beginMessages(_ call: ServerCall) {
     guard let identity = identify(call) else { return }
     IncomingMessageStream(
-      call, from: identity.from, identity.instance, to: configuration.member,
-      peerHandler: peerHandler,
+      call, from: identity.introduction, to: configuration.member, peerHandler: peerHandler,
       counters: counters.counters(of: identity.from)
     ).begin()
   }
@@ -198,7 +198,7 @@ final class PeerService: Sendable {
   }
 
   private func tellMembers(_ call: ServerCall) {
-    admit(call, as: .none) { refusal in
+    checkCertificate(call, of: PeerIntroduction(member: .none)) { refusal in
       if let refusal {
         return call.finish(CallStatus(.permissionDenied, refusal.message))
       }
@@ -219,4 +219,18 @@ extension PeerRefusal {
     .removed,
     "the member has been permanently removed from the cluster; add it anew, and start it with an"
       + " empty data directory and --initial-cluster-state=existing")
+
+  /// The refusal for a verdict; nil if the member is accepted.
+  init?(_ verdict: PeerVerdict, of member: MemberID) {
+    switch verdict {
+    case .accepted, .unverified: return nil
+    case .removed: self = .removed
+    case .otherHistory: self = .otherHistory
+    case .unknownMember:
+      self.init(
+        .forbidden,
+        "member \(member) does not belong to the cluster, as far as this member knows; if it was added a"
+          + " moment ago, it is let in when this one has heard of it")
+    }
+  }
 }

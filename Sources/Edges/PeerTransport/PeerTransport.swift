@@ -26,7 +26,6 @@ public final class PeerTransport: PeerMessenger {
     var table: [MemberID: Peer] = [:]
     /// Members that were removed a moment ago: what tells them so is still on its way.
     var leaving: [MemberID: Peer] = [:]
-    var members: [ClusterMember] = []
     var isStopped = false
   }
 
@@ -49,7 +48,7 @@ public final class PeerTransport: PeerMessenger {
   public init(_ configuration: PeerConfiguration, peerHandler: any PeerHandler) {
     self.configuration = configuration
     self.peerHandler = peerHandler
-    dialer = PeerDialer(configuration, group: Self.group)
+    dialer = PeerDialer(configuration, peerHandler: peerHandler, group: Self.group)
     limiter = ByteRateLimiter(bytesPerSecond: configuration.stateBytesPerSecond)
     let receiver = SnapshotReceiver(peerHandler: peerHandler, counters: counters, pool: writers)
     service = PeerService(
@@ -70,12 +69,7 @@ public final class PeerTransport: PeerMessenger {
   public var serverConfiguration: ServerConfiguration {
     var server = ServerConfiguration()
     server.calls = service.calls
-    server.http = PeerHTTPHandler(cluster: configuration.cluster) { [weak self] in
-      self?.peersTable.withLock { $0.members } ?? []
-    }
-    // A frame is what it gathers and one message more, which holds one entry at least.
-    server.maxRequestBytes =
-      configuration.maxRequestBytes + 2 * RaftLimits.raftAppendBytes + PeerLimits.peerFrameBytes
+    server.http = PeerHTTPHandler(cluster: configuration.cluster, peerHandler: peerHandler)
     server.keepalive.minimumPingIntervalSeconds = 0.5
     server.keepalive.permitsPingsWithoutCalls = true
     return server
@@ -152,13 +146,12 @@ public final class PeerTransport: PeerMessenger {
   public func update(_ members: [ClusterMember]) {
     let gone = peersTable.withLock { peers -> [MemberID: Peer] in
       if peers.isStopped { return [:] }
-      peers.members = members
       let others = members.filter { $0.id != configuration.member }
       for member in others {
         let urls = member.peerURLs.compactMap { PeerURL($0) }
         if let known = peers.table[member.id] {
-          known.prompt.move(to: urls)
-          known.bulk.move(to: urls)
+          known.prompt.update(urls)
+          known.bulk.update(urls)
           peers.table[member.id]?.urls = urls
         } else {
           peers.table[member.id] = makePeer(member.id, urls)

@@ -128,6 +128,8 @@ final class SnapshotStream: @unchecked Sendable {
   }
 
   func begin() {
+    // A chunk holds at least one value, whose size the leader's flags have decided.
+    call.setMessageLimit(bytes: PeerDirectory.messageBytesMax)
     call.onMessage = { self.take($0) }
     call.onHalfClose = { self.call.finish() }
     call.onCancel = { _ in self.lose() }

@@ -9,16 +9,12 @@ internal import Telemetry
 /// What connects a member with the others: made by the member when it knows who it is, opened by the server.
 final class PeerServer: Sendable {
   private let settings: PeerSettings
-  private let maxRequestBytes: Int
   private let log: @Sendable (MemberNotice) -> Void
   private let transport = Mutex<PeerTransport?>(nil)
   private let server = HTTPServer(on: PeerTransport.group)
 
-  init(
-    _ settings: PeerSettings, maxRequestBytes: Int, log: @escaping @Sendable (MemberNotice) -> Void
-  ) {
+  init(_ settings: PeerSettings, log: @escaping @Sendable (MemberNotice) -> Void) {
     self.settings = settings
-    self.maxRequestBytes = maxRequestBytes
     self.log = log
   }
 
@@ -27,7 +23,6 @@ final class PeerServer: Sendable {
     var configuration = PeerConfiguration(cluster: setup.cluster, member: setup.member)
     configuration.instance = setup.instance
     configuration.clientTLS = settings.clientTLS
-    configuration.maxRequestBytes = maxRequestBytes
     configuration.log = log
     if settings.checksNames {
       let checksMember = settings.checksMember

@@ -55,8 +55,7 @@ struct RunningServer: Sendable {
       try Task.checkCancellation()
     }
     let authenticator = try Authenticator(settings.authentication)
-    let peers = PeerServer(
-      settings.peers, maxRequestBytes: settings.api.maxRequestBytes, log: configuration.log)
+    let peers = PeerServer(settings.peers, log: configuration.log)
     configuration.connect = { peers.connect($0) }
     let member = try Member.start(configuration: configuration)
     discovery.warn(of: member.members)

@@ -23,7 +23,7 @@ extension Member {
       // What the engine has not flushed yet takes as much room in the log.
       sizeOnDiskBytes: max(store.engine.sizeOnDisk, logicalBytes), logicalBytes: logicalBytes,
       quotaBytes: configuration.quotaBytes,
-      alarms: cluster.alarms, errors: shared.problems.withLock { $0 }, isReady: isReady)
+      alarms: cluster.alarms, errors: shared.statusErrors, isReady: isReady)
   }
 
   /// The current term: what answers' headers carry. Cost: one atomic load.

@@ -2,6 +2,7 @@ internal import Access
 internal import Environment
 internal import MVCC
 internal import Primitives
+internal import Raft
 internal import ReplicaCore
 internal import Synchronization
 internal import Telemetry
@@ -52,8 +53,10 @@ final class SharedMemberState: Sendable {
   let messenger = Mutex<(any PeerMessenger)?>(nil)
   /// Threads for what takes long; nil before the start is done.
   let readers = Mutex<ReaderPool?>(nil)
-  /// Members that were removed, as far as the cluster remembers.
-  let removed: Mutex<Set<MemberID>>
+  /// Which peers are accepted, and where they are reached.
+  let peerDirectory: Mutex<PeerDirectory>
+  /// Keeps routes in order on their way to the messenger, which reads the directory meanwhile.
+  private let routePublication = Mutex<Void>(())
   /// How far the followers' logs are known to be durable, while this member leads.
   let followers = Mutex<[FollowerProgress]>([])
   /// Who wants to know when there has been no leader for long, and that there is one again.
@@ -94,7 +97,8 @@ final class SharedMemberState: Sendable {
   let serves = Atomic<Bool>(false)
 
   init(
-    configuration: MemberConfiguration, id: MemberID, store: Store, watches: WatchHub,
+    configuration: MemberConfiguration, id: MemberID, instance: MemberInstance, store: Store,
+    watches: WatchHub,
     cluster: ClusterState, contacts: [ClusterMember] = [],
     access: AccessStore, history: StoreHistory, trimming: HeapTrimming
   ) {
@@ -107,7 +111,12 @@ final class SharedMemberState: Sendable {
     putSizes = PutByteCounter(after: store.currentRevision)
     joinsAsLearner = contacts.contains { $0.id == id && $0.isLearner }
     self.cluster = Mutex(cluster)
-    removed = Mutex(Set(cluster.removed))
+    // The flag is often left out after the first start, and its default leads other members to themselves.
+    let isAdvertised = configuration.peerURLs != MemberConfiguration.defaultPeerURLs
+    peerDirectory = Mutex(
+      PeerDirectory(
+        member: id, instance: instance, advertisedURLs: isAdvertised ? configuration.peerURLs : [],
+        cluster: cluster, timeline: history.timeline, contacts: contacts))
     // A member that joins has no history yet.
     let mayCompare = cluster.members.contains { $0.id != id }
     isQuarantined = Atomic(
@@ -180,6 +189,19 @@ final class SharedMemberState: Sendable {
 
   /// The way to the other members.
   var peers: (any PeerMessenger)? { messenger.withLock { $0 } }
+
+  /// Tells the messenger that routes or this member's introduction have changed.
+  func publishRoutes() {
+    routePublication.withLock { _ in peers?.update(peerDirectory.withLock { $0.routes }) }
+  }
+
+  /// The errors in the member's status.
+  var statusErrors: [String] {
+    problems.withLock { $0 }
+      + peerDirectory.withLock { $0.conflicts }.map {
+        "member \($0) has data of another history of this cluster; see the log"
+      }
+  }
 
   /// Runs something that may take seconds on a reader thread; false if too much of that waits already.
   func runLongRead(_ body: @escaping @Sendable () -> Void) -> Bool {

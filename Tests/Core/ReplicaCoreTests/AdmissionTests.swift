@@ -124,7 +124,7 @@ struct AdmissionTests {
     let cluster = ClusterState(cluster: ClusterID(rawValue: 5), members: members, level: .unknown)
     ClusterTable.bootstrap(cluster, term: .zero, into: &batch)
     try engine.apply(batch)
-    try ClusterTable.reduce(engine, to: members[0].id, lastIndex: .zero)
+    try ClusterTable.reduce(engine, to: members[0].id, instance: .unknown, lastIndex: .zero)
     #expect(try ClusterTable.load(engine).state.level == .newest)
   }
 

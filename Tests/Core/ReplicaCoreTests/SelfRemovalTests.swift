@@ -7,32 +7,53 @@ import Testing
 @Suite("A leader that is removed")
 struct SelfRemovalTests {
   @Test(
-    "stays until the one that is left knows, which then leads",
+    "is not needed by the last voter once the removal is committed",
     arguments: 1...20 as ClosedRange<UInt64>, [false, true])
   func leavesOne(seed: UInt64, restarts: Bool) throws {
     let group = try ReplicaGroup(2, seed: seed)
     try group.settle()
     let leader = try #require(group.leader)
     let other = try #require(group.machines.first { $0.id != leader.id })
-    // From the moment at which it has applied its removal, what it says is lost for a while.
+    // Nothing arrives that the leader sends after the entry itself.
     group.loses = { message in
       message.from == leader.id && leader.replica?.cluster.member(leader.id) == nil
     }
-    group.propose(.membership(.remove(leader.id)), at: leader)
-    #expect(other.replica?.cluster.members.count == 2)
-    if restarts {
-      // Its engine has lost the removal, so it applies that again as a follower.
-      group.crash(leader)
-      try group.start(leader)
-    }
-    group.tick(40)
-    #expect(!leader.hasRetired)
-    group.loses = { _ in false }
-    for _ in 0..<30 where !leader.hasRetired { group.tick() }
-    #expect(leader.hasRetired)
+    let removal = group.propose(.membership(.remove(leader.id)), at: leader)
+    _ = try #require(leader.answers[removal]).get()
     group.crash(leader)
-    group.tick(30)
-    #expect(other.replica?.role == .leader)
+    if restarts {
+      group.crash(other)
+      try group.start(other)
+    }
+    #expect(other.replica?.role == .leader && other.replica?.cluster.members.count == 1)
+  }
+
+  @Test("is not needed either if it commits the removal in a later term")
+  func laterTerm() throws {
+    let group = try ReplicaGroup(2)
+    try group.settle()
+    let leader = try #require(group.leader)
+    let other = try #require(group.machines.first { $0.id != leader.id })
+    group.loses = { _ in true }
+    group.propose(.membership(.remove(leader.id)), at: leader)
+    group.crash(leader)
+    try group.start(leader)
+    group.loses = { message in
+      message.from == leader.id && leader.replica?.cluster.member(leader.id) == nil
+    }
+    group.tick(60)
+    #expect(other.replica?.role == .leader && other.replica?.cluster.members.count == 1)
+  }
+
+  @Test("confirms no read while the last voter may have applied more than it knows")
+  func reads() throws {
+    let group = try ReplicaGroup(2)
+    try group.settle()
+    let leader = try #require(group.leader)
+    group.loses = { _ in true }
+    group.propose(.membership(.remove(leader.id)), at: leader)
+    let read = group.request(at: leader) { .read($0) }
+    #expect(throws: ProposalError.noLeader) { try leader.answers[read]?.get() }
   }
 
   @Test("hands its leadership on, so that no election timeout passes")
@@ -63,7 +84,7 @@ struct SelfRemovalTests {
 
   @Test("does not wait for ever for those that do not answer")
   func unheard() throws {
-    let group = try ReplicaGroup(2)
+    let group = try ReplicaGroup(3)
     try group.settle()
     let leader = try #require(group.leader)
     group.loses = { message in

@@ -199,8 +199,16 @@ struct CodecTests {
 
   @Test("greetings and their answers come back as they were sent")
   func greetings() throws {
-    let hello = PeerHello(
+    var hello = PeerHello(
       cluster: ClusterID(5), from: Self.from, to: Self.to, protocols: 1...4, version: "1.2.3")
+    let earlier = hello.encoded()
+    #expect(try PeerHello.decode(earlier) == hello)
+    hello.introduction = PeerIntroduction(
+      member: Self.from, instance: MemberInstance(rawValue: .max),
+      timeline: TimelineID(rawValue: 0),
+      peerURLs: ["http://a:1", "https://b:2"], recordedInstances: [MemberInstance(rawValue: 3)])
+    // Earlier releases read this prefix, and ignore the rest.
+    #expect(hello.encoded().starts(with: earlier))
     #expect(try PeerHello.decode(hello.encoded() + [1, 2, 3]) == hello)
     let welcome = PeerWelcome(protocolNumber: 3, version: "x")
     #expect(try PeerWelcome.decode(PeerWelcome.encode(.success(welcome))) == .success(welcome))

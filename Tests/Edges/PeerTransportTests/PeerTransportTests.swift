@@ -24,6 +24,7 @@ struct PeerTransportTests {
     let members = [first.description(), second.description()]
     first.transport.update(members)
     second.transport.update(members)
+    second.peerHandler.state.withLock { $0.members = members }
     try await body(first, second)
     await first.stop()
     await second.stop()
@@ -111,6 +112,45 @@ struct PeerTransportTests {
     #expect(contents == [.campaignNow])
     await connection.close()
     await member.stop()
+  }
+
+  @Test("a changed introduction precedes later messages, and decides whether they arrive")
+  func introductions() async throws {
+    let (first, second) = (TestMember(1), TestMember(2))
+    second.peerHandler.state.withLock { $0.introduction.timeline = TimelineID(rawValue: 5) }
+    try await pair(first, second) { first, second in
+      func send(term: UInt64, timeline: UInt64?) async -> Result<Bytes, PeerCallError> {
+        first.peerHandler.state.withLock {
+          $0.introduction.timeline = timeline.map(TimelineID.init(rawValue:))
+        }
+        first.transport.update([second.description()])
+        first.transport.send([first.message(to: second.id, term: term)])
+        return await first.ask(second.id, .propose, [1])
+      }
+      #expect(await send(term: 1, timeline: nil) == .success([1]))
+      #expect(await send(term: 2, timeline: 5) == .success([1]))
+      #expect(await send(term: 3, timeline: 6) != .success([1]))
+      try await waitUntil("a refused greeting") {
+        first.peerHandler.state.withLock { $0.refusals.first?.code } == .otherHistory
+      }
+      #expect(second.peerHandler.state.withLock { $0.messages.map(\.term) } == [Term(2)])
+    }
+  }
+
+  @Test("a member is reached at any of its URLs, and gets entries of any size")
+  func furtherURLs() async throws {
+    try await pair { first, second in
+      var moved = second.description()
+      moved.peerURLs.insert(TestMember(3).description().peerURLs[0], at: 0)
+      let third = TestMember(3)
+      third.transport.update([moved])
+      try await waitUntil("a connection") { third.transport.peers.first?.isConnected == true }
+      third.transport.send([PeerSendQueueTests.append(20_000_000)])
+      try await waitUntil("the entry") {
+        second.peerHandler.state.withLock { !$0.messages.isEmpty }
+      }
+      await third.stop()
+    }
   }
 
   @Test("questions are answered, short and long, many at once; refusals say why")

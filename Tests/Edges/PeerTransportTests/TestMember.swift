@@ -15,7 +15,8 @@ final class RecordingInbox: PeerHandler {
     var unreachable: [MemberID] = []
     var refusals: [PeerRefusal] = []
     var removed: Set<MemberID> = []
-    var strangers: Set<MemberID> = []
+    var members: [ClusterMember] = []
+    var introduction = PeerIntroduction(member: .none, recordedInstances: [])
     var sinks: [RecordingSink] = []
     var refusesStates = false
   }
@@ -30,11 +31,21 @@ final class RecordingInbox: PeerHandler {
     state.withLock { $0.refusals.append(refusal) }
   }
 
-  func isRemoved(_ member: MemberID) -> Bool { state.withLock { $0.removed.contains(member) } }
-  func counts(_ instance: MemberInstance, of member: MemberID) -> Bool { true }
-  func peerURLs(of member: MemberID) -> [String]? {
-    state.withLock { $0.strangers.contains(member) ? nil : [] }
+  var members: [ClusterMember] { state.withLock { $0.members } }
+  var introduction: PeerIntroduction { state.withLock { $0.introduction } }
+
+  func admit(_ peer: PeerIntroduction) -> PeerVerdict { verdict(on: peer) }
+
+  func verdict(on peer: PeerIntroduction) -> PeerVerdict {
+    state.withLock { state in
+      if state.removed.contains(peer.member) { return .removed }
+      guard let timeline = state.introduction.timeline else { return .accepted }
+      return peer.timeline.map { $0 == timeline ? .accepted : .otherHistory } ?? .unverified
+    }
   }
+
+  func counts(_ instance: MemberInstance, of member: MemberID) -> Bool { true }
+  func certificateURLs(of peer: PeerIntroduction) -> [String] { [] }
 
   func receiveSnapshot(
     from member: MemberID, metadata: SnapshotMetadata

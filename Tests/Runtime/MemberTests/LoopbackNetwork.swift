@@ -78,7 +78,7 @@ private final class LoopbackLink: PeerMessenger {
         own?.unreachable(message.to)
         continue
       }
-      if peerHandler.isRemoved(member) {
+      if peerHandler.verdict(on: PeerIntroduction(member: member)) == .removed {
         own?.refused(by: message.to, PeerRefusal(.removed, "the member was removed"))
       } else {
         peerHandler.receive([message])

@@ -44,6 +44,7 @@ final class TestCluster {
     configuration.peerURLs = ["http://\(name):2380"]
     configuration.clientURLs = ["http://\(name):2379"]
     configuration.heartbeatMilliseconds = 20
+    configuration.bootstrapDelay = .zero
     // Timeouts keep their defaults: with shorter ones a busy machine causes elections and failed requests.
     configuration.onRemoved = { [removals] in removals.add(name) }
     configuration.log = { [notices] in notices.add("\(name): \($0.message)") }

@@ -49,7 +49,12 @@ extension RaftNode {
     switch message.content {
     case .bootstrap(let isNormal):
       take(initialMember: sender, isNormal: isNormal)
-    case .hasBegun: bootstrap.hasBegun = true
+    case .hasBegun:
+      bootstrap.hasBegun = true
+      // A restart must not forget this, and reads it from the term. Every leader's term is at least this high.
+      if recoveryStatus == .bootstrapping, currentTerm == log.terms.base.term {
+        currentTerm = currentTerm.next
+      }
     case .superseded(let instance, let index):
       // It may be a late word, from before this instance was given the place.
       let isLate = log.lastApplied >= index && configuration.counts(self.instance, of: id)

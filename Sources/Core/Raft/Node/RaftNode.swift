@@ -96,7 +96,7 @@ public struct RaftNode: Sendable {
   /// The other members, in ascending order.
   var progress: [Progress] = []
   /// The first entry of the term that this member leads.
-  var termStart = LogIndex.zero
+  public internal(set) var termStart = LogIndex.zero
   /// What was proposed and is not committed.
   var uncommitted = InFlight()
   var transferee = MemberID.none
@@ -169,6 +169,8 @@ public struct RaftNode: Sendable {
   /// Whether the log has a membership change that is not applied.
   // Public like its neighbours: other modules then get its body, and need not copy the whole node to call it.
   public var hasUnappliedMembership: Bool { !log.unappliedMembership.isEmpty }
+  /// The first membership change in the log that is not applied.
+  public var nextMembershipIndex: LogIndex? { log.unappliedMembership.first }
   /// The highest entry known to be committed.
   public var commitIndex: LogIndex { log.commitIndex }
   /// The highest entry that the state machine has applied.
@@ -261,7 +263,10 @@ public struct RaftNode: Sendable {
     case .persisted(let number): persisted(number, into: &effects)
     case .applied(let through):
       log.applied(through: through)
-      if role != .leader { trimWindow() }
+      if role == .leader { break }
+      trimWindow()
+      // The leader has removed itself and left one voter, which need not wait for a timeout.
+      if leader != .none, isAlone { campaign() }
     case .reconfigured(let configuration): reconfigure(configuration, into: &effects)
     case .read(let read): take(read, into: &effects)
     case .transfer(let member): transfer(to: member)

@@ -133,7 +133,7 @@ extension Replica {
 
   /// The next entries to apply. To read them back would cost a follower a read of the disk for each batch, which a log
   /// that is written past the page cache has to wait for.
-  private func entriesToApply(
+  func entriesToApply(
     from first: LogIndex, through last: LogIndex
   ) throws(LogError) -> ArraySlice<LogEntry> {
     if let held = node.heldEntries(first...last) { return held }
@@ -164,6 +164,7 @@ extension Replica {
       return .success(.historyUpdated)
     case .startTimeline(let id, let revision):
       startTimeline(id, at: revision, index: index)
+      effects.append(.clusterChanged(cluster))
       return .success(.historyUpdated)
     case .alarm(let action, let member, let kind):
       hasQuotaProposal = kind == .noSpace ? false : hasQuotaProposal

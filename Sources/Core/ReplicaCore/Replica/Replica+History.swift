@@ -14,7 +14,8 @@ extension Replica {
 
   /// Has a leader start a timeline if the store has none or was forked.
   ///
-  /// This runs at the end of the step in which the leader starts to serve, so the entry precedes all clients' writes.
+  /// This runs at the end of the step in which the leader starts to serve, and clients' writes wait until the entry
+  /// is applied. So a member that has a write in its log also knows, even after a crash, to which timeline it belongs.
   func proposeTimeline(into effects: inout [ReplicaEffect]) {
     guard timeline.id == nil || timeline.forkIndex != nil, isServing, !hasTimelineProposal,
       cluster.level >= .timelines, node.acceptsProposals, let wallTime
@@ -40,6 +41,7 @@ extension Replica {
       store.jump(to: revision)
       compactTimes(revision)
     }
+    hasTimelineProposal = false
     timeline.start(id, at: index, into: &batch)
     history.id.withLock { $0 = id }
   }

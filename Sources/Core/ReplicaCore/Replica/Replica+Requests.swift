@@ -60,7 +60,7 @@ extension Replica {
         confirm(.answer(id), into: &effects)
         continue
       }
-      guard isServing else {
+      guard isServing, !hasTimelineProposal else {
         if case .propose(let proposal) = request {
           forward(proposal, &forwards, into: &effects)
           continue
@@ -132,6 +132,7 @@ extension Replica {
     if alarms.corrupt, proposal.command.isClientWrite { return .corrupt }
     guard proposal.mayGrow else {
       if case .cleanup = proposal.command { return refusal(ofCleanup: proposal, &admission) }
+      if exceedsLearnerLimit(proposal.command) { return .tooManyLearners }
       return wantsTakenPeerURL(proposal.command, after: admission) ? .peerURLExists : nil
     }
     if alarms.noSpace { return .noSpace }
@@ -147,6 +148,13 @@ extension Replica {
     admission.growth += size
     cleanupBaseBytes = .max
     return nil
+  }
+
+  /// Whether a command adds a learner too many. A leader proposes a membership change only when it has applied all earlier
+  /// ones, so it sees the members that the entry will be applied to.
+  private func exceedsLearnerLimit(_ command: Command) -> Bool {
+    guard case .membership(.add(let member)) = command, member.isLearner else { return false }
+    return cluster.members.count(where: \.isLearner) >= configuration.learnersMax
   }
 
   /// Whether a command gives a member a peer URL that another one has, or gets with a command that is on its way into the log.

@@ -1,5 +1,6 @@
 internal import Primitives
 internal import Raft
+internal import WriteAheadLog
 
 /// How far a member that was removed is with going.
 struct SelfRemoval: Sendable {
@@ -28,5 +29,49 @@ extension Replica {
     guard selfRemoval.ticks >= timeouts * configuration.raft.electionTicks else { return }
     selfRemoval.isOver = true
     effects.append(.retired(isHeard: isHeard))
+  }
+}
+
+/// How the leader of two voters removes itself.
+///
+/// The other voter can never be elected unless it knows that the removal is committed, so it learns that first. An entry
+/// of the leader's term is committed once both have it on disk. The leader therefore syncs the removal before it sends
+/// it, with a commit index that covers it. When the leader sees the acknowledgement, it is no longer needed.
+extension Replica {
+  /// Whether this member leads two voters and has an unapplied membership change, which may be its removal.
+  var mayBeLeavingPair: Bool {
+    node.hasUnappliedMembership && node.role == .leader && node.configuration.voters.count == 2
+  }
+
+  /// The entry with which this leader's removal is committed; nil if it is not leaving a cluster of two voters.
+  ///
+  /// Meanwhile the other voter may apply more than this leader knows to be committed, so the leader confirms no reads.
+  var departureIndex: LogIndex? {
+    guard mayBeLeavingPair, !has(.hastyDeparture), let index = node.nextMembershipIndex,
+      let entry = try? entriesToApply(from: index, through: index).first,
+      let (command, _) = try? Command.decodeAuthored(entry.payload),
+      command == .membership(.remove(configuration.member))
+    else { return nil }
+    return max(index, node.termStart)
+  }
+
+  /// Raises the commit index in the appends that carry the removal to the other voter. The log must be synced.
+  func announceDeparture(in effects: inout [ReplicaEffect]) {
+    guard let index = departureIndex, index <= node.stableIndex else { return }
+    for position in effects.indices {
+      guard case .send(let messages) = effects[position] else { continue }
+      effects[position] = .send(messages.map { committing(index, in: $0) })
+    }
+  }
+
+  private func committing(_ index: LogIndex, in message: Message) -> Message {
+    guard case .append(var request) = message.content, message.term == node.currentTerm,
+      node.configuration.isVoter(message.to),
+      request.entries.last?.index ?? request.previous.index >= index
+    else { return message }
+    request.commit = max(request.commit, index)
+    var message = message
+    message.content = .append(request)
+    return message
   }
 }

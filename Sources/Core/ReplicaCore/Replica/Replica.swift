@@ -113,7 +113,7 @@ public final class Replica {
   /// The least that the store has held at a cleanup transaction since a write last fitted into the quota.
   var cleanupBaseBytes = Int64.max
   var timeline: Timeline
-  /// Whether this leader has proposed a timeline.
+  /// Whether this leader has proposed a timeline that is not applied yet.
   var hasTimelineProposal = false
   /// The last time mark that this leader has proposed.
   var lastTimeMark: WallTime?
@@ -339,6 +339,7 @@ public final class Replica {
     case .messages(let messages, let now):
       advance(to: now)
       for message in messages where !hasFailed && hasRoom(for: message) {
+        if case .readRequest = message.content, departureIndex != nil { continue }
         stepRaft(.message(message), into: &effects)
       }
       // A member that joins is not kept waiting.

@@ -151,7 +151,7 @@ public enum ReplicaEffect: Sendable {
   case contradicted(by: MemberID, at: LogIndex)
   /// The member was removed, and has nothing left to do; unless `isHeard`, too few of the others may know of it.
   case retired(isHeard: Bool)
-  /// Members or alarms have changed.
+  /// Members, alarms or the timeline have changed.
   case clusterChanged(ClusterState)
   /// Users, roles or whether they count have changed: tokens that no longer count must go, and who
   /// watches must be checked again.
@@ -201,6 +201,8 @@ public struct ReplicaConfiguration: Sendable {
   /// Leases longer than this have their remaining time replicated this often, so that a new leader does not give them
   /// their whole lifetime again.
   public var leaseCheckpointInterval = Duration.seconds(300)
+  /// The number of learners at which this member, as the leader, refuses to add another.
+  public var learnersMax = Int.max
   /// What this member's release understands.
   public var level = FeatureLevel.newest
   /// Whether changes of the membership in the log are passed over: for a member that begins again alone.

@@ -74,13 +74,15 @@ public enum ClusterTable {
 
   /// Makes a member the only one of its cluster, with a vote, and has it fork its timeline after its log's last entry.
   public static func reduce(
-    _ engine: any Engine, to member: MemberID, lastIndex: LogIndex
+    _ engine: any Engine, to member: MemberID, instance: MemberInstance, lastIndex: LogIndex
   ) throws(ReplicaError) {
     let state = try load(engine).state
     guard var only = state.member(member) else { throw .notAMember(member) }
     only.isLearner = false
     only.recoveringInstance = nil
     only.gainsVote = false
+    // The member's own vote must count, even if another data directory is recorded for it.
+    if only.instance != .unknown { only.instance = instance }
     var batch = EngineBatch()
     // Older members may have held the level back, and this one does not tell its own again.
     var reduced = ClusterState(

@@ -54,7 +54,7 @@ public struct MemberConfiguration: Sendable {
   public var name = "default"
   /// Where other members will reach it (`--initial-advertise-peer-urls`); noted at the first start
   /// only.
-  public var peerURLs: [String] = ["http://localhost:2380"]
+  public var peerURLs = MemberConfiguration.defaultPeerURLs
   /// Where clients reach it (`--advertise-client-urls`); noted at every start.
   public var clientURLs: [String] = ["http://localhost:2379"]
   /// What tells clusters of equal URLs apart (`--initial-cluster-token`); used at the first start
@@ -107,6 +107,9 @@ public struct MemberConfiguration: Sendable {
   /// Whether a data directory without data becomes a new cluster's; if not, starting on it is an
   /// error (`--initial-cluster-state existing`).
   public var mayBootstrap = true
+  /// How long initial members without data wait before a bootstrap. Running members of an existing cluster connect
+  /// again within a second, and stop it.
+  public var bootstrapDelay = Duration.milliseconds(1_250)
   /// Whether the log is synced before a write is acknowledged; without it a machine that fails
   /// loses acknowledged writes (`--unsafe-no-fsync`).
   public var syncsLog = true
@@ -145,6 +148,9 @@ public struct MemberConfiguration: Sendable {
 }
 
 extension MemberConfiguration {
+  /// The default of `--initial-advertise-peer-urls`.
+  public static let defaultPeerURLs = ["http://localhost:2380"]
+
   /// How long a request waits for a leader and for its turn: with etcd's patience five seconds and two election
   /// timeouts.
   public var requestTimeout: Duration {

@@ -17,8 +17,6 @@ struct MemberOpener {
   let replica: Replica
   let shared: SharedMemberState
   let directory: DataDirectory
-  /// Whom a member that joins can ask until it has the snapshot.
-  let contacts: [ClusterMember]
   let logSyncs: SyncDurations
 
   /// How long work that may wait leaves the store to others, in microseconds: about a slice of a long read.
@@ -70,9 +68,11 @@ struct MemberOpener {
       raft: configuration.raftSettings, seed: LinuxEntropy().next())
     settings.forwardTimeout = configuration.requestTimeout
     settings.instance = stored.instance
+    settings.learnersMax = configuration.maxLearners
     settings.quotaCountsHistory = configuration.autoCompaction.quotaCountsHistory
     // Later than for clients' writes: where all disks are as fast, the leader holds those back before.
     settings.unwrittenBytes = 3 * configuration.engineBacklogBytes
+    let contacts: [ClusterMember]
     do throws(ReplicaError) {
       if configuration.forcesNewCluster {
         try Self.beginAgain(settings, log, store, now: clock.now())
@@ -92,7 +92,8 @@ struct MemberOpener {
     let watches = WatchHub(
       source: store, progressInterval: .seconds(configuration.watchProgressSeconds))
     shared = SharedMemberState(
-      configuration: configuration, id: identity.member, store: store, watches: watches,
+      configuration: configuration, id: identity.member, instance: stored.instance, store: store,
+      watches: watches,
       cluster: replica.cluster, contacts: contacts, access: replica.access,
       history: replica.history, trimming: trimming)
   }
@@ -124,7 +125,7 @@ struct MemberOpener {
           cluster: identity.cluster, member: identity.member,
           instance: replica.configuration.instance, peerHandler: peerHandler))
       shared.messenger.withLock { $0 = messenger }
-      messenger.update(contacts.isEmpty ? replica.cluster.members : contacts)
+      shared.publishRoutes()
     } catch {
       throw .file(reason: "\(error)")
     }
@@ -163,7 +164,8 @@ struct MemberOpener {
   ) throws(ReplicaError) {
     var settings = settings
     settings.ignoresMembership = true
-    try ClusterTable.reduce(store.engine, to: settings.member, lastIndex: log.lastIndex)
+    try ClusterTable.reduce(
+      store.engine, to: settings.member, instance: settings.instance, lastIndex: log.lastIndex)
     let replica = try Replica(
       configuration: settings, log: log, store: store, engine: store.engine)
     var effects: [ReplicaEffect] = []

@@ -21,7 +21,8 @@ final class MemberPeerHandler: PeerHandler {
     shared: SharedMemberState, directory: DataDirectory, clock: any Clock,
     initialMembers: [MemberID]
   ) {
-    bootstrapGate = BootstrapGate(awaiting: initialMembers)
+    bootstrapGate = BootstrapGate(
+      awaiting: initialMembers, delay: shared.configuration.bootstrapDelay)
     self.shared = shared
     self.directory = directory
     self.clock = clock
@@ -39,6 +40,7 @@ final class MemberPeerHandler: PeerHandler {
 
   func refused(by member: MemberID, _ refusal: PeerRefusal) {
     if refusal.code == .removed { shared.queue.add(.removed(by: member)) }
+    if refusal.code == .otherHistory { changeDirectory { $0.noteConflict(with: member) } }
     guard refusal.code == .clusterMismatch, bootstrapGate.note(stranger: member) else { return }
     shared.configuration.log(
       MemberNotice(
@@ -47,15 +49,52 @@ final class MemberPeerHandler: PeerHandler {
         [.init("member", "\(member)"), .init("error", refusal.message)]))
   }
 
-  func isRemoved(_ member: MemberID) -> Bool { shared.removed.withLock { $0.contains(member) } }
+  var members: [ClusterMember] { shared.cluster.withLock { $0.members } }
+
+  var introduction: PeerIntroduction { shared.peerDirectory.withLock { $0.introduction } }
+
+  func admit(_ peer: PeerIntroduction) -> PeerVerdict {
+    let (verdict, veto) = changeDirectory {
+      ($0.admit(peer, hasLeader: hasLeader), $0.bootstrapVeto(from: peer))
+    }
+    if !verdict.isRefusal, let veto { receive([veto]) }
+    return verdict
+  }
+
+  func verdict(on peer: PeerIntroduction) -> PeerVerdict {
+    shared.peerDirectory.withLock { $0.verdict(on: peer) }
+  }
+
+  private var hasLeader: Bool { shared.leader.load(ordering: .relaxed) != 0 }
+
+  /// Changes the directory, publishes new routes, and logs new conflicts.
+  private func changeDirectory<Value: Sendable>(_ change: (inout PeerDirectory) -> Value) -> Value {
+    let (before, value, after) = shared.peerDirectory.withLock { directory in
+      let before = directory
+      let value = change(&directory)
+      return (before, value, directory)
+    }
+    if after.routes != before.routes { shared.publishRoutes() }
+    for member in after.conflicts where !before.conflicts.contains(member) {
+      shared.configuration.log(
+        MemberNotice(
+          .error, PeerRefusal.otherHistory.message,
+          [
+            .init("member", "\(member)"),
+            .init("own-timeline", after.introduction.timeline?.description ?? "none"),
+            .init("own-revision", "\(shared.store.currentRevision)"),
+          ]))
+    }
+    return value
+  }
 
   func counts(_ instance: MemberInstance, of member: MemberID) -> Bool {
     let known = shared.cluster.withLock { $0.member(member)?.instance ?? .unknown }
     return known == .unknown || known == instance
   }
 
-  func peerURLs(of member: MemberID) -> [String]? {
-    shared.cluster.withLock { $0.members.isEmpty ? [] : $0.member(member)?.peerURLs }
+  func certificateURLs(of peer: PeerIntroduction) -> [String] {
+    shared.peerDirectory.withLock { $0.certificateURLs(of: peer, hasLeader: hasLeader) }
   }
 
   func receiveSnapshot(

@@ -154,16 +154,16 @@ struct MembershipChanges: Sendable {
 
   private func refusal(toAdd member: ClusterMember) -> ProposalError? {
     if has(member.peerURLs) { return .peerURLExists }
-    if member.isLearner {
-      let learners = cluster.members.count(where: \.isLearner)
-      return learners >= shared.configuration.maxLearners ? .tooManyLearners : nil
-    }
+    let learners = cluster.members.count(where: \.isLearner)
+    if member.isLearner, learners >= shared.configuration.maxLearners { return .tooManyLearners }
     guard isStrict else { return nil }
     let voters = voters
     let started = voters.count(where: \.hasStarted)
     let isFirst = voters.count == 1 && started == 1
-    if !isFirst, started < (voters.count + 1) / 2 + 1 { return .notEnoughStarted }
-    // All of them: with one away, a new one that does not come up would cost the quorum.
+    if !member.isLearner, !isFirst, started < (voters.count + 1) / 2 + 1 {
+      return .notEnoughStarted
+    }
+    // With a voter down, a new voter that does not start would cost the quorum. etcd refuses learners too.
     return reachable(voters) == voters.count ? nil : .unhealthy
   }
 

@@ -100,7 +100,7 @@ enum PeerCallCodec {
     (6, .corrupt), (7, .timeout), (8, .leaderChanged), (9, .store(.leaseNotFound)),
     (10, .notLeader), (11, .badTransferee), (12, .memberNotFound), (13, .notLearner),
     (14, .learnerNotReady), (15, .notEnoughStarted), (16, .unhealthy), (17, .store(.compacted)),
-    (18, .store(.futureRevision)), (19, .peerURLExists),
+    (18, .store(.futureRevision)), (19, .peerURLExists), (20, .tooManyLearners),
   ]
   private static let unknown: UInt8 = 255
 
@@ -119,7 +119,7 @@ enum PeerCallCodec {
   static func isRefusal(_ error: ProposalError) -> Bool {
     switch error {
     case .stopped, .noLeader, .tooManyRequests, .requestTooLarge, .noSpace, .corrupt, .timeout,
-      .leaderChanged, .peerURLExists:
+      .leaderChanged, .peerURLExists, .tooManyLearners:
       true
     default: false
     }

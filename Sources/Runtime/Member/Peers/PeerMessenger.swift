@@ -37,7 +37,7 @@ public protocol PeerMessenger: AnyObject, Sendable {
     completion: @escaping @Sendable (Result<Bytes, PeerCallError>) -> Void)
 
   /// Who the members are and where. This member may be among them. Connections to those who are gone end a moment later,
-  /// so that they still hear what is said to them now.
+  /// so that they still hear what is said to them now. A changed `PeerHandler.introduction` precedes later messages.
   func update(_ members: [ClusterMember])
 
   /// What is known of the connections to the other members, by ascending identifier.
@@ -56,16 +56,24 @@ public protocol PeerHandler: AnyObject, Sendable {
   /// must return at once. Repeated with each attempt.
   func refused(by member: MemberID, _ refusal: PeerRefusal)
 
-  /// Whether a member was removed from the cluster for good: it is told so, and nothing is taken from it.
-  func isRemoved(_ member: MemberID) -> Bool
+  /// The member list that this member has applied.
+  var members: [ClusterMember] { get }
+
+  /// What this member tells the others about itself. `PeerMessenger.update` is called when it changes.
+  var introduction: PeerIntroduction { get }
+
+  /// Decides on a peer that connects or introduces itself again, as `PeerDirectory.admit` does.
+  func admit(_ peer: PeerIntroduction) -> PeerVerdict
+
+  /// Decides on further traffic from a peer.
+  func verdict(on peer: PeerIntroduction) -> PeerVerdict
 
   /// Whether an instance of a member is the one that the cluster knows, or it knows none yet: others get no answers.
   /// Nobody but members knows these numbers.
   func counts(_ instance: MemberInstance, of member: MemberID) -> Bool
 
-  /// Where a member of the cluster is reached; nil for one that does not belong to it, from whom nothing is taken. A
-  /// member that joins does not know the others yet: to it everybody belongs, without URLs.
-  func peerURLs(of member: MemberID) -> [String]?
+  /// The URLs of which the peer's certificate must match one; none if nothing is known about the peer.
+  func certificateURLs(of peer: PeerIntroduction) -> [String]
 
   /// Makes ready for a snapshot that another member sends; may block. A snapshot that was begun before and not
   /// finished is abandoned first.
@@ -142,6 +150,8 @@ public struct PeerRefusal: Error, Hashable, Sendable, CustomStringConvertible {
     case unavailable = 9
     /// It tried, and failed.
     case failed = 10
+    /// Its data has another history under the same cluster ID.
+    case otherHistory = 11
   }
 
   /// The reason, for programs.
@@ -156,6 +166,13 @@ public struct PeerRefusal: Error, Hashable, Sendable, CustomStringConvertible {
   }
 
   public var description: String { message }
+
+  /// The refusal of a member whose data comes from another bootstrap or restore.
+  public static let otherHistory = PeerRefusal(
+    .otherHistory,
+    "two members have different histories under one cluster ID, and exchange no data. Members that lost their disks"
+      + " have probably bootstrapped a new cluster. Stop the members of the unwanted history, and delete their data."
+      + " If the others are not a majority, start one of them once with --force-new-cluster")
 }
 
 /// Why a question to another member has no answer.

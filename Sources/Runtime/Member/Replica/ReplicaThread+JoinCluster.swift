@@ -76,7 +76,8 @@ extension ReplicaThread {
       .warning,
       prefix
         + "a leader among those that have data. That takes a majority with its data: if that is lost for good,"
-        + " start the member with the newest data once with --force-new-cluster, and add the others anew",
+        + " start the member with the newest data once with --force-new-cluster, and add the others anew."
+        + " To bootstrap an empty cluster instead, stop all members and delete their data",
       details)
   }
 

@@ -134,7 +134,8 @@ extension ReplicaThread {
     }
     let present = Set(cluster.members.map(\.id))
     let gone = before.members.map(\.id).filter { !present.contains($0) }
-    shared.removed.withLock { $0 = Set(cluster.removed) }
+    let timeline = shared.history.timeline
+    shared.peerDirectory.withLock { $0.update(cluster, timeline: timeline) }
     hasLearners = cluster.members.contains(where: \.isLearner)
     shared.noteAttributes()
     if cluster.level > before.level {
@@ -158,12 +159,10 @@ extension ReplicaThread {
       removalDeadline = nil
       shared.serves.store(false, ordering: .releasing)
     }
-    guard let messenger = shared.peers else {
-      invariant(present.isSubset(of: [shared.id]), "members without a way to reach them")
-      return
-    }
-    // Whoever leaves still has to tell the others.
-    if present.contains(shared.id) { messenger.update(cluster.members) }
+    invariant(
+      shared.peers != nil || present.isSubset(of: [shared.id]),
+      "members without a way to reach them")
+    shared.publishRoutes()
   }
 
   /// A copy for when the engine cannot be read any more; without it a damaged engine needs a person.

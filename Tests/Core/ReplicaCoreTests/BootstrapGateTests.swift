@@ -3,7 +3,7 @@ import Primitives
 import Raft
 import Testing
 
-@testable import Member
+@testable import ReplicaCore
 
 @Suite("what first members say of a cluster's beginning")
 struct BootstrapGateTests {
@@ -18,12 +18,12 @@ struct BootstrapGateTests {
 
   @Test("goes on at once when all have said it, or when some have not for a while")
   func waits() {
-    var gate = BootstrapGate(awaiting: [second, third])
+    var gate = BootstrapGate(awaiting: [second, third], delay: .zero)
     #expect(gate.pass([word(second)], at: start).isEmpty)
     #expect(Set(gate.pass([word(third)], at: start)) == [word(second), word(third)])
     #expect(gate.pass([word(second)], at: start) == [word(second)])
 
-    gate = BootstrapGate(awaiting: [second, third])
+    gate = BootstrapGate(awaiting: [second, third], delay: .zero)
     // The time counts from the first word on, whenever this member started.
     #expect(gate.pass([word(second)], at: start).isEmpty)
     #expect(gate.pass([word(second)], at: start + .seconds(4)).isEmpty)
@@ -31,9 +31,17 @@ struct BootstrapGateTests {
     #expect(!gate.note(stranger: third))
   }
 
+  @Test("waits for members with data even if all initial members are present")
+  func delay() {
+    let gate = BootstrapGate(awaiting: [second, third], delay: .seconds(2))
+    #expect(gate.pass([word(second), word(third)], at: start).isEmpty)
+    #expect(gate.pass([word(second)], at: start + .seconds(1)).isEmpty)
+    #expect(gate.pass([word(third)], at: start + .seconds(2)) == [word(second), word(third)])
+  }
+
   @Test("waits for the rest from the moment at which there are enough to begin")
   func majority() {
-    let gate = BootstrapGate(awaiting: (2...5).map { MemberID($0) })
+    let gate = BootstrapGate(awaiting: (2...5).map { MemberID($0) }, delay: .zero)
     #expect(gate.pass([word(second)], at: start) == [word(second)])
     #expect(gate.pass([word(third)], at: start + .seconds(60)).isEmpty)
     #expect(gate.pass([word(third)], at: start + .seconds(64)).isEmpty)
@@ -42,7 +50,7 @@ struct BootstrapGateTests {
 
   @Test("waits for a member of another cluster until that belongs to this one")
   func strangers() {
-    let gate = BootstrapGate(awaiting: [second, third])
+    let gate = BootstrapGate(awaiting: [second, third], delay: .zero)
     #expect(gate.note(stranger: third))
     #expect(!gate.note(stranger: third) && !gate.note(stranger: MemberID(4)))
     for time in 0..<100 as Range<Int64> {
@@ -53,12 +61,12 @@ struct BootstrapGateTests {
 
   @Test("does not matter where the cluster is there already, or nobody is awaited")
   func begun() {
-    var gate = BootstrapGate(awaiting: [second, third])
+    var gate = BootstrapGate(awaiting: [second, third], delay: .zero)
     let vote = word(second, .voteRequest(VoteRequest(last: .zero)))
     #expect(gate.pass([vote, word(second)], at: start) == [vote])
     #expect(gate.pass([word(third, .hasBegun)], at: start) == [word(third, .hasBegun)])
     #expect(gate.pass([word(second)], at: start) == [word(second)])
-    gate = BootstrapGate(awaiting: [])
+    gate = BootstrapGate(awaiting: [], delay: .zero)
     #expect(gate.pass([word(second)], at: start) == [word(second)])
   }
 }

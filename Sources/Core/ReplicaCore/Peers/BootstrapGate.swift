@@ -1,0 +1,81 @@
+public import Environment
+public import Primitives
+public import Raft
+internal import Synchronization
+
+/// Delays a bootstrap until members with data have had the time to stop it.
+///
+/// To Raft, a majority of initial members without data is enough. But they may have new disks while the cluster runs on
+/// with members that joined later, or another initial member may be starting with restored data. So their `bootstrap`
+/// messages wait here: always for `delay`, for `patience` if an initial member is missing, and for as long as one of them
+/// belongs to another cluster.
+public final class BootstrapGate: Sendable {
+  private struct State {
+    /// The last `bootstrap` message of each member.
+    var messages: [MemberID: Message] = [:]
+    /// Members that were found to belong to another cluster.
+    var strangers: Set<MemberID> = []
+    /// Since when there have been enough members for a bootstrap.
+    var majoritySince: MonotonicTime?
+  }
+
+  private let others: Set<MemberID>
+  private let delay: Duration
+  private let patience: Duration
+  private let isOpen: Atomic<Bool>
+  private let state = Mutex(State())
+
+  /// - Parameters:
+  ///   - others: the other initial members; none if the cluster has been bootstrapped.
+  ///   - delay: longer than the pause after which a running member connects again.
+  ///   - patience: how long a majority waits for the remaining initial members.
+  public init(awaiting others: [MemberID], delay: Duration, patience: Duration = .seconds(5)) {
+    self.others = Set(others)
+    self.delay = delay
+    self.patience = patience
+    isOpen = Atomic(others.isEmpty)
+  }
+
+  /// Whether this member and so many others can bootstrap the cluster.
+  private func isMajority(_ count: Int) -> Bool { 2 * (count + 1) > others.count + 1 }
+
+  /// Returns the messages that need not wait, and those that have waited long enough.
+  public func pass(_ messages: [Message], at now: @autoclosure () -> MonotonicTime) -> [Message] {
+    if isOpen.load(ordering: .acquiring) { return messages }
+    return state.withLock { state in
+      var passed: [Message] = []
+      for message in messages {
+        switch message.content {
+        case .bootstrap where others.contains(message.from) && !isOpen.load(ordering: .relaxed):
+          state.messages[message.from] = message
+          state.strangers.remove(message.from)
+          // While there are too few, Raft reports which members are missing.
+          if !isMajority(state.messages.count), state.strangers.isEmpty { passed.append(message) }
+        case .hasBegun, .append, .heartbeat, .snapshot:
+          // The cluster exists already.
+          isOpen.store(true, ordering: .releasing)
+          passed.append(message)
+        default: passed.append(message)
+        }
+      }
+      if isOpen.load(ordering: .relaxed) || !isMajority(state.messages.count) { return passed }
+      let now = now()
+      let since = state.majoritySince ?? now
+      state.majoritySince = since
+      let wait = state.messages.count == others.count ? delay : max(delay, patience)
+      guard state.strangers.isEmpty, now >= since + wait else { return passed }
+      isOpen.store(true, ordering: .releasing)
+      return passed + state.messages.values.sorted { $0.from < $1.from }
+    }
+  }
+
+  /// Records that a member belongs to another cluster.
+  /// - Returns: whether that is new, and prevents this member's bootstrap.
+  public func note(stranger member: MemberID) -> Bool {
+    if isOpen.load(ordering: .acquiring) || !others.contains(member) { return false }
+    return state.withLock { state in
+      state.messages[member] = nil
+      return state.strangers.insert(member).inserted
+    }
+  }
+}

@@ -1,0 +1,174 @@
+public import Primitives
+public import Raft
+
+/// Decides which peers a member accepts, and where it reaches them (ADR 15).
+///
+/// The member list alone cannot decide this. It is out of date on a member that was down or has a new disk, and it is
+/// the same in two clusters that were bootstrapped with the same flags.
+public struct PeerDirectory: Sendable {
+  /// The largest message between members, which is the most that gRPC can frame. It must not depend on a flag: a
+  /// follower that refuses one of the leader's entries never gets the later ones.
+  public static let messageBytesMax = Int(UInt32.max)
+
+  /// What this member tells the others about itself.
+  public private(set) var introduction: PeerIntroduction
+  /// Members in the member list whose data has another history, in the order in which they were found.
+  public private(set) var conflicts: [MemberID] = []
+
+  private let advertisedURLs: [String]
+  /// The members that a joining member asks until it has a member list.
+  private let contacts: [ClusterMember]
+  private var cluster: ClusterState
+  private var removed: Set<MemberID> = []
+  /// The latest introduction of each accepted peer, oldest first.
+  private var introduced: [PeerIntroduction] = []
+
+  #if DEBUG || PLANTED_BUGS
+    /// A fault for tests to find.
+    package var plantedBug: PlantedBug?
+  #endif
+
+  /// Creates the directory of a member.
+  ///
+  /// - Parameter advertisedURLs: the peer URLs in its flags, which may be newer than its member list.
+  public init(
+    member: MemberID, instance: MemberInstance, advertisedURLs: [String], cluster: ClusterState,
+    timeline: TimelineID?, contacts: [ClusterMember] = []
+  ) {
+    introduction = PeerIntroduction(member: member, instance: instance)
+    self.advertisedURLs = advertisedURLs
+    self.contacts = contacts
+    self.cluster = cluster
+    update(cluster, timeline: timeline)
+  }
+
+  /// Adopts the replicated state that the member has applied.
+  public mutating func update(_ cluster: ClusterState, timeline: TimelineID?) {
+    self.cluster = cluster
+    removed = Set(cluster.removed)
+    introduction.timeline = timeline
+    introduction.recordedInstances = cluster.members.map(\.instance).filter { $0 != .unknown }
+    introduction.peerURLs = Self.merge(
+      cluster.member(introduction.member)?.peerURLs ?? [], advertisedURLs)
+    conflicts = conflicts.filter(isListed)
+    introduced = introduced.filter {
+      !verdict(on: $0).isRefusal && (isListed($0.member) || isBlank || provesMembership($0))
+    }
+  }
+
+  // MARK: Admission
+
+  /// Decides on a peer that connects or introduces itself again, and remembers where it is.
+  ///
+  /// - Parameter hasLeader: a member with a leader learns of new members from the log, so it accepts no others.
+  public mutating func admit(_ peer: PeerIntroduction, hasLeader: Bool) -> PeerVerdict {
+    if verdict(on: peer) == .unknownMember, acceptsClaims(of: peer, hasLeader: hasLeader) {
+      remember(peer)
+    }
+    let verdict = verdict(on: peer)
+    if !verdict.isRefusal { remember(peer) }
+    if verdict == .accepted { conflicts.removeAll { $0 == peer.member } }
+    if verdict == .otherHistory { noteConflict(with: peer.member) }
+    return verdict
+  }
+
+  /// Decides on further traffic from a peer. Cost: a search of the member list.
+  public func verdict(on peer: PeerIntroduction) -> PeerVerdict {
+    if removed.contains(peer.member) { return .removed }
+    let isVerified = sharesHistory(with: peer)
+    if !isVerified, peer.hasHistory { return .otherHistory }
+    guard isListed(peer.member) || introduced.contains(where: { $0.member == peer.member }) else {
+      return .unknownMember
+    }
+    return isVerified ? .accepted : .unverified
+  }
+
+  /// Records that a member has refused this one because their histories differ.
+  public mutating func noteConflict(with member: MemberID) {
+    if isListed(member), !conflicts.contains(member) { conflicts.append(member) }
+  }
+
+  /// The message that stops this member's bootstrap, if an accepted peer shows that the cluster exists already.
+  public func bootstrapVeto(from peer: PeerIntroduction) -> Message? {
+    guard isBlank, peer.hasHistory || !isListed(peer.member) else { return nil }
+    return Message(
+      from: peer.member, to: introduction.member, term: .zero, content: .hasBegun,
+      instance: peer.instance)
+  }
+
+  /// The URLs of which the peer's certificate must match one; none if nothing is known about the peer.
+  public func certificateURLs(of peer: PeerIntroduction, hasLeader: Bool) -> [String] {
+    let known =
+      cluster.member(peer.member)?.peerURLs
+      ?? introduced.first { $0.member == peer.member }?.peerURLs ?? []
+    return acceptsClaims(of: peer, hasLeader: hasLeader) ? Self.merge(known, peer.peerURLs) : known
+  }
+
+  /// Whether the member has no data of a cluster that has served clients. At the first feature level that is unknown.
+  private var isBlank: Bool {
+    !introduction.hasHistory && (cluster.members.isEmpty || cluster.level >= .instances)
+  }
+
+  private func isListed(_ member: MemberID) -> Bool { cluster.members.contains { $0.id == member } }
+
+  /// Whether the peer is believed about its own membership and URLs.
+  private func acceptsClaims(of peer: PeerIntroduction, hasLeader: Bool) -> Bool {
+    #if DEBUG || PLANTED_BUGS
+      if plantedBug == .blindBootstrap, isBlank, !cluster.members.isEmpty { return false }
+      if plantedBug == .refusedNewcomer, !isBlank { return false }
+    #endif
+    return isBlank || !hasLeader && provesMembership(peer)
+  }
+
+  private func provesMembership(_ peer: PeerIntroduction) -> Bool {
+    if sharesInstance(with: peer) { return true }
+    // Just after a bootstrap, a member may have the timeline but no instances yet.
+    return introduction.recordedInstances == [] && peer.timeline != nil
+      && peer.timeline == introduction.timeline
+  }
+
+  /// Whether the peer may overwrite this member's data.
+  private func sharesHistory(with peer: PeerIntroduction) -> Bool {
+    if let timeline = introduction.timeline, let other = peer.timeline { return timeline == other }
+    if !introduction.hasHistory || sharesInstance(with: peer) { return true }
+    // During a rolling upgrade, an earlier release cannot show more than that it is in the member list.
+    return peer.recordedInstances == nil && introduction.timeline == nil
+  }
+
+  private func sharesInstance(with peer: PeerIntroduction) -> Bool {
+    func isKnown(_ instance: MemberInstance) -> Bool {
+      instance != .unknown
+        && (instance == introduction.instance
+          || introduction.recordedInstances?.contains(instance) == true)
+    }
+    return isKnown(peer.instance) || peer.recordedInstances?.contains(where: isKnown) == true
+  }
+
+  private mutating func remember(_ peer: PeerIntroduction) {
+    introduced.removeAll { $0.member == peer.member }
+    if introduced.count >= ReplicaLimits.introducedPeers { introduced.removeFirst() }
+    introduced.append(peer)
+  }
+
+  // MARK: Routes
+
+  /// The members to connect to, by ascending ID. The URLs that a member has named itself follow those in the member list.
+  public var routes: [ClusterMember] {
+    var routes = cluster.members.isEmpty ? contacts : cluster.members
+    for peer in introduced {
+      if let index = routes.firstIndex(where: { $0.id == peer.member }) {
+        routes[index].peerURLs = Self.merge(routes[index].peerURLs, peer.peerURLs)
+      } else {
+        routes.append(
+          ClusterMember(
+            id: peer.member, name: "", peerURLs: Self.merge([], peer.peerURLs), clientURLs: [],
+            isLearner: true))
+      }
+    }
+    return routes.sorted { $0.id < $1.id }
+  }
+
+  private static func merge(_ urls: [String], _ further: [String]) -> [String] {
+    urls + further.prefix(ReplicaLimits.introducedURLs).filter { !urls.contains($0) }
+  }
+}

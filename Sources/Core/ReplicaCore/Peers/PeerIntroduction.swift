@@ -1,0 +1,75 @@
+public import Primitives
+public import Raft
+
+/// What a member tells another one about itself, when it connects and whenever this changes.
+public struct PeerIntroduction: Hashable, Sendable {
+  /// The sender.
+  public var member: MemberID
+  /// The ID of the sender's data directory.
+  public var instance: MemberInstance
+  /// The history that the sender's data belongs to; nil if it has applied none.
+  public var timeline: TimelineID?
+  /// Where the sender can be reached, which the receiver's member list may not say yet.
+  public var peerURLs: [String]
+  /// The instances in the sender's member list; nil if its release does not send them.
+  ///
+  /// Clients never see instances, so knowing one proves membership. The timeline is public, and proves nothing.
+  public var recordedInstances: [MemberInstance]?
+
+  /// Describes a sender; by default as an earlier release does.
+  public init(
+    member: MemberID, instance: MemberInstance = .unknown, timeline: TimelineID? = nil,
+    peerURLs: [String] = [], recordedInstances: [MemberInstance]? = nil
+  ) {
+    self.member = member
+    self.instance = instance
+    self.timeline = timeline
+    self.peerURLs = peerURLs
+    self.recordedInstances = recordedInstances
+  }
+
+  /// Whether the sender has data that identifies its history.
+  var hasHistory: Bool { timeline != nil || recordedInstances?.isEmpty == false }
+}
+
+/// Whether a member accepts traffic from another one.
+public enum PeerVerdict: Hashable, Sendable {
+  /// All messages are accepted.
+  case accepted
+  /// The sender has not shown yet that it shares this member's history, so it may not act as a leader.
+  case unverified
+  /// Refused: the sender was removed from the cluster.
+  case removed
+  /// Refused: the sender is not in the member list, and has not proved that it was added.
+  case unknownMember
+  /// Refused: the sender's data comes from another bootstrap or restore under the same cluster ID.
+  case otherHistory
+
+  /// Whether the connection is refused.
+  public var isRefusal: Bool { self != .accepted && self != .unverified }
+
+  /// Whether a message of the sender is passed to Raft.
+  public func allows(_ message: Message) -> Bool {
+    switch self {
+    case .accepted: true
+    case .unverified: !message.content.isFromLeader
+    // A removed leader hands over last. Without this, the others would wait for an election timeout.
+    case .removed: message.content == .campaignNow
+    case .unknownMember, .otherHistory: false
+    }
+  }
+}
+
+extension Message.Content {
+  /// Whether the message has a leader's authority over the receiver's log or data.
+  fileprivate var isFromLeader: Bool {
+    switch self {
+    case .append, .heartbeat, .snapshot, .readResponse, .campaignNow, .demoted, .admitted,
+      .superseded, .removalNotice, .contradicts:
+      true
+    case .voteRequest, .voteResponse, .appendResponse, .heartbeatResponse, .readRequest, .deposed,
+      .lostState, .bootstrap, .hasBegun, .removalNoticeAcknowledged:
+      false
+    }
+  }
+}

@@ -1,0 +1,54 @@
+internal import Member
+internal import Primitives
+internal import Raft
+internal import ReplicaCore
+
+extension ByteWriter {
+  /// Appends an introduction without its member ID, which the connection names.
+  mutating func append(_ introduction: PeerIntroduction) {
+    appendVarint(introduction.instance.rawValue)
+    append(introduction.timeline == nil ? 0 as UInt8 : 1)
+    if let timeline = introduction.timeline { appendVarint(timeline.rawValue) }
+    appendVarint(UInt64(introduction.peerURLs.count))
+    for url in introduction.peerURLs { append(counted: url) }
+    let instances = introduction.recordedInstances ?? []
+    appendVarint(UInt64(instances.count))
+    for instance in instances { appendVarint(instance.rawValue) }
+  }
+}
+
+extension ByteReader {
+  /// Reads an introduction, and leaves what a later release has appended.
+  mutating func readIntroduction(of member: MemberID) throws(DecodingError) -> PeerIntroduction {
+    var introduction = PeerIntroduction(
+      member: member, instance: MemberInstance(rawValue: try readVarint()), recordedInstances: [])
+    if try readByte() != 0 { introduction.timeline = TimelineID(rawValue: try readVarint()) }
+    for _ in 0..<(try readListCount()) { introduction.peerURLs.append(try readCountedText()) }
+    for _ in 0..<(try readListCount()) {
+      introduction.recordedInstances?.append(MemberInstance(rawValue: try readVarint()))
+    }
+    return introduction
+  }
+
+  private mutating func readListCount() throws(DecodingError) -> Int {
+    let count = try readVarint()
+    guard count <= UInt64(PeerLimits.introductionListItems) else { throw .malformed }
+    return Int(count)
+  }
+}
+
+extension PeerItem {
+  /// An introduction as the first item of a frame. It is the payload of a ping, which earlier releases simply answer.
+  init(_ introduction: PeerIntroduction) {
+    var writer = ByteWriter(capacity: 128)
+    writer.append(introduction)
+    self = .request(number: 0, .ping, writer.bytes)
+  }
+
+  /// The introduction in this item, if it has one.
+  func introduction(of member: MemberID) throws(DecodingError) -> PeerIntroduction? {
+    guard case .request(0, let method, let payload) = self, method == .ping else { return nil }
+    var reader = ByteReader(payload)
+    return try reader.readIntroduction(of: member)
+  }
+}
