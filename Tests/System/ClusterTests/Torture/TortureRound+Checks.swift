@@ -19,23 +19,11 @@ extension TortureRound {
       try await write(at: pick(voters)!)
     }
     let revision = checkedRevision
-    // A hash depends on the compacted revision, and a compaction may be under way.
-    var hashes: [Int64: (index: Int, hash: UInt32)] = [:]
-    for index in voters {
-      let response = try await retry("\(name(index)) does not serve") {
-        try await checkVoter(index, hashingAt: revision)
-      }
-      if let other = hashes[response.compactRevision], other.hash != response.hash {
-        throw Violation(
-          .stateMachines,
-          "\(name(other.index)) and \(name(index)) have different hashes at revision \(revision)")
-      }
-      hashes[response.compactRevision] = (index, response.hash)
-      (model[index].disk, model[index].hasServed) = (.intact, true)
-    }
+    try await checkVoters(voters, hashingAt: revision)
     for index in group where model[index].role == .learner {
       try await retry("the learner \(name(index)) does not catch up") {
-        try await checkLearner(index, hasReached: revision)
+        let reached = try await client(index).revision()
+        if reached < revision { throw HarnessError("it is at revision \(reached) of \(revision)") }
       }
       (model[index].disk, model[index].hasServed) = (.intact, true)
     }
@@ -81,11 +69,57 @@ extension TortureRound {
     }
   }
 
-  private func checkVoter(
-    _ index: Int, hashingAt revision: Int64
-  ) async throws -> Etcdserverpb_HashKVResponse {
-    try await write(at: index)
-    let listed = try await listMembers(at: index)
+  /// Writes at a member, and checks at once that it continues the cluster's history.
+  func write(at index: Int) async throws {
+    checkedRevision = try await Self.write(with: client(index), after: checkedRevision)
+  }
+
+  private static func write(with member: MemberClient, after known: Int64) async throws -> Int64 {
+    let revision = try await member.put()
+    guard revision > known else {
+      throw Violation(
+        .durability,
+        "\(member.node.name) acknowledged a write at revision \(revision), after \(known) had been"
+          + " acknowledged")
+    }
+    return revision
+  }
+
+  private func checkVoters(_ voters: [Int], hashingAt revision: Int64) async throws {
+    var pending = voters
+    // A hash depends on the compacted revision, and a compaction may be under way.
+    var hashes: [Int64: (index: Int, hash: UInt32)] = [:]
+    try await retry("not every voter serves") {
+      let probes = pending.map { index in
+        Task { [member = client(index), configMaps = workload.configMaps] in
+          _ = try await TortureRound.write(with: member, after: revision)
+          _ = try await configMaps.list(at: index, name: "none")
+          return try await (member.members(), member.hash(at: revision))
+        }
+      }
+      var problems: [String] = []
+      for (index, probe) in zip(pending, probes) {
+        do {
+          let (members, response) = try await probe.value
+          if let other = hashes[response.compactRevision], other.hash != response.hash {
+            throw Violation(
+              .stateMachines, "\(names([other.index, index])) have different hashes at \(revision)")
+          }
+          hashes[response.compactRevision] = (index, response.hash)
+          try compare(members, listedBy: index)
+          (model[index].disk, model[index].hasServed) = (.intact, true)
+          pending.removeAll { $0 == index }
+        } catch {
+          if error is Violation { throw error }
+          problems.append("\(name(index)): \(error)")
+        }
+      }
+      if !problems.isEmpty { throw HarnessError(problems.joined(separator: "; ")) }
+    }
+  }
+
+  /// Compares a member list with the model, and takes the IDs from it.
+  private func compare(_ listed: [Etcdserverpb_Member], listedBy index: Int) throws {
     for member in model.members {
       guard let entry = listed.first(where: { $0.peerUrls == [model[member].peerURL] }),
         listed.count == model.members.count
@@ -95,21 +129,6 @@ extension TortureRound {
         throw HarnessError("it lists \(name(member)) with isLearner = \(entry.isLearner)")
       }
       model[member].id = entry.id
-    }
-    _ = try await workload.configMaps.list(at: index, name: "none")
-    return try await cluster.nodes[index].call(
-      "Maintenance/HashKV", Etcdserverpb_HashKVRequest.with { $0.revision = revision })
-  }
-
-  private func checkLearner(_ index: Int, hasReached revision: Int64) async throws {
-    let request = Etcdserverpb_RangeRequest.with {
-      $0.key = Data("probe".utf8)
-      $0.serializable = true
-    }
-    let response: Etcdserverpb_RangeResponse = try await cluster.nodes[index].call(
-      "KV/Range", request)
-    if response.header.revision < revision {
-      throw HarnessError("it is at revision \(response.header.revision), not \(revision)")
     }
   }
 }

@@ -122,7 +122,7 @@ extension TortureRound {
     else { return false }
     note("move the leadership from \(name(leader)) to \(name(index))")
     do {
-      let _: Etcdserverpb_MoveLeaderResponse = try await cluster.nodes[leader].call(
+      let _: Etcdserverpb_MoveLeaderResponse = try await client(leader).call(
         "Maintenance/MoveLeader",
         Etcdserverpb_MoveLeaderRequest.with { $0.targetID = model[index].id })
     } catch { note("failed: \(error)") }
@@ -137,11 +137,11 @@ extension TortureRound {
     headers: Headers = [], isApplied: ([Etcdserverpb_Member]) -> Bool
   ) async throws -> Bool {
     let voters = group.filter { model[$0].role == .voter }
-    let node = cluster.nodes[pick(voters)!]
+    let member = client(pick(voters)!)
     let victim = chance(25) && model.voters.count > 2 ? await leader() : nil
-    note("\(description), at \(node.name)")
+    note("\(description), at \(member.node.name)")
     let response = Task<Google_Protobuf_Empty, any Error> {
-      try await node.call("Cluster/" + method, request, headers: headers, seconds: 30)
+      try await member.call("Cluster/" + method, request, headers: headers, seconds: 30)
     }
     if let victim, group.contains(victim), !model.hasPreviousRelease {
       try await sleep(upToMilliseconds: 20)
@@ -153,7 +153,7 @@ extension TortureRound {
     let members = try await retry("the members cannot be listed after \(method)") {
       let index = pick(voters)!
       try await write(at: index)
-      return try await listMembers(at: index)
+      return try await client(index).members()
     }
     note("\(isApplied(members) ? "applied" : "not applied") after: \(error)")
     return isApplied(members)

@@ -1,4 +1,5 @@
 import ClientHistory
+import EtcdProtocol
 import Foundation
 import ProcessHarness
 
@@ -134,6 +135,25 @@ final class TortureRound {
     _ = try heal()
     for index in model.members { try revive(index) }
     try await checkLiveness(of: model.members)
+  }
+
+  func client(_ index: Int) -> MemberClient {
+    MemberClient(node: cluster.nodes[index], history: workload.history)
+  }
+
+  /// The running member that claims to lead in the highest term.
+  func leader() async -> Int? {
+    let requests = model.running.map { index in
+      (index, Task { [node = cluster.nodes[index]] in await node.status(seconds: 2) })
+    }
+    var found: (index: Int, term: UInt64)?
+    for (index, request) in requests {
+      guard let status = await request.value, status.leader == status.header.memberID,
+        status.raftTerm > found?.term ?? 0
+      else { continue }
+      found = (index, status.raftTerm)
+    }
+    return found?.index
   }
 
   // MARK: Draws
