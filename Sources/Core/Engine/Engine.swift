@@ -26,21 +26,18 @@ public enum EngineError: Error, Hashable, Sendable {
 /// Changes that an engine makes together or not at all, in order.
 ///
 /// Keys and values lie one behind the other in one buffer: a change costs a copy of its bytes and no allocation of
-/// its own.
+/// its own. There is no range deletion, because reads of RocksDB ignore them (`RocksSettings.makeReadOptions`).
 public struct EngineBatch: Sendable {
   /// One change.
   public enum Change: Sendable {
     case put(Table, key: Bytes, value: Bytes)
     case delete(Table, key: Bytes)
-    /// Deletes every key from `from` up to, and without, `to`.
-    case deleteRange(Table, from: Bytes, to: Bytes)
   }
 
-  /// What is done with the two parts of an entry: a key and a value, a key and nothing, or two keys.
+  /// What is done with the two parts of an entry: a key and a value, or a key and nothing.
   enum Kind: UInt8 {
     case put
     case delete
-    case deleteRange
   }
 
   /// A change whose parts lie in `bytes`: behind the table's byte the key up to `middle`, then the rest.
@@ -72,7 +69,6 @@ public struct EngineBatch: Sendable {
       return switch entry.kind {
       case .put: .put(entry.table, key: first, value: second)
       case .delete: .delete(entry.table, key: first)
-      case .deleteRange: .deleteRange(entry.table, from: first, to: second)
       }
     }
   }
@@ -99,13 +95,6 @@ public struct EngineBatch: Sendable {
   public mutating func delete(_ table: Table, key: Bytes) {
     let (start, middle) = begin(table, key)
     add(.delete, table, start, middle)
-  }
-
-  /// Deletes every key from `from` up to, and without, `to`.
-  public mutating func deleteRange(_ table: Table, from: Bytes, to: Bytes) {
-    let (start, middle) = begin(table, from)
-    bytes.append(contentsOf: to)
-    add(.deleteRange, table, start, middle)
   }
 
   /// Appends another batch's changes.
@@ -177,7 +166,7 @@ public protocol Engine: AnyObject, Sendable {
   func flush() throws(EngineError)
 
   /// Gives space that deletions left back to the file system, within a table's range of keys (nil: its ends).
-  /// It may take long; run it off the request path.
+  /// It may take long, and batches and new snapshots wait for it; run it off the request path.
   func reclaim(_ table: Table, from: Bytes?, to: Bytes?) throws(EngineError)
 
   /// Has the same done soon, on the engine's own threads, for deletions from `from` to `to` that have been flushed. It
@@ -190,6 +179,12 @@ public protocol Engine: AnyObject, Sendable {
 
   /// Bytes of the engine's files, or of its contents where it has none.
   var sizeOnDisk: Int64 { get }
+
+  /// Whether the engine was opened without changing its files, and rejects writes until `enableWrites`.
+  var isReadOnly: Bool { get }
+
+  /// Ends read-only mode, which may rewrite and delete files. No snapshot may exist.
+  func enableWrites() throws(EngineError)
 
   /// Flushes nothing; ends reads that are under way, and snapshots, and releases files and memory. Calls that
   /// follow throw, and a second `close` does nothing.
@@ -221,6 +216,12 @@ extension EngineSnapshot {
 }
 
 extension Engine {
+  /// False, for engines without a read-only mode.
+  public var isReadOnly: Bool { false }
+
+  /// Does nothing, for engines without a read-only mode.
+  public func enableWrites() throws(EngineError) {}
+
   /// Passes each key from `from` up to, and without, `to` (nil: the table's end) in ascending order, until
   /// `body` answers false. Keys and values are copied out.
   public func scan(

@@ -23,6 +23,7 @@ public final class MemoryEngine: Engine {
     var flushing: Int?
     var fault: (@Sendable (Call) -> EngineError?)?
     var isClosed = false
+    var isReadOnly = false
   }
 
   private let state = Mutex(State())
@@ -31,7 +32,7 @@ public final class MemoryEngine: Engine {
   public init() {}
 
   /// Opens again what another engine left, which is closed: what it had flushed. Its fault stays.
-  public init(reopening last: MemoryEngine) {
+  public init(reopening last: MemoryEngine, isReadOnly: Bool = false) {
     let (flushed, fault) = last.state.withLock { state in
       invariant(state.isClosed, "an engine is opened twice")
       return (state.flushed, state.fault)
@@ -40,6 +41,7 @@ public final class MemoryEngine: Engine {
       state.tables = flushed
       state.flushed = flushed
       state.fault = fault
+      state.isReadOnly = isReadOnly
     }
   }
 
@@ -85,6 +87,10 @@ public final class MemoryEngine: Engine {
 
   /// Bytes of the keys and values that are stored.
   public var sizeOnDisk: Int64 { state.withLock { $0.tables.byteCount } }
+
+  public var isReadOnly: Bool { state.withLock { $0.isReadOnly } }
+
+  public func enableWrites() throws(EngineError) { state.withLock { $0.isReadOnly = false } }
 
   public func close() { state.withLock { $0.isClosed = true } }
 
@@ -144,6 +150,7 @@ public final class MemoryEngine: Engine {
   ) throws(EngineError) -> Answer {
     try state.withLock { (state) throws(EngineError) -> Answer in
       if state.isClosed { throw .failed(detail: "the engine is closed") }
+      if state.isReadOnly, call != .read { throw .failed(detail: "the engine is read-only") }
       if let error = state.fault?(call) { throw error }
       return body(&state)
     }
@@ -197,7 +204,6 @@ private struct Tables: Sendable {
       switch change {
       case .put(let table, let key, let value): self[table].put(key, value)
       case .delete(let table, let key): self[table].delete(key)
-      case .deleteRange(let table, let from, let to): self[table].deleteRange(from: from, to: to)
       }
     }
   }

@@ -2,13 +2,23 @@ internal import CRocksDB
 internal import CRocksFlush
 internal import Primitives
 
+/// How a database is opened.
+enum RocksOpenMode {
+  /// For writing; a missing database is created.
+  case create
+  /// An existing database, without any change to its files.
+  case readOnly
+  /// An existing database, for writing.
+  case readWrite
+}
+
 /// An open database and its column families. It lives inside a `RocksHandle`.
 ///
 /// Records have a family of their own, so that flushed files hold nothing but records in the order of revisions:
 /// files that do not overlap are moved to the first level as they are, and no record is written twice.
 @unsafe
 struct RocksDatabase {
-  /// The family of all tables but the records. It came after the default one: `adoptState` fills it.
+  /// The family of all tables but the records.
   static let stateFamily = "state"
 
   let pointer: OpaquePointer
@@ -16,15 +26,20 @@ struct RocksDatabase {
   private let records: OpaquePointer
   private let state: OpaquePointer
 
-  /// Opens the database; a missing one is made, and so is a missing family.
-  init(_ directory: String, _ settings: RocksSettings) throws(EngineError) {
-    let existed = RocksSettings.isDatabase(directory)
+  init(_ directory: String, _ settings: RocksSettings, _ mode: RocksOpenMode) throws(EngineError) {
+    let existed = mode != .create || RocksSettings.isDatabase(directory)
+    unsafe rocksdb_options_set_create_if_missing(settings.options, existed ? 0 : 1)
+    unsafe rocksdb_options_set_create_missing_column_families(settings.options, existed ? 0 : 1)
     var message: UnsafeMutablePointer<CChar>?
     var families: [OpaquePointer?] = unsafe [nil, nil]
     let options: [OpaquePointer?] = unsafe [settings.options, settings.stateOptions]
     let opened = unsafe "default".withCString { (first) -> OpaquePointer? in
       unsafe Self.stateFamily.withCString { second in
         let names: [UnsafePointer<CChar>?] = unsafe [first, second]
+        if mode == .readOnly {
+          return unsafe rocksdb_open_for_read_only_column_families(
+            settings.options, directory, 2, names, options, &families, 0, &message)
+        }
         return unsafe rocksdb_open_column_families(
           settings.options, directory, 2, names, options, &families, &message)
       }
@@ -68,11 +83,13 @@ struct RocksDatabase {
 
   /// The sum of a number that RocksDB keeps for each family, by its name.
   func sum(_ property: String) -> Int64 {
-    var numbers: (UInt64, UInt64) = (0, 0)
-    guard unsafe rocksdb_property_int_cf(pointer, records, property, &numbers.0) == 0,
-      unsafe rocksdb_property_int_cf(pointer, state, property, &numbers.1) == 0
-    else { return 0 }
-    return Int64(clamping: numbers.0) + Int64(clamping: numbers.1)
+    var sum: Int64 = 0
+    for table in [Table.records, .meta] {
+      // Some numbers, such as the files of a level, exist only as text.
+      let text = unsafe rocksdb_property_value_cf(pointer, family(table), property)
+      sum += Int64(unsafe takeMessage(text)) ?? 0
+    }
+    return sum
   }
 
   /// The files whose first key belongs to a table, in the order of those keys.
@@ -89,28 +106,5 @@ struct RocksDatabase {
       parts.append(ReclaimUnit(first: Bytes(key.dropFirst()), byteCount: Int64(clamping: size)))
     }
     return parts.sorted { isOrdered($0.first, before: $1.first) }
-  }
-
-  /// Moves what earlier builds wrote behind the records of the default family to where it lies now, in one step.
-  /// Cost: one seek if there is nothing.
-  func adoptState(_ settings: RocksSettings, _ directory: String) throws(EngineError) {
-    let batch = unsafe rocksdb_writebatch_create()
-    defer { unsafe rocksdb_writebatch_destroy(batch) }
-    let reader = unsafe RocksReader(self, settings.read, directory)
-    for table in Table.allCases where table != .records {
-      try unsafe reader.visit(in: records, from: [table.rawValue]) { key, value in
-        guard let start = key.baseAddress, unsafe key[0] == table.rawValue else { return false }
-        let name = unsafe start.assumingMemoryBound(to: CChar.self)
-        let bytes = unsafe value.baseAddress?.assumingMemoryBound(to: CChar.self)
-        unsafe rocksdb_writebatch_put_cf(batch, state, name, key.count, bytes, value.count)
-        unsafe rocksdb_writebatch_delete_cf(batch, records, name, key.count)
-        return true
-      }
-    }
-    guard unsafe rocksdb_writebatch_count(batch) > 0 else { return }
-    var message: UnsafeMutablePointer<CChar>?
-    unsafe rocksdb_write(pointer, settings.write, batch, &message)
-    if unsafe message != nil { throw RocksError.during(unsafe takeMessage(message), directory) }
-    try unsafe flush(directory)
   }
 }

@@ -61,7 +61,6 @@ public final class RocksEngine: Engine {
   private struct Writer {
     /// The batch in RocksDB's form; its memory is used again, unless that is much.
     var batch = Self.makeBatch()
-    var statistics = Statistics()
 
     private static func makeBatch() -> UInt {
       UInt(bitPattern: unsafe rocksdb_writebatch_create())
@@ -82,23 +81,45 @@ public final class RocksEngine: Engine {
 
   private let directory: String
   private let handle: RocksHandle
-  private let writer: Mutex<Writer>
-
-  /// Opens the database in `directory`, which is made if it is missing; its parent must exist.
+  /// Held by every write, and by every call that can flush.
   ///
-  /// Throws `.locked` if another process, or another engine of this one, has it open; `.corrupt`, naming the
+  /// Before release 8.1, RocksDB selects the non-empty column families for an atomic flush before it stops writers (its
+  /// pull request 11148). A batch that arrives in between becomes durable in the selected families only.
+  private let writer = Mutex(Writer())
+  private let counters = Mutex(Statistics())
+
+  /// Opens the database in `directory`, and creates it if it is missing; its parent must exist.
+  ///
+  /// For new directories only: RocksDB takes a database without its file `CURRENT` for a missing one, and deletes its
+  /// tables. Throws `.locked` if another process, or another engine of this one, has it open; `.corrupt`, naming the
   /// file, if it is damaged; `.noSpace` if less than a mebibyte is free. Cost: milliseconds, and one read of each file's index.
   public init(directory: String, options: Options = Options()) throws(EngineError) {
     try Self.makeDirectory(directory)
     try Self.checkSpace(directory)
     self.directory = directory
-    handle = try RocksHandle(directory: directory, options: options)
-    writer = Mutex(Writer())
+    handle = try RocksHandle(directory: directory, options: options, mode: .create)
+  }
+
+  /// Opens a database that must exist, and changes no file until `enableWrites`, which opens it a second time.
+  ///
+  /// Opening it for writing would replace the manifest, and delete every table that a damaged manifest does not name.
+  /// Throws `.corrupt` if it is missing or damaged.
+  public init(readOnly directory: String, options: Options = Options()) throws(EngineError) {
+    self.directory = directory
+    handle = try RocksHandle(directory: directory, options: options, mode: .readOnly)
   }
 
   deinit {
     handle.close()
     writer.withLock { unsafe rocksdb_writebatch_destroy(OpaquePointer(bitPattern: $0.batch)) }
+  }
+
+  public var isReadOnly: Bool { handle.isReadOnly }
+
+  public func enableWrites() throws(EngineError) {
+    guard isReadOnly else { return }
+    try Self.checkSpace(directory)
+    try handle.reopenForWriting(directory)
   }
 
   public func apply(_ batch: EngineBatch) throws(EngineError) {
@@ -114,8 +135,8 @@ public final class RocksEngine: Engine {
           throw RocksError.during(unsafe takeMessage(message), directory)
         }
       }
-      writer.statistics.batches += 1
     }
+    counters.withLock { $0.batches += 1 }
   }
 
   public func value(_ table: Table, _ key: Bytes) throws(EngineError) -> Bytes? {
@@ -138,13 +159,13 @@ public final class RocksEngine: Engine {
 
   public func flush() throws(EngineError) {
     let start = Self.monotonicSeconds()
-    try unsafe handle.use { (database, _) throws(EngineError) in
+    try unsafe withoutWriters { (database, _) throws(EngineError) in
       try unsafe database.flush(directory)
     }
     let seconds = Self.monotonicSeconds() - start
-    writer.withLock {
-      $0.statistics.flushes += 1
-      $0.statistics.flushSeconds += seconds
+    counters.withLock {
+      $0.flushes += 1
+      $0.flushSeconds += seconds
     }
   }
 
@@ -152,7 +173,8 @@ public final class RocksEngine: Engine {
     let first = [table.rawValue] + (from ?? [])
     let limit = to.map { [table.rawValue] + $0 } ?? [table.rawValue + 1]
     guard isOrdered(first, before: limit) else { return }
-    try unsafe handle.use { (database, settings) throws(EngineError) in
+    // The compaction starts with a flush if the range overlaps a memtable, and does not report when that is over.
+    try unsafe withoutWriters { (database, settings) throws(EngineError) in
       let before = unsafe database.number("rocksdb.background-errors")
       unsafe withCharacters(first) { start, startLength in
         unsafe withCharacters(limit) { end, endLength in
@@ -195,7 +217,7 @@ public final class RocksEngine: Engine {
 
   /// What the engine has done and has under way. Cost: a few microseconds.
   public var statistics: Statistics {
-    var statistics = writer.withLock { $0.statistics }
+    var statistics = counters.withLock { $0 }
     try? unsafe handle.use { (database, _) throws(EngineError) in
       statistics.memtableBytes = unsafe database.sum("rocksdb.cur-size-all-mem-tables")
       statistics.level0Files = Int(unsafe database.sum("rocksdb.num-files-at-level0"))
@@ -207,6 +229,13 @@ public final class RocksEngine: Engine {
   }
 
   public func close() { handle.close() }
+
+  /// Runs a call that can flush.
+  private func withoutWriters(
+    _ body: (RocksDatabase, RocksSettings) throws(EngineError) -> Void
+  ) throws(EngineError) {
+    try writer.withLock { (_) throws(EngineError) in try unsafe handle.use(body) }
+  }
 
   /// Copies the changes from the batch's buffer, where keys already bear their table's byte.
   private static func add(
@@ -225,18 +254,6 @@ public final class RocksEngine: Engine {
           unsafe rocksdb_writebatch_put_cf(
             target, family, key, keyLength, rest, restLength)
         case .delete: unsafe rocksdb_writebatch_delete_cf(target, family, key, keyLength)
-        case .deleteRange:
-          let end =
-            unsafe [entry.table.rawValue]
-            + Bytes(UnsafeRawBufferPointer(start: rest, count: restLength))
-          guard
-            unsafe isOrdered(
-              Bytes(UnsafeRawBufferPointer(start: key, count: keyLength)), before: end)
-          else { continue }
-          unsafe withCharacters(end) { end, endLength in
-            unsafe rocksdb_writebatch_delete_range_cf(
-              target, family, key, keyLength, end, endLength)
-          }
         }
       }
     }

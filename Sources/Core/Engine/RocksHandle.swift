@@ -16,17 +16,14 @@ final class RocksHandle: @unchecked Sendable {
   private let settings: RocksSettings
   private let pins = Mutex<[ObjectIdentifier: PinnedState]>([:])
   private let closing = Atomic(false)
+  private let readOnly: Atomic<Bool>
 
-  init(directory: String, options: RocksEngine.Options) throws(EngineError) {
+  init(
+    directory: String, options: RocksEngine.Options, mode: RocksOpenMode
+  ) throws(EngineError) {
     settings = try RocksSettings(options)
-    let opened = try unsafe RocksDatabase(directory, settings)
-    do throws(EngineError) {
-      try unsafe opened.adoptState(settings, directory)
-    } catch {
-      unsafe opened.close()
-      throw error
-    }
-    unsafe database = opened
+    unsafe database = try RocksDatabase(directory, settings, mode)
+    readOnly = Atomic(mode == .readOnly)
     unsafe lock = .allocate(capacity: 1)
     let result = unsafe pthread_rwlock_init(lock, nil)
     invariant(result == 0, "a lock could not be made: error \(result)")
@@ -40,6 +37,20 @@ final class RocksHandle: @unchecked Sendable {
 
   /// Whether `close` has begun: long reads end early.
   var isClosing: Bool { closing.load(ordering: .relaxed) }
+
+  var isReadOnly: Bool { readOnly.load(ordering: .relaxed) }
+
+  /// Replaces a read-only database with a writable one. If that fails, the handle is closed.
+  func reopenForWriting(_ directory: String) throws(EngineError) {
+    unsafe pthread_rwlock_wrlock(lock)
+    defer { unsafe pthread_rwlock_unlock(lock) }
+    guard let open = unsafe database else { throw RocksError.closed }
+    invariant(pins.withLock { $0.isEmpty }, "a database with snapshots is reopened")
+    unsafe open.close()
+    unsafe database = nil
+    unsafe database = try RocksDatabase(directory, settings, .readWrite)
+    readOnly.store(false, ordering: .relaxed)
+  }
 
   /// Runs `body` with the open database, or throws if it is closed.
   func use<Answer>(

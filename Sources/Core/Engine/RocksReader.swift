@@ -34,21 +34,15 @@ struct RocksReader {
 
   /// Lends a table's records until `body` answers false; `options` bound the range above.
   func visit(_ table: Table, from first: Bytes, _ body: EngineVisitor) throws(EngineError) {
-    try unsafe visit(in: database.family(table), from: first) { key, value in
-      invariant(key.count > 0, "a stored key has no table")
-      return unsafe body(UnsafeRawBufferPointer(rebasing: key[1...]), value)
-    }
-  }
-
-  /// Lends keys as they lie on disk, with their values, until `body` answers false.
-  func visit(
-    in family: OpaquePointer, from first: Bytes, _ body: EngineVisitor
-  ) throws(EngineError) {
+    let family = unsafe database.family(table)
     guard let iterator = unsafe rocksdb_create_iterator_cf(database.pointer, options, family) else {
       throw .failed(detail: "\(unsafe directory): RocksDB made no iterator")
     }
     defer { unsafe rocksdb_iter_destroy(iterator) }
-    try unsafe Self.walk(iterator, from: first, directory, body)
+    try unsafe Self.walk(iterator, from: first, directory) { key, value in
+      invariant(key.count > 0, "a stored key has no table")
+      return unsafe body(UnsafeRawBufferPointer(rebasing: key[1...]), value)
+    }
   }
 
   /// Lends what an iterator finds from a key on, until `body` answers false.
@@ -85,11 +79,8 @@ extension RocksHandle {
     guard isOrdered(first, before: limit) else { return }
     var wasClosed = false
     try unsafe use { (database, _) throws(EngineError) in
-      guard let options = unsafe rocksdb_readoptions_create() else {
-        throw .failed(detail: "RocksDB gave no options")
-      }
+      let options = unsafe RocksSettings.makeReadOptions()
       defer { unsafe rocksdb_readoptions_destroy(options) }
-      unsafe rocksdb_readoptions_set_verify_checksums(options, 1)
       // What is read in passing would push out what is read again and again.
       unsafe rocksdb_readoptions_set_fill_cache(options, 0)
       // RocksDB keeps the pointer to the limit: it lives in memory of its own until the scan has ended.

@@ -30,8 +30,7 @@ final class RocksSettings: @unchecked Sendable {
       stateOptions, min(chosen.memtableBytes, Self.stateMemtableBytes))
     unsafe write = rocksdb_writeoptions_create()
     unsafe rocksdb_writeoptions_disable_WAL(write, 1)
-    unsafe read = rocksdb_readoptions_create()
-    unsafe rocksdb_readoptions_set_verify_checksums(read, 1)
+    unsafe read = Self.makeReadOptions()
     unsafe compact = rocksdb_compactoptions_create()
     unsafe rocksdb_compactoptions_set_exclusive_manual_compaction(compact, 0)
     // Rewrites the lowest level too, where deletions that a snapshot kept alive may lie, but no file twice.
@@ -45,6 +44,16 @@ final class RocksSettings: @unchecked Sendable {
     unsafe rocksdb_options_destroy(stateOptions)
     unsafe rocksdb_options_destroy(options)
     unsafe rocksdb_cache_destroy(cache)
+  }
+
+  /// The options that every read needs; the caller destroys them.
+  static func makeReadOptions() -> OpaquePointer {
+    let options: OpaquePointer = unsafe rocksdb_readoptions_create()
+    unsafe rocksdb_readoptions_set_verify_checksums(options, 1)
+    // Before release 8.7, an iterator that looks for range deletions drops the error if it cannot read the first block of
+    // a level's next file, and skips the rest of that level. No release of Keelson writes range deletions.
+    unsafe rocksdb_readoptions_set_ignore_range_deletions(options, 1)
+    return unsafe options
   }
 
   private static func databaseOptions(
@@ -63,8 +72,6 @@ final class RocksSettings: @unchecked Sendable {
       unsafe rocksdb_options_destroy(options)
       throw .failed(detail: unsafe takeMessage(message))
     }
-    unsafe rocksdb_options_set_create_if_missing(options, 1)
-    unsafe rocksdb_options_set_create_missing_column_families(options, 1)
     // What a batch changes in several families becomes durable in one step, whoever asks for the flush.
     unsafe rocksdb_options_set_atomic_flush(options, 1)
     unsafe rocksdb_options_set_paranoid_checks(options, 1)

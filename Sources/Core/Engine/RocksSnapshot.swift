@@ -61,10 +61,7 @@ final class PinnedState: @unchecked Sendable {
 
   /// Pins what is there. The families belong together if nobody writes meanwhile.
   init(_ database: RocksDatabase, _ directory: String) throws(EngineError) {
-    guard let options = unsafe rocksdb_readoptions_create() else {
-      throw .failed(detail: "RocksDB gave no options")
-    }
-    unsafe rocksdb_readoptions_set_verify_checksums(options, 1)
+    let options = unsafe RocksSettings.makeReadOptions()
     // What is read in passing would push out what is read again and again.
     unsafe rocksdb_readoptions_set_fill_cache(options, 0)
     // Files that only this state still needs are removed by another thread than the one that releases it.

@@ -85,25 +85,6 @@ struct SortedTable: Sendable {
     }
   }
 
-  /// Deletes every key from `from` up to, and without, `to`.
-  mutating func deleteRange(from: Bytes, to: Bytes) {
-    guard isOrdered(from, before: to) else { return }
-    let (firstChunk, firstSlot) = position(of: from)
-    let (lastChunk, lastSlot) = position(of: to)
-    if firstChunk == chunks.count { return }
-    if firstChunk == lastChunk {
-      remove(firstSlot..<lastSlot, in: firstChunk)
-      return
-    }
-    // From the back, so that the chunks before keep their places.
-    if lastChunk < chunks.count { remove(0..<lastSlot, in: lastChunk) }
-    for chunk in firstChunk + 1..<max(lastChunk, firstChunk + 1) {
-      remove(0..<chunks[chunk].keys.count, in: chunk, keepingEmpty: true)
-    }
-    chunks.removeSubrange(firstChunk + 1..<max(lastChunk, firstChunk + 1))
-    remove(firstSlot..<chunks[firstChunk].keys.count, in: firstChunk)
-  }
-
   /// Where the first key lies that is not before `key`; the chunk is `chunks.count` if there is none.
   private func position(of key: Bytes) -> (chunk: Int, slot: Int) {
     var low = 0
@@ -140,14 +121,5 @@ struct SortedTable: Sendable {
     chunks[chunk].keys.removeSubrange(half...)
     chunks[chunk].values.removeSubrange(half...)
     chunks.insert(tail, at: chunk + 1)
-  }
-
-  private mutating func remove(_ slots: Range<Int>, in chunk: Int, keepingEmpty: Bool = false) {
-    for slot in slots {
-      byteCount -= Int64(chunks[chunk].keys[slot].count + chunks[chunk].values[slot].count)
-    }
-    chunks[chunk].keys.removeSubrange(slots)
-    chunks[chunk].values.removeSubrange(slots)
-    if chunks[chunk].keys.isEmpty, !keepingEmpty { chunks.remove(at: chunk) }
   }
 }

@@ -11,7 +11,7 @@ public import ReplicaCore
 extension DataDirectory {
   private static let clusterName = "cluster"
   private static let anewName = "anew"
-  private static let damagedName = "damaged"
+  static let damagedName = "damaged"
   /// Bytes of the copy: a bound for what is read.
   private static let clusterBytes = 1 << 20
 
@@ -62,14 +62,14 @@ extension DataDirectory {
     let name = try engines.freshName()
     do throws(FileError) {
       try removeObsolete()
-      try layAside(engines.path(last))
+      try layAside(last)
     } catch {
       throw .file(reason: "\(error)")
     }
     try createLog(in: logPath, after: .zero, term: .zero)
     let instance = drawInstance()
     do throws(EngineError) {
-      let engine = try engineStore.open(engines.path(name))
+      let engine = try engineStore.create(engines.path(name))
       defer { engine.close() }
       var batch = EngineBatch()
       ClusterTable.bootstrap(joining: cluster, as: instance, into: &batch)
@@ -88,14 +88,15 @@ extension DataDirectory {
     }
   }
 
-  /// Moves all of the log, and then the engine, to where they wait for the others' snapshot.
+  /// Moves all of the log, and then the engines, to where they wait for the others' snapshot.
   ///
   /// Once an engine lies there, everything has been moved: what is found in the usual places then was made since, by a
   /// beginning that was interrupted or a member that never got the snapshot, and holds nothing.
-  private func layAside(_ engine: String) throws(FileError) {
+  private func layAside(_ current: String) throws(FileError) {
     let aside = damagedPath + "/engine"
     let isDone = try files.exists(aside)
     try files.createDirectory(damagedPath)
+    try files.createDirectory(logPath)
     try files.createDirectory(damagedLogPath)
     for name in try files.list(logPath) where name != Self.damagedName {
       let newPath = "\(damagedLogPath)/\(name)"
@@ -110,13 +111,18 @@ extension DataDirectory {
     try files.synchronizeDirectory(damagedLogPath)
     try files.synchronizeDirectory(logPath)
     if isDone { return }
+    // If `engine.current` is lost, the data is in one of the others.
+    for name in try engines.directoryNames() where name != current {
+      try files.rename(engines.path(name), to: "\(damagedPath)/other-\(name)")
+    }
+    let engine = engines.path(current)
     if try files.exists(engine) {
       try files.rename(engine, to: aside)
-      try files.synchronizeDirectory(memberPath)
-      try files.synchronizeDirectory(damagedPath)
     } else {
       try files.createDirectory(aside)
     }
+    try files.synchronizeDirectory(memberPath)
+    try files.synchronizeDirectory(damagedPath)
   }
 
   /// Removes what was laid aside, once the member has its snapshot from the others.

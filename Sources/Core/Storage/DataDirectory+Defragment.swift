@@ -14,7 +14,7 @@ extension DataDirectory {
     let name = try engines.currentName()
     let engine: any Engine
     do throws(EngineError) {
-      engine = try engineStore.open(engines.path(name))
+      engine = try engineStore.openReadOnly(engines.path(name))
     } catch {
       throw StorageError(error)
     }
@@ -24,7 +24,9 @@ extension DataDirectory {
       // Which versions compaction has dropped, only a store knows.
       var configuration = StoreConfiguration()
       configuration.wholeLoadBytes = -1
-      try Store(engine: engine, configuration: configuration).purgeAll()
+      let store = try Store(engine: engine, configuration: configuration)
+      try store.enableWrites()
+      try store.purgeAll()
     } catch {
       throw StorageError(error)
     }

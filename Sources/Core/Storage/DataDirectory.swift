@@ -16,6 +16,11 @@ public struct DataDirectory: Sendable {
   /// What a separate log's directory holds beside the log until the member is complete.
   private static let incompleteName = "keelson-member-incomplete"
 
+  /// The remedy for a member that cannot repair itself.
+  static let replacementAdvice =
+    "if the other members have a quorum, delete this member's data and start it again; if not, restore it from a "
+    + "snapshot (keelsonctl snapshot restore)"
+
   /// Which member a directory belongs to: what `member/version` says.
   public struct Identity: Hashable, Sendable {
     /// The cluster.
@@ -106,21 +111,23 @@ public struct DataDirectory: Sendable {
     let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\n")
     let format = lines.first.map { $0.split(separator: " ") } ?? []
     guard format.count == 2, format[0] == "keelson-member", let number = Int(format[1]) else {
-      throw .damaged(reason: "\(version) is not a version file; restore this member's directory")
+      throw .damaged(reason: "\(version) is not a version file; \(Self.replacementAdvice)")
     }
     if number > Self.formatVersion { throw .newerFormat(directory: path, version: number) }
     guard lines.count == 3, let cluster = UInt64(lines[1], radix: 16),
       let member = UInt64(lines[2], radix: 16)
     else {
-      throw .damaged(reason: "\(version) does not name a member; restore this member's directory")
+      throw .damaged(reason: "\(version) does not name a member; \(Self.replacementAdvice)")
     }
     return Identity(cluster: ClusterID(rawValue: cluster), member: MemberID(member))
   }
 
-  /// What is said of a `member` that this program did not make.
+  /// The error for a `member` without a version file.
   private var stranger: StorageError {
     let content = (try? files.list(memberPath)) ?? []
-    return content.contains("snap") ? .ofEtcd(directory: path) : .notEmpty(directory: memberPath)
+    if content.contains("snap") { return .ofEtcd(directory: path) }
+    guard content.contains(Self.instanceName) else { return .notEmpty(directory: memberPath) }
+    return .damaged(reason: "\(memberPath)/version is missing; \(Self.replacementAdvice)")
   }
 
   /// Makes a member: `fill` writes what the engine begins with, and answers with the log's
@@ -133,6 +140,7 @@ public struct DataDirectory: Sendable {
       try files.removeTree(newMemberPath)
       try files.createDirectory(newMemberPath)
       if let separateLog { try claim(separateLog) }
+      try markSeparateLog(in: newMemberPath)
     } catch {
       if case .alreadyExists(let attempt) = error { throw .notEmpty(directory: attempt.path) }
       throw .file(reason: "\(error)")
@@ -200,7 +208,7 @@ public struct DataDirectory: Sendable {
     _ fill: (any Engine) throws -> (appliedIndex: LogIndex, term: Term)
   ) throws(StorageError) -> (appliedIndex: LogIndex, term: Term) {
     do throws(EngineError) {
-      let engine = try engineStore.open(newMemberPath + "/engine")
+      let engine = try engineStore.create(newMemberPath + "/engine")
       defer { engine.close() }
       let begin: (appliedIndex: LogIndex, term: Term)
       do {

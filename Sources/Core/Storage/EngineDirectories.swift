@@ -63,13 +63,26 @@ public struct EngineDirectories: Sendable {
     let current = try currentName()
     try forgetArrival()
     do throws(FileError) {
-      for name in try files.list(memberPath) where name != current {
-        let isNumbered = name.hasPrefix("engine.") && Int(name.dropFirst("engine.".count)) != nil
-        if isNumbered || name == "engine" { try files.removeTree(path(name)) }
-      }
+      for name in try directoryNames() where name != current { try files.removeTree(path(name)) }
     } catch {
       throw .file(reason: "\(error)")
     }
+  }
+
+  /// The names of all engine directories, in use or not.
+  func directoryNames() throws(FileError) -> [String] {
+    try files.list(memberPath).filter(Self.isDirectoryName)
+  }
+
+  /// Says why there is no engine if the directory in use does not exist; nil if it does.
+  func describeMissing(_ name: String) throws(StorageError) -> String? {
+    let names: [String]
+    do throws(FileError) { names = try directoryNames() } catch { throw .file(reason: "\(error)") }
+    if names.contains(name) { return nil }
+    guard names.count == 1 else { return "\(path(name)) is missing" }
+    return
+      "\(path(name)) is missing, but there is \(names[0]): if only \(path(Self.current)) was lost, "
+      + "write \(names[0]) into that file"
   }
 
   /// Removes one directory that is not in use any more.
@@ -83,12 +96,13 @@ public struct EngineDirectories: Sendable {
       if case .notFound = error { return nil }
       throw .file(reason: "\(error)")
     }
-    let name = String(decoding: bytes, as: UTF8.self)
-    guard name.hasPrefix("engine"), !name.contains("/") else {
-      throw .damaged(
-        reason: "\(path(file)) names no directory of an engine; restore this member's directory")
-    }
-    return name
+    // A damaged file counts as a missing one. The start then finds no engine that fits the log.
+    let name = String(decoding: bytes.prefix { $0 != UInt8(ascii: "\n") }, as: UTF8.self)
+    return Self.isDirectoryName(name) ? name : nil
+  }
+
+  private static func isDirectoryName(_ name: String) -> Bool {
+    name == "engine" || name.hasPrefix("engine.") && Int(name.dropFirst("engine.".count)) != nil
   }
 
   private func write(_ name: String, to file: String) throws(StorageError) {

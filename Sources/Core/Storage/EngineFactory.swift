@@ -4,6 +4,9 @@ public import Engine
 ///
 /// An engine's directory holds all of it: whoever renames or removes that directory does it to the engine.
 public protocol EngineFactory: AnyObject, Sendable {
-  /// Opens the engine in a directory, which is made, with an empty engine, if it is missing. Its parent must exist.
-  func open(_ path: String) throws(EngineError) -> any Engine
+  /// Creates a directory with an empty, writable engine. Its parent must exist.
+  func create(_ path: String) throws(EngineError) -> any Engine
+
+  /// Opens an existing engine, which changes no file until `Engine.enableWrites`. A missing one is `corrupt`.
+  func openReadOnly(_ path: String) throws(EngineError) -> any Engine
 }

@@ -44,7 +44,7 @@ public final class IncomingRaftSnapshot: Sendable {
     seed = directory.entropy.next()
     name = try engines.freshName()
     do throws(EngineError) {
-      let engine = try directory.engineStore.open(engines.path(name))
+      let engine = try directory.engineStore.create(engines.path(name))
       state = Mutex(State(builder: RaftSnapshotBuilder(engine: engine)))
     } catch {
       throw StorageError(error)

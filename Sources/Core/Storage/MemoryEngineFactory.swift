@@ -17,9 +17,8 @@ public final class MemoryEngineFactory: EngineFactory {
   /// Engines on a file system.
   public init(on files: any FileSystem) { self.files = files }
 
-  public func open(_ path: String) throws(EngineError) -> any Engine {
+  public func create(_ path: String) throws(EngineError) -> any Engine {
     do throws(FileError) {
-      if let number = try number(path) { return try reopen(number, path) }
       try files.createDirectory(path)
       let engine = MemoryEngine()
       let number = engines.withLock { engines in
@@ -29,11 +28,24 @@ public final class MemoryEngineFactory: EngineFactory {
       try files.replace(path, Self.fileName, with: Bytes("\(number)".utf8))
       return engine
     } catch {
-      switch error {
-      case .noSpace: throw .noSpace(detail: "\(error)")
-      case .locked: throw .locked(detail: path)
-      default: throw .failed(detail: "\(error)")
-      }
+      throw Self.engineError(error)
+    }
+  }
+
+  public func openReadOnly(_ path: String) throws(EngineError) -> any Engine {
+    do throws(FileError) {
+      if let number = try number(path) { return try reopen(number, path) }
+    } catch {
+      throw Self.engineError(error)
+    }
+    throw .corrupt(detail: "\(path)/\(Self.fileName) is missing")
+  }
+
+  private static func engineError(_ error: FileError) -> EngineError {
+    switch error {
+    case .noSpace: .noSpace(detail: "\(error)")
+    case .locked(let attempt): .locked(detail: attempt.path)
+    default: .failed(detail: "\(error)")
     }
   }
 
@@ -76,7 +88,7 @@ public final class MemoryEngineFactory: EngineFactory {
   private func reopen(_ number: Int, _ path: String) throws(FileError) -> MemoryEngine {
     let engine = engines.withLock { engines -> MemoryEngine? in
       guard engines[number].isClosed else { return nil }
-      engines[number] = MemoryEngine(reopening: engines[number])
+      engines[number] = MemoryEngine(reopening: engines[number], isReadOnly: true)
       return engines[number]
     }
     guard let engine else { throw .locked(FileAttempt(.lock, path)) }

@@ -27,7 +27,7 @@ public protocol PendingLogRead: Sendable {
 
 /// Opens what lies in a data directory, and first finishes what a crash interrupted: beginning anew, and putting a
 /// snapshot in place that another member sent. Where log or engine is damaged and others hold what is lost, it begins
-/// anew without.
+/// anew without. Otherwise damage is an error, and no file has been changed.
 public struct StorageOpener {
   /// What was found damaged.
   public struct Damage: Hashable, Sendable {
@@ -52,9 +52,35 @@ public struct StorageOpener {
     @escaping @Sendable () throws(LogError) -> ScannedLog
   ) -> any PendingLogRead
 
-  private enum Attempt {
-    case opened(Store, WriteAheadLog)
-    case damaged(Damage, StorageError, ClusterState?)
+  /// Why an attempt to open has failed.
+  private struct Failure: Error {
+    var refusal: StorageError
+    /// Nil if a repair would not help, or might destroy data.
+    var damage: Damage?
+    /// The membership according to the engine, if that is intact.
+    var cluster: ClusterState?
+
+    init(_ refusal: StorageError) { self.refusal = refusal }
+
+    init(_ refusal: StorageError, in path: String) {
+      self.refusal = refusal
+      guard case .damaged(let reason) = refusal else { return }
+      damage = Damage(file: path, offset: nil, reason: reason)
+    }
+
+    init(_ error: LogError, directory: String) {
+      refusal = StorageError(error, directory: directory)
+      guard case .damaged(let file, let offset, let reason) = error else { return }
+      damage = Damage(file: file, offset: offset, reason: reason)
+    }
+  }
+
+  /// A store whose engine is still read-only.
+  private struct LoadedEngine {
+    var name: String
+    var path: String
+    var store: Store
+    var cluster: ClusterState?
   }
 
   private let directory: DataDirectory
@@ -80,86 +106,121 @@ public struct StorageOpener {
   /// Opens everything.
   public func open() throws(StorageError) -> OpenedStorage {
     try directory.synchronizeNames()
+    try directory.checkLogLocation()
     try directory.finishCreation()
     try directory.resumeReinitialization()
-    let (store, log) = try openStored()
+    let (store, log) = try openOrRepair()
     try directory.engines.removeLeftovers()
+    // A full disk must not keep a member from starting.
+    try? directory.markSeparateLog(in: directory.memberPath)
     return OpenedStorage(store: store, log: log, instance: try directory.instance())
   }
 
-  private func openStored() throws(StorageError) -> (Store, WriteAheadLog) {
-    switch try attempt() {
-    case .opened(let store, let log): return (store, log)
-    case .damaged(let damage, let refusal, let cluster): try reinitialize(damage, refusal, cluster)
+  private func openOrRepair() throws(StorageError) -> (Store, WriteAheadLog) {
+    do throws(Failure) { return try attempt() } catch {
+      guard let damage = error.damage else { throw error.refusal }
+      try reinitialize(damage, error.refusal, error.cluster ?? directory.notedCluster())
     }
-    switch try attempt() {
-    case .opened(let store, let log): return (store, log)
-    case .damaged(_, let refusal, _): throw refusal
-    }
+    do throws(Failure) { return try attempt() } catch { throw error.refusal }
   }
 
-  /// Opens engine and log as they are, or finishes the exchange of the engine.
-  private func attempt() throws(StorageError) -> Attempt {
-    let path = directory.engines.path(try directory.engines.currentName())
-    // Beside the engine: a log waits for the disk, an engine for the processors.
-    let missing = try missingLog()
-    let beside = missing == nil ? beginReadingLog() : nil
-    let store: Store
-    do throws(StorageError) { store = try openStore(path) } catch {
-      beside?.drop()
-      guard case .damaged(let reason) = error else { throw error }
-      return .damaged(
-        Damage(file: path, offset: nil, reason: reason), error, directory.notedCluster())
-    }
-    guard let beside else { throw missing ?? .damaged(reason: "there is no log") }
-    let opened: WriteAheadLog
-    do throws(LogError) {
-      let (log, recovery) = try WriteAheadLog.open(
-        beside.take(), durableMark: store.appliedIndex)
-      if let tail = recovery.tornTail { notify(.tornTail(tail)) }
-      opened = log
-    } catch {
-      let refusal = StorageError(error, directory: directory.path)
-      guard case .damaged(let file, let offset, let reason) = error else { throw refusal }
-      let cluster = cluster(of: store)
-      store.engine.close()
-      return .damaged(Damage(file: file, offset: offset, reason: reason), refusal, cluster)
-    }
-    guard opened.firstIndex > store.appliedIndex.next,
-      let arrived = try directory.engines.arrivedName()
-    else { return .opened(store, opened) }
-    return try goOn(with: arrived, insteadOf: store, opened)
-  }
-
-  /// Finishes putting a snapshot in place, which was cut short behind the point of no return: the log begins behind the one
-  /// that arrived.
-  private func goOn(
-    with arrived: String, insteadOf last: Store, _ log: WriteAheadLog
-  ) throws(StorageError) -> Attempt {
-    let path = directory.engines.path(arrived)
-    let cluster = cluster(of: last)
-    last.engine.close()
+  /// Reads and checks engine and log, and only then changes either. Finishes an interrupted exchange of the engine.
+  private func attempt() throws(Failure) -> (Store, WriteAheadLog) {
+    let current: String
+    let arrived: String?
+    var pendingLog: (any PendingLogRead)?
     do throws(StorageError) {
-      let store = try openStore(path)
-      let applied = store.appliedIndex
-      if log.firstIndex <= applied.next, applied <= log.lastIndex {
-        try directory.engines.makeCurrent(arrived)
-        return .opened(store, log)
+      (current, arrived) = (
+        try directory.engines.currentName(), try directory.engines.arrivedName()
+      )
+      // Beside the engine: a log waits for the disk, an engine for the processors.
+      if try directory.logNames().contains(where: ScannedLog.isLogFile) {
+        pendingLog = beginReadingLog()
       }
-      store.engine.close()
-      throw .damaged(
-        reason: "the engine in \(path) has applied entry \(applied), and the log has entries "
-          + "\(log.firstIndex) to \(log.lastIndex): they do not belong together")
     } catch {
-      guard case .damaged(let reason) = error else { throw error }
-      return .damaged(Damage(file: path, offset: nil, reason: reason), error, cluster)
+      throw Failure(error)
+    }
+    defer { pendingLog?.drop() }
+
+    var engine = try loadEngine(current)
+    do throws(Failure) {
+      let (log, firstIndex) = try takeLog(pendingLog.take())
+      // The log starts after the snapshot that has arrived, so its installation had passed the point of no return.
+      if firstIndex > engine.store.appliedIndex.next, let arrived {
+        engine.store.engine.close()
+        engine = try loadEngine(arrived)
+      }
+      // An engine that has lost its newest data may name members of long ago.
+      if firstIndex > engine.store.appliedIndex.next { engine.cluster = nil }
+      try check(log, startingAt: firstIndex, fits: engine)
+      return (engine.store, try enableWrites(engine, log, isCurrent: engine.name == current))
+    } catch {
+      engine.store.engine.close()
+      var failure = error
+      failure.cluster = engine.cluster
+      throw failure
     }
   }
 
-  /// Who belongs to the cluster. A store that is without the others' snapshot knows them from the copy only.
-  private func cluster(of store: Store) -> ClusterState? {
-    let loaded = try? ClusterTable.load(store.engine).state
-    return loaded?.members.isEmpty == false ? loaded : directory.notedCluster()
+  private func takeLog(
+    _ pending: (any PendingLogRead)?
+  ) throws(Failure) -> (log: ScannedLog, firstIndex: LogIndex) {
+    do throws(LogError) {
+      if let log = try pending?.take(), let first = log.firstIndex { return (log, first) }
+    } catch {
+      throw Failure(error, directory: directory.path)
+    }
+    // An empty directory must not pass for a log without entries.
+    throw Failure(
+      .damaged(
+        reason:
+          "there is no log in \(directory.logPath); give the --wal-dir with which this member "
+          + "was made, or restore it from a snapshot"), in: directory.logPath)
+  }
+
+  /// Checks that an intact log continues where the engine ends.
+  private func check(
+    _ log: ScannedLog, startingAt firstIndex: LogIndex, fits engine: LoadedEngine
+  ) throws(Failure) {
+    let applied = engine.store.appliedIndex
+    let mismatch =
+      "the engine in \(engine.path) has applied entry \(applied), which does not fit the log in "
+      + directory.logPath
+    let failure: Failure
+    do throws(LogError) {
+      try log.checkReaches(applied)
+      if firstIndex <= applied.next { return }
+      failure = Failure(
+        .damaged(
+          reason: "\(mismatch): that starts at \(firstIndex); restore this member from a snapshot"),
+        in: engine.path)
+    } catch {
+      failure = Failure(error, directory: directory.path)
+    }
+    if directory.separateLog == nil { throw failure }
+    // It may be the log of another member, which a repair would delete.
+    throw Failure(.damaged(reason: "\(mismatch); \(DataDirectory.separateLogAdvice)"))
+  }
+
+  private func enableWrites(
+    _ engine: LoadedEngine, _ scanned: ScannedLog, isCurrent: Bool
+  ) throws(Failure) -> WriteAheadLog {
+    let log: WriteAheadLog
+    do throws(LogError) {
+      let opened = try WriteAheadLog.open(scanned, durableMark: engine.store.appliedIndex)
+      if let tail = opened.recovery.tornTail { notify(.tornTail(tail)) }
+      log = opened.log
+    } catch {
+      throw Failure(error, directory: directory.path)
+    }
+    do throws(StoreError) { try engine.store.enableWrites() } catch {
+      throw Failure(StorageError(error), in: engine.path)
+    }
+    if isCurrent { return log }
+    do throws(StorageError) { try directory.engines.makeCurrent(engine.name) } catch {
+      throw Failure(error)
+    }
+    return log
   }
 
   /// Begins anew if others hold what is lost; throws what to do if not.
@@ -178,25 +239,55 @@ public struct StorageOpener {
     try directory.reinitialize(cluster)
   }
 
-  /// Opens a store. What the disk does not return is asked for once more: an error that does not come again has lost
+  /// Loads an engine. What the disk does not return is read once more: an error that does not come again has lost
   /// nothing, and one that does is damage.
-  private func openStore(_ path: String) throws(StorageError) -> Store {
-    do throws(EngineError) { return try load(path) } catch {
-      if !error.isLostContent { throw StorageError(error) }
+  private func loadEngine(_ name: String) throws(Failure) -> LoadedEngine {
+    let path = directory.engines.path(name)
+    let missing: String?
+    do throws(StorageError) { missing = try directory.engines.describeMissing(name) } catch {
+      throw Failure(error)
     }
-    do throws(EngineError) { return try load(path) } catch {
-      guard error.isLostContent, case .failed(let detail) = error else { throw StorageError(error) }
-      throw StorageError(EngineError.corrupt(detail: detail))
+    if let missing { throw Failure(StorageError(EngineError.corrupt(detail: missing)), in: path) }
+    do throws(EngineError) { return try load(name, at: path) } catch {
+      if !error.isLostContent { throw Failure(StorageError(error), in: path) }
+    }
+    do throws(EngineError) { return try load(name, at: path) } catch {
+      guard error.isLostContent, case .failed(let detail) = error else {
+        throw Failure(StorageError(error), in: path)
+      }
+      throw Failure(StorageError(EngineError.corrupt(detail: detail)), in: path)
     }
   }
 
-  private func load(_ path: String) throws(EngineError) -> Store {
-    let engine = try directory.engineStore.open(path)
-    do throws(StoreError) {
-      return try Store(engine: engine, configuration: storeConfiguration(engine))
+  private func load(_ name: String, at path: String) throws(EngineError) -> LoadedEngine {
+    let engine = try directory.engineStore.openReadOnly(path)
+    do throws(EngineError) {
+      // The store reads only its own part of this table.
+      try engine.scan(.meta, from: [], to: nil) { _, _ in true }
+      let cluster = try Self.cluster(in: engine, at: path)
+      do throws(StoreError) {
+        let store = try Store(engine: engine, configuration: storeConfiguration(engine))
+        return LoadedEngine(name: name, path: path, store: store, cluster: cluster)
+      } catch {
+        throw EngineError(error)
+      }
     } catch {
       engine.close()
-      throw EngineError(error)
+      throw error
+    }
+  }
+
+  /// The membership; nil if the engine waits for a snapshot, or a later release has written it.
+  private static func cluster(
+    in engine: any Engine, at path: String
+  ) throws(EngineError) -> ClusterState? {
+    do throws(ReplicaError) {
+      let cluster = try ClusterTable.load(engine).state
+      return cluster.members.isEmpty ? nil : cluster
+    } catch {
+      // Every engine has it from its first flush on.
+      if error == .noClusterState { throw .corrupt(detail: "\(path) holds no cluster state") }
+      return nil
     }
   }
 
@@ -206,23 +297,6 @@ public struct StorageOpener {
     return readLog { [logFiles] () throws(LogError) in
       try ScannedLog(directory: path, fileSystem: logFiles, configuration: layout)
     }
-  }
-
-  /// What to say if there is no log at all.
-  private func missingLog() throws(StorageError) -> StorageError? {
-    // An empty directory would pass for a log without entries, and acknowledged writes for never
-    // made.
-    do throws(FileError) {
-      if try !directory.files.list(directory.logPath).isEmpty { return nil }
-    } catch {
-      switch error {
-      case .notFound, .notDirectory: break
-      default: throw .file(reason: "\(error)")
-      }
-    }
-    return .damaged(
-      reason: "there is no log in \(directory.logPath); give the --wal-dir with which this member "
-        + "was made, or restore it from a snapshot")
   }
 }
 

@@ -1,5 +1,5 @@
 public import Environment
-internal import Primitives
+public import Primitives
 
 /// A log whose files were read and checked, and whose directory is locked, but in which nothing was changed yet: so
 /// that it can be read before it is known how far it must reach.
@@ -23,6 +23,21 @@ public struct ScannedLog: Sendable {
       self.recovery = recovery
     } catch {
       throw LogError(unknown: error, directory: path)
+    }
+  }
+
+  /// Whether a file of this name shows that its directory holds a log, or has held one.
+  public static func isLogFile(_ name: String) -> Bool {
+    Segment.sequence(ofName: name) != nil || name == SyncMarkFile.name
+  }
+
+  /// The first entry kept, or one past the last if there is none; nil if the directory holds no segment.
+  public var firstIndex: LogIndex? { recovery.segments.isEmpty ? nil : recovery.contents.base.next }
+
+  /// Throws `damaged` if the log ends before its own commit, or before an entry that is known to have been durable.
+  public func checkReaches(_ durableMark: LogIndex) throws(LogError) {
+    do { try recovery.checkReaches(durableMark) } catch {
+      throw LogError(unknown: error, directory: directory.path)
     }
   }
 }

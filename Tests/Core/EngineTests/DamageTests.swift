@@ -42,7 +42,7 @@ struct DamageTests {
           .records, key: [UInt8(slice), UInt8(number)],
           value: (0..<60).map { _ in UInt8.random(in: 0...255, using: &generator) })
       }
-      batch.deleteRange(.records, from: [UInt8(slice), 10], to: [UInt8(slice), 20])
+      batch.delete(.records, key: [0, UInt8(slice)])
       try engine.apply(batch)
       try engine.flush()
       states.append(try contents(engine, .records))

@@ -66,8 +66,7 @@ private struct History {
         batch.put(
           table, key: key(),
           value: Bytes(repeating: UInt8.random(in: 0...255, using: &generator), count: length))
-      case 7, 8: batch.delete(table, key: key())
-      default: batch.deleteRange(table, from: key(), to: key())
+      default: batch.delete(table, key: key())
       }
     }
     var next = model

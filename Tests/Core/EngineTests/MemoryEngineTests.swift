@@ -79,7 +79,9 @@ struct MemoryEngineTests {
     try engine.apply(batch)
     #expect(engine.sizeOnDisk == 5_000)
     batch.removeAll()
-    batch.deleteRange(.records, from: [0, 10], to: [3, 0])
+    for number in 10..<768 {
+      batch.delete(.records, key: [UInt8(number >> 8), UInt8(number & 255)])
+    }
     batch.put(.records, key: [3, 0], value: [])
     try engine.apply(batch)
     #expect(engine.sizeOnDisk == Int64(5 * (10 + 232) - 3))

@@ -150,7 +150,7 @@ struct RocksEngineTests {
     try engine.flush()
     let before = engine.sizeOnDisk
     var batch = EngineBatch()
-    batch.deleteRange(.records, from: record(0), to: record(9_000))
+    for number in 0..<9_000 { batch.delete(.records, key: record(number)) }
     try engine.apply(batch)
     try engine.reclaim(.records, from: nil, to: record(9_000))
     #expect(engine.sizeOnDisk < before / 5)

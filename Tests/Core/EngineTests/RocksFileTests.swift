@@ -1,4 +1,3 @@
-import CRocksDB
 import Engine
 import Glibc
 import Primitives
@@ -90,37 +89,32 @@ struct RocksFileTests {
     #expect(try contents(engine, .records).count == 510)
   }
 
-  @Test("a database whose tables lie in one column family opens with all it holds")
-  func oneFamily() throws {
+  @Test("a read-only engine changes no file, and takes writes once they are enabled")
+  func readOnly() throws {
     let directory = TemporaryDirectory()
-    let path = directory.path + "/engine"
-    let options = rocksdb_options_create()
-    defer { rocksdb_options_destroy(options) }
-    rocksdb_options_set_create_if_missing(options, 1)
-    let write = rocksdb_writeoptions_create()
-    defer { rocksdb_writeoptions_destroy(write) }
-    var message: UnsafeMutablePointer<CChar>?
-    let old = try #require(rocksdb_open(options, path, &message))
-    for (table, keys) in [(Table.records, 0..<300), (.leases, 0..<20), (.meta, 5..<9)] {
-      for number in keys {
-        let stored = ([table.rawValue] + key(number)).map { CChar(bitPattern: $0) }
-        rocksdb_put(old, write, stored, stored.count, stored, stored.count, &message)
-        try #require(message == nil)
-      }
+    func files() -> [String: Bytes] {
+      let all = names(in: directory.path).map { ($0, readFile(directory.path + "/" + $0)) }
+      return Dictionary(uniqueKeysWithValues: all)
     }
-    rocksdb_close(old)
+    let empty = #expect(throws: EngineError.self) { try RocksEngine(readOnly: directory.path) }
+    #expect("\(String(describing: empty))".contains("corrupt") && files().isEmpty)
+    var engine = try RocksEngine(directory: directory.path)
+    try put(0..<100, engine)
+    engine.close()
+    // RocksDB deletes a table that the manifest does not name when it opens a database for writing.
+    writeFile(directory.path + "/000999.sst", [1])
+    let before = files()
 
-    for round in 0..<3 {
-      let engine = try RocksEngine(directory: path)
-      defer { engine.close() }
-      for (table, keys) in [(Table.records, 0..<300), (.leases, 0..<20), (.meta, 5..<9)] {
-        let expected = keys.map { [key($0), [table.rawValue] + key($0)] }
-        #expect(try contents(engine, table) == expected, "round \(round), \(table)")
-      }
-      // A change that nothing makes durable: what was moved must be durable already.
-      var batch = EngineBatch()
-      batch.put(.meta, key: key(5), value: [])
-      try engine.apply(batch)
-    }
+    engine = try RocksEngine(readOnly: directory.path)
+    #expect(try contents(engine, .records).count == 100)
+    #expect(throws: EngineError.self) { try put(100..<200, engine) }
+    engine.close()
+    #expect(files() == before)
+
+    engine = try RocksEngine(readOnly: directory.path)
+    try engine.enableWrites()
+    try put(100..<200, engine)
+    #expect(try contents(engine, .records).count == 200)
+    engine.close()
   }
 }

@@ -66,11 +66,6 @@ extension Model {
       switch change {
       case .put(let table, let key, let value): self[table]?[key] = value
       case .delete(let table, let key): self[table]?[key] = nil
-      case .deleteRange(let table, let from, let to):
-        for key in self[table, default: [:]].keys
-        where !isOrdered(key, before: from) && isOrdered(key, before: to) {
-          self[table]?[key] = nil
-        }
       }
     }
   }

@@ -58,7 +58,7 @@ struct DataDirectoryTests {
     #expect(machine.replica?.isRecovering == false)
   }
 
-  @Test("does not take a foreign log for its own")
+  @Test("does not take a foreign log for its own, and is made once that is removed")
   func foreignLog() throws {
     let machine = Machine(separateLog: "/log")
     machine.disk.setContent([1], of: "/log/0000000000000001.wal")
@@ -66,6 +66,8 @@ struct DataDirectoryTests {
       #expect(throws: StorageError.notEmpty(directory: "/log")) { try machine.open() }
     }
     #expect(machine.disk.content(of: "/log/0000000000000001.wal") == [1])
+    try machine.disk.removeTree("/log")
+    try machine.open()
   }
 
   @Test(

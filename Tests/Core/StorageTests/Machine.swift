@@ -19,10 +19,12 @@ final class Machine {
         id: MemberID(UInt64($0)), name: "m\($0)", peerURLs: ["http://m\($0)"], clientURLs: [],
         isLearner: false)
     }, level: .newest)
+  private static let layout = LogConfiguration(segmentBytes: 8_192, salt: 0)
 
   let disk = SimulatedDisk()
   let engines: MemoryEngineFactory
-  let directory: DataDirectory
+  private(set) var directory: DataDirectory
+  var mayAskOthers = true
   let entropy: SeededEntropy
   var replica: Replica?
   private var lock: (any DirectoryLock)?
@@ -33,8 +35,15 @@ final class Machine {
     entropy = SeededEntropy(seed: seed)
     engines = MemoryEngineFactory(on: disk)
     directory = DataDirectory(
-      "/data", separateLog: separateLog, layout: LogConfiguration(segmentBytes: 8_192, salt: 0),
-      files: disk, engines: engines, entropy: entropy)
+      "/data", separateLog: separateLog, layout: Self.layout, files: disk, engines: engines,
+      entropy: entropy)
+  }
+
+  /// Changes `--wal-dir` for the next start.
+  func setSeparateLog(_ path: String?) {
+    directory = DataDirectory(
+      "/data", separateLog: path, layout: Self.layout, files: disk, engines: engines,
+      entropy: entropy)
   }
 
   /// Makes the data directory if there is none, and opens it as a member does.
@@ -42,6 +51,7 @@ final class Machine {
     if lock == nil { lock = try directory.lock() }
     if try directory.identity() == nil { try directory.begin(Self.cluster, as: Self.member) }
     var opening = StorageOpener(directory, member: Self.member)
+    opening.mayAskOthers = mayAskOthers
     opening.notify = { [unowned self] in notices.append($0) }
     let stored = try opening.open()
     var configuration = ReplicaConfiguration(member: Self.member, seed: 1)

@@ -31,7 +31,7 @@ struct StoreLoader: ~Copyable {
   ) throws(StoreError) {
     do throws(EngineError) {
       let meta = try StoreMeta { (key) throws(EngineError) in try engine.value(.meta, key) }
-      if !meta.hasFormat { try mark(engine) }
+      if !meta.hasFormat, !engine.isReadOnly { try engine.writeStoreFormat() }
       state.appliedIndex = meta.appliedIndex
       state.lastCommand = meta.appliedIndex
       state.fedIndex = meta.appliedIndex
@@ -55,15 +55,6 @@ struct StoreLoader: ~Copyable {
 
   /// The rebuilt state.
   consuming func finish() -> StoreState { state }
-
-  /// Gives an empty engine its format.
-  private func mark(_ engine: any Engine) throws(EngineError) {
-    var batch = EngineBatch()
-    batch.put(
-      .meta, key: StoreLayout.formatKey,
-      value: StoreLayout.bigEndian(Int64(StoreLayout.formatVersion)))
-    try engine.apply(batch)
-  }
 
   private mutating func loadLeases(_ engine: any Engine) throws(EngineError) {
     var failure: EngineError?
@@ -115,6 +106,17 @@ struct StoreLoader: ~Copyable {
     merge(parts.map(\.tombstones), by: \.revision) { state.tombstones.append($0) }
     state.index.bulkLoad(parts: parts.map(\.sorted))
     for part in parts { for record in part.leased { state.attach(record, isNew: true) } }
+  }
+}
+
+extension Engine {
+  /// Gives an empty engine its format.
+  func writeStoreFormat() throws(EngineError) {
+    var batch = EngineBatch()
+    batch.put(
+      .meta, key: StoreLayout.formatKey,
+      value: StoreLayout.bigEndian(Int64(StoreLayout.formatVersion)))
+    try apply(batch)
   }
 }
 

@@ -4,6 +4,16 @@ internal import Synchronization
 
 /// Bringing the engine up to what memory holds.
 extension Store {
+  /// Makes a read-only engine writable, once the caller has accepted what was loaded from it.
+  public func enableWrites() throws(StoreError) {
+    do throws(EngineError) {
+      try engine.enableWrites()
+      if try engine.value(.meta, StoreLayout.formatKey) == nil { try engine.writeStoreFormat() }
+    } catch {
+      throw StoreError(error)
+    }
+  }
+
   /// Applies all finished batches to the engine, merged into large ones.
   ///
   /// What lies behind a deletion that is still being written down stays where it is. Not on the writer's thread. If the
@@ -82,8 +92,6 @@ extension Store {
             mark.put(.meta, key: StoreLayout.appliedKey, value: value)
           case .put(let table, let key, let value): content.put(table, key: key, value: value)
           case .delete(let table, let key): content.delete(table, key: key)
-          case .deleteRange(let table, let from, let to):
-            content.deleteRange(table, from: from, to: to)
           }
         }
         try engine.apply(content)

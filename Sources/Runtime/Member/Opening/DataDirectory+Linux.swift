@@ -32,12 +32,20 @@ private final class RocksEngineFactory: EngineFactory {
 
   init(cacheBytes: Int) { self.cacheBytes = cacheBytes }
 
-  func open(_ path: String) throws(EngineError) -> any Engine {
+  func create(_ path: String) throws(EngineError) -> any Engine {
+    try RocksEngine(directory: path, options: options)
+  }
+
+  func openReadOnly(_ path: String) throws(EngineError) -> any Engine {
+    try RocksEngine(readOnly: path, options: options)
+  }
+
+  private var options: RocksEngine.Options {
     var options = RocksEngine.Options()
     let memory = ResourceLimits.present.budgetBytes
     options.blockCacheBytes = min(cacheBytes, memory / 16)
     options.memtableBytes = min(options.memtableBytes, max(4 << 20, memory / 64))
-    return try RocksEngine(directory: path, options: options)
+    return options
   }
 }
 
