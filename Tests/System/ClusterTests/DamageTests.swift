@@ -9,7 +9,7 @@ import Testing
 @Suite("a member that finds its data damaged", .serialized)
 struct DamageTests {
   enum Place: CaseIterable, CustomTestStringConvertible {
-    case log, engine, unreadableEngine
+    case log, engine, unreadableEngine, missingLog, missingEngine
 
     var testDescription: String { "\(self)" }
   }
@@ -49,11 +49,15 @@ struct DamageTests {
     }
   }
 
-  /// Flips a bit in the middle of what a member holds, or has the system answer reads with EIO; returns the damaged file or
-  /// directory.
+  /// Flips a bit in the middle of what a member holds, removes it, or has the system answer reads with EIO; returns the
+  /// damaged file or directory.
   private static func damage(_ node: Node, _ place: Place) throws -> String {
     let member = node.dataDirectory + "/member"
-    let folder = member + (place == .log ? "/log" : "/engine")
+    let folder = member + (place == .log || place == .missingLog ? "/log" : "/engine")
+    if place == .missingLog || place == .missingEngine {
+      try FileManager.default.removeItem(atPath: folder)
+      return folder
+    }
     if place == .unreadableEngine {
       let name = folder + "/CURRENT"
       try FileManager.default.removeItem(atPath: name)

@@ -90,12 +90,15 @@ struct LogDamageTests {
     }
   }
 
-  @Test("in its last write, once that is noted as synced: refused, and not cut")
+  @Test(
+    "in its last write, once that is noted as synced: refused, and cut only when sync.mark is removed"
+  )
   func rottenEnd() async throws {
     let server = try ServerProcess(.keelson)
     defer { server.kill() }
     try await server.start()
     let client = try await WireClient(port: server.clientPort)
+    _ = try await client.put("earlier", "v")
     _ = try await client.put("key", String(repeating: "v", count: 300))
     let segment = try Self.newestSegment(server)
     try await waitUntil("the write to be noted as synced") {
@@ -109,6 +112,11 @@ struct LogDamageTests {
     let child = try server.launch()
     #expect(try await child.wait(seconds: 30) != 0)
     #expect(try Refusal.line(of: server).contains(segment.path))
+    try FileManager.default.removeItem(atPath: server.dataDirectory + "/member/log/sync.mark")
+    try await server.start()
+    let again = try await WireClient(port: server.clientPort)
+    #expect(try await again.range(.with { $0.key = Data("earlier".utf8) }).count == 1)
+    #expect(try await again.range(.with { $0.key = Data("key".utf8) }).count == 0)
   }
 
   @Test("in its middle by one bit: refused, with the file and the offset")
