@@ -58,7 +58,7 @@ struct TortureProfile {
     case .remove: membership * (missing < 0 ? 12 : missing == 0 ? 1 : 0)
     case .moveLeader: 3
     // From five voters on, two disks may be lost together.
-    case .wipe: disks * (model.voters.count < 5 ? 2 : 8)
+    case .wipe: disks * (model.voters.count < 5 ? 2 : 10)
     case .damage, .rollBack: 2 * disks
     case .saveImage: disks
     case .maintain: 3 * maintenance

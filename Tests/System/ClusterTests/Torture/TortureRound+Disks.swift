@@ -5,8 +5,8 @@ import ProcessHarness
 extension TortureRound {
   /// Gives a minority new disks at the same time. It favours the oldest members, which include the founders.
   func wipe() async throws -> Bool {
-    let order = chance(60) ? model.members : model.members.shuffled(using: &random)
-    let count = !model.hasPreviousRelease && chance(70) ? 2 : 1
+    let order = chance(80) ? model.members : model.members.shuffled(using: &random)
+    let count = !model.hasPreviousRelease && chance(85) ? 2 : 1
     var victims: [Int] = []
     for index in order where victims.count < count && model.toleratesLoss(of: victims + [index]) {
       victims.append(index)
