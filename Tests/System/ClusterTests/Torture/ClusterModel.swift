@@ -103,7 +103,11 @@ struct ClusterModel {
     guard model.hasMajorityWithData(model.members) else { return false }
     guard model.foundersCouldBootstrap else { return true }
     // If all founders are empty, they do not wait for any other member.
-    return model.foundersWithoutData.count < founderCount
-      && Set(model.foundersWithoutData).isSubset(of: model.quorum ?? [])
+    let founders = model.foundersWithoutData
+    return founders.count < founderCount
+      && model.running.contains { index in
+        model[index].disk == .intact && model[index].hasServed
+          && founders.allSatisfy { areConnected(index, $0) }
+      }
   }
 }

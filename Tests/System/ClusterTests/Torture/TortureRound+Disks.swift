@@ -3,7 +3,8 @@ import ProcessHarness
 
 /// Lost, damaged and rolled-back disks, within the assumptions of docs/replication.md and ADR 15.
 extension TortureRound {
-  /// Gives a minority new disks at the same time. It favours the oldest members, which include the founders.
+  /// Gives a minority new disks at the same time. It favours the oldest members, which include the founders. The same outage may
+  /// take down another member, which keeps its disk.
   func wipe() async throws -> Bool {
     let order = chance(80) ? model.members : model.members.shuffled(using: &random)
     let count = !model.hasPreviousRelease && chance(85) ? 2 : 1
@@ -12,6 +13,11 @@ extension TortureRound {
       victims.append(index)
     }
     if victims.isEmpty { return false }
+    if count > 1, chance(50), let other = order.first(where: { !victims.contains($0) }),
+      model.after({ $0[other].process = .down }).toleratesLoss(of: victims)
+    {
+      try kill(other)
+    }
     for index in victims { try kill(index) }
     for index in victims { try erase(index) }
     try await restartAfterLoss(victims)
@@ -88,8 +94,11 @@ extension TortureRound {
 
   private func restartAfterLoss(_ victims: [Int]) async throws {
     for index in victims { try start(index) }
-    // Another fault could separate the founders from all members that have data.
-    if model.foundersCouldBootstrap { try await checkLiveness(of: model.quorum!) }
+    guard model.foundersCouldBootstrap else { return }
+    // No further fault may separate the founders from the members with data before they have recovered. Without a quorum, they
+    // first get the time after which they would bootstrap.
+    if !Set(victims).isSubset(of: model.quorum ?? []) { try await Task.sleep(for: .seconds(8)) }
+    try await repairAll()
   }
 
   private func image(of index: Int) -> String { "\(folder.path)/\(name(index)).image" }

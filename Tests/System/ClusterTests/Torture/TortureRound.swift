@@ -179,7 +179,14 @@ final class TortureRound {
   func note(_ text: String) {
     let time = Date.now.formatted(.iso8601.time(includingFractionalSeconds: true))
     checkedGroup = nil
-    journal.append("\(time) [\(stepNumber)] \(text)")
+    let line = "\(time) [\(stepNumber)] \(text)"
+    journal.append(line)
+    if TortureSettings.minutes == 0 { Self.show(line) }
+  }
+
+  /// Prints at once. `print` would buffer the line, because the output is a pipe.
+  static func show(_ line: String) {
+    try? FileHandle.standardOutput.write(contentsOf: Data((line + "\n").utf8))
   }
 
   var summary: String {

@@ -36,9 +36,7 @@ struct TortureTests {
     do { try await round.run() } catch { failure = error }
     let seconds = (ContinuousClock.now - start).components.seconds
     let result = failure == nil ? "passed" : "FAILED"
-    // `print` would buffer the line, because the output is a pipe.
-    try FileHandle.standardOutput.write(
-      contentsOf: Data("seed \(seed) \(result) in \(seconds) s: \(round.summary)\n".utf8))
+    TortureRound.show("seed \(seed) \(result) in \(seconds) s: \(round.summary)")
     guard let failure else { return true }
     Issue.record(
       """
@@ -58,7 +56,7 @@ enum TortureSettings {
     ProcessInfo.processInfo.environment["KEELSON_TORTURE_" + name].flatMap { $0.isEmpty ? nil : $0 }
   }
 
-  /// For how long new rounds start. With 0, one round runs.
+  /// For how long new rounds start. With 0, one round runs, and prints its steps.
   static let minutes: Double? = variable("MINUTES").map { text in
     guard let minutes = Double(text) else { fatalError("MINUTES=\(text) is not a number") }
     return minutes
