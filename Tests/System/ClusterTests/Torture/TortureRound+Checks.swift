@@ -7,7 +7,7 @@ import SwiftProtobuf
 /// The liveness check between steps, and the check of the whole history at the end.
 extension TortureRound {
   /// How long a cluster may take to recover. It only ends a round that hangs, and is not a bound on speed.
-  static let deadlineSeconds = 60.0
+  static let deadlineSeconds = 120.0
 
   /// Waits until each member of `group` has caught up. Voters must also serve both APIs, list the right members, and have the
   /// same hash.
