@@ -20,7 +20,7 @@ final class StatusPages: HTTPHandler {
     self.metrics = metrics
     self.recentMetrics = recentMetrics
     linearizableRead = SharedHealthCheck(timeout: member.configuration.requestTimeout) { done in
-      Self.read(from: member) { done($0.map { CallStatus($0).message }) }
+      member.probeRead { done($0.map { CallStatus($0).message }) }
     }
     healthSuccesses = metrics.counter(
       "etcd_server_health_success", help: "Requests to /health that found no problem.")
@@ -102,24 +102,6 @@ final class StatusPages: HTTPHandler {
     }
     linearizableRead.run(for: responder) { failure in
       self.answer(unhealthy: failure.map { "RANGE ERROR:\($0)" }, responder)
-    }
-  }
-
-  /// Makes a linearizable read that waits for the replica thread, and so for a disk that hangs.
-  private static func read(
-    from member: Member, completion: @escaping @Sendable (ProposalError?) -> Void
-  ) {
-    guard member.servesReadsAlone else {
-      return member.linearizableRead {
-        if case .failure(let error) = $0 { completion(error) } else { completion(nil) }
-      }
-    }
-    // The only voter reads keys without that thread, but not leases.
-    member.leaseTimeToLive(.none) {
-      guard case .failure(let error) = $0, error != .store(.leaseNotFound) else {
-        return completion(nil)
-      }
-      completion(error)
     }
   }
 

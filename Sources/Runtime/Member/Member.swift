@@ -271,6 +271,23 @@ public final class Member: Sendable {
     add(.leaseTimeToLive(lease, completion))
   }
 
+  /// Makes a linearizable read that waits for the replica thread, and so for a disk that hangs. It completes with nil on
+  /// success.
+  public func probeRead(completion: @escaping @Sendable (ProposalError?) -> Void) {
+    guard servesReadsAlone else {
+      return linearizableRead {
+        if case .failure(let error) = $0 { completion(error) } else { completion(nil) }
+      }
+    }
+    // The only voter reads keys without that thread, but not leases.
+    leaseTimeToLive(.none) {
+      guard case .failure(let error) = $0, error != .store(.leaseNotFound) else {
+        return completion(nil)
+      }
+      completion(error)
+    }
+  }
+
   /// Lists all leases in the order in which they end.
   public func leases(
     completion: @escaping @Sendable (Result<[LeaseID], ProposalError>) -> Void

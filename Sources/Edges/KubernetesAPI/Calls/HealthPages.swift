@@ -1,5 +1,4 @@
 internal import HTTPTransport
-internal import MVCC
 internal import Member
 internal import Objects
 internal import Primitives
@@ -62,18 +61,7 @@ enum HealthPages {
     SharedHealthCheck(timeout: .seconds(KubernetesLimits.healthCheckSeconds)) { done in
       guard member.isReady, member.hasLeader else { return done("there is no leader") }
       if member.isQuarantined { return done("the member's data may be corrupt") }
-      guard member.servesReadsAlone else {
-        return member.linearizableRead {
-          if case .failure(let error) = $0 { done("\(error)") } else { done(nil) }
-        }
-      }
-      // The only voter reads keys without that thread, but not leases.
-      member.leaseTimeToLive(.none) {
-        guard case .failure(let error) = $0, error != .store(.leaseNotFound) else {
-          return done(nil)
-        }
-        done("\(error)")
-      }
+      member.probeRead { done($0.map { "\($0)" }) }
     }
   }
 }
