@@ -309,7 +309,7 @@ let package = Package(
     tests(
       "Core/WriteAheadLog",
       ["WriteAheadLog", "Environment", "LinuxEnvironment", "Primitives", "Simulation"]),
-    tests("Core/Engine", ["Engine", "Primitives", "CRocksDB"]),
+    tests("Core/Engine", ["Engine", "Primitives"]),
     tests("Core/MVCC", ["MVCC", "Engine", "Primitives"]),
     tests("Services/Certificates", ["Certificates", "Primitives"]),
     tests("Services/SnapshotFile", ["SnapshotFile", "Primitives", "TestPeers"]),

@@ -9,7 +9,7 @@ extension DataDirectory {
 
   /// Reads the ID. A missing or damaged file is written again.
   ///
-  /// Log and engine still hold all that the member has promised, so it keeps the ID that its member list records. The
+  /// Log and engine still hold the member's votes and acknowledged entries, so it keeps the ID in its member list. The
   /// directory of an earlier release has none, and gets a new one.
   public func instance() throws(StorageError) -> MemberInstance {
     if let instance = try readInstance() { return instance }

@@ -94,13 +94,14 @@ final class PeerConnection: @unchecked Sendable {
 
   /// Adopts the member's URLs, and sends this member's introduction ahead of later messages.
   func update(_ urls: [PeerURL]) {
-    let (hasMoved, isPumpNeeded) = shared.withLock { shared in
+    let (mustClose, isPumpNeeded) = shared.withLock { shared in
       shared.urls = urls
       shared.isIntroductionDue = true
       let hasMoved = shared.connectedURL.map { !urls.contains($0) } ?? false
-      return (hasMoved, Self.claimPump(&shared))
+      let isOutdated = shared.welcome.map { dialer.isOutdated($0.protocolNumber) } ?? false
+      return (hasMoved || isOutdated, Self.claimPump(&shared))
     }
-    if hasMoved { loop.execute { self.stream?.cancel() } }
+    if mustClose { loop.execute { self.stream?.cancel() } }
     if isPumpNeeded { loop.execute { self.pump() } }
   }
 

@@ -52,6 +52,7 @@ final class PeerDialer: Sendable {
         guard PeerProtocol.spoken.contains(welcome.protocolNumber) else {
           throw Failure.refused(.incompatible(theirs: "\(welcome.protocolNumber)"))
         }
+        if isOutdated(welcome.protocolNumber) { throw Failure.refused(.outdated) }
         return (connection, welcome)
       case .failure(let refusal): throw Failure.refused(refusal)
       }
@@ -60,6 +61,12 @@ final class PeerDialer: Sendable {
       if let failure = error as? Failure { throw failure }
       throw .unreachable("\(error)")
     }
+  }
+
+  /// Whether a member that speaks this protocol must get no entries. It cannot read those of a cluster with a timeline,
+  /// and would take them even if it holds the last copy of another history.
+  func isOutdated(_ protocolNumber: UInt32) -> Bool {
+    protocolNumber < PeerProtocol.introductions && peerHandler.introduction.timeline != nil
   }
 
   /// Connects without a word.
@@ -104,6 +111,11 @@ enum PeerPath {
 }
 
 extension PeerRefusal {
+  static let outdated = PeerRefusal(
+    .incompatible,
+    "the cluster has reached feature level \(FeatureLevel.timelines), which one of the two members does not know; run"
+      + " the release that the other members run")
+
   static func incompatible(theirs: String) -> PeerRefusal {
     PeerRefusal(
       .incompatible,

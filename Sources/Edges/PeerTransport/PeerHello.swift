@@ -6,7 +6,7 @@ public import ReplicaCore
 /// The protocols that this release speaks.
 enum PeerProtocol {
   /// The oldest and the newest.
-  static let spoken: ClosedRange<UInt32> = 1...3
+  static let spoken: ClosedRange<UInt32> = 1...4
 
   /// The first in which votes, and requests for them, name the last entry known to be committed.
   static let commitsInVotes: UInt32 = 2
@@ -16,6 +16,9 @@ enum PeerProtocol {
   /// The first in which streams say which instance of a member speaks, and members tell each other how a cluster begins
   /// and who leaves it.
   static let instances: UInt32 = 3
+
+  /// The first in which members introduce themselves, and refuse members of another history.
+  static let introductions: UInt32 = 4
 
   /// The newest that both ends speak, if there is one.
   static func common(_ other: ClosedRange<UInt32>) -> UInt32? {

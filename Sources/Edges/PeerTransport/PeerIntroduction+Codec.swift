@@ -38,7 +38,7 @@ extension ByteReader {
 }
 
 extension PeerItem {
-  /// An introduction as the first item of a frame. It is the payload of a ping, which earlier releases simply answer.
+  /// An introduction as the first item of a frame. It is the payload of a ping, which earlier releases echo.
   init(_ introduction: PeerIntroduction) {
     var writer = ByteWriter(capacity: 128)
     writer.append(introduction)

@@ -83,7 +83,12 @@ final class PeerService: Sendable {
       return .incompatible(
         theirs: "\(hello.protocols.lowerBound) to \(hello.protocols.upperBound)")
     }
-    return PeerRefusal(peerHandler.admit(hello.introduction), of: hello.from)
+    if let refusal = PeerRefusal(peerHandler.admit(hello.introduction), of: hello.from) {
+      return refusal
+    }
+    // `PeerDialer` does not connect to such a member, whose own log should say why.
+    let isOutdated = hello.protocols.upperBound < PeerProtocol.introductions
+    return isOutdated && peerHandler.introduction.timeline != nil ? .outdated : nil
   }
 
   /// Why a connection has reached the wrong cluster or member; nil if it has not.

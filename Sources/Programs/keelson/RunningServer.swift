@@ -56,6 +56,7 @@ struct RunningServer: Sendable {
     }
     let authenticator = try Authenticator(settings.authentication)
     let peers = PeerServer(settings.peers, log: configuration.log)
+    configuration.sharesCAWithClients = TLSWarnings.sharesCAWithClients(settings)
     configuration.connect = { peers.connect($0) }
     let member = try Member.start(configuration: configuration)
     discovery.warn(of: member.members)

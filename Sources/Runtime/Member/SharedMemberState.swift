@@ -55,7 +55,7 @@ final class SharedMemberState: Sendable {
   let readers = Mutex<ReaderPool?>(nil)
   /// Which peers are accepted, and where they are reached.
   let peerDirectory: Mutex<PeerDirectory>
-  /// Keeps routes in order on their way to the messenger, which reads the directory meanwhile.
+  /// Serializes route updates. The directory's own lock cannot, because the messenger reads the directory.
   private let routePublication = Mutex<Void>(())
   /// How far the followers' logs are known to be durable, while this member leads.
   let followers = Mutex<[FollowerProgress]>([])
@@ -113,10 +113,11 @@ final class SharedMemberState: Sendable {
     self.cluster = Mutex(cluster)
     // The flag is often left out after the first start, and its default leads other members to themselves.
     let isAdvertised = configuration.peerURLs != MemberConfiguration.defaultPeerURLs
-    peerDirectory = Mutex(
-      PeerDirectory(
-        member: id, instance: instance, advertisedURLs: isAdvertised ? configuration.peerURLs : [],
-        cluster: cluster, timeline: history.timeline, contacts: contacts))
+    var directory = PeerDirectory(
+      member: id, instance: instance, advertisedURLs: isAdvertised ? configuration.peerURLs : [],
+      cluster: cluster, timeline: history.timeline, contacts: contacts)
+    directory.sharesCAWithClients = configuration.sharesCAWithClients
+    peerDirectory = Mutex(directory)
     // A member that joins has no history yet.
     let mayCompare = cluster.members.contains { $0.id != id }
     isQuarantined = Atomic(

@@ -28,7 +28,7 @@ struct BootstrapGateTests {
     #expect(gate.pass([word(second)], at: start).isEmpty)
     #expect(gate.pass([word(second)], at: start + .seconds(4)).isEmpty)
     #expect(gate.pass([word(second)], at: start + .seconds(5)) == [word(second)])
-    #expect(!gate.note(stranger: third))
+    #expect(!gate.noteClusterMismatch(of: third))
   }
 
   @Test("waits for members with data even if all initial members are present")
@@ -51,8 +51,8 @@ struct BootstrapGateTests {
   @Test("waits for a member of another cluster until that belongs to this one")
   func strangers() {
     let gate = BootstrapGate(awaiting: [second, third], delay: .zero)
-    #expect(gate.note(stranger: third))
-    #expect(!gate.note(stranger: third) && !gate.note(stranger: MemberID(4)))
+    #expect(gate.noteClusterMismatch(of: third))
+    #expect(!gate.noteClusterMismatch(of: third) && !gate.noteClusterMismatch(of: MemberID(4)))
     for time in 0..<100 as Range<Int64> {
       #expect(gate.pass([word(second)], at: start + .seconds(time)).isEmpty)
     }

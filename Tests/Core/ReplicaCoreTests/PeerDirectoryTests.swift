@@ -100,6 +100,27 @@ struct PeerDirectoryTests {
     #expect(survivor.conflicts.isEmpty)
   }
 
+  @Test("a removal counts after --force-new-cluster, but not in another history")
+  func removals() {
+    let survivor = Self.directory(of: 3).introduction
+    for (base, verdict) in [(100, .removed), (200, .otherHistory)] as [(UInt64, PeerVerdict)] {
+      let other = Self.directory(
+        of: 1, among: [1], removed: [2, 3], base: base, timeline: Self.otherTimeline)
+      #expect(other.verdict(on: survivor) == verdict)
+    }
+  }
+
+  @Test("a new member keeps to its member list if clients have certificates of the same CA")
+  func sharedCA() {
+    var founder = Self.blank(1)
+    founder.sharesCAWithClients = true
+    let newcomer = Self.directory(of: 4, among: [1, 2, 4]).introduction
+    #expect(founder.admit(newcomer, hasLeader: false) == .unknownMember)
+    #expect(founder.bootstrapVeto(from: newcomer) != nil)
+    let moved = Self.directory(of: 2, advertising: ["new"]).introduction
+    #expect(founder.certificateURLs(of: moved, hasLeader: false) == ["m2"])
+  }
+
   @Test("a member without a history cannot lead one that has data", arguments: [timeline, nil])
   func unverified(survivorTimeline: TimelineID?) {
     var survivor = Self.directory(of: 3, timeline: survivorTimeline)

@@ -288,6 +288,39 @@ struct PeerTransportTests {
     await member.stop()
   }
 
+  @Test("a member with a timeline has no connection with a release that cannot compare histories")
+  func outdated() async throws {
+    let member = TestMember(2)
+    try await member.listen()
+    var old = ServerConfiguration()
+    old.calls.registerUnary(PeerPath.hello) { call, _ in
+      call.finish(PeerWelcome.encode(.success(PeerWelcome(protocolNumber: 3, version: "0.1.0"))))
+    }
+    old.calls.register(PeerPath.messages) { call in
+      call.onMessage = { _ in call.send(PeerFrame.encode([])) }
+    }
+    let server = HTTPServer()
+    let address = try await server.bind(to: .tcp(host: "127.0.0.1", port: 0), configuration: old)
+    var route = TestMember(1).description()
+    route.peerURLs = ["http://\(address)"]
+    member.transport.update([route])
+    try await waitUntil("a connection") { member.transport.peers.first?.isConnected == true }
+    member.peerHandler.state.withLock { $0.introduction.timeline = TimelineID(rawValue: 5) }
+    member.transport.update([route])
+    try await waitUntil("the refusal") {
+      member.peerHandler.state.withLock { $0.refusals.first } == .outdated
+    }
+    let connection = try await ClientConnection.connect(
+      to: try #require(PeerURL(member.description().peerURLs[0])).endpoint)
+    let hello = PeerHello(
+      cluster: ClusterID(7), from: route.id, to: member.id, protocols: 1...3, version: "0.1.0")
+    let response = try await connection.unary(PeerPath.hello, message: hello.encoded())
+    #expect(try PeerWelcome.decode(response) == .failure(.outdated))
+    await connection.close()
+    await member.stop()
+    await server.shutdown(graceSeconds: 0)
+  }
+
   @Test("a state arrives whole, and one at a time")
   func states() async throws {
     try await pair { first, second in

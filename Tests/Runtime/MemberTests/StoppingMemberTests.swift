@@ -93,11 +93,11 @@ struct StoppingMemberTests {
   }
 
   @Test(
-    "as a leader that was removed waits until the one that is left knows of it, but not for ever",
+    "as a leader that was removed waits until the others know of it, but not for ever",
     arguments: [true, false])
   func removedLeader(isHeard: Bool) async throws {
     // It waits for ten election timeouts.
-    let cluster = try TestCluster(["a", "b"])
+    let cluster = try TestCluster(["a", "b", "c"])
     defer { cluster.stopAll() }
     let leader = try await cluster.leader()
     let other = try #require(try await cluster.followers().first)
@@ -121,7 +121,7 @@ struct StoppingMemberTests {
     defer { thread.join() }
     let before = lost.all.count
     try await waitUntil("the leader to repeat its notice") { lost.all.count >= before + 20 }
-    #expect(!hasStopped.hasCome && other.members.count == 2)
+    #expect(!hasStopped.hasCome)
     if isHeard { cluster.network.lose { _ in false } }
     try await eventually("an end") { hasStopped.hasCome ? true : nil }
     let warnings = cluster.notices.all.filter { $0.hasPrefix("\(name): this member was removed") }

@@ -51,7 +51,7 @@ extension RaftNode {
       take(initialMember: sender, isNormal: isNormal)
     case .hasBegun:
       bootstrap.hasBegun = true
-      // A restart must not forget this, and reads it from the term. Every leader's term is at least this high.
+      // The higher term makes this durable: after a restart, it shows that the cluster exists. No leader has a lower one.
       if recoveryStatus == .bootstrapping, currentTerm == log.terms.base.term {
         currentTerm = currentTerm.next
       }

@@ -7,32 +7,34 @@ internal import Synchronization
 ///
 /// To Raft, a majority of initial members without data is enough. But they may have new disks while the cluster runs on
 /// with members that joined later, or another initial member may be starting with restored data. So their `bootstrap`
-/// messages wait here: always for `delay`, for `patience` if an initial member is missing, and for as long as one of them
+/// messages wait here: always for `delay`, for `missingMemberTimeout` if an initial member is missing, and for as long as one of them
 /// belongs to another cluster.
 public final class BootstrapGate: Sendable {
   private struct State {
     /// The last `bootstrap` message of each member.
     var messages: [MemberID: Message] = [:]
     /// Members that were found to belong to another cluster.
-    var strangers: Set<MemberID> = []
+    var mismatched: Set<MemberID> = []
     /// Since when there have been enough members for a bootstrap.
     var majoritySince: MonotonicTime?
   }
 
   private let others: Set<MemberID>
   private let delay: Duration
-  private let patience: Duration
+  private let missingMemberTimeout: Duration
   private let isOpen: Atomic<Bool>
   private let state = Mutex(State())
 
   /// - Parameters:
   ///   - others: the other initial members; none if the cluster has been bootstrapped.
   ///   - delay: longer than the pause after which a running member connects again.
-  ///   - patience: how long a majority waits for the remaining initial members.
-  public init(awaiting others: [MemberID], delay: Duration, patience: Duration = .seconds(5)) {
+  ///   - missingMemberTimeout: how long a majority waits for the remaining initial members.
+  public init(
+    awaiting others: [MemberID], delay: Duration, missingMemberTimeout: Duration = .seconds(5)
+  ) {
     self.others = Set(others)
     self.delay = delay
-    self.patience = patience
+    self.missingMemberTimeout = missingMemberTimeout
     isOpen = Atomic(others.isEmpty)
   }
 
@@ -48,9 +50,9 @@ public final class BootstrapGate: Sendable {
         switch message.content {
         case .bootstrap where others.contains(message.from) && !isOpen.load(ordering: .relaxed):
           state.messages[message.from] = message
-          state.strangers.remove(message.from)
+          state.mismatched.remove(message.from)
           // While there are too few, Raft reports which members are missing.
-          if !isMajority(state.messages.count), state.strangers.isEmpty { passed.append(message) }
+          if !isMajority(state.messages.count), state.mismatched.isEmpty { passed.append(message) }
         case .hasBegun, .append, .heartbeat, .snapshot:
           // The cluster exists already.
           isOpen.store(true, ordering: .releasing)
@@ -62,8 +64,8 @@ public final class BootstrapGate: Sendable {
       let now = now()
       let since = state.majoritySince ?? now
       state.majoritySince = since
-      let wait = state.messages.count == others.count ? delay : max(delay, patience)
-      guard state.strangers.isEmpty, now >= since + wait else { return passed }
+      let wait = state.messages.count == others.count ? delay : max(delay, missingMemberTimeout)
+      guard state.mismatched.isEmpty, now >= since + wait else { return passed }
       isOpen.store(true, ordering: .releasing)
       return passed + state.messages.values.sorted { $0.from < $1.from }
     }
@@ -71,11 +73,11 @@ public final class BootstrapGate: Sendable {
 
   /// Records that a member belongs to another cluster.
   /// - Returns: whether that is new, and prevents this member's bootstrap.
-  public func note(stranger member: MemberID) -> Bool {
+  public func noteClusterMismatch(of member: MemberID) -> Bool {
     if isOpen.load(ordering: .acquiring) || !others.contains(member) { return false }
     return state.withLock { state in
       state.messages[member] = nil
-      return state.strangers.insert(member).inserted
+      return state.mismatched.insert(member).inserted
     }
   }
 }

@@ -12,8 +12,11 @@ public struct PeerDirectory: Sendable {
 
   /// What this member tells the others about itself.
   public private(set) var introduction: PeerIntroduction
-  /// Members in the member list whose data has another history, in the order in which they were found.
+  /// Peers whose data has another history, in the order in which they were found.
   public private(set) var conflicts: [MemberID] = []
+
+  /// Whether clients have certificates of the peers' CA. Then only a proof of membership overrides the member list.
+  public var sharesCAWithClients = false
 
   private let advertisedURLs: [String]
   /// The members that a joining member asks until it has a member list.
@@ -52,7 +55,7 @@ public struct PeerDirectory: Sendable {
       cluster.member(introduction.member)?.peerURLs ?? [], advertisedURLs)
     conflicts = conflicts.filter(isListed)
     introduced = introduced.filter {
-      !verdict(on: $0).isRefusal && (isListed($0.member) || isBlank || provesMembership($0))
+      !verdict(on: $0).isRefusal && (isListed($0.member) || isNew || provesMembership($0))
     }
   }
 
@@ -62,7 +65,7 @@ public struct PeerDirectory: Sendable {
   ///
   /// - Parameter hasLeader: a member with a leader learns of new members from the log, so it accepts no others.
   public mutating func admit(_ peer: PeerIntroduction, hasLeader: Bool) -> PeerVerdict {
-    if verdict(on: peer) == .unknownMember, acceptsClaims(of: peer, hasLeader: hasLeader) {
+    if verdict(on: peer) == .unknownMember, trusts(peer, hasLeader: hasLeader) {
       remember(peer)
     }
     let verdict = verdict(on: peer)
@@ -74,9 +77,11 @@ public struct PeerDirectory: Sendable {
 
   /// Decides on further traffic from a peer. Cost: a search of the member list.
   public func verdict(on peer: PeerIntroduction) -> PeerVerdict {
-    if removed.contains(peer.member) { return .removed }
     let isVerified = sharesHistory(with: peer)
-    if !isVerified, peer.hasHistory { return .otherHistory }
+    let isForeign = !isVerified && peer.hasHistory
+    // A removal counts only in its own history, which `--force-new-cluster` continues under a new timeline.
+    if removed.contains(peer.member), !isForeign || sharesInstance(with: peer) { return .removed }
+    if isForeign { return .otherHistory }
     guard isListed(peer.member) || introduced.contains(where: { $0.member == peer.member }) else {
       return .unknownMember
     }
@@ -85,12 +90,13 @@ public struct PeerDirectory: Sendable {
 
   /// Records that a member has refused this one because their histories differ.
   public mutating func noteConflict(with member: MemberID) {
-    if isListed(member), !conflicts.contains(member) { conflicts.append(member) }
+    if conflicts.contains(member) || conflicts.count >= ReplicaLimits.introducedPeers { return }
+    conflicts.append(member)
   }
 
-  /// The message that stops this member's bootstrap, if an accepted peer shows that the cluster exists already.
+  /// The message that stops this member's bootstrap, if a peer shows that the cluster exists already.
   public func bootstrapVeto(from peer: PeerIntroduction) -> Message? {
-    guard isBlank, peer.hasHistory || !isListed(peer.member) else { return nil }
+    guard isNew, peer.hasHistory || !isListed(peer.member) else { return nil }
     return Message(
       from: peer.member, to: introduction.member, term: .zero, content: .hasBegun,
       instance: peer.instance)
@@ -101,29 +107,31 @@ public struct PeerDirectory: Sendable {
     let known =
       cluster.member(peer.member)?.peerURLs
       ?? introduced.first { $0.member == peer.member }?.peerURLs ?? []
-    return acceptsClaims(of: peer, hasLeader: hasLeader) ? Self.merge(known, peer.peerURLs) : known
+    return trusts(peer, hasLeader: hasLeader) ? Self.merge(known, peer.peerURLs) : known
   }
 
-  /// Whether the member has no data of a cluster that has served clients. At the first feature level that is unknown.
-  private var isBlank: Bool {
+  /// Whether the member's data belongs to no history yet. Clusters at the first feature level record none, so their
+  /// members never count as new.
+  private var isNew: Bool {
     !introduction.hasHistory && (cluster.members.isEmpty || cluster.level >= .instances)
   }
 
   private func isListed(_ member: MemberID) -> Bool { cluster.members.contains { $0.id == member } }
 
-  /// Whether the peer is believed about its own membership and URLs.
-  private func acceptsClaims(of peer: PeerIntroduction, hasLeader: Bool) -> Bool {
+  /// Whether to trust the ID and URLs that the peer advertises, where the member list differs.
+  private func trusts(_ peer: PeerIntroduction, hasLeader: Bool) -> Bool {
     #if DEBUG || PLANTED_BUGS
-      if plantedBug == .blindBootstrap, isBlank, !cluster.members.isEmpty { return false }
-      if plantedBug == .refusedNewcomer, !isBlank { return false }
+      if plantedBug == .blindBootstrap, isNew, !cluster.members.isEmpty { return false }
+      if plantedBug == .refusedNewcomer, !isNew { return false }
     #endif
-    return isBlank || !hasLeader && provesMembership(peer)
+    if isNew, cluster.members.isEmpty || !sharesCAWithClients { return true }
+    return !hasLeader && provesMembership(peer)
   }
 
   private func provesMembership(_ peer: PeerIntroduction) -> Bool {
     if sharesInstance(with: peer) { return true }
     // Just after a bootstrap, a member may have the timeline but no instances yet.
-    return introduction.recordedInstances == [] && peer.timeline != nil
+    return !sharesCAWithClients && introduction.recordedInstances == [] && peer.timeline != nil
       && peer.timeline == introduction.timeline
   }
 

@@ -17,7 +17,7 @@ extension Replica {
       next += 1
     }
     raftEffects.removeAll(keepingCapacity: true)
-    if !hasFailed { announceDeparture(in: &effects) }
+    if !hasFailed { raiseCommitIndexForSelfRemoval(in: &effects) }
     if (node.role, node.leader) != before {
       forgetForwarded(into: &effects)
       effects.append(.statusChanged)
@@ -50,7 +50,7 @@ extension Replica {
   private func carryOut(_ effect: Raft.Effect, into effects: inout [ReplicaEffect]) {
     switch effect {
     case .persist(let persist):
-      if !effects.isEmpty, !mayBeLeavingPair { beforeSync?(&effects) }
+      if !effects.isEmpty, !mayBeRemovingItself { beforeSync?(&effects) }
       if carryOut(persist, into: &effects) { tell(.persisted(persist.number), into: &effects) }
     case .apply(let through):
       // What comes behind entries that wait has to wait as well.

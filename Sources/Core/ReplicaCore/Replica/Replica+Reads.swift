@@ -69,7 +69,7 @@ struct PendingReads {
 extension Replica {
   /// Has Raft confirm that the store, once it is far enough, is not behind any acknowledged write.
   func confirm(_ purpose: PendingReads.Purpose, into effects: inout [ReplicaEffect]) {
-    if departureIndex != nil {
+    if selfRemovalIndex != nil {
       return effects.append(.answer(purpose.request, .failure(.noLeader)))
     }
     stepRaft(.read(reads.add(purpose)), into: &effects)

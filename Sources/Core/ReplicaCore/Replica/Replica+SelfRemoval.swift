@@ -36,18 +36,18 @@ extension Replica {
 ///
 /// The other voter can never be elected unless it knows that the removal is committed, so it learns that first. An entry
 /// of the leader's term is committed once both have it on disk. The leader therefore syncs the removal before it sends
-/// it, with a commit index that covers it. When the leader sees the acknowledgement, it is no longer needed.
+/// it, with a commit index that covers it. Once the other voter has acknowledged it, the leader may stop.
 extension Replica {
   /// Whether this member leads two voters and has an unapplied membership change, which may be its removal.
-  var mayBeLeavingPair: Bool {
+  var mayBeRemovingItself: Bool {
     node.hasUnappliedMembership && node.role == .leader && node.configuration.voters.count == 2
   }
 
   /// The entry with which this leader's removal is committed; nil if it is not leaving a cluster of two voters.
   ///
   /// Meanwhile the other voter may apply more than this leader knows to be committed, so the leader confirms no reads.
-  var departureIndex: LogIndex? {
-    guard mayBeLeavingPair, !has(.hastyDeparture), let index = node.nextMembershipIndex,
+  var selfRemovalIndex: LogIndex? {
+    guard mayBeRemovingItself, !has(.hastyDeparture), let index = node.nextMembershipIndex,
       let entry = try? entriesToApply(from: index, through: index).first,
       let (command, _) = try? Command.decodeAuthored(entry.payload),
       command == .membership(.remove(configuration.member))
@@ -56,8 +56,8 @@ extension Replica {
   }
 
   /// Raises the commit index in the appends that carry the removal to the other voter. The log must be synced.
-  func announceDeparture(in effects: inout [ReplicaEffect]) {
-    guard let index = departureIndex, index <= node.stableIndex else { return }
+  func raiseCommitIndexForSelfRemoval(in effects: inout [ReplicaEffect]) {
+    guard let index = selfRemovalIndex, index <= node.stableIndex else { return }
     for position in effects.indices {
       guard case .send(let messages) = effects[position] else { continue }
       effects[position] = .send(messages.map { committing(index, in: $0) })

@@ -339,7 +339,7 @@ public final class Replica {
     case .messages(let messages, let now):
       advance(to: now)
       for message in messages where !hasFailed && hasRoom(for: message) {
-        if case .readRequest = message.content, departureIndex != nil { continue }
+        if case .readRequest = message.content, selfRemovalIndex != nil { continue }
         stepRaft(.message(message), into: &effects)
       }
       // A member that joins is not kept waiting.

@@ -6,16 +6,21 @@ enum TLSWarnings {
   static func lines(for settings: ServerSettings, _ values: FlagValues) -> [String] {
     var lines = plainText(settings.clientURLs + settings.httpURLs, beside: clientFlags, values)
     lines += plainText(settings.peers.listenURLs, beside: peerFlags, values)
-    if let clients = settings.tls?.authorityFile,
-      let members = settings.peers.serverTLS?.authorityFile,
-      isSame(clients, members)
-    {
+    if sharesCAWithClients(settings) {
       lines.append(
         "clients and members have certificates of one authority: a client's that names a member's host passes for that"
           + " member. Make an authority for members (keelsonctl pki ca --dir members), and their certificates under it"
           + " (keelsonctl pki peer HOST --dir members)")
     }
     return lines
+  }
+
+  /// Whether the ports for clients and for members trust the same CA.
+  static func sharesCAWithClients(_ settings: ServerSettings) -> Bool {
+    guard let clients = settings.tls?.authorityFile,
+      let members = settings.peers.serverTLS?.authorityFile
+    else { return false }
+    return isSame(clients, members)
   }
 
   private static let clientFlags = [

@@ -11,14 +11,15 @@ extension MemberConfiguration {
 
   /// Has a member without data join the cluster that a member of it described, as `PeerMethod.members` asks.
   ///
-  /// - Throws: this one was not added to that cluster, has run in it before, or `initialMembers` are others than
-  ///   the cluster's.
+  /// - Throws: this one was not added to that cluster, has lost data that the others cannot restore, or is new and
+  ///   its `initialMembers` differ from the cluster's.
   public mutating func join(_ answer: Bytes) throws(MemberError) {
     let cluster = try Self.cluster(answer)
-    _ = try cluster.joiner(self)
+    // A member that has lost its disk starts with the list of the day on which it was added.
+    let hasRun = try cluster.joiner(self).hasRun
     let known = Set(cluster.members.map { $0.peerURLs.sorted() })
     let named = Set(initialMembers.map { $0.peerURLs.sorted() })
-    if !named.isEmpty, named != known {
+    if !hasRun, !named.isEmpty, named != known {
       let urls = cluster.members.map { $0.peerURLs.joined(separator: ",") }
       throw .file(
         reason: "error validating peerURLs: --initial-cluster names other members than cluster "

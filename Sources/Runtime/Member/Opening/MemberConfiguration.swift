@@ -52,8 +52,8 @@ public struct MemberConfiguration: Sendable {
   public var logDirectory: String?
   /// What the member is called (`--name`).
   public var name = "default"
-  /// Where other members will reach it (`--initial-advertise-peer-urls`); noted at the first start
-  /// only.
+  /// Where other members will reach it (`--initial-advertise-peer-urls`). It enters the member list at the first
+  /// start only, and is announced to peers at every start.
   public var peerURLs = MemberConfiguration.defaultPeerURLs
   /// Where clients reach it (`--advertise-client-urls`); noted at every start.
   public var clientURLs: [String] = ["http://localhost:2379"]
@@ -107,6 +107,8 @@ public struct MemberConfiguration: Sendable {
   /// Whether a data directory without data becomes a new cluster's; if not, starting on it is an
   /// error (`--initial-cluster-state existing`).
   public var mayBootstrap = true
+  /// Whether clients have certificates of the CA that members trust.
+  public var sharesCAWithClients = false
   /// How long initial members without data wait before a bootstrap. Running members of an existing cluster connect
   /// again within a second, and stop it.
   public var bootstrapDelay = Duration.milliseconds(1_250)

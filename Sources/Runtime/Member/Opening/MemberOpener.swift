@@ -103,11 +103,6 @@ struct MemberOpener {
     switch error {
     case .notAMember: .removed
     case .tooOld(let level, let cluster): .tooOld(level, cluster: cluster)
-    case .missingEntries(let from, let logBegins):
-      .damaged(
-        reason: "the engine in \(directory.memberPath) needs the log from entry \(from) on, and "
-          + "\(directory.logPath) begins at \(logBegins): one of them is an older copy; restore "
-          + "this member from a snapshot")
     default:
       .damaged(
         reason: "the engine in \(directory.memberPath) does not describe this member: \(error)")

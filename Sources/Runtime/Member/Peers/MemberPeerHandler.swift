@@ -41,7 +41,9 @@ final class MemberPeerHandler: PeerHandler {
   func refused(by member: MemberID, _ refusal: PeerRefusal) {
     if refusal.code == .removed { shared.queue.add(.removed(by: member)) }
     if refusal.code == .otherHistory { changeDirectory { $0.noteConflict(with: member) } }
-    guard refusal.code == .clusterMismatch, bootstrapGate.note(stranger: member) else { return }
+    guard refusal.code == .clusterMismatch, bootstrapGate.noteClusterMismatch(of: member) else {
+      return
+    }
     shared.configuration.log(
       MemberNotice(
         .error,
@@ -57,7 +59,7 @@ final class MemberPeerHandler: PeerHandler {
     let (verdict, veto) = changeDirectory {
       ($0.admit(peer, hasLeader: hasLeader), $0.bootstrapVeto(from: peer))
     }
-    if !verdict.isRefusal, let veto { receive([veto]) }
+    if let veto { receive([veto]) }
     return verdict
   }
 

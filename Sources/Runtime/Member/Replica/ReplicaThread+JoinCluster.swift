@@ -71,12 +71,14 @@ extension ReplicaThread {
     }
     let away = (shared.peers?.peers ?? []).filter { !$0.isConnected }.map(\.member)
     let details = away.isEmpty ? [] : [MemberNotice.Detail("not-connected", describe(away))]
-    if replica.awaited == nil { return MemberNotice(.information, prefix + "a leader", details) }
+    if replica.awaited == nil {
+      return MemberNotice(.information, prefix + "a leader", details + [lastEntryDetail])
+    }
     return MemberNotice(
       .warning,
       prefix
         + "a leader among those that have data. That takes a majority with its data: if that is lost for good,"
-        + " start the member with the newest data once with --force-new-cluster, and add the others anew."
+        + " start the member with the newest data once with --force-new-cluster, and add the others as new members."
         + " To bootstrap an empty cluster instead, stop all members and delete their data",
       details)
   }

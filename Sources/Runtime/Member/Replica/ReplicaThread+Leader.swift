@@ -1,5 +1,6 @@
 internal import Environment
 internal import Primitives
+internal import Raft
 internal import ReplicaCore
 internal import Synchronization
 
@@ -24,6 +25,9 @@ extension ReplicaThread {
     votersAway.count * 2 < replica.cluster.members.count { !$0.isLearner }
   }
 
+  /// Tells an operator which survivor has the most complete log.
+  var lastEntryDetail: MemberNotice.Detail { .init("last-entry", "\(replica.logTerms.last)") }
+
   private func notice(of change: LeaderWatch.Change) -> MemberNotice {
     let away = votersAway.map { "\($0.name)=\($0.peerURLs.joined(separator: ","))" }
     let details =
@@ -37,7 +41,7 @@ extension ReplicaThread {
       return MemberNotice(
         .error,
         "too few members are within reach to elect a leader: writes wait until a majority is back",
-        details)
+        details + [lastEntryDetail])
     case .found(let leader, let time):
       return MemberNotice(
         .information, "the cluster has a leader again",
