@@ -47,6 +47,8 @@ public enum PlantedBug: String, CaseIterable, Hashable, Sendable {
   case refusedNewcomer = "refused-newcomer"
   /// A member applies its limit for client requests to messages of other members.
   case clientLimitForPeers = "client-limit-for-peers"
+  /// A direct write is split inside a block, so recovery zeroes acknowledged bytes until it writes the next piece.
+  case unalignedPieces = "unaligned-pieces"
 
   /// Whether this build can have any.
   public static var isPossible: Bool {

@@ -13,6 +13,9 @@ enum Mark: String, CaseIterable {
   case wipedMember = "a machine lost its disk and joined anew"
   case newDisk = "a machine got a new disk under its old name"
   case newDiskAmongFew = "a machine started on a new disk while others were away"
+  case newDisksOfMinority = "several machines got new disks at once"
+  case newcomerStoppedBootstrap =
+    "a member that joined later reached an initial member with a new disk"
   case oldImage = "a disk went back to an older image"
   case noticedOldImage = "a member noticed that it had forgotten what it acknowledged"
   case powerCut = "power was lost everywhere, and one disk with it"
@@ -30,7 +33,10 @@ enum Mark: String, CaseIterable {
   case memberPromoted = "a learner was promoted"
   case memberRemoved = "a member was removed"
   case unheardChange = "nobody heard for a while that a change of the members is committed"
-  case strandedVoter = "nobody could lead, since a removed leader ended unheard"
+  case acceptedNewcomer = "a member without a leader accepted one that is not in its member list"
+  case acceptedNewAddress =
+    "a member without a leader learned another one's address from its greeting"
+  case entryAboveClientLimit = "a member received an entry that it would refuse from a client"
   case removedMember = "a member found itself removed"
   case installedState = "a member took a state from another"
   case interruptedTransfer = "a state's transfer was cut short"
@@ -48,6 +54,7 @@ enum Mark: String, CaseIterable {
   case watchCompacted = "a watch was told that what it missed is compacted"
   case crashWhileCreating = "a crash interrupted the making of a data directory"
   case crashWhileOpening = "a crash interrupted a member's start"
+  case killedWhileStarting = "a member was killed between two writes of its start"
   case crashWhileBeginningAnew = "a crash interrupted a damaged member that began anew"
   case finishedBeginning = "a start finished what a member had to do to begin anew"
   case finishedExchange = "a start finished the exchange of a member's state for another's"
@@ -83,9 +90,9 @@ struct Report {
     for mark in Mark.allCases { marks[mark, default: 0] += other.marks[mark] ?? 0 }
   }
 
-  /// The marks that were never reached, without the one that better were not.
+  /// The marks that were never reached.
   var missingMarks: [Mark] {
-    Mark.allCases.filter { marks[$0] ?? 0 == 0 && $0 != .strandedVoter }
+    Mark.allCases.filter { marks[$0] ?? 0 == 0 }
   }
 
   private static var counts: [WritableKeyPath<Report, Int>] {

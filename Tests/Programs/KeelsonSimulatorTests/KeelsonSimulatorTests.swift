@@ -93,7 +93,7 @@ struct KeelsonSimulatorTests {
     cluster.crash(victim, losingPower: true, downMilliseconds: 1)
     let instance = try victim.directory.instance()
     #expect(victim.setBack())
-    cluster.membership.weakened = (victim.id, cluster.now)
+    cluster.membership.weakened = [(victim.id, cluster.now)]
     cluster.run(until: cluster.now + .seconds(5))
     #expect(cluster.violation == nil && victim.health == .sound && victim.isUp)
     #expect(try victim.directory.instance() != instance)

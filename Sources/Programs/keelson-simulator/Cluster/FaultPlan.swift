@@ -27,9 +27,12 @@ struct FaultPlan {
     case unreadableSector = "unreadable sector of a log"
     case wipe = "machine lost"
     case newDisk = "new disk under the old name"
+    case newDisks = "new disks for a minority"
     case oldImage = "disk goes back to an older image"
     case powerCut = "power lost everywhere, and one disk"
     case replaceMember = "member replaced"
+    case absence = "member down while the members change"
+    case move = "member moved to another address"
     case resize = "another number of members"
   }
 

@@ -46,7 +46,7 @@ extension SimulatedCluster {
     }
     nextRequest += 1
     let id = RequestID(rawValue: nextRequest)
-    let (kind, request) = makeRequest(id)
+    let (kind, request) = makeRequest(id, at: member)
     requests[id] = Request(client: number, kind: kind, sentAt: now)
     queue.plan(.overdue(id), at: now + .seconds(2))
     // It may find a member that is stopped, and wait there.
@@ -72,7 +72,9 @@ extension SimulatedCluster {
 
   private var anyKey: Bytes { Bytes("/registry/pods/default/p\(below(settings.keys))".utf8) }
 
-  private func makeRequest(_ id: RequestID) -> (Request.Kind, ReplicaRequest) {
+  private func makeRequest(_ id: RequestID, at member: SimulatedMember) -> (
+    Request.Kind, ReplicaRequest
+  ) {
     let key = anyKey
     switch below(24) {
     case 0..<6: return (.read(key: key), .read(id))
@@ -97,7 +99,10 @@ extension SimulatedCluster {
       let lease = leases.known[below(leases.known.count)]
       leases.revoking(lease)
       return (.other, propose(.store(.revokeLease(lease)), id))
-    default: return write(key, id)
+    default:
+      // Now and then a value is larger than the other members would accept from a client.
+      let isLarge = member.requestBytes > 1_000 && below(40) == 0
+      return write(key, id, padding: isLarge ? member.requestBytes - 500 : 0)
     }
   }
 
@@ -124,7 +129,8 @@ extension SimulatedCluster {
     }
   }
 
-  private func write(_ key: Bytes, _ id: RequestID) -> (Request.Kind, ReplicaRequest) {
+  private func write(_ key: Bytes, _ id: RequestID, padding: Int) -> (Request.Kind, ReplicaRequest)
+  {
     var transaction = TransactionOperation()
     let version = known[key] ?? nil
     let range = KeyRange(key)
@@ -140,7 +146,7 @@ extension SimulatedCluster {
         propose(.store(.transaction(transaction)), id)
       )
     }
-    let value = anyValue
+    let value = anyValue + Bytes(repeating: 0x77, count: padding)
     var put = PutOperation(key: key, value: value)
     if !leases.known.isEmpty, below(8) == 0 {
       put.lease = leases.known[below(leases.known.count)]

@@ -48,6 +48,26 @@ extension SimulatedCluster {
     return true
   }
 
+  /// As many voters as the cluster can bear get new disks, initial members first.
+  ///
+  /// They may be a majority of the initial members. Nothing can stop their bootstrap unless a member with data reaches
+  /// them, so no further fault happens until then.
+  func replaceDisksOfMinority() -> Bool {
+    guard let voters = leader?.replica?.cluster.raftConfiguration.voters else { return false }
+    guard voters.count >= 5 else {
+      // The next time, the initial members may be a minority.
+      membership.voters = max(membership.voters, initialState.members.count == 3 ? 7 : 5)
+      return false
+    }
+    let victims = voters.prefix((voters.count - 1) / 2).map(member)
+    guard victims.allSatisfy(canLose) else { return false }
+    mark(.newDisksOfMinority)
+    calmDown()
+    for victim in victims { giveNewDisk(to: victim, downMilliseconds: below(100)) }
+    unwarnedFounders = victims.filter { !$0.joins }.map(\.id)
+    return true
+  }
+
   private func giveNewDisk(to victim: SimulatedMember, downMilliseconds: Int) {
     let known = victim.replica?.cluster ?? initialState
     crash(victim, losingPower: true, downMilliseconds: downMilliseconds)
@@ -55,7 +75,7 @@ extension SimulatedCluster {
     let isInitialMember = initialState.members.count > 1 && initialState.member(victim.id) != nil
     victim.replaceDisk(isInitialMember ? initialState : known, joins: !isInitialMember)
     victim.health = .recovering
-    membership.weakened = (victim.id, now)
+    membership.weakened.append((victim.id, now))
   }
 
   // MARK: Older disks
@@ -127,7 +147,7 @@ extension SimulatedCluster {
     }
     mark(.noticedOldImage)
     self.rollback = nil
-    membership.weakened = (member.id, now)
+    membership.weakened.append((member.id, now))
     do {
       try member.directory.noteReinitialization(leader?.replica?.cluster ?? initialState)
     } catch {

@@ -58,6 +58,9 @@ extension SimulatedCluster {
       for member in members { crash(member, losingPower: true, downMilliseconds: below(400)) }
     case .rot, .engineDamage, .unreadableSector, .wipe: return damage(victim, fault)
     case .newDisk: return replaceDisk(of: victim)
+    case .newDisks: return replaceDisksOfMinority()
+    case .absence: return beginAbsence(of: victim)
+    case .move: return beginMove(of: victim)
     case .powerCut: return cutPower(andDiskOf: victim)
     case .oldImage: return beginRollback()
     case .replaceMember: return replaceMember()

@@ -31,8 +31,7 @@ extension SimulatedCluster {
   {
     let call = ForwardedCalls.Call(
       from: member.id, incarnation: member.incarnation, to: leader, proposals: proposals)
-    let arrivals = network.arrivals(
-      on: SimulatedNetwork.Link(from: member.id, to: leader), now: now)
+    let arrivals = arrivals(from: member.id, to: leader)
     // A connection doubles nothing.
     guard let incomingSnapshot = arrivals.first else { return lose(call) }
     queue.plan(.forwarded(call), at: incomingSnapshot)

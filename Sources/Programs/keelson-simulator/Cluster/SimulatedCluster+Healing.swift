@@ -28,10 +28,7 @@ extension SimulatedCluster {
     let before = report.operations - report.refusals
     run(until: now + .seconds(3))
     for _ in 0..<24 where violation == nil && lack() != nil { run(until: now + .milliseconds(500)) }
-    if let lack = lack(excusingSlowEngines: true) {
-      if membership.hasUnheardLeader, leader == nil { return mark(.strandedVoter) }
-      return fail(.progress, lack)
-    }
+    if let lack = lack(excusingSlowEngines: true) { return fail(.progress, lack) }
     if report.operations - report.refusals < before + 50 {
       return fail(.progress, "clients get no answers")
     }
@@ -47,7 +44,7 @@ extension SimulatedCluster {
   ///   Clients may write faster than that. It has to catch up when they rest.
   private func lack(excusingSlowEngines: Bool = false) -> String? {
     guard let leader, let replica = leader.replica else { return "nobody leads: \(recoveryStatus)" }
-    if let (id, _) = membership.weakened { return "\(id) has not been repaired or replaced" }
+    if let (id, _) = membership.weakened.first { return "\(id) has not been repaired or replaced" }
     if rollback != nil { return "a disk that went back in time has not been noticed" }
     let wanted = membership.voters + membership.learners
     if replica.cluster.members.count != wanted {

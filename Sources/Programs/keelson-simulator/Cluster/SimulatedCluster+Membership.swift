@@ -16,11 +16,12 @@ struct Membership {
   var learners: Int
   /// Those that were added as such.
   var staying: [MemberID] = []
-  /// Whether a leader that was removed has ended, by a crash or for want of an answer, before the others had heard of it.
-  /// It does not come back, and where there were two voters the other one cannot lead without it.
-  var hasUnheardLeader = false
-  /// The one machine that has lost something, and has not been replaced or repaired.
-  var weakened: (id: MemberID, since: MonotonicTime)?
+  /// The machines that have lost something, and have not been replaced or repaired.
+  var weakened: [(id: MemberID, since: MonotonicTime)] = []
+  /// The member that was last taken down for long.
+  var absent: MemberID?
+  /// A member that restarts at a new address when the cluster has recorded it.
+  var move: (id: MemberID, address: String)?
   /// When a change was last asked for.
   var askedAt = MonotonicTime(nanoseconds: 0)
 
@@ -31,12 +32,16 @@ struct Membership {
 }
 
 /// The operator: replaces machines that are lost, adds and removes members one at a time. And damage, which never
-/// befalls a second machine while a first one is not whole: a majority always holds what was acknowledged.
+/// strikes again before all machines are repaired: a majority always holds what was acknowledged.
 extension SimulatedCluster {
   /// As many machines as a cluster may use up.
   private static let mostMachines = 14
 
   func operate() {
+    unwarnedFounders.removeAll {
+      guard let replica = member($0).replica else { return false }
+      return replica.awaited?.isEmpty ?? true
+    }
     if rollback != nil { return advanceRollback() }
     if startSecondVoter() { return }
     let newest = members.filter { $0.replica?.role == .leader }
@@ -49,8 +54,17 @@ extension SimulatedCluster {
       addMachine(known.id, cluster, joins: true)
     }
     retireRemoved(cluster)
-    observeWeakened(cluster)
-    if let change = nextChange(replica) { ask(leader, change) }
+    membership.weakened = membership.weakened.filter { isWeak($0.id, since: $0.since, in: cluster) }
+    if let (id, address) = membership.move, !isCalm {
+      return advanceMove(of: id, to: address, leader)
+    }
+    if let change = nextChange(replica) { return ask(leader, change) }
+    // The absent member is to come back to a leader that it does not know.
+    if let absent = membership.absent, !member(absent).isUp, member(absent).isUsable,
+      let newest = cluster.raftConfiguration.voters.last, newest != leader.id, member(newest).isUp
+    {
+      step(leader, .transferLeadership(to: newest))
+    }
   }
 
   /// Starts the machine of a member that was added with a vote, now or at a later look; false if there is none. The first
@@ -80,25 +94,25 @@ extension SimulatedCluster {
     }
   }
 
-  private func observeWeakened(_ cluster: ClusterState) {
-    guard let (id, since) = membership.weakened else { return }
+  private func isWeak(_ id: MemberID, since: MonotonicTime, in cluster: ClusterState) -> Bool {
     let member = member(id)
     let known = cluster.member(id)
     switch member.health {
     case .rotten:
-      // Nobody is to rot unnoticed for longer.
+      // Damage is found at a start, so the member must restart some time.
       if since + .seconds(2) < now { crash(member, losingPower: false, downMilliseconds: 1) }
-    case .damagedEngine, .setBack: break
+      return true
+    case .damagedEngine, .setBack: return true
     case .recovering:
       let hasVote = known?.isLearner == false && known?.recoveringInstance == nil
       guard member.replica?.isRecovering == false, known?.instance == member.instance,
         hasVote || membership.staying.contains(id)
-      else { return }
+      else { return true }
       if hasVote { mark(.regainedVote) }
       member.health = .sound
-      membership.weakened = nil
-    case .lost: if known == nil { membership.weakened = nil }
-    case .sound, .retired: membership.weakened = nil
+      return false
+    case .lost: return known != nil
+    case .sound, .retired: return false
     }
   }
 
@@ -131,7 +145,7 @@ extension SimulatedCluster {
       if !membership.staying.contains(id) { membership.staying.append(id) }
       return .add(Self.description(id, isLearner: true))
     }
-    if membership.weakened != nil { return nil }
+    if !membership.weakened.isEmpty { return nil }
     if voting.count > membership.voters {
       let leader = replica.leader
       return .remove(below(3) == 0 ? leader : voting[below(voting.count)].id)
@@ -157,6 +171,41 @@ extension SimulatedCluster {
     return true
   }
 
+  /// A member is down for long, and the cluster grows or shrinks meanwhile.
+  func beginAbsence(of victim: SimulatedMember) -> Bool {
+    guard victim.isUp, membership.voters >= 3, members.allSatisfy({ $0.isUp || !$0.isUsable })
+    else { return false }
+    let downTime = below(6) == 0 ? 20_000 : 500 + below(3_000)
+    crash(victim, losingPower: below(2) == 0, downMilliseconds: downTime)
+    membership.absent = victim.id
+    if members.count < Self.mostMachines {
+      membership.voters = min(7, membership.voters + 1 + below(2))
+    }
+    return true
+  }
+
+  func beginMove(of victim: SimulatedMember) -> Bool {
+    guard membership.move == nil else { return false }
+    nextRequest += 1
+    membership.move = (victim.id, "m\(victim.id).\(nextRequest)")
+    return true
+  }
+
+  private func advanceMove(of id: MemberID, to address: String, _ leader: SimulatedMember) {
+    guard let listed = leader.replica?.cluster.member(id) else {
+      membership.move = nil
+      return
+    }
+    guard listed.peerURLs == [address] else {
+      nextRequest += 1
+      let request = propose(.memberPeerURLs(id, [address]), RequestID(rawValue: nextRequest))
+      return step(leader, .requests([request], leader.time(now)))
+    }
+    membership.move = nil
+    crash(member(id), losingPower: false, downMilliseconds: 1 + below(300))
+    member(id).address = address
+  }
+
   /// A follower has received a change of the membership, and acknowledges it. Now and then nobody hears from the leader for
   /// some election timeouts that it is committed.
   func muteLeader(of replica: Replica) {
@@ -169,7 +218,7 @@ extension SimulatedCluster {
 
   /// Whether everybody is there, and nobody is about to leave.
   private func isWhole(_ cluster: ClusterState) -> Bool {
-    membership.weakened == nil && membership.askedAt + .seconds(3) < now
+    membership.weakened.isEmpty && membership.askedAt + .seconds(3) < now
       && cluster.members.allSatisfy {
         Int($0.id.rawValue) <= members.count
           && (!$0.isLearner || membership.staying.contains($0.id)) && member($0.id).health == .sound
@@ -213,7 +262,7 @@ extension SimulatedCluster {
       victim.health = .lost
       crash(victim, losingPower: true, downMilliseconds: 0)
     }
-    membership.weakened = (victim.id, now)
+    membership.weakened.append((victim.id, now))
     return true
   }
 

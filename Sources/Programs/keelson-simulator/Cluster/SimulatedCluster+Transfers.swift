@@ -60,9 +60,8 @@ extension SimulatedCluster {
       sent.content[below(sent.content.count)] ^= 4
       mark(.damagedChunk)
     }
-    let link = SimulatedNetwork.Link(from: transfer.from, to: transfer.to)
-    for incomingSnapshot in network.arrivals(on: link, now: now) {
-      queue.plan(.chunk(sent, transfer), at: incomingSnapshot)
+    for time in arrivals(from: transfer.from, to: transfer.to) {
+      queue.plan(.chunk(sent, transfer), at: time)
     }
     queue.plan(
       .chunkOverdue(transfer, number: chunk.number, attempt: attempt), at: now + .milliseconds(120))
@@ -94,8 +93,9 @@ extension SimulatedCluster {
         transfers.arriving[member.id] = arriving
       }
     } catch {
-      if member.disk.hasLostPower {
-        return crash(member, losingPower: true, downMilliseconds: 1 + below(300))
+      if member.disk.hasLostPower || member.disk.wasKilled {
+        return crash(
+          member, losingPower: member.disk.hasLostPower, downMilliseconds: 1 + below(300))
       }
       isTaken = false
     }
@@ -152,6 +152,8 @@ extension SimulatedCluster {
 
   /// A fault of a disk at one of the steps in which a member makes or opens its data directory.
   func faultAtStart() -> DiskFault {
+    // An ordinary start rewrites the end of the log with its first few writes.
+    if below(3) == 0 { return .kill(beforeWriteOrSync: 1 + below(below(2) == 0 ? 8 : 60)) }
     let call = 1 + below(120)
     if below(4) > 0 { return DiskFault(call: call, duration: .forGood, kind: .powerLoss) }
     return DiskFault(call: call, duration: .once, kind: below(2) == 0 ? .inputOutput : .noSpace)
@@ -182,6 +184,7 @@ extension SimulatedCluster {
     do {
       let (replica, engine) = try state.takePlace(of: last)
       member.goOn(with: replica, plantedBug: plantedBug)
+      member.peers?.update(replica)
       // While somebody reads the last one it stays, if need be until the next start.
       if below(2) == 0 { member.directory.engines.remove(engine) }
       member.directory.note(startOf: replica)

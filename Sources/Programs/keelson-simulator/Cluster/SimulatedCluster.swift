@@ -13,7 +13,9 @@ import WriteAheadLog
 /// and clients. Everything follows from the seed.
 final class SimulatedCluster {
   enum Happening {
-    case message(Message)
+    case message(Message, PeerIntroduction)
+    case greeting(PeerIntroduction, to: MemberID)
+    case refusedAsRemoved(MemberID, by: MemberID)
     case chunk(RaftSnapshotChunk, SnapshotTransfers.Transfer)
     case chunkTaken(SnapshotTransfers.Transfer, number: UInt32, isTaken: Bool)
     case snapshotArrived(IncomingRaftSnapshot, MemberID, incarnation: Int)
@@ -79,6 +81,8 @@ final class SimulatedCluster {
   let initialState: ClusterState
   /// A disk that is about to go back to its older image, or has.
   var rollback: Rollback?
+  /// Initial members with new disks that could bootstrap a cluster together, until a member with data has reached them.
+  var unwarnedFounders: [MemberID] = []
 
   init(seed: UInt64, plantedBug: PlantedBug? = nil) {
     self.seed = seed
@@ -88,7 +92,7 @@ final class SimulatedCluster {
     hasForgers = seed % 8 == 7
     var settings = SimulatedSettings(entropy, forwards: seed % 4 == 1)
     // What they forge is meant for the log's first segment: that one lasts.
-    if hasForgers { settings.segmentBytes = 1 << 20 }
+    if hasForgers { (settings.segmentBytes, settings.directIO) = (1 << 20, DirectIOLayout()) }
     self.settings = settings
     plan = FaultPlan(entropy)
     membership = Membership(voters: settings.voters, learners: settings.learners)
@@ -109,7 +113,7 @@ final class SimulatedCluster {
   static func description(_ id: MemberID, isLearner: Bool, gainsVote: Bool = false) -> ClusterMember
   {
     ClusterMember(
-      id: id, name: "m\(id)", peerURLs: [], clientURLs: [], isLearner: isLearner,
+      id: id, name: "m\(id)", peerURLs: ["m\(id)"], clientURLs: [], isLearner: isLearner,
       gainsVote: gainsVote)
   }
 
@@ -125,7 +129,7 @@ final class SimulatedCluster {
   }
 
   /// Whether nothing may go wrong at present.
-  var isCalm: Bool { isHealing || rollback != nil }
+  var isCalm: Bool { isHealing || rollback != nil || !unwarnedFounders.isEmpty }
 
   func member(_ id: MemberID) -> SimulatedMember { members[Int(id.rawValue) - 1] }
   func below(_ bound: Int) -> Int { Int(entropy.next(below: UInt64(bound))) }
@@ -180,9 +184,12 @@ final class SimulatedCluster {
 
   private func take(_ happening: Happening) {
     switch happening {
-    case .message(let message):
-      if wait(message.to, happening) { return }
-      step(member(message.to), .messages([message], member(message.to).time(now)))
+    case .message(let message, let sender):
+      if !wait(message.to, happening) { receive(message, from: sender, at: member(message.to)) }
+    case .greeting(let sender, let id):
+      if !wait(id, happening) { receive(nil, from: sender, at: member(id)) }
+    case .refusedAsRemoved(let id, let other):
+      if !wait(id, happening) { step(member(id), .removalKnown(by: other)) }
     case .chunk(let chunk, let transfer):
       if wait(transfer.to, happening) { return }
       take(chunk, transfer)
@@ -234,7 +241,7 @@ final class SimulatedCluster {
       queue.plan(.watch, at: now + .milliseconds(5 + below(60)))
     case .fault:
       if isHealing { return }
-      if rollback == nil { harm() }
+      if !isCalm { harm() }
       queue.plan(.fault, at: now + .milliseconds(20 + below(plan.mostMilliseconds)))
     case .heal: network.heal()
     case .operate:
@@ -258,6 +265,7 @@ final class SimulatedCluster {
     }
     step(member, .tick(time))
     member.hub?.tick(now: time.nanoseconds)
+    if member.ticks % (settings.raft.electionTicks / 2) == 0 { dial(from: member) }
     member.ticks += 1
     if below(8) == 0 { feed(member) }
     compare(member)
@@ -281,6 +289,7 @@ final class SimulatedCluster {
     member.incarnation += 1
     member.startedAt = now
     member.clockAtStart = MonotonicTime(nanoseconds: entropy.next(below: 1 << 50))
+    member.requestBytes = settings.hasSkewedFlags && below(3) == 0 ? 4_000 : 1_000
     member.drift = Int64(below(21)) - 10
     member.busyUntil = now
     committed.forget(member.id)
@@ -290,7 +299,7 @@ final class SimulatedCluster {
       member.disk.inject(faultAtStart())
     }
     switch member.open(entropy, plantedBug: plantedBug, note: { mark($0) }) {
-    case .running: break
+    case .running: if let replica = member.replica { openPeers(of: member, replica) }
     case .removed:
       member.health = .retired
       return mark(.removedMember)
@@ -309,7 +318,6 @@ final class SimulatedCluster {
     guard member.isUp else { return }
     if member.replica?.role == .leader { mark(.leaderCrash) }
     count(\.crashes)
-    if member.replica?.isAnnouncingRemoval == true { membership.hasUnheardLeader = true }
     member.close(losingPower: losingPower, entropy)
     transfers.readers = transfers.readers.filter { $0.key.from != member.id }
     queue.plan(.restart(member.id), at: now + .milliseconds(downMilliseconds))
@@ -327,11 +335,8 @@ final class SimulatedCluster {
     let applied = replica.appliedIndex
     let knewChange = replica.hasUnappliedMembership
     let hadWaitingEntries = replica.hasWaitingEntries
-    // Without a wall clock, members write the log as before the level `timelines`. With one, it differs by days between
-    // members and restarts.
-    if seed % 4 == 2 || seed % 8 == 5 {
-      replica.wallTime = WallTime(nanoseconds: Int64(clamping: member.time(now).nanoseconds))
-    }
+    // The wall clock differs by days between members and restarts.
+    replica.wallTime = WallTime(nanoseconds: Int64(clamping: member.time(now).nanoseconds))
     body(replica, &effects)
     count(\.steps)
     look(at: replica, member.id)
@@ -369,14 +374,7 @@ final class SimulatedCluster {
 
   private func carryOut(_ effect: ReplicaEffect, _ member: SimulatedMember) {
     switch effect {
-    case .send(let messages):
-      for message in messages where Int(message.to.rawValue) <= members.count {
-        invariant(message.to != .none, "\(member.id) writes to nobody: \(message)")
-        let link = SimulatedNetwork.Link(from: message.from, to: message.to)
-        for incomingSnapshot in network.arrivals(on: link, now: now) {
-          queue.plan(.message(message), at: incomingSnapshot)
-        }
-      }
+    case .send(let messages): send(messages, from: member)
     case .sendSnapshot(let to): beginTransfer(from: member, to: to)
     case .installSnapshot: installSnapshot(member)
     case .answer(let id, let result): answered(id, result, member)
@@ -389,8 +387,7 @@ final class SimulatedCluster {
     case .reinitialize(let reason): notice(member, reason)
     case .contradicted(let other, let index):
       fail(.committedEntries, "\(member.id) and \(other) contradict each other at \(index)")
-    case .retired(let isHeard):
-      if !isHeard { membership.hasUnheardLeader = true }
+    case .retired:
       member.close(losingPower: false, entropy)
       // Now and then somebody starts it again, and it finds out.
       if below(2) == 0 {
@@ -399,7 +396,9 @@ final class SimulatedCluster {
         member.health = .retired
       }
     case .forward(let leader, let proposals): forward(proposals, from: member, to: leader)
-    case .clusterChanged(let cluster): try? member.directory.noteCluster(cluster)
+    case .clusterChanged(let cluster):
+      if let replica = member.replica { member.peers?.update(replica) }
+      try? member.directory.noteCluster(cluster)
     case .writeToEngine, .statusChanged, .accessChanged, .tokenIssued, .superseded: break
     }
   }
@@ -410,7 +409,7 @@ final class SimulatedCluster {
       || member.health == .rotten && line.contains("damaged")
     guard isPlanned else { return fail(.operation, "\(member.id) ends itself: \(line)") }
     mark(.failedDisk)
-    crash(member, losingPower: true, downMilliseconds: 1 + below(500))
+    crash(member, losingPower: !member.disk.wasKilled, downMilliseconds: 1 + below(500))
   }
 
   func compareHistory(_ member: SimulatedMember) {

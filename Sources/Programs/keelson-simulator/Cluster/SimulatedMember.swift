@@ -51,6 +51,11 @@ final class SimulatedMember {
   var incomingSnapshot: IncomingRaftSnapshot?
   var replica: Replica?
   var hub: WatchHub?
+  var peers: SimulatedPeers?
+  /// The peer URL at which it listens.
+  var address: String
+  /// Its limit for client requests.
+  var requestBytes = 0
   /// How often it has started; what was planned for an earlier life does not happen.
   var incarnation = 0
   /// Of a thousand ticks of the world's clock, how many more or fewer this machine's has.
@@ -87,7 +92,12 @@ final class SimulatedMember {
     self.settings = settings
     self.cluster = cluster
     self.joins = joins
-    disk = SimulatedDisk()
+    address = "m\(id)"
+    var directIO = settings.directIO
+    #if DEBUG || PLANTED_BUGS
+      directIO.splitsInsideBlocks = plantedBug == .unalignedPieces
+    #endif
+    disk = SimulatedDisk(directIO: directIO)
     engines = MemoryEngineFactory(on: disk)
     var layout = LogConfiguration(segmentBytes: settings.segmentBytes, spareSegments: 1, salt: 0)
     layout.batchBytes = 4_096
@@ -136,7 +146,8 @@ final class SimulatedMember {
       default: return end(.refused("it finds damage where there is none: \(damage)"), entropy)
       }
     }
-    if disk.hasLostPower {
+    if disk.wasKilled { note(.killedWhileStarting) }
+    if disk.hasLostPower || disk.wasKilled {
       if let mark = before.markOfCrash(Stage(self)) { note(mark) }
       return end(.unavailable, entropy)
     }
@@ -233,6 +244,7 @@ final class SimulatedMember {
     replica = nil
     hub?.close()
     hub = nil
+    peers = nil
     flush = nil
     incomingSnapshot = nil
     lock = nil
@@ -317,70 +329,5 @@ private struct Stage {
   func markOfCrash(_ later: Stage) -> Mark? {
     if !isMade { return .crashWhileCreating }
     return isBeginningAnew || later.isBeginningAnew ? .crashWhileBeginningAnew : .crashWhileOpening
-  }
-}
-
-/// How the members of one cluster are set up; each seed draws its own.
-struct SimulatedSettings {
-  var snapshotCount: UInt64
-  var catchUpEntries: UInt64
-  var catchUpBytes: Int
-  var raft: RaftSettings
-  /// The time of Raft's tick.
-  var tick: Duration
-  var segmentBytes: Int
-  /// How often the remaining time of longer leases is replicated.
-  var leaseCheckpointInterval: Duration
-  /// The members that vote, and those that only learn, when nobody wants it otherwise.
-  var voters: Int
-  var learners: Int
-  var chunkBytes: Int
-  var keys: Int
-  /// Whether clients may write at followers, or are sent away.
-  var forwards: Bool
-
-  init(_ entropy: SeededEntropy, forwards: Bool) {
-    self.forwards = forwards
-    func draw<Value>(_ values: [Value]) -> Value {
-      values[Int(entropy.next(below: UInt64(values.count)))]
-    }
-    snapshotCount = draw([30, 60, 200])
-    catchUpEntries = draw([10, 40, 100])
-    tick = .milliseconds(draw([5, 10, 10, 20]))
-    raft = RaftSettings(
-      electionTicks: draw([6, 10, 10, 20]), heartbeatTicks: draw([1, 1, 2, 3]),
-      appendBytes: draw([0, 300, 2_048]), inFlightMessages: draw([1, 2, 8]), windowBytes: 4_096,
-      loadBytes: 256)
-    chunkBytes = draw([512, 4_096, 4_096])
-    keys = draw([3, 6, 30])
-    catchUpBytes = draw([0, 0, 20_000])
-    segmentBytes = draw([1_024, 4_096, 8_192, 8_192, 65_536, 1 << 20])
-    // The real one costs much memory and time.
-    if entropy.next(below: 100) == 0 { segmentBytes = LogConfiguration.usualSegmentBytes }
-    leaseCheckpointInterval = .milliseconds(draw([300, 1_000, 2_000, 300_000]))
-    voters = Self.drawVoters(entropy)
-    learners = draw([0, 0, 0, 1, 2])
-  }
-
-  /// How many members vote: mostly three.
-  static func drawVoters(_ entropy: SeededEntropy) -> Int {
-    [1, 2, 3, 3, 3, 4, 5, 5, 6, 7][Int(entropy.next(below: 10))]
-  }
-
-  /// The shortest time without a leader after which a member stands, in milliseconds.
-  var electionMilliseconds: Int {
-    raft.electionTicks * Int(tick.saturatingNanoseconds / 1_000_000)
-  }
-
-  func replica(_ member: MemberID, seed: UInt64) -> ReplicaConfiguration {
-    var configuration = ReplicaConfiguration(
-      member: member, snapshotCount: snapshotCount, snapshotLogBytes: 1 << 16,
-      catchUpEntries: catchUpEntries, catchUpBytes: catchUpBytes, raft: raft, seed: seed,
-      forwardTimeout: forwards ? .milliseconds(1_500) : nil)
-    configuration.leaseCheckpointInterval = leaseCheckpointInterval
-    // Some fall behind when their engine does.
-    configuration.unwrittenBytes = [Int.max, 20_000, 5_000][Int(seed % 3)]
-    configuration.unappliedLogBytes = [Int.max, 0][Int(seed / 3 % 2)]
-    return configuration
   }
 }

@@ -1,0 +1,133 @@
+import ClientHistory
+import Environment
+import MVCC
+import Primitives
+import Raft
+import ReplicaCore
+import Simulation
+
+/// What a running member keeps about its peers: the server's own logic, without sockets.
+struct SimulatedPeers {
+  var directory: PeerDirectory
+  let gate: BootstrapGate
+  /// The directory's routes, which are needed for each message.
+  private(set) var routes: [ClusterMember]
+  /// The introductions on the open connections from other members.
+  private(set) var connections: [MemberID: PeerIntroduction] = [:]
+
+  init(_ directory: PeerDirectory, gate: BootstrapGate) {
+    self.directory = directory
+    self.gate = gate
+    routes = directory.routes
+  }
+
+  mutating func update(_ replica: Replica) {
+    directory.update(replica.cluster, timeline: replica.history.timeline)
+    routes = directory.routes
+  }
+
+  /// Decides on traffic from a peer. A new introduction is admitted, as at the start of a connection.
+  mutating func decide(on peer: PeerIntroduction, hasLeader: Bool) -> (PeerVerdict, veto: Message?)
+  {
+    let isNew = connections[peer.member] != peer
+    let verdict = isNew ? directory.admit(peer, hasLeader: hasLeader) : directory.verdict(on: peer)
+    if verdict.isRefusal {
+      connections[peer.member] = nil
+    } else if isNew {
+      connections[peer.member] = peer
+      routes = directory.routes
+      return (verdict, directory.bootstrapVeto(from: peer))
+    }
+    return (verdict, nil)
+  }
+}
+
+/// Traffic between members: it reaches a member only at its current address, and only if the member accepts the sender.
+extension SimulatedCluster {
+  func openPeers(of member: SimulatedMember, _ replica: Replica) {
+    var directory = PeerDirectory(
+      member: member.id, instance: member.instance, advertisedURLs: [member.address],
+      cluster: replica.cluster, timeline: replica.history.timeline,
+      contacts: (try? ClusterTable.contacts(replica.store.engine)) ?? [])
+    #if DEBUG || PLANTED_BUGS
+      directory.plantedBug = plantedBug
+    #endif
+    let timeout = settings.electionMilliseconds
+    let gate = BootstrapGate(
+      awaiting: replica.awaited ?? [], delay: .milliseconds(2 * timeout),
+      missingMemberTimeout: .milliseconds(5 * timeout))
+    member.peers = SimulatedPeers(directory, gate: gate)
+  }
+
+  /// When something arrives that a member sends now: never, once or twice.
+  func arrivals(from sender: MemberID, to receiver: MemberID) -> [MonotonicTime] {
+    guard Int(receiver.rawValue) <= members.count,
+      let route = member(sender).peers?.routes.first(where: { $0.id == receiver }),
+      route.peerURLs.contains(member(receiver).address)
+    else { return [] }
+    return network.arrivals(on: SimulatedNetwork.Link(from: sender, to: receiver), now: now)
+  }
+
+  func send(_ messages: [Message], from member: SimulatedMember) {
+    guard let introduction = member.peers?.directory.introduction else { return }
+    for message in messages {
+      invariant(message.to != .none, "\(member.id) sends to no member: \(message)")
+      for time in arrivals(from: member.id, to: message.to) {
+        queue.plan(.message(message, introduction), at: time)
+      }
+    }
+  }
+
+  /// Connects to the members that have no current connection from this one, as the transport does without messages too.
+  func dial(from sender: SimulatedMember) {
+    guard let peers = sender.peers else { return }
+    let introduction = peers.directory.introduction
+    for route in peers.routes where route.id != sender.id && Int(route.id.rawValue) <= members.count
+    {
+      guard let other = member(route.id).peers, other.connections[sender.id] != introduction
+      else { continue }
+      for time in arrivals(from: sender.id, to: route.id) {
+        queue.plan(.greeting(introduction, to: route.id), at: time)
+      }
+    }
+  }
+
+  /// Delivers a message, or only the greeting of a connection.
+  func receive(_ message: Message?, from peer: PeerIntroduction, at member: SimulatedMember) {
+    guard let replica = member.replica,
+      let (verdict, veto) = member.peers?.decide(on: peer, hasLeader: replica.leader != .none)
+    else { return }
+    note(verdict, of: peer, at: replica)
+    var messages = veto.map { [$0] } ?? []
+    if let message, verdict.allows(message), fits(message, member) { messages.append(message) }
+    messages = member.peers?.gate.pass(messages, at: now) ?? []
+    if !messages.isEmpty { step(member, .messages(messages, member.time(now))) }
+  }
+
+  private func note(_ verdict: PeerVerdict, of peer: PeerIntroduction, at replica: Replica) {
+    let id = replica.configuration.member
+    switch verdict {
+    case .removed:
+      let back = SimulatedNetwork.Link(from: id, to: peer.member)
+      for time in network.arrivals(on: back, now: now) {
+        queue.plan(.refusedAsRemoved(peer.member, by: id), at: time)
+      }
+    case .otherHistory: fail(.committedEntries, "\(id) and \(peer.member) have different histories")
+    case .accepted where replica.leader == .none && !replica.cluster.members.isEmpty:
+      guard let listed = replica.cluster.member(peer.member) else {
+        return mark(replica.isRecovering ? .newcomerStoppedBootstrap : .acceptedNewcomer)
+      }
+      if !listed.peerURLs.contains(member(peer.member).address) { mark(.acceptedNewAddress) }
+    default: break
+    }
+  }
+
+  private func fits(_ message: Message, _ member: SimulatedMember) -> Bool {
+    guard case .append(let request) = message.content else { return true }
+    let bytes = request.entries.reduce(0) { $0 + $1.payload.count }
+    let clientLimit = member.requestBytes + settings.raft.appendBytes
+    if bytes > clientLimit { mark(.entryAboveClientLimit) }
+    return bytes
+      <= (plantedBug == .clientLimitForPeers ? clientLimit : PeerDirectory.messageBytesMax)
+  }
+}
