@@ -180,6 +180,9 @@ extension Replica {
       else { return .failure(.memberNotFound) }
       clusterChanged(into: &effects)
       return .success(.memberUpdated)
+    case .membership where configuration.ignoresMembership,
+      .memberInstance where configuration.ignoresMembership:
+      return .success(.memberUpdated)
     case .memberInstance(let member, let instance, let takesPart):
       guard cluster.setInstance(member, instance, takesPart: takesPart) else {
         return .failure(.memberNotFound)
@@ -196,7 +199,6 @@ extension Replica {
     case .access(let change): return apply(change, into: &effects)
     case .issueToken(let token, let user, let revision):
       return issue(token, to: user, checkedAt: revision, at: index, into: &effects)
-    case .membership where configuration.ignoresMembership: return .success(.memberUpdated)
     case .membership(let change):
       if let refusal = cluster.change(change) { return .failure(refusal) }
       clusterChanged(into: &effects)
