@@ -28,7 +28,9 @@ extension SimulatedCluster {
     let before = report.operations - report.refusals
     run(until: now + .seconds(3))
     for _ in 0..<24 where violation == nil && lack() != nil { run(until: now + .milliseconds(500)) }
-    if let lack = lack(excusingSlowEngines: true) { return fail(.progress, lack) }
+    if let lack = lack(excusingSlowEngines: true) {
+      return fail(.progress, "\(lack): \(recoveryStatus)")
+    }
     if report.operations - report.refusals < before + 50 {
       return fail(.progress, "clients get no answers")
     }
@@ -43,8 +45,9 @@ extension SimulatedCluster {
   /// - Parameter excusingSlowEngines: whether a member may be behind that takes entries only as fast as its engine does.
   ///   Clients may write faster than that. It has to catch up when they rest.
   private func lack(excusingSlowEngines: Bool = false) -> String? {
-    guard let leader, let replica = leader.replica else { return "nobody leads: \(recoveryStatus)" }
+    guard let leader, let replica = leader.replica else { return "there is no leader" }
     if let (id, _) = membership.weakened.first { return "\(id) has not been repaired or replaced" }
+    if let (id, _) = membership.move { return "\(id) has not moved" }
     if rollback != nil { return "a disk that went back in time has not been noticed" }
     let wanted = membership.voters + membership.learners
     if replica.cluster.members.count != wanted {
@@ -71,10 +74,12 @@ extension SimulatedCluster {
     members.filter { $0.health != .lost }.map { member in
       guard let replica = member.replica else { return "\(member.id) is down, \(member.health)" }
       let voters = replica.cluster.raftConfiguration.voters.map(\.description)
+      let routes = member.peers?.routes.flatMap(\.peerURLs) ?? []
       return
-        "\(member.id) is a \(replica.role)\(replica.isRecovering ? " without proof" : "") in term "
+        "\(member.id) at \(member.address) is a \(replica.role)\(replica.isRecovering ? " without proof" : "") in term "
         + "\(replica.term), has applied \(replica.appliedIndex) and committed \(replica.commitIndex) of "
         + "\(replica.logTerms.lastIndex), and knows the voters \(voters.joined(separator: " "))"
+        + " and the addresses \(routes.joined(separator: " "))"
     }.joined(separator: "; ")
   }
 

@@ -55,7 +55,7 @@ extension SimulatedCluster {
     }
     retireRemoved(cluster)
     membership.weakened = membership.weakened.filter { isWeak($0.id, since: $0.since, in: cluster) }
-    if let (id, address) = membership.move, !isCalm {
+    if let (id, address) = membership.move, unwarnedFounders.isEmpty {
       return advanceMove(of: id, to: address, leader)
     }
     if let change = nextChange(replica) { return ask(leader, change) }

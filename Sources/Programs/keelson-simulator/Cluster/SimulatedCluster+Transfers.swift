@@ -152,8 +152,10 @@ extension SimulatedCluster {
 
   /// A fault of a disk at one of the steps in which a member makes or opens its data directory.
   func faultAtStart() -> DiskFault {
-    // An ordinary start rewrites the end of the log with its first few writes.
-    if below(3) == 0 { return .kill(beforeWriteOrSync: 1 + below(below(2) == 0 ? 8 : 60)) }
+    // An ordinary start rewrites the end of the log from its third call on.
+    if below(2) == 0 {
+      return .kill(beforeWriteOrSync: below(3) > 0 ? 4 + below(2) : 1 + below(60))
+    }
     let call = 1 + below(120)
     if below(4) > 0 { return DiskFault(call: call, duration: .forGood, kind: .powerLoss) }
     return DiskFault(call: call, duration: .once, kind: below(2) == 0 ? .inputOutput : .noSpace)

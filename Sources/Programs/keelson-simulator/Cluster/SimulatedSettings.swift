@@ -48,8 +48,8 @@ struct SimulatedSettings {
     if entropy.next(below: 100) == 0 { segmentBytes = LogConfiguration.usualSegmentBytes }
     // Small pieces would make the zeroing of large segments slow.
     if segmentBytes <= 8_192 {
-      let blockBytes = draw([32, 64, 512])
-      directIO = DirectIOLayout(blockBytes: blockBytes, pieceBytes: blockBytes * draw([3, 8]))
+      let blockBytes = draw([32, 32, 32, 512])
+      directIO = DirectIOLayout(blockBytes: blockBytes, pieceBytes: blockBytes * draw([2, 3]))
     }
     leaseCheckpointInterval = .milliseconds(draw([300, 1_000, 2_000, 300_000]))
     voters = Self.drawVoters(entropy)
