@@ -53,6 +53,18 @@ struct PeerDirectoryTests {
     #expect(stale.verdict(on: newcomer) == .removed && stale.routes.count == 3)
   }
 
+  @Test("a member on an old disk image accepts a newcomer whose instance a listed member knows")
+  func vouching() {
+    var old = Self.directory(of: 1)
+    let (listed, newcomer) = (
+      Self.directory(of: 2, among: [1, 2, 4], base: 200).introduction,
+      Self.directory(of: 4, among: [1, 2, 4], base: 200).introduction
+    )
+    #expect(old.admit(newcomer, hasLeader: false) == .unknownMember)
+    #expect(old.admit(listed, hasLeader: false) == .accepted)
+    #expect(old.admit(newcomer, hasLeader: false) == .accepted)
+  }
+
   @Test("the public timeline proves neither membership nor a new address")
   func impostor() {
     var member = Self.directory(of: 3)

@@ -139,7 +139,8 @@ struct TimelineTests {
     let old = try #require(machine.replica?.history.timeline)
     let last = try #require(machine.replica?.appliedIndex)
     for machine in group.machines { group.crash(machine) }
-    try ClusterTable.reduce(machine.engine, to: machine.id, instance: machine.instance, lastIndex: last)
+    try ClusterTable.reduce(
+      machine.engine, to: machine.id, instance: machine.instance, lastIndex: last)
     group.wallTime = Self.time(1)
     try group.start(machine)
     let replica = try #require(machine.replica)

@@ -113,12 +113,20 @@ struct KeelsonSimulatorTests {
   /// the new one.
   private static func seed(for bug: PlantedBug) -> UInt64 {
     switch bug {
-    case .oldLeaseClock, .newDiskVoter, .trustedHeader: 4
-    case .hastyDeparture, .saltlessLog: 39
-    case .oldTermCommit: 60
-    case .unnotedRemainder: 68
-    case .forgottenVote: 99
-    case .unconfirmedRead: 321
+    case .newDiskVoter: 2
+    case .uncheckedAppend, .earlyMark: 3
+    case .oldLeaseClock: 5
+    case .clientLimitForPeers: 11
+    case .trustedHeader: 14
+    case .refusedNewcomer: 15
+    case .unconfirmedRead: 16
+    case .forgottenVote: 18
+    case .blindBootstrap: 21
+    case .oldTermCommit: 51
+    case .unalignedPieces: 53
+    case .unnotedRemainder: 60
+    case .saltlessLog: 71
+    case .hastyDeparture: 129
     default: 1
     }
   }

@@ -129,10 +129,20 @@ public struct PeerDirectory: Sendable {
   }
 
   private func provesMembership(_ peer: PeerIntroduction) -> Bool {
-    if sharesInstance(with: peer) { return true }
+    if sharesInstance(with: peer) || isVouchedFor(peer) { return true }
     // Just after a bootstrap, a member may have the timeline but no instances yet.
     return !sharesCAWithClients && introduction.recordedInstances == [] && peer.timeline != nil
       && peer.timeline == introduction.timeline
+  }
+
+  /// Whether a listed member has recorded the peer's instance. A member that runs on an old disk image may know no
+  /// current instance itself.
+  private func isVouchedFor(_ peer: PeerIntroduction) -> Bool {
+    peer.hasHistory && peer.instance != .unknown
+      && introduced.contains {
+        $0.member != peer.member && isListed($0.member) && sharesHistory(with: $0)
+          && $0.recordedInstances?.contains(peer.instance) == true
+      }
   }
 
   /// Whether the peer may overwrite this member's data.

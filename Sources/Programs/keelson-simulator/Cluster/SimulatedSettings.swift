@@ -18,7 +18,7 @@ struct SimulatedSettings {
   var directIO = DirectIOLayout()
   /// How often the remaining time of longer leases is replicated.
   var leaseCheckpointInterval: Duration
-  /// The members that vote, and those that only learn, when nobody wants it otherwise.
+  /// The initial numbers of voters and learners.
   var voters: Int
   var learners: Int
   var chunkBytes: Int
