@@ -46,7 +46,7 @@ struct KeelsonSimulatorTests {
   }
 
   /// Seeds that together take every rare path. `keelson-simulator --seed N --seconds 10` lists the paths of one.
-  private static let rarePathSeeds: [UInt64] = [11, 17, 19, 22, 23, 27, 39]
+  private static let rarePathSeeds: [UInt64] = [3, 7, 9, 11, 17, 19, 21, 22, 23, 27, 32, 34, 39]
 
   @Test(
     "takes every rare path",

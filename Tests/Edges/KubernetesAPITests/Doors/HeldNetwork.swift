@@ -24,6 +24,8 @@ final class LaggingCluster {
       configuration.peerURLs = ["http://\(name):2380"]
       configuration.heartbeatMilliseconds = 50
       configuration.electionTimeoutMilliseconds = 1_000
+      // A member that misses the first election would need a snapshot, which this network does not carry.
+      configuration.bootstrapDelay = .zero
       configuration.initialMembers = names.map {
         InitialMember(name: $0, peerURLs: ["http://\($0):2380"])
       }
