@@ -1,5 +1,6 @@
 import Foundation
 import Registry
+import TestSupport
 import Testing
 
 @testable import KubernetesAPI
@@ -28,7 +29,10 @@ struct LaggingMemberTests {
     for name in ["", "/sign"] {
       let path = "/api/v1/namespaces/shop/configmaps" + name
       #expect(try await leader.ask("POST", roles + "/rolebindings", binding).status == 201)
-      #expect(try await follower.ask("GET", path, as: "ann").status == 200)
+      // A follower grants a right only when it has applied the binding.
+      try await waitUntil("the grant") {
+        try await follower.ask("GET", path, as: "ann").status == 200
+      }
 
       cluster.hold(true)
       #expect(try await leader.ask("DELETE", roles + "/rolebindings/ann").status == 200)
