@@ -48,6 +48,14 @@ struct HangingDiskTests {
     return (Int(output.suffix(3)) ?? 0, String(output.dropLast(3)))
   }
 
+  /// Until its next Raft tick is due, a leader confirms reads on an event loop, without the replica thread.
+  private static func firstFailure(of url: String) async throws -> String {
+    try await eventually("\(url) to fail") {
+      let response = try await get(url)
+      return response.status == 200 ? nil : response.body
+    }
+  }
+
   @Test(
     "is alive but not ready on every port, until the disk responds",
     arguments: TestSettings.size([Role.onlyMember, .leader], long: Role.allCases))
@@ -85,11 +93,11 @@ struct HangingDiskTests {
     let thread = try await StoppedReplicaThread(of: try #require(node.process).pid)
     do {
       defer { thread.resume() }
-      async let kubeReady = Self.get(kube + "/readyz")
-      let etcdReady = try await Self.get(etcd + "/readyz").body
+      async let kubeReady = Self.firstFailure(of: kube + "/readyz")
+      let etcdReady = try await Self.firstFailure(of: etcd + "/readyz")
       #expect(etcdReady.contains("[-]linearizable_read failed"), "\(etcdReady)")
       #expect(etcdReady.contains("[+]serializable_read ok"), "\(etcdReady)")
-      #expect(try await kubeReady.body.contains("[-]etcd-readiness failed"))
+      #expect(try await kubeReady.contains("[-]etcd-readiness failed"))
       for url in reads {
         #expect(try await Self.get(url).status == (url.hasPrefix(kube) ? 500 : 503), "\(url)")
       }

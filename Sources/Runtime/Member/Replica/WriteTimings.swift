@@ -10,8 +10,8 @@ public struct WriteTimings: Sendable {
   public var command: Command { proposal.command }
   /// Who asked.
   public var author: CommandAuthor { proposal.author }
-  /// The member was asked.
-  public var asked: UInt64 { marks.asked.nanoseconds }
+  /// When the write was submitted. A batch reads the clock before it drains the queue, so this is capped at `taken`.
+  public var asked: UInt64 { min(marks.asked, marks.taken).nanoseconds }
   /// The replica took it from the queue.
   public var taken: UInt64 { marks.taken.nanoseconds }
   /// This member's log held it durably; where another member leads, as `taken`.
