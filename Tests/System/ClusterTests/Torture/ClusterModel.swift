@@ -27,6 +27,8 @@ struct ClusterModel {
     var isFounder = false
     var runsPreviousRelease = false
     var hasImage = false
+    /// For an image without a timeline: the members of its time that still have their instance.
+    var imageWitnesses: Set<Int>?
     /// Whether the current process has served, and so has finished its recovery.
     var hasServed = false
     var exitsSinceDamage = 0
@@ -79,6 +81,20 @@ struct ClusterModel {
 
   private func hasMajorityWithData(_ group: [Int]) -> Bool {
     2 * group.count { self[$0].role == .voter && self[$0].disk == .intact } > voters.count
+  }
+
+  /// The members that the cluster would recognise on their saved image. An image without a timeline needs a member of its time
+  /// that has kept its disk (docs/clusters.md).
+  var restorable: [Int] {
+    members.filter {
+      self[$0].hasImage && self[$0].imageWitnesses?.isDisjoint(with: members) != true
+    }
+  }
+
+  /// Records that a machine has lost its data, and perhaps its instance.
+  mutating func loseDisk(of index: Int, as state: Disk) {
+    self[index].disk = state
+    for other in machines.indices { self[other].imageWitnesses?.remove(index) }
   }
 
   /// The model as it would be after a change.

@@ -50,7 +50,7 @@ extension TortureRound {
       note("truncate \(file.name) of \(name(index)) from \(file.size) to \(size) bytes")
       guard truncate(root + file.name, size) == 0 else { throw HarnessError("errno \(errno)") }
     }
-    model[index].disk = .damaged
+    model.loseDisk(of: index, as: .damaged)
     model[index].exitsSinceDamage = 0
     try await restartAfterLoss([index])
     return true
@@ -67,26 +67,27 @@ extension TortureRound {
     try replace(image(of: index), with: node.dataDirectory)
     node.process?.signal(SIGCONT)
     model[index].hasImage = true
+    model[index].imageWitnesses = model.hasPreviousRelease ? Set(model.members) : nil
     return true
   }
 
   /// Restores an image by the rules of docs/clusters.md: the member starts while the leader and all other members run.
   func rollBack() async throws -> Bool {
-    guard model.voters.count > 2, let index = pick(model.members.filter { model[$0].hasImage })
+    guard model.voters.count > 2, let index = pick(model.restorable)
     else { return false }
     try await repairAll()
     try kill(index)
     try await checkLiveness(of: model.running)
     note("roll back the disk of \(name(index))")
     try replace(cluster.nodes[index].dataDirectory, with: image(of: index))
-    model[index].disk = .rolledBack
+    model.loseDisk(of: index, as: .rolledBack)
     try start(index)
     try await checkLiveness(of: model.members)
     return true
   }
 
   func erase(_ index: Int) throws {
-    model[index].disk = .empty
+    model.loseDisk(of: index, as: .empty)
     guard FileManager.default.fileExists(atPath: cluster.nodes[index].dataDirectory) else { return }
     note("wipe the disk of \(name(index))")
     try FileManager.default.removeItem(atPath: cluster.nodes[index].dataDirectory)
