@@ -9,7 +9,7 @@ internal import Telemetry
 
 /// Reports when clients without credentials can read the Kubernetes API's CA key and tokens through the etcd API.
 final class EtcdPortExposure: Sendable {
-  /// Who can connect to a listener, from the fewest to the most.
+  /// The clients that can connect to a listener, from narrowest to widest.
   enum Reach: Comparable {
     case socket, loopback, network
 
@@ -21,7 +21,7 @@ final class EtcdPortExposure: Sendable {
       self = Self.isLoopback(host) ? .loopback : .network
     }
 
-    /// Other names count as remote, so that a doubt leads to a warning.
+    /// Host names other than `localhost` count as remote, so that doubtful cases cause a warning.
     private static func isLoopback(_ host: String) -> Bool {
       var (version4, version6) = (in_addr(), in6_addr())
       if unsafe inet_pton(AF_INET, host, &version4) == 1 {

@@ -8,11 +8,11 @@ internal import NIOCore
 internal import Primitives
 internal import Telemetry
 
-/// The server program: flags in, a member that serves until it is told to stop.
+/// The server's entry point: parses the flags, and runs a member until a signal stops it.
 @main
 struct Keelson {
   static func main() {
-    // Before any other thread exists, so that all of them leave these signals to the wait below.
+    // Block the signals before any other thread exists, so that all threads inherit the mask.
     let signals = StopSignals()
     let values: FlagValues
     let settings: ServerSettings
@@ -22,7 +22,7 @@ struct Keelson {
       if values.wantsHelp { return print(HelpText.help, terminator: "") }
       if values.wantsVersion { return print(HelpText.version) }
       settings = try ServerSettings(values)
-      // What begins a cluster is ignored where a member lies already.
+      // The bootstrap flags are ignored if the data directory already has a member.
       if let problem = settings.bootstrapProblem, !hasMember(settings.member.dataDirectory) {
         throw problem
       }
@@ -57,7 +57,7 @@ struct Keelson {
     serve(settings, logger, until: signals)
   }
 
-  /// Each connection takes a descriptor, and so does each file of the engine: what may be had is taken.
+  /// Raises the soft limit on open files to the hard limit. Each connection and each engine file needs a descriptor.
   private static func raiseFileLimit() {
     var limit = rlimit()
     let files = __rlimit_resource_t(RLIMIT_NOFILE.rawValue)
@@ -66,8 +66,8 @@ struct Keelson {
     unsafe _ = setrlimit(files, &limit)
   }
 
-  /// The kernel doubles a process' table of descriptors when it is full. If there are several threads, whoever opens the next
-  /// one, which is an event loop, waits for all processors then: some 20 ms each time. So the table has its size before.
+  /// Grows the file descriptor table up front. The kernel doubles the table when it is full, and in a multithreaded
+  /// process that blocks the calling thread, an event loop, for about 20 ms.
   private static func growDescriptorTable() {
     var limit = rlimit()
     let files = __rlimit_resource_t(RLIMIT_NOFILE.rawValue)
@@ -77,10 +77,10 @@ struct Keelson {
     if highest >= 0 { close(highest) }
   }
 
-  /// Places that the table has at once, if the process may have so many: they take half a mebibyte.
+  /// The initial size of the descriptor table, if the limit allows it. It takes 512 KiB.
   private static let descriptorPlaces: rlim_t = 65_536
 
-  /// Serves, and ends the process with `_exit`: `exit` would tidy up what other threads still use.
+  /// Runs the server, and terminates with `_exit`, because `exit` would destroy state that other threads still use.
   private static func serve(
     _ settings: ServerSettings, _ logger: Logger, until signals: StopSignals
   ) {
@@ -94,7 +94,7 @@ struct Keelson {
     logger.info(
       "the limits of this process for threads and memory",
       metadata: limits.metadata(memoryBudget: settings.member.memoryBytes))
-    // What swift-nio starts by itself looks at fewer files.
+    // SwiftNIO's own sizing of its singletons reads fewer of the cgroup limits.
     NIOSingletons.groupLoopCountSuggestion = limits.threads
     NIOSingletons.blockingPoolThreadCountSuggestion = limits.threads
     warnOfReaders(settings.member.dataDirectory, logger)
@@ -107,7 +107,7 @@ struct Keelson {
         }
       } catch {
         if Task.isCancelled {
-          logger.info("stopped before it had begun", metadata: ["reason": "\(error)"])
+          logger.info("stopped during startup", metadata: ["reason": "\(error)"])
           _exit(0)
         }
         logger.critical("the server can't start", metadata: ["error": "\(error)"])
@@ -116,7 +116,7 @@ struct Keelson {
     }
     let signal = signals.wait()
     logger.info("stopping", metadata: ["signal": "\(signal)"])
-    // From now on a service manager may lose its patience; and who waits for other members waits no longer.
+    // Stop extending systemd's timeout, and cancel a startup that is waiting for peers.
     patience?.cancel()
     SystemdNotifier.tell("STOPPING=1")
     start.cancel()
@@ -125,14 +125,14 @@ struct Keelson {
       logger.info("stopped")
       _exit(0)
     }
-    // A second signal ends a stop that takes too long. Waited for here: a log line that is not written does not evaluate
-    // what it would say.
+    // A second signal aborts a slow shutdown. Wait outside the log call, whose arguments are not evaluated if its level
+    // is disabled.
     let second = signals.wait()
     logger.warning("stopped at once", metadata: ["signal": "\(second)"])
     _exit(1)
   }
 
-  /// A directory that the server makes is for its user alone; one that was there may be open to everybody.
+  /// Warns if other users can access the data directory. The server creates it private, but an existing one may not be.
   private static func warnOfReaders(_ dataDirectory: String, _ logger: Logger) {
     var information = stat()
     guard unsafe stat(dataDirectory, &information) == 0, information.st_mode & 0o007 != 0 else {
@@ -145,7 +145,7 @@ struct Keelson {
       ])
   }
 
-  /// Whether a member lies in a data directory.
+  /// Returns whether a data directory contains a member.
   static func hasMember(_ dataDirectory: String) -> Bool {
     unsafe access(dataDirectory + "/member/version", F_OK) == 0
   }
@@ -164,19 +164,19 @@ struct Keelson {
   }
 }
 
-/// Prints a line to standard error and ends the process.
+/// Prints a line to standard error and exits.
 func fail(_ message: String, code: Int32) -> Never {
   var line = message + "\n"
   line.withUTF8 { unsafe _ = write(2, $0.baseAddress, $0.count) }
   exit(code)
 }
 
-/// The signals that ask a server to stop: held back from every thread, so that one can wait for them.
+/// The shutdown signals. They are blocked in every thread, so that one thread can wait for them.
 struct StopSignals {
   init() {
     var set = Self.set
     unsafe pthread_sigmask(SIG_BLOCK, &set, nil)
-    // A client that went away is an error of its connection, not of the process.
+    // A disconnected client must only fail its connection, not kill the process.
     _ = signal(SIGPIPE, SIG_IGN)
   }
 
@@ -187,7 +187,7 @@ struct StopSignals {
     return set
   }
 
-  /// Blocks until one of the signals comes, and names it.
+  /// Blocks until a shutdown signal arrives, and returns its name.
   func wait() -> String {
     var set = Self.set
     var signal: Int32 = 0

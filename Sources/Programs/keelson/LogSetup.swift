@@ -2,7 +2,7 @@ internal import Glibc
 internal import Logging
 internal import Telemetry
 
-/// The logger that the flags ask for.
+/// Creates the logger from the `--log-…` flags.
 enum LogSetup {
   static func logger(_ values: FlagValues) throws(FlagError) -> Logger {
     let level = try level(values.text("log-level"))
@@ -18,7 +18,7 @@ enum LogSetup {
     }
     if rotation != nil, !values.list("log-outputs").contains(where: isFile) {
       throw FlagError(
-        description: "--enable-log-rotation puts files aside, and --log-outputs names none")
+        description: "--enable-log-rotation needs a file in --log-outputs")
     }
     if handlers.isEmpty { throw FlagError(description: "--log-outputs names no output") }
     let all = handlers

@@ -6,7 +6,8 @@ internal import Primitives
 internal import Synchronization
 internal import Telemetry
 
-/// What connects a member with the others: made by the member when it knows who it is, opened by the server.
+/// The peer transport and its listeners. The member creates the transport once it has its ID, and the server then opens
+/// the listeners.
 final class PeerServer: Sendable {
   private let settings: PeerSettings
   private let log: @Sendable (MemberNotice) -> Void
@@ -18,7 +19,7 @@ final class PeerServer: Sendable {
     self.log = log
   }
 
-  /// Makes the way to the other members, once.
+  /// Creates the peer transport. Called once.
   func connect(_ setup: PeerSetup) -> any PeerMessenger {
     var configuration = PeerConfiguration(cluster: setup.cluster, member: setup.member)
     configuration.instance = setup.instance
@@ -33,15 +34,16 @@ final class PeerServer: Sendable {
     return made
   }
 
-  /// Listens to the other members.
-  /// - Parameter isAlone: whether there are none: the address that nobody chose may then be another server's.
+  /// Opens the peer listeners.
+  /// - Parameter isAlone: whether this is the only member. If so, failing to bind the default address is not an error.
   func open(_ logger: Logger, _ metrics: MetricRegistry, isAlone: Bool) async throws {
     guard let transport = transport.withLock({ $0 }) else { return }
     transport.register(in: metrics)
     let tls = try settings.automaticTLS?.prepare() ?? settings.serverTLS
     for point in Listening.all(settings.listenURLs) {
       var configuration = transport.serverConfiguration
-      // The other members come in when clients do not any more.
+      // Reserve fewer descriptors than the client listeners do, so that peers can still connect when clients are
+      // rejected.
       configuration.reservedDescriptors = TransportLimits.reservedDescriptors / 2
       if point.isSecure {
         configuration.tls = tls
@@ -67,7 +69,7 @@ final class PeerServer: Sendable {
     }
   }
 
-  /// Ends all connections with other members.
+  /// Closes all peer connections.
   func close() async {
     await transport.withLock { $0 }?.stop()
     await server.shutdown(graceSeconds: 0.2)

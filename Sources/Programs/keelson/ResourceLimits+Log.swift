@@ -2,8 +2,8 @@ internal import LinuxEnvironment
 internal import Logging
 
 extension ResourceLimits {
-  /// What is said of them at the start.
-  /// - Parameter memoryBudget: bytes for keys and their newest values.
+  /// Returns the limits as log fields.
+  /// - Parameter memoryBudget: bytes for keys and their latest values.
   func metadata(memoryBudget: Int) -> Logger.Metadata {
     [
       "threads": "\(threads)", "processors": "\(processors)",

@@ -12,7 +12,7 @@ internal import Primitives
 internal import ReplicaCore
 internal import Telemetry
 
-/// A member and the listeners in front of it.
+/// A running member and its listeners.
 struct RunningServer: Sendable {
   private let member: Member
   private let server: HTTPServer
@@ -22,13 +22,13 @@ struct RunningServer: Sendable {
   private let kubernetes: KubernetesServer
   private let auditLog: AuditLog?
   private let logger: Logger
-  /// Time that open calls have to end when the server stops.
+  /// The grace period for in-flight calls at shutdown.
   private static let graceSeconds = 3.0
 
   /// Opens the data directory, and then the listeners; once the member has joined its cluster, logs the line that probes
   /// wait for, and calls `onJoined`.
   ///
-  /// A task that is cancelled while it waits for other members throws, and has begun nothing.
+  /// If the task is cancelled while waiting for peers, this throws before anything has started.
   static func start(
     _ settings: ServerSettings, _ logger: Logger, onJoined: @escaping @Sendable () -> Void
   ) async throws -> RunningServer {
@@ -40,18 +40,18 @@ struct RunningServer: Sendable {
     }
     configuration.onFatal = { reason in
       logger.critical("the member can't go on", metadata: ["error": "\(reason)"])
-      // At once: nothing that other threads hold may be tidied up under them.
+      // Skip the exit handlers, which would destroy state that other threads still use.
       _exit(1)
     }
     configuration.onRemoved = {
       logger.critical("the member has been permanently removed from the cluster; it stops")
-      // As etcd ends then: whoever restarts what failed must not restart this.
+      // Exit with 0, as etcd does, so that a supervisor that restarts on failure leaves the member stopped.
       _exit(0)
     }
     let discovery = ClusterDiscovery(settings: settings, logger: logger)
     if !Keelson.hasMember(configuration.dataDirectory) {
       try await discovery.complete(&configuration)
-      // Who was not heard out may have known that this member's data is missing.
+      // A cancelled probe may have missed a peer that would have reported this member's data as lost.
       try Task.checkCancellation()
     }
     let authenticator = try Authenticator(settings.authentication)
@@ -182,16 +182,17 @@ struct RunningServer: Sendable {
     }
   }
 
-  /// Ends open calls, and then the member: what was acknowledged is in the log, what is flushed in the engine.
+  /// Shuts down gracefully. Acknowledged writes are in the log, and flushed ones are also in the engine.
   func stop() async {
     services.endStreams()
     kubernetes.stop()
     backups.stop()
-    // The member first: it answers what it has taken and refuses the rest, and the loops carry those answers.
+    // Stop the member first: it completes accepted requests and rejects the rest, and the event loops must still send
+    // those responses.
     member.stop()
     await peers.close()
     await server.shutdown(graceSeconds: Self.graceSeconds)
-    // Behind the last answer.
+    // Stop the audit log after the last response.
     auditLog?.stop()
   }
 
@@ -204,8 +205,7 @@ struct RunningServer: Sendable {
   }
 }
 
-/// A number that changes when one of the certificate files does, so that renewed ones are read without a
-/// restart.
+/// Detects changes to certificate files, so that renewed certificates are reloaded without a restart.
 struct TLSFileTimes: Sendable {
   private let paths: [String]
 

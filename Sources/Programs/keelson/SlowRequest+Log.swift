@@ -2,7 +2,6 @@ internal import EtcdAPI
 internal import Logging
 
 extension SlowRequest {
-  /// What the log says of it.
   var metadata: Logger.Metadata {
     var metadata: Logger.Metadata = [
       "method": "\(path)", "remote": "\(remoteAddress)", "took-ms": "\(nanoseconds / 1_000_000)",

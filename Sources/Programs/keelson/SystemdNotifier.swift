@@ -2,12 +2,12 @@ internal import Glibc
 internal import NIOCore
 internal import NIOPosix
 
-/// What systemd is told of a service with `Type=notify`: a datagram to the socket that `NOTIFY_SOCKET` names.
+/// Notifies systemd for a service with `Type=notify`, by sending datagrams to `NOTIFY_SOCKET`.
 ///
 /// Source: sd_notify(3).
 enum SystemdNotifier {
-  /// Asks every few seconds for more time, until it is cancelled: a member that reads a large store, or waits for others,
-  /// must not be ended for it. Nil where nobody listens.
+  /// Extends systemd's start timeout every few seconds until cancelled, so that a member that loads a large store or
+  /// waits for peers is not killed. Returns nil without `NOTIFY_SOCKET`.
   static func askForTime() -> RepeatedTask? {
     guard unsafe getenv("NOTIFY_SOCKET") != nil else { return nil }
     return MultiThreadedEventLoopGroup.singleton.next().scheduleRepeatedTask(
@@ -15,7 +15,7 @@ enum SystemdNotifier {
     ) { _ in tell("EXTEND_TIMEOUT_USEC=30000000") }
   }
 
-  /// Sends assignments such as `READY=1`; nothing happens where nobody listens.
+  /// Sends a state such as `READY=1`. Does nothing without `NOTIFY_SOCKET`.
   static func tell(_ state: String) {
     guard let path = unsafe getenv("NOTIFY_SOCKET").map({ unsafe Array(String(cString: $0).utf8) })
     else { return }
@@ -23,7 +23,7 @@ enum SystemdNotifier {
     address.sun_family = sa_family_t(AF_UNIX)
     let offset = MemoryLayout<sockaddr_un>.offset(of: \.sun_path) ?? 0
     guard !path.isEmpty, path.count < MemoryLayout.size(ofValue: address.sun_path) else { return }
-    // A socket without a file has a zero byte where its name has "@".
+    // A leading "@" denotes an abstract socket, whose address starts with a zero byte.
     let name = path[0] == UInt8(ascii: "@") ? [0] + path.dropFirst() : path
     unsafe withUnsafeMutableBytes(of: &address) { bytes in
       for (place, byte) in name.enumerated() { unsafe bytes[offset + place] = byte }

@@ -76,7 +76,7 @@ struct ConfigurationFileTests {
       ("name: a\nname: b", "name"),
       ("name: a\n---\nname: b", "one document is expected"),
       ("name: [a", "etcd.yaml:"),
-      ("config-file: other.yaml", "names no other one"),
+      ("config-file: other.yaml", "cannot set config-file"),
       ("discovery: https://example.org", "is not supported"),
     ])
   func refusals(text: String, expected: String) {

@@ -41,9 +41,9 @@ struct FlagTests {
   @Test(
     "what can't be is refused with a reason",
     arguments: [
-      (["--max-txn-ops", "many"], "a number is expected"),
-      (["--max-txn-ops", "-1"], "not negative"),
-      (["--quota-backend-bytes", "8e9"], "a number is expected"),
+      (["--max-txn-ops", "many"], "integer is expected"),
+      (["--max-txn-ops", "-1"], "non-negative"),
+      (["--quota-backend-bytes", "8e9"], "integer is expected"),
       (["--log-outputs="], "names no output"),
       (["--config-file", "/nowhere/etcd.yaml"], "No such file"),
       (["--initial-cluster", "http://h:1"], "is no NAME=URL"),
@@ -55,7 +55,7 @@ struct FlagTests {
       (["--auto-compaction-retention", "9000000000000000000"], "neither a number of hours"),
       (
         ["--auto-compaction-mode", "revision", "--auto-compaction-retention", "-5"],
-        "is no number of revisions"
+        "is not a number of revisions"
       ),
       (["--watch-progress-notify-interval", "5 parsecs"], "a duration such as"),
       (["--discovery", "https://example.org"], "is not supported"),
@@ -64,7 +64,7 @@ struct FlagTests {
         ["--discovery-srv", "example.org", "--initial-cluster", "default=http://h:1"],
         "choose one of"
       ),
-      (["--enable-log-rotation"], "--log-outputs names none"),
+      (["--enable-log-rotation"], "needs a file in --log-outputs"),
       (["--enable-log-rotation", "--log-rotation-config-json", "[]"], "an object such as"),
       (
         ["--enable-log-rotation", "--log-rotation-config-json", "{\"maxsize\": -1}"],
@@ -74,10 +74,10 @@ struct FlagTests {
         ["--enable-log-rotation", "--log-rotation-config-json", "{\"compress\": true}"],
         "are not compressed"
       ),
-      (["--cipher-suites", "TLS_RSA_WITH_RC4_128_SHA"], "is none that can be served"),
+      (["--cipher-suites", "TLS_RSA_WITH_RC4_128_SHA"], "is not supported"),
       (
         ["--cipher-suites", "TLS_RSA_WITH_AES_128_CBC_SHA", "--tls-min-version", "TLS1.3"],
-        "chooses among those of TLS 1.2"
+        "only applies to TLS 1.2"
       ),
       (["--tls-min-version", "TLS1.3", "--tls-max-version", "TLS1.2"], "is above"),
       (["--tls-min-version", "TLS1.1"], "TLS1.2 or TLS1.3"),
@@ -90,7 +90,7 @@ struct FlagTests {
       ),
       (
         ["--listen-client-urls", "https://127.0.0.1:2379", "--auto-tls", "--client-cert-auth"],
-        "knows no clients"
+        "does not authenticate clients"
       ),
       (
         [
@@ -108,11 +108,11 @@ struct FlagTests {
       ),
       (
         ["--client-cert-auth", "--trusted-ca-file", "a", "--cert-file", "b", "--key-file", "c"],
-        "--client-cert-auth has nobody to check"
+        "--client-cert-auth cannot be enforced"
       ),
       (
         ["--peer-client-cert-auth", "--peer-trusted-ca-file", "ca.crt"],
-        "--peer-client-cert-auth has nobody to check"
+        "--peer-client-cert-auth cannot be enforced"
       ),
       (["--http-request-timeout", "1ms"], "at least 100ms"),
       (["--name"], "needs a value"),

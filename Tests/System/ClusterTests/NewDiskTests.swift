@@ -114,7 +114,7 @@ struct NewDiskTests {
     _ = try await cluster.join(new, by: founder)
     try await waits("the new member to be ready", cluster) { new.isReady }
     let warning =
-      "with an empty disk, this member would begin a new cluster instead of joining the others"
+      "with an empty disk, this member would bootstrap a new cluster instead of joining the others"
     #expect(!founder.log.contains(warning))
     founder.process?.signal(SIGTERM)
     _ = try await founder.process?.wait(seconds: 30)

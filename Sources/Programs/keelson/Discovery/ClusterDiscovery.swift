@@ -5,16 +5,16 @@ internal import PeerTransport
 internal import Primitives
 internal import ReplicaCore
 
-/// What a member without data finds out from the others before it begins.
+/// Discovers the cluster before a member with an empty data directory starts.
 struct ClusterDiscovery: Sendable {
   let settings: ServerSettings
   let logger: Logger
 
-  /// How long one member is waited for, and how often all are asked.
+  /// The timeout of a request to one peer, and the number of attempts.
   private static let patience = Duration.seconds(2)
   private static let attempts = 20
 
-  /// Looks for the cluster to join, or makes sure that a new one may be begun.
+  /// Finds the cluster to join, or checks that a new cluster can be bootstrapped.
   func complete(_ configuration: inout MemberConfiguration) async throws {
     if let records = settings.discovery.records { try await find(records, &configuration) }
     if let registry = settings.discovery.registry {
@@ -24,7 +24,7 @@ struct ClusterDiscovery: Sendable {
     }
     let others = configuration.initialMembers
       .filter { Set($0.peerURLs) != Set(configuration.peerURLs) }.flatMap(\.peerURLs)
-    // Records tell where members are; who belongs to a cluster that exists, it says itself.
+    // SRV records only locate the peers. An existing cluster reports its own membership.
     if settings.discovery.records != nil, !configuration.mayBootstrap {
       configuration.initialMembers = []
     }
@@ -46,7 +46,7 @@ struct ClusterDiscovery: Sendable {
     try await join(&configuration, others)
   }
 
-  /// Warns where this member would begin a cluster of its own, beside the one that it belongs to, if its disk were lost.
+  /// Warns if this member would bootstrap a second cluster after losing its disk.
   func warn(of members: [ClusterMember]) {
     let configuration = settings.member
     guard members.count > 1, configuration.mayBootstrap, configuration.initialMembers.count < 2,
@@ -56,14 +56,14 @@ struct ClusterDiscovery: Sendable {
       member.peerURLs.map { "\(member.name.isEmpty ? "\(member.id)" : member.name)=\($0)" }
     }
     logger.warning(
-      "with an empty disk, this member would begin a new cluster instead of joining the others",
+      "with an empty disk, this member would bootstrap a new cluster instead of joining the others",
       metadata: [
         "try":
           "--initial-cluster-state=existing --initial-cluster=\(names.joined(separator: ","))"
       ])
   }
 
-  /// Takes the members from DNS, which may not know those that start right now yet.
+  /// Reads the members from DNS, with retries: members that are still starting may have no records yet.
   private func find(
     _ records: DNSDiscovery, _ configuration: inout MemberConfiguration
   ) async throws {
@@ -87,9 +87,9 @@ struct ClusterDiscovery: Sendable {
     }
   }
 
-  /// A member that was added a moment ago may not be known everywhere yet.
+  /// Joins an existing cluster, with retries: some peers may not have applied the addition of this member yet.
   private func join(_ configuration: inout MemberConfiguration, _ others: [String]) async throws {
-    var problem: any Error = FlagError(description: "no other member was asked")
+    var problem: any Error = FlagError(description: "no peer was contacted")
     for attempt in 1...Self.attempts {
       for url in others {
         do {
@@ -106,7 +106,8 @@ struct ClusterDiscovery: Sendable {
         "cannot fetch cluster info from peer urls \(others.joined(separator: ",")): \(problem)")
   }
 
-  /// What those say that answer now. The others need not be there: a member without data waits for them.
+  /// Returns the responses of the reachable peers. Unreachable peers are skipped, because a member without data waits
+  /// for them later.
   private func answers(of urls: [String]) async -> [Bytes] {
     await withTaskGroup(of: Bytes?.self) { group in
       for url in urls { group.addTask { try? await ask(url) } }

@@ -1,15 +1,14 @@
 internal import Member
 internal import ServiceRecords
 
-/// The members of a cluster as DNS names them: `--discovery-srv` and `--discovery-srv-name`.
+/// Discovers members through DNS SRV records: `--discovery-srv` and `--discovery-srv-name`.
 struct DNSDiscovery: Sendable {
-  /// The domain that has the records.
   var domain: String
-  /// What the names of the services end with, behind a hyphen; empty: nothing.
+  /// Appended to the service names after a hyphen, unless empty.
   var suffix: String
-  /// Asks for the records of a service.
+  /// Looks up the SRV records of a service.
   var records: @Sendable (_ service: String) throws(ServiceLookupError) -> [ServiceRecord]
-  /// Asks for a host's addresses.
+  /// Resolves a host name.
   var addresses: @Sendable (_ host: String) -> Set<String> = {
     ServiceLookup.addresses(of: $0)
   }
@@ -22,8 +21,8 @@ struct DNSDiscovery: Sendable {
     }
   }
 
-  /// All members under the URLs that the records give them, with names that are the same whichever member asks:
-  /// each tells its own when it has started.
+  /// Returns the members in the SRV records. Each is named after its URL, so that all members compute the same list. A
+  /// member publishes its real name once it has started.
   func members() throws(FlagError) -> [InitialMember] {
     let ending = suffix.isEmpty ? "" : "-" + suffix
     var urls: [String] = []
@@ -41,7 +40,7 @@ struct DNSDiscovery: Sendable {
     return Set(urls).sorted().map { InitialMember(name: $0, peerURLs: [$0]) }
   }
 
-  /// Which of the URLs is this member's: the one that it advertises, or one that leads to the same address.
+  /// Returns this member's URL among `urls`: an advertised URL, or one that resolves to the same address.
   func own(of urls: [String], advertised: [String]) throws(FlagError) -> String {
     if let own = urls.first(where: advertised.contains) { return own }
     var near: String?
@@ -66,7 +65,6 @@ struct DNSDiscovery: Sendable {
         + " \(domain), \(urls.joined(separator: ",")); --initial-advertise-peer-urls is \(mine)")
   }
 
-  /// The parts of a URL.
   private struct Location {
     let scheme: String
     let host: String

@@ -3,31 +3,29 @@ internal import Logging
 internal import Member
 internal import Primitives
 
-/// The members of a new cluster as they name themselves in another store, etcd or Keelson: `--discovery-token` and
+/// Discovers the members of a new cluster through another etcd or Keelson: `--discovery-token` and
 /// `--discovery-endpoints`.
 ///
-/// Somebody notes there first how many they are to be. Each adds itself, and waits until that many have.
+/// The operator first stores the cluster size there. Each member registers itself, and waits until that many have
+/// registered.
 ///
 /// Source: https://etcd.io/docs/v3.6/dev-internal/discovery_protocol
 struct DiscoveryService: Sendable {
-  /// What sets clusters apart in that store.
+  /// Separates the clusters that share a discovery store.
   var token: String
-  /// How the store is reached.
   var store: Configuration
 
   private static let pause = Duration.milliseconds(250)
-  /// Pauses between two lines about what is waited for.
+  /// The number of polls between two progress log lines.
   private static let reportPauses = 20
 
   private var folder: String { "/_etcd/registry/\(token)/" }
   private var sizeKey: String { folder + "_config/size" }
 
-  /// Adds a member, and waits for the others.
-  /// - Parameters:
-  ///   - own: the member, under the URLs that it advertises.
-  ///   - id: what its entry is called; the same whenever it starts anew.
-  /// - Returns: all members, this one among them.
-  /// - Throws: nobody noted how many there are to be, or they are that many without this one.
+  /// Registers this member, and waits for the others.
+  /// - Parameter id: the name of the member's key, which is stable across restarts.
+  /// - Returns: all members, including this one.
+  /// - Throws: if the cluster size is not set, or the cluster is already full.
   func members(
     with own: InitialMember, as id: MemberID, _ logger: Logger
   ) async throws -> [InitialMember] {
@@ -60,14 +58,14 @@ struct DiscoveryService: Sendable {
     }
   }
 
-  /// How many members there are to be, and the entries of those who came first.
+  /// Registers this member if there is room. Returns the cluster size and the earliest registrations up to that size.
   private func look(
     _ client: StoreClient, adding key: String, _ value: String
   ) async throws -> (size: Int, entries: [KeyValue]) {
     guard let noted = try await client.get(sizeKey) else {
       throw FlagError(
         description:
-          "discovery: size key not found: nobody has noted how many members there are to be; put the number"
+          "discovery: size key not found: the cluster size is not set; put it"
           + " at \(sizeKey) of --discovery-endpoints")
     }
     guard let size = Int(noted.valueText), size > 0 else {
@@ -83,13 +81,13 @@ struct DiscoveryService: Sendable {
     let first = Array(entries.prefix(size))
     guard first.contains(where: { $0.keyText == key }) else {
       throw FlagError(
-        description: "discovery: cluster is full: \(size) other members have come to"
-          + " --discovery-token \(token); a new cluster takes a new token")
+        description: "discovery: cluster is full: \(size) other members have registered under"
+          + " --discovery-token \(token); a new cluster needs a new token")
     }
     return (size, first)
   }
 
-  /// All entries, in the order in which they came.
+  /// Returns all registrations, oldest first.
   private func entries(_ client: StoreClient) async throws -> [KeyValue] {
     var request = RangeRequest(.prefix(folder + "members/"))
     request.sortTarget = .created
@@ -106,11 +104,12 @@ struct DiscoveryService: Sendable {
         at: own.peerURLs)
     } catch {
       throw FlagError(
-        description: "the members at --discovery-token \(token) make no cluster: \(error)")
+        description:
+          "the members at --discovery-token \(token) do not form a valid cluster: \(error)")
     }
   }
 
-  /// Whether a failure is one to wait through: the store may begin at the same time.
+  /// Returns whether an error is transient. The discovery store may be starting at the same time.
   private static func mayPass(_ error: KeelsonError) -> Bool {
     [.connectionFailed, .unavailable, .deadlineExceeded].contains(error.code)
   }

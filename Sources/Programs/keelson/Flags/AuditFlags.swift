@@ -3,14 +3,12 @@ internal import Objects
 internal import Registry
 internal import Telemetry
 
-/// What `--audit-policy-file` and the flags `--audit-log-…` say, with kube-apiserver's names.
+/// The parsed `--audit-policy-file` and `--audit-log-…` flags, named as in kube-apiserver.
 struct AuditFlags: Sendable {
-  /// Which requests are noted.
   let policy: AuditPolicy
-  /// Where.
   let file: LogFile
 
-  /// Returns nil where nothing is to be noted.
+  /// Returns nil if audit logging is off.
   static func read(_ values: FlagValues) throws(FlagError) -> AuditFlags? {
     let (policyPath, path) = (values.text("audit-policy-file"), values.text("audit-log-path"))
     if path.isEmpty {
@@ -23,7 +21,8 @@ struct AuditFlags: Sendable {
     }
     if policyPath.isEmpty {
       throw FlagError(
-        description: "--audit-log-path needs --audit-policy-file, which says what is noted")
+        description: "--audit-log-path needs --audit-policy-file, which selects the requests to log"
+      )
     }
     let text = try ConfigurationFile.bytes(of: policyPath, flag: "audit-policy-file")
     let policy: AuditPolicy

@@ -1,6 +1,6 @@
 internal import Identity
 
-/// What `--auth-token`, `--auth-token-ttl`, `--bcrypt-cost` and `--client-cert-auth` say.
+/// Parses `--auth-token`, `--auth-token-ttl`, `--bcrypt-cost` and `--client-cert-auth`.
 enum AuthenticationFlags {
   static func read(_ values: FlagValues) throws(FlagError) -> AuthenticatorConfiguration {
     var configuration = AuthenticatorConfiguration()
@@ -11,7 +11,7 @@ enum AuthenticationFlags {
     configuration.hashCost = cost
     configuration.usesCertificates = values.flag("client-cert-auth")
     let seconds = values.number("auth-token-ttl")
-    // A time of 0 or less means etcd's five minutes there, too.
+    // As in etcd, a TTL of 0 or less means five minutes.
     configuration.tokens = .simple(lifetime: .seconds(seconds > 0 ? seconds : 300))
     let parts = values.text("auth-token").split(
       separator: ",", omittingEmptySubsequences: false
@@ -20,7 +20,7 @@ enum AuthenticationFlags {
     case "simple", "":
       if parts.count > 1 {
         throw FlagError(
-          description: "--auth-token simple takes no options; its time is --auth-token-ttl")
+          description: "--auth-token simple takes no options; set its TTL with --auth-token-ttl")
       }
     case "jwt": configuration.tokens = .signed(try signed(parts.dropFirst()))
     default:
@@ -39,7 +39,7 @@ enum AuthenticationFlags {
     for option in options {
       let sides = option.split(separator: "=", maxSplits: 1).map(String.init)
       guard sides.count == 2 else {
-        throw FlagError(description: "--auth-token: \"\(option)\" is no NAME=VALUE")
+        throw FlagError(description: "--auth-token: \"\(option)\" is not NAME=VALUE")
       }
       switch sides[0] {
       case "sign-method":
@@ -61,7 +61,7 @@ enum AuthenticationFlags {
         lifetime = .nanoseconds(nanoseconds)
       default:
         throw FlagError(
-          description: "--auth-token: \"\(sides[0])\" is no option of jwt; there are"
+          description: "--auth-token: \"\(sides[0])\" is not an option of jwt; the options are"
             + " sign-method, pub-key, priv-key and ttl")
       }
     }

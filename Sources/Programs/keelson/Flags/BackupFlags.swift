@@ -1,9 +1,9 @@
 internal import Jobs
 internal import Member
 
-/// What `--backup-dir`, `--backup-interval` and `--backup-retention` say.
+/// Parses `--backup-dir`, `--backup-interval` and `--backup-retention`.
 enum BackupFlags {
-  /// Returns nil where no backups are asked for.
+  /// Returns nil if scheduled backups are off.
   static func read(
     _ values: FlagValues, _ member: MemberConfiguration
   ) throws(FlagError) -> BackupSettings? {
@@ -11,7 +11,8 @@ enum BackupFlags {
     let interval = values.nanoseconds("backup-interval")
     if folder.isEmpty {
       for flag in ["backup-interval", "backup-retention"] where values.isGiven(flag) {
-        throw FlagError(description: "--\(flag) needs --backup-dir, the folder for the snapshots")
+        throw FlagError(
+          description: "--\(flag) needs --backup-dir, the directory for the snapshots")
       }
       return nil
     }
@@ -30,8 +31,9 @@ enum BackupFlags {
     let seconds = GoDuration.nanoseconds(text).map { $0 / 1_000_000_000 }
     guard let retention = BackupRetention(text, seconds: seconds) else {
       throw FlagError(
-        description: "--backup-retention is \"\(text)\"; a number of files such as 28, or a time"
-          + " such as 336h is expected")
+        description:
+          "--backup-retention is \"\(text)\"; a number of files such as 28, or a duration such as 336h is expected"
+      )
     }
     return retention
   }

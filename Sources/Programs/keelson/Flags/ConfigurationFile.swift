@@ -2,42 +2,41 @@ internal import Glibc
 internal import Primitives
 internal import Registry
 
-/// What `--config-file` names: YAML (or JSON) with the flags' names as keys, and sections for TLS, as etcd takes it.
+/// The file of `--config-file`, in etcd's format: YAML or JSON with flag names as keys, and sections for TLS.
 struct ConfigurationFile: Sendable {
   /// The flags that the file sets, in its order.
   private(set) var values: [(flag: String, value: String)] = []
-  /// Keys that change nothing, with the reason.
+  /// Keys that have no effect, with the reason.
   private(set) var notices: [(flag: String, reason: String)] = []
   private let path: String
 
-  /// Bytes of a file. Beyond: an error.
+  /// The maximum file size.
   private static let bytesMax = 1 << 20
 
-  /// Keys of etcd's sections whose flags have another name than theirs.
+  /// Keys in etcd's TLS sections whose flags have a different name.
   private static let clientKeys = [
     "crl-file": "client-crl-file", "allowed-hostname": "client-cert-allowed-hostname",
   ]
   private static let peerKeys = [
     "allowed-cn": "peer-cert-allowed-cn", "allowed-hostname": "peer-cert-allowed-hostname",
   ]
-  /// What stands in the sections; etcd's are the same for both.
+  /// The keys that both TLS sections accept.
   private static let sectionKeys = [
     "cert-file", "key-file", "client-cert-file", "client-key-file", "client-cert-auth",
     "trusted-ca-file", "crl-file", "auto-tls", "allowed-cn", "allowed-hostname",
     "skip-client-san-verification",
   ]
-  /// The v2 proxy's, which etcd's own sample still has.
+  /// Keys of the v2 proxy, which etcd's sample configuration still contains.
   private static let retired = [
     "proxy", "proxy-failure-wait", "proxy-refresh-interval", "proxy-dial-timeout",
     "proxy-write-timeout", "proxy-read-timeout",
   ]
 
-  /// Reads a file.
   init(path: String) throws(FlagError) {
     try self.init(Self.bytes(of: path, flag: "config-file"), path: path)
   }
 
-  /// Reads a file's text; `path` is what messages call it.
+  /// Parses the contents of a file. `path` is only used in error messages.
   init(_ bytes: Bytes, path: String) throws(FlagError) {
     self.path = path
     var limits = DocumentLimits()
@@ -66,7 +65,7 @@ struct ConfigurationFile: Sendable {
     case "client-transport-security": try takeSection(member, Self.clientKeys, prefix: "")
     case "peer-transport-security": try takeSection(member, Self.peerKeys, prefix: "peer-")
     case "config-file":
-      throw failure(member.position, "a configuration file names no other one")
+      throw failure(member.position, "a configuration file cannot set config-file")
     case let name where Self.retired.contains(name):
       if !member.node.isNull { notices.append((name, "there is no v2 proxy")) }
     default:
@@ -102,7 +101,7 @@ struct ConfigurationFile: Sendable {
   }
 
   private mutating func take(_ node: Node, for flag: FlagDefinition) throws(FlagError) {
-    // A key without a value is one that is not there: so etcd's sample has it.
+    // A key without a value counts as absent. etcd's sample configuration has such keys.
     if node.isNull { return }
     if let elements = node.elements {
       guard case .list = flag.kind else {
@@ -144,7 +143,7 @@ struct ConfigurationFile: Sendable {
     FlagError(description: "--config-file \(path):\(position): \(message)")
   }
 
-  /// A file that a flag names.
+  /// Reads the file that a flag refers to.
   static func bytes(of path: String, flag: String) throws(FlagError) -> Bytes {
     func failure() -> FlagError {
       let reason = unsafe String(cString: strerror(errno))

@@ -1,10 +1,10 @@
 internal import KeelsonClient
 
-/// What the flags say of where the members of a new cluster find each other.
+/// The parsed `--discovery-…` flags.
 struct DiscoveryFlags: Sendable {
-  /// DNS names them (`--discovery-srv`).
+  /// Discovery through DNS (`--discovery-srv`).
   private(set) var records: DNSDiscovery?
-  /// They name themselves in another store (`--discovery-token`).
+  /// Discovery through another store (`--discovery-token`).
   private(set) var registry: DiscoveryService?
 
   init(_ values: FlagValues) throws(FlagError) {
@@ -29,13 +29,14 @@ struct DiscoveryFlags: Sendable {
     if !domain.isEmpty { records = DNSDiscovery(domain: domain, suffix: suffix) }
     if !token.isEmpty {
       guard !token.contains("/") else {
-        throw FlagError(description: "--discovery-token is part of a key, and has no slash")
+        throw FlagError(
+          description: "--discovery-token is part of a key, and must not contain a slash")
       }
       registry = DiscoveryService(token: token, store: try Self.store(endpoints, values))
     }
   }
 
-  /// How the store is reached in which members name themselves.
+  /// Returns the client configuration for the discovery store.
   private static func store(
     _ endpoints: [String], _ values: FlagValues
   ) throws(FlagError) -> Configuration {

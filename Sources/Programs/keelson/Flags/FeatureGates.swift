@@ -1,34 +1,34 @@
-/// The feature gates of etcd 3.6 and 3.7 (`--feature-gates`), and what each of them switches here.
+/// The feature gates of etcd 3.6 and 3.7 (`--feature-gates`).
 struct FeatureGates: Sendable {
-  /// Those that are open.
+  /// The enabled gates.
   private(set) var open: Set<String> = []
-  /// Those that were named and have nothing to switch, with the reason, in order.
+  /// The gates that were set but have no effect, with the reason.
   private(set) var notices: [(gate: String, reason: String)] = []
 
-  /// The gate that has a member compare its history with the others' before it serves.
+  /// The gate that makes a member compare its hash with its peers' before it serves clients.
   static let comparesHistory = "InitialCorruptCheck"
 
-  /// Why the others have nothing to switch.
+  /// Why each of the other gates has no effect.
   private static let reasons = [
-    "AllBeta": "no gate of that stage has anything to switch",
-    "CompactHashCheck": "histories are compared every --compact-hash-check-time; 0 switches it off",
+    "AllBeta": "no beta gate has an effect",
+    "CompactHashCheck": "hashes are compared every --compact-hash-check-time; 0 disables the check",
     "FastLeaseKeepAlive": "renewals never wait for entries to be applied",
-    "LeaseCheckpoint": "what leases have left is always replicated",
-    "LeaseCheckpointPersist": "what leases have left is always kept",
+    "LeaseCheckpoint": "the remaining TTL of leases is always replicated",
+    "LeaseCheckpointPersist": "the remaining TTL of leases is always persisted",
     "PriorityRequest": "short requests never wait for long ones",
     "SetMemberLocalAddr": "the system chooses the address that members connect from",
-    "StopGRPCServiceOnDefrag": "a defragmentation holds nobody up",
+    "StopGRPCServiceOnDefrag": "defragmentation does not block requests",
     "TxnModeWriteWithSharedBuffer": "transactions copy no buffer",
   ]
 
-  /// Reads `NAME=true` and `NAME=false`.
+  /// Parses entries of the form `NAME=true` or `NAME=false`.
   init(_ entries: [String]) throws(FlagError) {
     var given: [String: Bool] = [:]
     for entry in entries {
       let sides = entry.split(separator: "=", maxSplits: 1).map(String.init)
       guard sides.count == 2, let isOpen = FlagValues.boolean(sides[1]) else {
         throw FlagError(
-          description: "--feature-gates: \"\(entry)\" is no NAME=true or NAME=false")
+          description: "--feature-gates: \"\(entry)\" is not NAME=true or NAME=false")
       }
       guard
         [Self.comparesHistory, "AllAlpha"].contains(sides[0]) || Self.reasons[sides[0]] != nil
@@ -38,7 +38,7 @@ struct FeatureGates: Sendable {
       given[sides[0]] = isOpen
       if let reason = Self.reasons[sides[0]] { notices.append((sides[0], reason)) }
     }
-    // It is in the alpha stage, whose gates that one opens unless they are named themselves.
+    // InitialCorruptCheck is an alpha gate, so AllAlpha enables it unless it is set explicitly.
     if given[Self.comparesHistory] ?? given["AllAlpha"] ?? false { open = [Self.comparesHistory] }
   }
 }

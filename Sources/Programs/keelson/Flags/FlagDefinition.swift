@@ -1,28 +1,28 @@
-/// One flag of the server: its name, what it takes, and what this build does with it.
+/// A flag of the server.
 struct FlagDefinition: Sendable {
-  /// What a flag's value looks like.
+  /// The type of a flag's value.
   enum Kind: Sendable {
     case text, number, boolean, duration, list
   }
 
-  /// What becomes of a flag.
+  /// How the server treats a flag.
   enum Effect: Sendable {
-    /// It does what its help says.
+    /// The flag is implemented.
     case works
-    /// It is accepted, and when it is given, the log says why it changes nothing.
+    /// The flag is accepted but ignored. Setting it logs this reason.
     case noted(String)
-    /// Giving it anything but its default ends the start with this reason.
+    /// Any value other than the default fails startup with this reason.
     case refused(String)
   }
 
-  /// Without dashes.
+  /// The name without the leading dashes.
   let name: String
   let kind: Kind
-  /// As text, in the form in which the flag takes it.
+  /// The default value, in command-line syntax.
   let fallback: String
   let effect: Effect
   let help: String
-  /// The heading under which `--help` lists it.
+  /// The heading under which `--help` lists the flag.
   let group: Group
 
   /// The headings of `--help`, in their order.
@@ -37,7 +37,7 @@ struct FlagDefinition: Sendable {
     case other = "Accepted or refused for compatibility"
   }
 
-  /// Flags that etcd had under `--experimental-NAME` first: they are known by that name as well.
+  /// Flags that etcd introduced as `--experimental-NAME`. That name is accepted as an alias.
   private static let formerlyExperimental: Set<String> = [
     "watch-progress-notify-interval", "corrupt-check-time", "compact-hash-check-time",
     "compaction-batch-limit", "compaction-sleep-interval", "peer-skip-client-san-verification",
@@ -48,22 +48,22 @@ struct FlagDefinition: Sendable {
     "distributed-tracing-sampling-rate",
   ]
 
-  /// Flags of kube-apiserver that are given several times for several values.
+  /// Flags of kube-apiserver that can be repeated to give several values.
   private static let added: Set<String> = [
     "api-audiences", "oidc-required-claim", "oidc-signing-algs", "service-account-issuer",
   ]
 
-  /// Whether a further value is added to an earlier one, and does not take its place.
+  /// Whether repeating the flag appends a value instead of replacing it.
   var isAdded: Bool { Self.added.contains(name) }
 
-  /// The flag of a name, which may be an older one.
+  /// Looks up a flag by its name or its `experimental-` alias.
   static func named(_ name: String) -> FlagDefinition? {
     let present = name.hasPrefix("experimental-") ? String(name.dropFirst(13)) : name
     return all.first { $0.name == name }
       ?? all.first { $0.name == present && formerlyExperimental.contains(present) }
   }
 
-  /// The environment variables that set it, the first one found counts.
+  /// The environment variables that set the flag, in order of precedence.
   var variables: [String] {
     let upper = String(name.uppercased().map { $0 == "-" ? "_" : $0 })
     let older = Self.formerlyExperimental.contains(name) ? ["ETCD_EXPERIMENTAL_" + upper] : []

@@ -4,7 +4,7 @@ extension FlagDefinition {
     + " --discovery-token instead"
   private static let noV2 = "there is no v2 API and no v2 proxy"
   private static let ownEngine = "the storage engine has no such setting"
-  private static let noGate = "this cannot be switched in Keelson"
+  private static let noGate = "this is not configurable in Keelson"
   private static let noTracing =
     "Keelson exports no traces. Slow requests are logged (--warning-unary-request-duration)"
 
@@ -39,142 +39,145 @@ extension FlagDefinition {
     works("name", .text, "default", .member, "Name of this member."),
     works(
       "config-file", .text, "", .member,
-      "A YAML or JSON file with the settings. The keys are the names of the flags. All other"
-        + " flags and environment variables then have no effect."),
-    works("data-dir", .text, "", .member, "Directory for the data. Default: NAME.etcd."),
+      "Path to a YAML or JSON configuration file whose keys are flag names. If set, all other"
+        + " flags and environment variables are ignored."),
+    works("data-dir", .text, "", .member, "Path to the data directory. Default: NAME.etcd."),
     works(
       "listen-client-urls", .list, "http://localhost:2379", .member,
-      "Addresses for clients: http, https or unix URLs, separated by commas."),
+      "Comma-separated URLs to listen on for client traffic: http, https or unix."),
     works(
       "listen-client-http-urls", .list, "", .member,
-      "Separate addresses for HTTP clients (the JSON gateway and the pages). --listen-client-urls"
+      "URLs to listen on for HTTP client traffic (the JSON gateway and web pages). --listen-client-urls"
         + " then serves only gRPC."),
     works(
       "listen-kube-urls", .list, "", .member,
-      "Addresses for the Kubernetes API, such as https://127.0.0.1:6443. Without this flag it is"
-        + " off."),
+      "URLs to serve the Kubernetes API on, such as https://127.0.0.1:6443. If empty, the"
+        + " Kubernetes API is disabled."),
     works(
       "kube-cert-sans", .list, "", .member,
-      "Further names and addresses for the certificate of the Kubernetes API."),
+      "Extra subject alternative names (DNS names or IP addresses) for the serving certificate"
+        + " of the Kubernetes API."),
     works(
       "kube-controllers", .list, "*", .member,
-      "Which Kubernetes controllers run on the leader. *,-garbagecollector runs all but that one."),
+      "Kubernetes controllers to run on the leader. *,-garbagecollector runs all but that one."),
     works(
       "advertise-client-urls", .list, "http://localhost:2379", .member,
-      "Addresses at which clients can reach this member. By default the same as"
-        + " --listen-client-urls, if you set it."),
+      "Client URLs of this member to advertise. Defaults to --listen-client-urls if that is set."),
     works("max-request-bytes", .number, "1572864", .member, "Maximum size of a request, in bytes."),
     works("max-txn-ops", .number, "128", .member, "Maximum number of operations in a transaction."),
     works(
-      "heartbeat-interval", .number, "100", .member, "Time between heartbeats, in milliseconds."),
+      "heartbeat-interval", .number, "100", .member,
+      "Interval between Raft heartbeats, in milliseconds."),
     works(
       "election-timeout", .number, "1000", .member,
-      "Time without a leader before an election, in milliseconds. A lease lasts at least 1.5"
-        + " times as long."),
+      "Time without a leader before an election, in milliseconds. The minimum lease TTL is 1.5 times this value."
+    ),
     works(
       "watch-progress-notify-interval", .duration, "10m", .member,
-      "Time between progress notifications for idle watches, in whole seconds. 0 means 10m."),
+      "Interval between progress notifications for idle watches, in whole seconds. 0 means 10m."),
   ]
 
   private static let clustering = [
     works(
       "initial-cluster", .list, "", .clustering,
-      "The members of a new cluster, as NAME=PEER-URL, separated by commas."),
+      "Initial members for bootstrapping a cluster, as comma-separated NAME=PEER-URL pairs."),
     works(
       "initial-cluster-state", .text, "new", .clustering,
-      "\"new\" begins a new cluster. \"existing\" joins a cluster that already knows this member."),
+      "\"new\" bootstraps a new cluster. \"existing\" joins a cluster to which this member was added."
+    ),
     works(
       "initial-cluster-token", .text, "etcd-cluster", .clustering,
-      "A name for the new cluster. It keeps members of different clusters apart."),
+      "Token that identifies the cluster during bootstrap. Use a different one for each cluster."),
     works(
       "discovery-srv", .text, "", .clustering,
-      "Finds the members of a new cluster by DNS. The SRV records of this domain are"
+      "DNS domain for discovering the initial members. The SRV records are"
         + " _etcd-server-ssl._tcp.DOMAIN for https, and _etcd-server._tcp.DOMAIN for http."),
     works(
       "discovery-srv-name", .text, "", .clustering,
-      "Uses the SRV records _etcd-server-NAME and _etcd-server-ssl-NAME instead."),
+      "Suffix of the SRV service names: _etcd-server-NAME and _etcd-server-ssl-NAME."),
     works(
       "discovery-token", .text, "", .clustering,
-      "Finds the members of a new cluster through another etcd or Keelson. They use keys below"
-        + " /_etcd/registry/TOKEN/, where _config/size contains the number of members."),
+      "Token for discovering the initial members through another etcd or Keelson. Members"
+        + " register under /_etcd/registry/TOKEN/, where _config/size holds the cluster size."),
     works(
       "discovery-endpoints", .list, "", .clustering,
-      "Addresses of the discovery store, which --discovery-token uses, separated by commas."),
+      "Comma-separated endpoints of the discovery store for --discovery-token."),
     works(
       "discovery-dial-timeout", .duration, "2s", .clustering,
-      "Maximum time to connect to the discovery store."),
+      "Timeout for connecting to the discovery store."),
     works(
       "discovery-request-timeout", .duration, "5s", .clustering,
-      "Maximum time for a request to the discovery store."),
+      "Timeout for requests to the discovery store."),
     works(
       "discovery-keepalive-time", .duration, "2s", .clustering,
-      "Time without traffic before a connection to the discovery store is checked with a ping."),
+      "Idle time before a keepalive ping is sent to the discovery store."),
     works(
       "discovery-keepalive-timeout", .duration, "6s", .clustering,
-      "Maximum time for the answer to a ping to the discovery store."),
+      "Timeout for a keepalive ping to the discovery store."),
     works(
       "discovery-insecure-transport", .boolean, "true", .clustering,
-      "Connects to the discovery store without TLS, if its addresses do not begin with https and no"
-        + " certificate is given."),
+      "Connects to the discovery store without TLS, unless its endpoints use https or a certificate is given."
+    ),
     works(
       "discovery-insecure-skip-tls-verify", .boolean, "false", .clustering,
-      "Accepts any certificate from the discovery store. Only for tests."),
+      "Skips verification of the discovery store's certificate. For testing only."),
     works(
       "discovery-cert", .text, "", .clustering, "Client certificate for the discovery store, PEM."),
     works("discovery-key", .text, "", .clustering, "Private key for --discovery-cert, PEM."),
     works(
       "discovery-cacert", .text, "", .clustering,
-      "Authorities that may sign the certificate of the discovery store, PEM."),
+      "CA bundle for verifying the certificate of the discovery store, PEM."),
     works(
       "discovery-user", .text, "", .clustering,
-      "User to log in as at the discovery store, NAME or NAME:PASSWORD."),
+      "User for authenticating to the discovery store: NAME or NAME:PASSWORD."),
     works("discovery-password", .text, "", .clustering, "Password for --discovery-user."),
     works(
       "initial-advertise-peer-urls", .list, "http://localhost:2380", .clustering,
-      "Addresses at which other members reach this one. By default those in --initial-cluster, if"
-        + " you set it."),
+      "Peer URLs of this member to advertise to the cluster. Defaults to its URLs in"
+        + " --initial-cluster if that is set."),
     works(
       "listen-peer-urls", .list, "http://localhost:2380", .clustering,
-      "Addresses for other members: http, https, unix or unixs URLs, separated by commas."),
+      "Comma-separated URLs to listen on for peer traffic: http, https, unix or unixs."),
     works(
       "strict-reconfig-check", .boolean, "true", .clustering,
-      "Refuses a change of the members if too few running ones would be left for a majority."),
+      "Rejects membership changes that would cause a loss of quorum."),
     works("max-learners", .number, "1", .clustering, "Maximum number of learners in the cluster."),
     works(
       "force-new-cluster", .boolean, "false", .clustering,
-      "Makes this member the only one of a new cluster, with its present data. Use it only when"
-        + " most members are lost for good."),
+      "Forces a new single-member cluster from this member's data. Use it only after a permanent loss of quorum."
+    ),
     works(
       "compact-hash-check-time", .duration, "1m", .clustering,
-      "Members compare their data after compactions. This is the minimum time between two"
-        + " comparisons. 0 switches them off."),
+      "Minimum interval between the corruption checks that compare the members' hashes after a"
+        + " compaction. 0 disables them."),
     works(
       "corrupt-check-time", .duration, "0s", .clustering,
-      "Time between two comparisons of the members' current data. 0 switches them off."),
+      "Interval between the corruption checks that compare the members' current data. 0 disables them."
+    ),
     works(
       "feature-gates", .list, "", .clustering,
       "InitialCorruptCheck=true compares the member's data with that of the others before it"
         + " serves clients. The other feature gates of etcd have no effect."),
     works(
       "experimental-initial-corrupt-check", .boolean, "false", .clustering,
-      "The old name of the feature gate InitialCorruptCheck."),
+      "Former name of the feature gate InitialCorruptCheck."),
     works(
       "snapshot-catchup-entries", .number, "5000", .clustering,
-      "Number of log entries that are kept for slow members, up to 256 MiB or 4 KiB for each. A member"
-        + " that is further behind gets a snapshot."),
+      "Number of log entries retained for slow followers to catch up, up to 256 MiB or 4 KiB per"
+        + " entry. A follower that is further behind receives a snapshot."),
   ]
 
   private static let storage = [
     works(
       "quota-backend-bytes", .number, "0", .storage,
-      "Maximum size of all keys and values, with old versions, in bytes. 0 means 2 GiB."),
+      "Storage quota for all keys and values, including old revisions, in bytes. 0 means 2 GiB."),
     works(
       "memory-budget", .number, "0", .storage,
-      "Memory for keys and values, in bytes. When it is used up, long values stay on disk. 0"
+      "Memory for keys and values, in bytes. Beyond this budget, large values stay on disk. 0"
         + " means half of the available memory, or an eighth if that is less than 1 GiB."),
     works(
       "snapshot-count", .number, "10000", .storage,
-      "Number of log entries that are applied before old entries are deleted. 0 means 10000."),
+      "Number of applied entries after which the Raft log is compacted. 0 means 10000."),
     works(
       "auto-compaction-mode", .text, "periodic", .storage,
       "\"periodic\", \"revision\", or \"adaptive\": like periodic, but with less history if it would take"
@@ -182,25 +185,25 @@ extension FlagDefinition {
     ),
     works(
       "auto-compaction-retention", .text, "0", .storage,
-      "How much history to keep: a time (a number without a unit means hours), or a number of"
+      "How much history to keep: a duration (a number without a unit means hours), or a number of"
         + " revisions. 0 keeps everything. In adaptive mode the default is 1h."),
     works(
       "kube-revision-window", .duration, "5m", .storage,
-      "How long the Kubernetes API serves a revision after a newer one was written. 0 serves all"
-        + " that are not compacted."),
+      "How long the Kubernetes API serves a revision after a newer one was written. 0 serves"
+        + " every revision until it is compacted."),
     works(
       "wal-dir", .text, "", .storage,
-      "Directory for the log. By default it is in the data directory."),
+      "Path to the write-ahead log directory. By default it is inside the data directory."),
     works(
       "unsafe-no-fsync", .boolean, "false", .storage,
-      "Does not sync the log to disk. If the machine fails, acknowledged writes are lost."),
+      "Disables fsync of the write-ahead log. If the machine fails, acknowledged writes are lost."),
   ]
 
   private static let backups = [
     works(
       "backup-dir", .text, "", .backups,
-      "Folder for scheduled backups. Without this flag there are none."),
-    works("backup-interval", .duration, "6h", .backups, "Time between two backups."),
+      "Directory for scheduled backups. If empty, they are disabled."),
+    works("backup-interval", .duration, "6h", .backups, "Interval between backups."),
     works(
       "backup-retention", .text, "28", .backups,
       "How many backups to keep, or for how long, such as 336h. 0 keeps all. Backups of other"
@@ -210,199 +213,202 @@ extension FlagDefinition {
   private static let transport = [
     works(
       "max-concurrent-streams", .number, "16384", .transport,
-      "Maximum number of streams on one connection. 0 means 16384."),
+      "Maximum number of concurrent streams per connection. 0 means 16384."),
     works(
       "grpc-keepalive-min-time", .duration, "5s", .transport,
-      "Minimum time between two pings of a client. Connections with more pings are closed."),
+      "Minimum interval between a client's keepalive pings. A client that pings more often is disconnected."
+    ),
     works(
       "grpc-keepalive-interval", .duration, "2h", .transport,
-      "Time without traffic before the server sends a ping to a client."),
+      "Idle time before the server sends a keepalive ping to a client."),
     works(
       "grpc-keepalive-timeout", .duration, "20s", .transport,
-      "Maximum time for a client to answer a ping. Then the connection is closed."),
+      "Time to wait for the response to a keepalive ping before closing the connection."),
     works(
       "http-request-timeout", .duration, "2m", .transport,
       "Maximum time for an HTTP/1.1 client to send a request, or to be idle."),
     works(
       "enable-grpc-gateway", .boolean, "true", .transport,
-      "Also serves the API as JSON over HTTP, below /v3/."),
+      "Enables the JSON gateway, which serves the etcd API over HTTP under /v3/."),
   ]
 
   private static let security = [
-    works("cert-file", .text, "", .security, "Certificate for the client port, PEM."),
+    works("cert-file", .text, "", .security, "Serving certificate for client traffic, PEM."),
     works("key-file", .text, "", .security, "Private key for --cert-file, PEM."),
     works(
       "trusted-ca-file", .text, "", .security,
-      "Authorities for client certificates, PEM. Clients then need a certificate."),
+      "CA bundle for verifying client certificates, PEM. If set, clients must present a certificate."
+    ),
     works(
       "client-cert-auth", .boolean, "false", .security,
-      "Clients need a certificate. Its common name is the user."),
+      "Requires a client certificate, and uses its common name (CN) as the user name."),
     works(
       "auth-token", .text, "simple", .security,
-      "Type of the tokens: simple, or jwt with options, such as"
+      "Type of the etcd API's auth tokens: simple, or jwt with options, such as"
         + " jwt,sign-method=RS256,pub-key=FILE,priv-key=FILE,ttl=5m."),
     works(
       "auth-token-ttl", .number, "300", .security,
-      "Time after which an unused simple token expires, in seconds."),
+      "TTL of an unused simple token, in seconds."),
     works(
       "authorization-mode", .text, "RBAC", .security,
-      "Who may use Kubernetes objects. RBAC or Node,RBAC: roles decide. registry: roles also decide about the"
-        + " keys of objects in the etcd API. AlwaysDeny: only administrators."),
+      "Authorization of Kubernetes objects. RBAC or Node,RBAC: RBAC and the Node authorizer."
+        + " registry: RBAC also applies to the objects' keys in the etcd API. AlwaysDeny:"
+        + " administrators only."),
     works(
       "client-ca-file", .text, "", .security,
-      "Further authorities for client certificates of the Kubernetes API, PEM."),
+      "Additional CA bundle for verifying client certificates of the Kubernetes API, PEM."),
     works(
       "kube-client-crl-file", .text, "", .security,
-      "Revocation lists of the authorities in --client-ca-file, PEM or DER."),
+      "Certificate revocation lists (CRLs) of the CAs in --client-ca-file, PEM or DER."),
     works(
       "token-auth-file", .text, "", .security,
-      "Tokens of users of the Kubernetes API, in lines such as TOKEN,NAME,UID,\"GROUP,GROUP\"."),
+      "Static token file for the Kubernetes API, with lines such as TOKEN,NAME,UID,\"GROUP,GROUP\"."
+    ),
     works(
       "enable-bootstrap-token-auth", .boolean, "false", .security,
-      "Machines that are to become nodes may use the tokens in Secrets of the type"
+      "Accepts bootstrap tokens for the TLS bootstrapping of nodes. They are Secrets of type"
         + " bootstrap.kubernetes.io/token."),
     works(
       "service-account-issuer", .list, "https://kubernetes.default.svc", .security,
-      "Issuers of service accounts' tokens. The first one is in new tokens, the others are"
-        + " accepted too."),
+      "Issuers of service account tokens. The first is used for new tokens, and all are accepted."),
     works(
       "api-audiences", .list, "", .security,
-      "Audiences that the Kubernetes API accepts in tokens of service accounts. By default the first"
-        + " issuer."),
+      "Audiences that the Kubernetes API accepts in service account tokens. Defaults to the first issuer."
+    ),
     works(
       "service-account-max-token-expiration", .duration, "0s", .security,
-      "Maximum lifetime of a service account's token, at least 1h. 0 means no maximum."),
+      "Maximum lifetime of a service account token, at least 1h. 0 means no maximum."),
     works(
       "service-account-extend-token-expiration", .boolean, "true", .security,
-      "Makes the tokens of pods valid for a year, because some programs read their token only"
+      "Extends the lifetime of pods' service account tokens to a year, because some programs read their token only"
         + " once."),
     works(
       "service-account-jwks-uri", .text, "", .security,
-      "URL where other programs get the keys for service accounts' tokens, if not from the"
-        + " members."),
+      "Overrides the URL of the JSON Web Key Set for verifying service account tokens."),
     works(
       "oidc-issuer-url", .text, "", .security,
-      "URL of an OpenID Connect issuer, whose tokens the Kubernetes API accepts."),
-    works("oidc-client-id", .text, "", .security, "The client ID in the issuer's tokens."),
-    works("oidc-username-claim", .text, "sub", .security, "The claim with the user's name."),
+      "URL of an OpenID Connect (OIDC) issuer whose tokens the Kubernetes API accepts."),
+    works("oidc-client-id", .text, "", .security, "Client ID that OIDC tokens must be issued for."),
+    works("oidc-username-claim", .text, "sub", .security, "OIDC claim to use as the user name."),
     works(
       "oidc-username-prefix", .text, "", .security,
-      "Prefix for user names. By default the issuer's URL and #, or none for the claim email."
+      "Prefix for OIDC user names. Defaults to the issuer's URL and #, or none for the claim email."
         + " \"-\" means no prefix."),
-    works("oidc-groups-claim", .text, "", .security, "The claim with the user's groups."),
-    works("oidc-groups-prefix", .text, "", .security, "Prefix for the names of groups."),
+    works("oidc-groups-claim", .text, "", .security, "OIDC claim to use as the user's groups."),
+    works("oidc-groups-prefix", .text, "", .security, "Prefix for OIDC group names."),
     works(
       "oidc-required-claim", .list, "", .security,
-      "Claims that a token must have, as NAME=VALUE, separated by commas."),
+      "Claims that an OIDC token must have, as comma-separated NAME=VALUE pairs."),
     works(
       "oidc-ca-file", .text, "", .security,
-      "Authorities that may sign the issuer's certificate, PEM. By default those that the machine"
-        + " trusts."),
+      "CA bundle for verifying the OIDC issuer's certificate, PEM. Defaults to the system's root CAs."
+    ),
     works(
       "oidc-signing-algs", .list, "RS256", .security,
-      "Accepted signature algorithms: RS, PS or ES with 256, 384 or 512, separated by commas."),
-    works("bcrypt-cost", .number, "10", .security, "Cost of the passwords' hashes, from 4 to 31."),
+      "Accepted OIDC signing algorithms: RS, PS or ES with 256, 384 or 512, separated by commas."),
+    works(
+      "bcrypt-cost", .number, "10", .security, "bcrypt cost for hashing passwords, from 4 to 31."),
     works(
       "cors", .list, "*", .security,
-      "Origins of web pages that may use the client port, separated by commas. * allows all."
+      "Comma-separated origins allowed for cross-origin requests (CORS). * allows all."
         + " With --listen-kube-urls the default is none."),
     works(
       "host-whitelist", .list, "*", .security,
-      "Host names that HTTP requests without TLS may contain, separated by commas. * allows all."
+      "Comma-separated host names allowed in the Host header of requests without TLS. * allows all."
         + " With --listen-kube-urls the default is none besides IP addresses, localhost and the"
         + " hosts of the member's own URLs."),
     works(
       "client-crl-file", .text, "", .security,
-      "Revocation lists for client certificates, PEM or DER, one from each authority. A changed"
+      "Certificate revocation lists (CRLs) for client certificates, PEM or DER, one per CA. A changed"
         + " file takes effect without a restart."),
     works(
       "client-cert-allowed-hostname", .list, "", .security,
-      "Host names or addresses, separated by commas. A client certificate must contain one of"
-        + " them."),
+      "Comma-separated host names or IP addresses, one of which a client certificate must contain."),
     works(
       "auto-tls", .boolean, "false", .security,
-      "The member makes its own certificate for the client port at its first start. No authority"
-        + " signs it."),
+      "Generates a self-signed certificate for client traffic at the first start."),
     works(
       "self-signed-cert-validity", .number, "1", .security,
-      "How many years the certificates of --auto-tls and --peer-auto-tls are valid. A restart"
+      "Validity of the certificates of --auto-tls and --peer-auto-tls, in years. A restart"
         + " renews them."),
     works(
       "cipher-suites", .list, "", .security,
       "Cipher suites for TLS 1.2, by their IANA names, separated by commas. Empty means all"
         + " secure ones."),
-    works("peer-cert-file", .text, "", .security, "Certificate for the port for members, PEM."),
+    works("peer-cert-file", .text, "", .security, "Certificate for peer traffic, PEM."),
     works("peer-key-file", .text, "", .security, "Private key for --peer-cert-file, PEM."),
     works(
       "peer-trusted-ca-file", .text, "", .security,
-      "Authorities for the certificates of members, PEM. Members then need a certificate."),
+      "CA bundle for verifying peer certificates, PEM. If set, peers must present a certificate."),
     works(
       "peer-client-cert-auth", .boolean, "false", .security,
-      "Members that connect need a certificate."),
+      "Requires a client certificate from peers."),
     works(
       "peer-client-cert-file", .text, "", .security,
-      "Certificate for connections to other members, PEM. By default --peer-cert-file."),
+      "Client certificate for connections to peers, PEM. Defaults to --peer-cert-file."),
     works(
       "peer-client-key-file", .text, "", .security,
       "Private key for --peer-client-cert-file, PEM."),
     works(
       "peer-cert-allowed-cn", .text, "", .security,
-      "Common names, separated by commas. The certificate of a member must have one of them."),
+      "Comma-separated common names (CN), one of which a peer certificate must have."),
     works(
       "peer-cert-allowed-hostname", .text, "", .security,
-      "Host names, separated by commas. The certificate of a member must contain one of them."),
+      "Comma-separated host names, one of which a peer certificate must contain."),
     works(
       "peer-crl-file", .text, "", .security,
-      "Revocation lists for members' certificates, PEM or DER, one from each authority."),
+      "Certificate revocation lists (CRLs) for peer certificates, PEM or DER, one per CA."),
     works(
       "peer-skip-client-san-verification", .boolean, "false", .security,
-      "Does not compare the names in a member's certificate with its address."),
+      "Skips checking the subject alternative names (SAN) of a peer's client certificate against its address."
+    ),
     works(
       "peer-auto-tls", .boolean, "false", .security,
-      "The member makes its own certificate for https peer URLs when it starts. Members then do"
-        + " not check each other."),
-    works("tls-min-version", .text, "TLS1.2", .security, "Oldest TLS version: TLS1.2 or TLS1.3."),
+      "Generates a self-signed certificate for https peer URLs at startup. Peers then do not"
+        + " authenticate each other."),
+    works("tls-min-version", .text, "TLS1.2", .security, "Minimum TLS version: TLS1.2 or TLS1.3."),
     works(
       "tls-max-version", .text, "", .security,
-      "Newest TLS version: TLS1.2 or TLS1.3. Empty means the newest."),
+      "Maximum TLS version: TLS1.2 or TLS1.3. Empty means the newest."),
   ]
 
   private static let logging = [
-    works("log-level", .text, "info", .logging, "debug, info, warn, error, panic or fatal."),
-    works("log-format", .text, "json", .logging, "json or console."),
+    works(
+      "log-level", .text, "info", .logging, "Log level: debug, info, warn, error, panic or fatal."),
+    works("log-format", .text, "json", .logging, "Log format: json or console."),
     works(
       "log-outputs", .list, "default", .logging,
-      "Where the log goes: stderr, stdout, default (stderr) or files, separated by commas."),
+      "Log destinations: stderr, stdout, default (stderr) or files, separated by commas."),
     works(
       "enable-log-rotation", .boolean, "false", .logging,
-      "Begins a new log file when the old one is full."),
+      "Rotates the log files in --log-outputs."),
     works(
       "log-rotation-config-json", .text,
       "{\"maxsize\": 100, \"maxage\": 0, \"maxbackups\": 0, \"localtime\": false, \"compress\": false}",
       .logging,
-      "When a log file is full (maxsize, in MiB), and how long old files are kept (maxage in"
-        + " days, maxbackups as a number of files; 0 keeps all)."),
+      "Log rotation settings: maxsize is the file size in MiB, maxage the days to retain rotated"
+        + " files, and maxbackups their number (0 retains all)."),
     works(
       "listen-metrics-urls", .list, "", .logging,
-      "Further addresses for /metrics, /health, /livez and /readyz."),
+      "Additional URLs to listen on for /metrics, /health, /livez and /readyz."),
     works(
       "audit-policy-file", .text, "", .logging,
-      "Which requests of clients are in the audit log: a Policy of audit.k8s.io/v1."),
+      "Path to the audit policy, an audit.k8s.io/v1 Policy that selects the requests to log."),
     works(
       "audit-log-path", .text, "", .logging,
-      "File for the audit log. \"-\" means standard output."),
+      "Path to the audit log. \"-\" means standard output."),
     works(
       "audit-log-maxsize", .number, "100", .logging,
-      "Maximum size of the audit log's file, in MiB. Then a new one begins. 0 means 100."),
+      "Size at which the audit log is rotated, in MiB. 0 means 100."),
     works(
       "audit-log-maxbackup", .number, "0", .logging,
-      "How many old files of the audit log to keep. 0 keeps all."),
+      "Maximum number of rotated audit log files to retain. 0 retains all."),
     works(
       "audit-log-maxage", .number, "0", .logging,
-      "How many days to keep old files of the audit log. 0 keeps them for ever."),
+      "Maximum number of days to retain rotated audit log files. 0 means no limit."),
     works(
       "warning-unary-request-duration", .duration, "300ms", .logging,
-      "Requests and syncs of the Raft log that take longer than this are logged."),
+      "Requests and fsyncs of the Raft log that take longer than this are logged."),
   ]
 
   private static let compatibility = [
@@ -428,8 +434,8 @@ extension FlagDefinition {
       "connections between members have fixed timeouts"),
     noted("pre-vote", .boolean, "true", "it is always on"),
     noted("v2-deprecation", .text, "write-only", "there is no v2 store"),
-    noted("compaction-batch-limit", .number, "1000", "compaction chooses its own speed"),
-    noted("compaction-sleep-interval", .duration, "", "compaction chooses its own speed"),
+    noted("compaction-batch-limit", .number, "1000", "compaction paces itself"),
+    noted("compaction-sleep-interval", .duration, "", "compaction paces itself"),
     noted("warning-apply-duration", .duration, "100ms", "use --warning-unary-request-duration"),
     noted("downgrade-check-time", .duration, "", "there are no downgrades"),
     noted("client-cert-file", .text, "", "the server does not connect to itself"),

@@ -1,27 +1,27 @@
 internal import Primitives
 
-/// Why the command line was refused, for a person.
+/// An invalid command line. The description is shown to the user.
 struct FlagError: Error, CustomStringConvertible {
   let description: String
 }
 
-/// What the command line and the environment say: the last flag wins over earlier ones, unless it adds to them, any flag over
-/// the environment, and `KEELSON_*` over `ETCD_*`. Where they name a configuration file, it alone counts, as with etcd.
+/// The flag values from the command line and the environment.
+///
+/// The last occurrence of a flag wins, unless the flag is repeatable. Flags override environment variables, and
+/// `KEELSON_*` overrides `ETCD_*`. As in etcd, a configuration file overrides all of them.
 struct FlagValues: Sendable {
   private var given: [String: String] = [:]
-  /// Those that the command line has named.
+  /// The flags seen on the command line so far.
   private var repeated: Set<String> = []
-  /// Whether `--help` was asked for.
   private(set) var wantsHelp = false
-  /// Whether `--version` was asked for.
   private(set) var wantsVersion = false
-  /// Variables that look like a flag's and are none's, in order: perhaps misspelt.
+  /// Sorted `ETCD_*` and `KEELSON_*` variables that match no flag, and may be misspelled.
   private(set) var unknownVariables: [String] = []
-  /// Flags that were given, here or in the environment, and do not count, because a configuration file does.
+  /// Flags from the command line or the environment that are ignored because of a configuration file.
   private(set) var overruledFlags: [String] = []
   private var fileNotices: [(flag: String, reason: String)] = []
 
-  /// Reads a command line, without the program's name.
+  /// Parses a command line, without the program name.
   init(_ arguments: [String], environment: [String: String]) throws(FlagError) {
     for flag in FlagDefinition.all {
       if let value = flag.variables.lazy.compactMap({ environment[$0] }).first, !value.isEmpty {
@@ -88,12 +88,12 @@ struct FlagValues: Sendable {
     }
   }
 
-  /// Refuses a value that the flag does not take.
+  /// Throws if the value is invalid for the flag.
   static func check(_ value: String, of flag: FlagDefinition) throws(FlagError) {
     let isValid: Bool
     switch flag.kind {
     case .text, .list: isValid = true
-    // Only the quota has a meaning below zero.
+    // Only the quota may be negative.
     case .number:
       isValid = Int64(value).map { $0 >= 0 || flag.name == "quota-backend-bytes" } ?? false
     case .boolean: isValid = boolean(value) != nil
@@ -116,18 +116,18 @@ struct FlagValues: Sendable {
   private static func expectation(_ kind: FlagDefinition.Kind) -> String {
     switch kind {
     case .text, .list: "any text"
-    case .number: "a number is expected, whole and not negative"
+    case .number: "a non-negative integer is expected"
     case .boolean: "true or false is expected"
     case .duration: "a duration such as 300ms, 5s or 1h30m is expected"
     }
   }
 
-  /// Whichever of some names takes the fewest changes to become `name`.
+  /// Returns the name with the smallest edit distance to `name`.
   static func nearest(to name: String, among names: [String]) -> String {
     names.min { EditDistance.between($0, name) < EditDistance.between($1, name) } ?? "help"
   }
 
-  /// The truth values as Go reads them.
+  /// Parses a boolean in Go's syntax.
   static func boolean(_ value: String) -> Bool? {
     switch value.lowercased() {
     case "true", "1", "t": true
@@ -136,10 +136,10 @@ struct FlagValues: Sendable {
     }
   }
 
-  /// Whether a flag was given, in the environment or on the command line.
+  /// Returns whether a flag was set explicitly.
   func isGiven(_ name: String) -> Bool { given[name] != nil }
 
-  /// A flag's value, or its default.
+  /// Returns a flag's value, or its default.
   func text(_ name: String) -> String {
     if let value = given[name] { return value }
     guard let flag = FlagDefinition.all.first(where: { $0.name == name }) else {
@@ -148,7 +148,7 @@ struct FlagValues: Sendable {
     return flag.fallback
   }
 
-  /// A flag's value as a list, without spaces around its items and without empty ones.
+  /// Splits a flag's value at commas, trims spaces and drops empty items.
   func list(_ name: String) -> [String] {
     text(name).split(separator: ",").compactMap { item in
       let begun = item.drop { $0 == " " }
@@ -157,16 +157,13 @@ struct FlagValues: Sendable {
     }
   }
 
-  /// A flag's value as a whole number.
   func number(_ name: String) -> Int64 { Int64(text(name)) ?? 0 }
 
-  /// A flag's value as a truth value.
   func flag(_ name: String) -> Bool { Self.boolean(text(name)) ?? false }
 
-  /// A flag's value as a time.
   func nanoseconds(_ name: String) -> Int64 { GoDuration.nanoseconds(text(name)) ?? 0 }
 
-  /// What the log should say of flags that were given and change nothing.
+  /// The flags that were set but have no effect, with the reason to log.
   var notices: [(flag: String, reason: String)] {
     fileNotices
       + FlagDefinition.all.compactMap { flag in

@@ -1,6 +1,7 @@
 /// Durations in Go's notation, which etcd's flags use: numbers with units one after another, such as `1h30m`.
 enum GoDuration {
-  /// The duration in nanoseconds, or nil if the text is none. A bare `0` needs no unit; empty counts as 0.
+  /// Returns the duration in nanoseconds, or nil if the string is invalid. `0` needs no unit, and an empty string means
+  /// 0.
   static func nanoseconds(_ text: String) -> Int64? {
     if text.isEmpty || text == "0" { return 0 }
     var rest = text[...]

@@ -1,13 +1,12 @@
 internal import Primitives
 
-/// What `--help` and `--version` print.
+/// The output of `--help` and `--version`.
 enum HelpText {
   static let version = """
     Keelson Version: \(Version.keelson)
     etcd Version: \(Version.etcdAPI)
     """
 
-  /// Every flag with its default, grouped, and how else it may be set.
   static var help: String {
     var text = """
       keelson runs one member of a Keelson cluster: a key-value store with the Kubernetes API and the etcd v3 API.
@@ -54,7 +53,7 @@ enum HelpText {
     return (lines + [line, ""]).joined(separator: "\n")
   }
 
-  /// Where what a flag does begins, and where its lines end.
+  /// The column at which descriptions start, and the line width.
   private static let column = 40
   private static let columns = 100
 }

@@ -2,28 +2,25 @@ internal import Identity
 internal import KubernetesAPI
 internal import Objects
 
-/// Who may use the Kubernetes API, as `--authorization-mode`, `--token-auth-file` and the flags about signed tokens say it.
+/// The authentication and authorization flags of the Kubernetes API.
 struct KubernetesAccessFlags: Sendable {
-  /// Who may do what.
   var authorization = AuthorizationMode.roles
-  /// Further users.
+  /// The users of `--token-auth-file`.
   var tokens = StaticTokens()
-  /// How the tokens of service accounts are made, and which count.
+  /// How service account tokens are issued and validated.
   var tokenRules = TokenRules()
-  /// Somebody else whose tokens count.
+  /// The external OIDC issuer, if any.
   var openID: OpenIDConfiguration?
-  /// Whether those tokens count by which machines become nodes.
   var takesBootstrapTokens = false
-  /// Authorities whose certificates count besides those of the cluster's own, and what they have revoked; nil: none do.
+  /// Client CAs that are trusted in addition to the cluster's CA, and their CRLs.
   var clientAuthorityFile: String?
   var revocationFile: String?
 
-  /// What counts where no flag is given.
   init() {}
 
   init(_ values: FlagValues) throws(FlagError) {
     let name = values.text("authorization-mode")
-    // What a kube-apiserver has for kubelets by this name, members always have.
+    // The Node authorizer is always on, so `Node,RBAC` is the same as `RBAC`.
     guard let mode = AuthorizationMode(rawValue: name == "Node,RBAC" ? "RBAC" : name) else {
       let known = AuthorizationMode.allCases.map(\.rawValue).joined(separator: ", ")
       throw FlagError(
@@ -38,8 +35,9 @@ struct KubernetesAccessFlags: Sendable {
     )
     if authorities.isEmpty, !revoked.isEmpty {
       throw FlagError(
-        description: "--kube-client-crl-file needs --client-ca-file, the authorities that it is"
-          + " about; keelsonctl kube revoke takes back what the cluster's own has signed")
+        description:
+          "--kube-client-crl-file needs --client-ca-file, the CAs that issued the CRLs; use keelsonctl kube revoke for certificates of the cluster's own CA"
+      )
     }
     clientAuthorityFile = authorities.isEmpty ? nil : authorities
     revocationFile = revoked.isEmpty ? nil : revoked

@@ -3,11 +3,10 @@ internal import Member
 
 /// A URL that a server listens on.
 struct ListenURL: Hashable, Sendable {
-  /// As it was given.
+  /// The URL as given in the flag.
   let text: String
-  /// Where it listens.
   let address: ListenAddress
-  /// Whether it is served under TLS.
+  /// Whether the URL uses TLS.
   let isSecure: Bool
 
   init(_ text: String, flag: String) throws(FlagError) {
@@ -24,13 +23,13 @@ struct ListenURL: Hashable, Sendable {
       }
   }
 
-  /// The host that it names, if it is one that a certificate can be for.
+  /// The host to put in a certificate; nil for a Unix socket or a wildcard address.
   var host: String? {
     guard case .tcp(let host, _) = address, !isEveryAddress else { return nil }
     return host
   }
 
-  /// The URL as a client on this machine can use it: an address that means all of the machine's is none to call.
+  /// The URL for a client on this machine: a wildcard address is replaced with `localhost`.
   var reachable: String {
     guard case .tcp(_, let port) = address, isEveryAddress else { return text }
     return "\(isSecure ? "https" : "http")://localhost:\(port)"
@@ -42,7 +41,7 @@ struct ListenURL: Hashable, Sendable {
   }
 }
 
-/// URLs that share an address, and so one listener: with both schemes it serves whoever begins with TLS under TLS.
+/// The URLs that share one address, and so one listener. With both schemes, it detects TLS from a client's first bytes.
 struct Listening: Sendable {
   let address: ListenAddress
   fileprivate(set) var urls: [ListenURL]
@@ -50,8 +49,8 @@ struct Listening: Sendable {
   var isSecure: Bool { urls.contains { $0.isSecure } }
   var isPlain: Bool { urls.contains { !$0.isSecure } }
 
-  /// What to listen on for some URLs. Single addresses come first: who has one of them can still have the rest, and not
-  /// the other way round.
+  /// Groups URLs by address. Specific addresses come before wildcard addresses, because binding only works in that
+  /// order.
   static func all(_ urls: [ListenURL]) -> [Listening] {
     var listeners: [Listening] = []
     for url in urls {

@@ -1,25 +1,23 @@
 internal import HTTPTransport
 internal import Primitives
 
-/// What `--listen-peer-urls` and the `--peer-` flags say, checked.
+/// The validated `--listen-peer-urls` and `--peer-…` flags.
 struct PeerSettings: Sendable {
-  /// Where other members are listened to.
   private(set) var listenURLs: [ListenURL] = []
-  /// Whether somebody chose that.
+  /// Whether `--listen-peer-urls` was set explicitly.
   private(set) var isListenGiven: Bool
-  /// TLS towards members that connect; nil without `--peer-cert-file`.
+  /// TLS for incoming peer connections; nil without `--peer-cert-file`.
   private(set) var serverTLS: TLSConfiguration?
-  /// The certificate to make at the start: `--peer-auto-tls`, where none is named.
+  /// The self-signed certificate of `--peer-auto-tls`, used if no certificate file is set.
   private(set) var automaticTLS: AutomaticTLS?
-  /// TLS towards members that this one connects to; nil without any `--peer-` file.
+  /// TLS for outgoing peer connections; nil without any `--peer-` file.
   private(set) var clientTLS: TLSConfiguration?
   /// Whether a member's certificate must be for the address that it connects from.
   private(set) var checksNames = false
-  /// Whether it must also be for the host under which the cluster knows the member. Where names are listed that
-  /// certificates may have, that was chosen instead.
+  /// Whether a peer's certificate must also match a host of its peer URLs. An allowlist of names replaces this check.
   private(set) var checksMember = false
 
-  /// - Parameter dataDirectory: where a certificate would lie that is made at the start.
+  /// - Parameter dataDirectory: where a self-signed certificate is stored.
   init(_ values: FlagValues, dataDirectory: String) throws(FlagError) {
     isListenGiven = values.isGiven("listen-peer-urls")
     for url in values.list("listen-peer-urls") {
@@ -61,14 +59,14 @@ struct PeerSettings: Sendable {
     var tls = TLSConfiguration.server(
       certificateFile: server.certificate, privateKeyFile: server.key,
       clientAuthorityFile: authority.isEmpty ? nil : authority,
-      // Like etcd: whoever names an authority wants members to prove themselves.
+      // As in etcd, setting a CA makes client certificates mandatory.
       clientCertificates: authority.isEmpty ? .none : .require)
     try TLSFlags.apply(values, to: &tls)
     try readRules(values, &tls)
     serverTLS = tls
   }
 
-  /// Certificates that vouch for themselves: traffic is encrypted, and nobody knows with whom he speaks.
+  /// Configures self-signed certificates: traffic is encrypted, but peers are not authenticated.
   private mutating func readAutomaticTLS(
     _ values: FlagValues, _ dataDirectory: String
   ) throws(FlagError) {
@@ -79,7 +77,8 @@ struct PeerSettings: Sendable {
     ]
     where TLSFlags.asks(values, flag) {
       throw FlagError(
-        description: "--\(flag) needs --peer-cert-file; --peer-auto-tls knows no other members")
+        description: "--\(flag) needs --peer-cert-file; --peer-auto-tls does not authenticate peers"
+      )
     }
     var options = TLSConfiguration.server(certificateFile: "", privateKeyFile: "")
     try TLSFlags.apply(values, to: &options)
@@ -99,7 +98,7 @@ struct PeerSettings: Sendable {
     return certificate.isEmpty ? nil : (certificate, key)
   }
 
-  /// What certificates of other members must be, beyond signed.
+  /// Reads the CRL and the allowed names for peer certificates.
   private mutating func readRules(
     _ values: FlagValues, _ tls: inout TLSConfiguration
   ) throws(FlagError) {
@@ -116,7 +115,7 @@ struct PeerSettings: Sendable {
     if isAsked, tls.authorityFile == nil {
       throw FlagError(
         description: "--peer-crl-file, --peer-cert-allowed-cn and --peer-cert-allowed-hostname need"
-          + " --peer-trusted-ca-file: without it nobody shows a certificate")
+          + " --peer-trusted-ca-file: without it peers present no certificate")
     }
     checksNames = tls.authorityFile != nil && !values.flag("peer-skip-client-san-verification")
     checksMember = tls.allowedCommonNames.isEmpty && tls.allowedHostNames.isEmpty

@@ -1,8 +1,8 @@
 internal import Telemetry
 
-/// What `--enable-log-rotation` and `--log-rotation-config-json` say.
+/// Parses `--enable-log-rotation` and `--log-rotation-config-json`.
 enum RotationFlags {
-  /// Returns nil where nothing is to be put aside.
+  /// Returns nil if log rotation is off.
   static func read(_ values: FlagValues) throws(FlagError) -> LogRotation? {
     guard values.flag("enable-log-rotation") else { return nil }
     var rotation = LogRotation()
@@ -17,7 +17,7 @@ enum RotationFlags {
       case ("compress", _) where value == "false": break
       case ("compress", _) where value == "true":
         throw FlagError(
-          description: "--log-rotation-config-json: files that were put aside are not compressed by"
+          description: "--log-rotation-config-json: rotated files are not compressed by"
             + " this version; leave that to logrotate")
       default:
         throw FlagError(
@@ -28,7 +28,7 @@ enum RotationFlags {
     return rotation
   }
 
-  /// The names and values of an object without objects, lists and texts as values, which is all that it may be.
+  /// Parses a flat JSON object whose values are numbers or booleans.
   private static func fields(
     _ text: String
   ) throws(FlagError) -> [(name: String, value: String)] {

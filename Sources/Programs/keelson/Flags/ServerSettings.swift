@@ -9,7 +9,7 @@ internal import Objects
 internal import Primitives
 
 extension String {
-  /// The first place where `other` begins and ends.
+  /// Returns the range of the first occurrence of `other`.
   func range(of other: String) -> Range<String.Index>? {
     var start = startIndex
     while start < endIndex {
@@ -22,43 +22,39 @@ extension String {
   }
 }
 
-/// Everything that a server needs to start, checked.
+/// The validated configuration of a server.
 struct ServerSettings: Sendable {
   var member: MemberConfiguration
   var api = APIConfiguration()
   var authentication: AuthenticatorConfiguration
   var clientURLs: [ListenURL] = []
-  /// For HTTP without gRPC; where there are any, the others serve gRPC alone.
+  /// URLs for HTTP without gRPC. If there are any, `clientURLs` serve only gRPC.
   var httpURLs: [ListenURL] = []
   var metricsURLs: [ListenURL] = []
-  /// Where the Kubernetes API is served.
   var kubernetesURLs: [ListenURL] = []
-  /// What happens to Kubernetes' objects after the answer.
   var kubernetesControllers = ControllerSelection()
-  /// Who may use it.
   var kubernetesAccess = KubernetesAccessFlags()
-  /// Where it is noted what they do; nil: nowhere.
+  /// Nil if audit logging is off.
   var audit: AuditFlags?
-  /// What else its certificate is for, besides the hosts of these URLs.
+  /// Extra SANs for the serving certificate of the Kubernetes API, besides the hosts of `kubernetesURLs`.
   var kubernetesNames: [String] = []
   var tls: TLSConfiguration?
-  /// The certificate to make at the start where none was given.
+  /// The self-signed certificate of `--auto-tls`, used if no certificate file is set.
   var automaticTLS: AutomaticTLS?
-  /// How other members are met.
   var peers: PeerSettings
   /// How long the Kubernetes API serves superseded revisions; nil: until they are compacted.
   var revisionWindow: Duration?
-  /// Full snapshots on a schedule; nil: none.
+  /// Nil if scheduled backups are off.
   var backups: BackupSettings?
   var keepalive = KeepalivePolicy()
   /// Seconds that an HTTP/1.1 client may take to send a request.
   var httpRequestSeconds = 120.0
   var maxConcurrentStreams: UInt32 = TransportLimits.concurrentStreams
-  /// Why the flags cannot begin a cluster; to be told only where no member lies yet.
+  /// An error in the bootstrap flags. It is only reported if the data directory has no member yet.
   private(set) var bootstrapProblem: FlagError?
-  /// Where the members of a new cluster find each other, if `member` does not name them.
+  /// How the initial members are discovered if `member` does not list them.
   private(set) var discovery: DiscoveryFlags
-  /// Gates that were named and have nothing to switch.
+  /// Feature gates that were set but have no effect.
   private(set) var gateNotices: [(gate: String, reason: String)] = []
 
   init(_ values: FlagValues) throws(FlagError) {
@@ -105,7 +101,7 @@ struct ServerSettings: Sendable {
     switch values.text("initial-cluster-state") {
     case "new": break
     case "existing":
-      // A member that restarts with its data ignores bootstrap flags; one without data asks the others.
+      // A member with data ignores the bootstrap flags. A member without data fetches the cluster from its peers.
       member.mayBootstrap = false
     case let other:
       throw FlagError(
@@ -125,7 +121,7 @@ struct ServerSettings: Sendable {
     member.maxLearners = Int(clamping: values.number("max-learners"))
     member.catchUpEntries = UInt64(max(0, values.number("snapshot-catchup-entries")))
     member.historyCheckSeconds = values.nanoseconds("compact-hash-check-time") / 1_000_000_000
-    // Not 0, which means never.
+    // Round up, because 0 disables the check.
     member.historySweepSeconds =
       (values.nanoseconds("corrupt-check-time") + 999_999_999) / 1_000_000_000
     let gates = try FeatureGates(values.list("feature-gates"))
@@ -136,7 +132,7 @@ struct ServerSettings: Sendable {
     api.minimumLeaseSeconds = (election * 3 / 2 + 999) / 1_000
   }
 
-  /// The members at the first start, this one among them under the URLs that it advertises.
+  /// Reads `--initial-cluster`, which must list this member with its advertised peer URLs.
   private mutating func readInitialCluster(_ values: FlagValues) throws(FlagError) {
     try Self.check(member.peerURLs, of: "initial-advertise-peer-urls")
     let entries = values.list("initial-cluster")
@@ -151,7 +147,7 @@ struct ServerSettings: Sendable {
     }
   }
 
-  /// Refuses URLs under which nobody reaches this member.
+  /// Rejects advertised URLs that cannot be connected to.
   private static func check(_ urls: [String], of flag: String) throws(FlagError) {
     do throws(MemberURLError) { _ = try MemberURL.reachable(urls) } catch {
       throw FlagError(description: "--\(flag): \(error)")
@@ -203,7 +199,7 @@ struct ServerSettings: Sendable {
     case "revision":
       guard let number, number >= 0 else {
         throw FlagError(
-          description: "--auto-compaction-retention \"\(retention)\" is no number of revisions")
+          description: "--auto-compaction-retention \"\(retention)\" is not a number of revisions")
       }
       return number == 0 ? .off : .revision(number)
     default:
@@ -259,7 +255,7 @@ struct ServerSettings: Sendable {
     if clientURLs.isEmpty {
       throw FlagError(description: "--listen-client-urls names no address")
     }
-    // Clients that ask where the members are must not be sent to an address where none listens.
+    // MemberList must not advertise the default URL when nothing listens there.
     if values.isGiven("listen-client-urls"), !values.isGiven("advertise-client-urls") {
       member.clientURLs = clientURLs.map(\.reachable)
     }

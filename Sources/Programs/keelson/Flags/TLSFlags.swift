@@ -1,9 +1,9 @@
 internal import HTTPTransport
 
-/// What the flags say of TLS on the client port.
+/// Parses the TLS flags of the client port.
 enum TLSFlags {
-  /// - Parameter isNeeded: whether an address is to be served under TLS.
-  /// - Returns: nil where no certificate is named: there is no TLS, or the certificate is made at the start.
+  /// - Parameter isNeeded: whether any listener uses TLS.
+  /// - Returns: nil if no certificate file is set: TLS is off, or the certificate is self-signed.
   static func read(_ values: FlagValues, isNeeded: Bool) throws(FlagError) -> TLSConfiguration? {
     let certificate = values.text("cert-file")
     let key = values.text("key-file")
@@ -22,7 +22,8 @@ enum TLSFlags {
         "client-cert-auth", "trusted-ca-file", "client-crl-file", "client-cert-allowed-hostname",
       ]
       where isNeeded && values.flag("auto-tls") && asks(values, flag) {
-        throw FlagError(description: "--\(flag) needs --cert-file; --auto-tls knows no clients")
+        throw FlagError(
+          description: "--\(flag) needs --cert-file; --auto-tls does not authenticate clients")
       }
       return nil
     }
@@ -35,7 +36,7 @@ enum TLSFlags {
     var tls = TLSConfiguration.server(
       certificateFile: certificate, privateKeyFile: key,
       clientAuthorityFile: authority.isEmpty ? nil : authority,
-      // Like etcd: whoever names an authority wants clients to prove themselves.
+      // As in etcd, setting a CA makes client certificates mandatory.
       clientCertificates: authority.isEmpty ? .none : .require)
     tls.minimumVersion = versions.minimum
     tls.maximumVersion = versions.maximum
@@ -46,23 +47,23 @@ enum TLSFlags {
     return tls
   }
 
-  /// Whether a flag asks for something.
+  /// Returns whether a flag is set to a value other than empty or `false`.
   static func asks(_ values: FlagValues, _ flag: String) -> Bool {
     values.isGiven(flag) && values.text(flag) != "false" && !values.text(flag).isEmpty
   }
 
-  /// Throws where certificates are asked for and no address is served under TLS, so that nobody would show one.
+  /// Throws if `flag` requires client certificates but no listener uses TLS.
   static func checkUse(
     of flag: String, on urls: [ListenURL], _ values: FlagValues, at addresses: String
   ) throws(FlagError) {
     guard asks(values, flag), !urls.contains(where: \.isSecure) else { return }
     throw FlagError(
       description:
-        "--\(flag) has nobody to check: --\(addresses) has no https URL, and over http nobody"
-        + " shows a certificate")
+        "--\(flag) cannot be enforced: --\(addresses) has no https URL, and certificates require TLS"
+    )
   }
 
-  /// The versions and suites that are asked for, on a certificate that was made at the start.
+  /// Applies the flags for TLS versions and cipher suites.
   static func apply(_ values: FlagValues, to tls: inout TLSConfiguration) throws(FlagError) {
     let versions = try self.versions(values)
     tls.minimumVersion = versions.minimum
@@ -100,11 +101,11 @@ enum TLSFlags {
     if !suites.isEmpty, minimum == .tls13 {
       throw FlagError(
         description:
-          "--cipher-suites chooses among those of TLS 1.2, and --tls-min-version is TLS1.3")
+          "--cipher-suites only applies to TLS 1.2, and --tls-min-version is TLS1.3")
     }
     for suite in suites where !CipherSuites.contains(suite) {
       throw FlagError(
-        description: "--cipher-suites: \(suite) is none that can be served; those are "
+        description: "--cipher-suites: \(suite) is not supported; the supported suites are "
           + CipherSuites.names.joined(separator: ", "))
     }
     return suites

@@ -3,7 +3,7 @@ internal import KubernetesAPI
 internal import Objects
 internal import Primitives
 
-/// Which signed tokens the Kubernetes API takes, as `--service-account-…`, `--api-audiences` and `--oidc-…` say it.
+/// Parses the Kubernetes API's token flags: `--service-account-…`, `--api-audiences` and `--oidc-…`.
 enum TokenFlags {
   private static let longest: Int64 = 1 << 32
 
@@ -11,7 +11,7 @@ enum TokenFlags {
     var rules = TokenRules()
     rules.issuers = values.list("service-account-issuer")
     if rules.issuers.isEmpty {
-      throw FlagError(description: "--service-account-issuer names nobody")
+      throw FlagError(description: "--service-account-issuer must not be empty")
     }
     rules.ownAudiences = values.list("api-audiences")
     let seconds = values.nanoseconds("service-account-max-token-expiration") / 1_000_000_000
@@ -32,7 +32,7 @@ enum TokenFlags {
     return rules
   }
 
-  /// Nil if no issuer is named.
+  /// Returns nil if no OIDC issuer is set.
   static func openID(
     _ values: FlagValues, besides issuers: [String]
   ) throws(FlagError) -> OpenIDConfiguration? {
@@ -58,7 +58,7 @@ enum TokenFlags {
     for claim in values.list("oidc-required-claim") {
       let sides = claim.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
       guard sides.count == 2, !sides[0].isEmpty else {
-        throw FlagError(description: "--oidc-required-claim: \"\(claim)\" is no NAME=VALUE")
+        throw FlagError(description: "--oidc-required-claim: \"\(claim)\" is not NAME=VALUE")
       }
       rules.requiredClaims.append((String(sides[0]), String(sides[1])))
     }

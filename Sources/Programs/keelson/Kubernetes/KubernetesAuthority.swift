@@ -8,16 +8,15 @@ internal import Primitives
 internal import Registry
 internal import ReplicaCore
 
-/// Who vouches for the servers of the Kubernetes API, and for its administrator: the same for all members of a cluster.
+/// The cluster-wide CA of the Kubernetes API, which signs the serving and administrator certificates.
 ///
-/// The first member that serves the API makes it and keeps it in the store, where root alone can read it while
-/// authentication is on, and everybody who reaches the port while it is off.
+/// The first member that serves the API creates the CA and stores it under a key. With etcd authentication on, only
+/// root can read that key. With authentication off, any client can.
 struct KubernetesAuthority: Sendable {
-  /// The authority's certificate and key.
   var pair: CertifiedKey
   /// The administrator's bearer token.
   var token: String
-  /// When the administrator's certificates have to begin at the earliest, in seconds since 1970: older ones are revoked.
+  /// Administrator certificates with a notBefore earlier than this Unix time are revoked.
   var administratorBegin: Int64 = 0
 
   private static let key = StoredAuthority.key
@@ -27,15 +26,15 @@ struct KubernetesAuthority: Sendable {
   /// The cluster's CA, which is created if the store has none.
   ///
   /// A stored CA is never replaced, even if it seems expired: the clock may be wrong, and a new CA invalidates every kubeconfig.
-  /// - Throws: `ProposalError` if the store cannot be asked now, or takes no new one; `KubernetesError` if it holds
-  ///   something else there.
+  /// - Throws: `ProposalError` if the store is unavailable or rejects the write; `KubernetesError` if the stored CA is
+  ///   malformed.
   static func of(_ member: Member) async throws -> KubernetesAuthority {
     var authority = try await find(in: member)
     try authority.readRevocations(in: member)
     return authority
   }
 
-  /// The authority that lies in a member's store now; nil if there is none.
+  /// Reads the CA from the member's local store; nil if there is none.
   static func stored(in member: Member) throws -> KubernetesAuthority? {
     let found = try member.store.range(RangeOperation(KeyRange(key)))
     guard let record = found.records.first else { return nil }
@@ -50,7 +49,7 @@ struct KubernetesAuthority: Sendable {
     administratorBegin = revocations?.earliestBegin(of: StoredAuthority.administrator) ?? 0
   }
 
-  /// The revisions of what `stored` finds: something else is there when they have changed.
+  /// Returns the mod revisions of the keys that `stored` reads, for detecting changes.
   static func revisions(in member: Member) -> [Revision] {
     [key, StoredRevocations.key].map {
       member.store.get($0, in: 0..<$0.count).record?.revision.main ?? .zero
@@ -58,7 +57,7 @@ struct KubernetesAuthority: Sendable {
   }
 
   private static func find(in member: Member) async throws -> KubernetesAuthority {
-    // A store that is full still tells what it has.
+    // Read first, because a store that is over its quota rejects writes but still serves reads.
     let isUpToDate = await withCheckedContinuation { continuation in
       member.linearizableRead { continuation.resume(returning: $0) }
     }
@@ -80,18 +79,18 @@ struct KubernetesAuthority: Sendable {
       }
     }
     guard case .store(.transaction(let done)) = try result.get() else {
-      throw KubernetesError("the store answered something else")
+      throw KubernetesError("unexpected response from the store")
     }
     if done.succeeded { return new }
     guard case .range(let found)? = done.steps.first, let record = found.records.first else {
-      throw KubernetesError("the store answered something else")
+      throw KubernetesError("unexpected response from the store")
     }
     return try read(record)
   }
 
   private static func read(_ record: Record) throws(KubernetesError) -> KubernetesAuthority {
     if let stored = KubernetesAuthority(record.value) { return stored }
-    throw KubernetesError("what lies under \(String(decoding: key, as: UTF8.self)) cannot be read")
+    throw KubernetesError("the value of \(String(decoding: key, as: UTF8.self)) cannot be read")
   }
 
   private static func make() throws -> KubernetesAuthority {
@@ -132,7 +131,7 @@ struct InvalidAuthorityError: Error, CustomStringConvertible {
   }
 }
 
-/// Why the Kubernetes API cannot be served; the text is for a person.
+/// The reason why the Kubernetes API cannot be served, for the operator.
 struct KubernetesError: Error, CustomStringConvertible {
   let description: String
 

@@ -5,27 +5,25 @@ internal import HTTPTransport
 internal import Primitives
 internal import Registry
 
-/// The files that a member needs to serve the Kubernetes API, and the one that an administrator needs to use it.
+/// The serving certificate of the Kubernetes API, and the administrator's kubeconfig.
 struct KubernetesFiles: Sendable {
-  /// Where they lie: `DATA/kube`.
+  /// The directory of the files: `DATA/kube`.
   let folder: String
 
   private static let usualSeconds: Int64 = 365 * 86_400
-  /// Certificates that end sooner are replaced, unless new ones would too.
+  /// A certificate that expires sooner is reissued, unless the new one would expire as soon.
   private static let leastSecondsLeft: Int64 = 30 * 86_400
-  /// By how much certificates end before their authority, at least.
+  /// Certificates expire at least this long before their CA.
   private static let marginSeconds: Int64 = 60
-  /// Names by which clients inside a cluster know the server, and the address of the service `kubernetes`: the first one
-  /// of the services' range.
+  /// The in-cluster names of the server, and the ClusterIP of the `kubernetes` Service, which is the first of the
+  /// service CIDR.
   private static let usualNames = [
     "localhost", "127.0.0.1", "::1", "kubernetes", "kubernetes.default", "kubernetes.default.svc",
     "kubernetes.default.svc.cluster.local", "10.96.0.1",
   ]
 
-  /// Where the administrator's file lies.
   var administratorFile: String { folder + "/admin.kubeconfig" }
 
-  /// TLS for the server, with the files of this folder.
   var tls: TLSConfiguration {
     .server(
       certificateFile: folder + "/server.crt", privateKeyFile: folder + "/server.key",
@@ -40,9 +38,9 @@ struct KubernetesFiles: Sendable {
 
   /// Writes the files that are missing, from another CA, for other names, revoked, not yet valid, or about to expire.
   /// - Parameters:
-  ///   - hosts: what the server is called besides its usual names.
-  ///   - url: where the administrator reaches it.
-  ///   - onShortLife: hears how many days new certificates last that end with their authority, before their usual time.
+  ///   - hosts: SANs in addition to the default names.
+  ///   - url: the server URL for the administrator's kubeconfig.
+  ///   - onShortLife: called with the days of validity if the CA's expiry shortens that of new certificates.
   /// - Throws: `InvalidAuthorityError` if the CA is not valid now. The files are then unchanged.
   func prepare(
     _ authority: KubernetesAuthority, hosts: [String], url: String,
@@ -56,7 +54,7 @@ struct KubernetesFiles: Sendable {
     guard validity.contains(now), seconds > 0 else {
       throw InvalidAuthorityError(validity: validity)
     }
-    // Half of what a new one has: certificates are not made again each day of their authority's last month.
+    // Use at most half of a new certificate's lifetime, to avoid reissuing constantly in the CA's last month.
     let least = min(Self.leastSecondsLeft, seconds / 2)
     var isAnyMade = false
     let isNew = stored("ca.crt") != authority.pair.certificate
@@ -75,16 +73,16 @@ struct KubernetesFiles: Sendable {
       isAnyMade = true
     }
     if isAnyMade, seconds < Self.usualSeconds { onShortLife(seconds / 86_400) }
-    // At the end: if something fails before, the next start makes all of them again.
+    // Write the CA last: after an earlier failure, the next start regenerates all files.
     if isNew { try write(authority.pair.certificate, "ca.crt", mode: 0o644) }
   }
 
-  /// A file of the folder; nil if it cannot be read.
+  /// Reads a file in the directory; nil if it cannot be read.
   private func stored(_ name: String) -> Bytes? {
     try? CertificateFolder(folder).read(name, name).certificate
   }
 
-  /// - Parameter least: how many seconds it must have left.
+  /// - Parameter least: the minimum remaining validity, in seconds.
   /// - Parameter earliest: certificates that start before this time are revoked. It may be in the future.
   private func isGood(
     _ certificate: Bytes?, _ least: Int64, for names: [String] = [], earliest: Int64 = 0
@@ -97,8 +95,8 @@ struct KubernetesFiles: Sendable {
       && validity.upperBound - now >= least && isForAll
   }
 
-  /// Whether the administrator's file leads to the server with a certificate and a token that count. People add to it, with
-  /// `kubectl config`: what they add stays.
+  /// Returns whether the administrator's kubeconfig has the right server URL, certificate and token. Users may add to
+  /// the file with `kubectl config`, so other content is ignored.
   private func isAdministratorGood(
     _ authority: KubernetesAuthority, _ least: Int64, url: String
   ) -> Bool {
@@ -126,7 +124,7 @@ struct KubernetesFiles: Sendable {
     try write(Bytes(file.text.utf8), "admin.kubeconfig", mode: 0o600)
   }
 
-  /// Writes a file beside the one that is there, and puts it in its place.
+  /// Replaces a file atomically, by renaming a temporary file.
   private func write(_ bytes: Bytes, _ name: String, mode: mode_t) throws {
     let path = folder + "/" + name
     let new = path + ".new"

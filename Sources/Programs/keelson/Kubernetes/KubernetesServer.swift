@@ -25,7 +25,7 @@ final class KubernetesServer: Sendable {
   private let access: KubernetesAccessFlags
   private let keyRoles: ObjectKeyRoles?
   private let log: @Sendable (MemberNotice) -> Void
-  /// What the server is called, as far as flags say it.
+  /// The SANs from the flags.
   private let names: [String]
   private let logger: Logger
   private let metrics = RequestMetrics()
@@ -33,12 +33,11 @@ final class KubernetesServer: Sendable {
   private let slowRequestNanoseconds: Int64
   private let revisionWindow: Duration?
   private let state = Mutex(State())
-  /// Between two reads of the cluster's CA.
+  /// The interval between reads of the cluster's CA.
   private static let pause = Duration.seconds(1)
 
-  /// - Parameter keyRoles: follows the roles already, for etcd's clients; nil: nobody does.
-  /// - Parameter auditLog: is told who does what; nil: nobody is.
-  /// - Parameter log: hears of what happens to objects after the answer, and fails.
+  /// - Parameter keyRoles: the RBAC index that the etcd API already maintains, if any.
+  /// - Parameter log: receives the failures of background work, such as controllers.
   init(
     _ settings: ServerSettings, keyRoles: ObjectKeyRoles?, auditLog: AuditLog?, _ logger: Logger,
     log: @escaping @Sendable (MemberNotice) -> Void
@@ -56,14 +55,13 @@ final class KubernetesServer: Sendable {
     self.logger = logger
   }
 
-  /// Adds what is known of requests to the metrics of the process.
   func register(in registry: MetricRegistry) { metrics.register(in: registry) }
 
-  /// Opens the listeners, if there are any, and calls `completion`, unless the server is stopped before that. Once. The
-  /// process ends if they cannot be opened.
+  /// Opens the listeners, if any, and calls `completion` once, unless the server stops first. Exits the process if a
+  /// listener cannot be opened.
   ///
-  /// A store that is full or has no leader is no reason for that, nor is a CA that cannot sign now: etcd's clients are served,
-  /// the completion is called, and the Kubernetes API follows when it can.
+  /// A store that is full or has no leader is not fatal, nor is a CA that is not valid now. In those cases `completion`
+  /// is called, the etcd API is served, and the Kubernetes API starts as soon as it can.
   func open(
     _ member: Member, on server: HTTPServer, completion: @escaping @Sendable () -> Void
   ) async {
@@ -91,7 +89,7 @@ final class KubernetesServer: Sendable {
       } catch let error as InvalidAuthorityError {
         await wait(for: "a valid CA", .error, error)
       } catch {
-        // What the member and the server close under it fails.
+        // Errors are expected during shutdown, when the member and the HTTP server close.
         if isStopped { return }
         logger.critical("the Kubernetes API can't be served", metadata: ["error": "\(error)"])
         _exit(1)
@@ -102,8 +100,8 @@ final class KubernetesServer: Sendable {
 
   private var isStopped: Bool { state.withLock { $0.isStopped } }
 
-  /// Ends controllers and watches, so that a server that stops needs to wait for short requests only, and lets none begin.
-  /// To be called before the member stops.
+  /// Stops controllers and watches and prevents new ones, so that shutdown only waits for short requests. Call this
+  /// before stopping the member.
   func stop() {
     let api = state.withLock { state in
       state.isStopped = true
@@ -136,7 +134,7 @@ final class KubernetesServer: Sendable {
       member: member, clients: clients, authorization: access.authorization, keyRoles: keyRoles,
       serverAddress: address, metrics: metrics, auditLog: auditLog,
       slowRequestNanoseconds: slowRequestNanoseconds, revisionWindow: revisionWindow, log: log)
-    // From here on `stop` knows whom to stop.
+    // Publish the API, so that `stop` can stop it.
     let isWanted = state.withLock { state in
       if !state.isStopped { state.api = new }
       return !state.isStopped
@@ -148,7 +146,7 @@ final class KubernetesServer: Sendable {
     let times = TLSFileTimes(tls)
     configuration.tlsGeneration = { times.generation }
     configuration.maxBodyBytes = KubernetesLimits.objectBodyBytes
-    // Clients written in Go ask each half minute whether a connection lives that they do not use.
+    // client-go pings idle connections every 30 seconds.
     configuration.keepalive.permitsPingsWithoutCalls = true
     configuration.longBodyAnswer = KubernetesAPI.longBodyAnswer
     configuration.onTLSProblem = { [logger] problem in
@@ -166,8 +164,8 @@ final class KubernetesServer: Sendable {
           "try": "kubectl --kubeconfig \(files.administratorFile) get namespaces",
         ])
     }
-    // Members send no other program the requests of users: nobody keeps the key of this authority. Programs with a port of
-    // their own complain if there is none.
+    // Members never proxy user requests, so the key of this front-proxy CA is discarded. The CA only exists because
+    // components with their own secure port complain without one.
     let proxyAuthority = try CertificateIssuer.makeAuthority(
       commonName: "keelson-no-proxy", validSeconds: KubernetesAuthority.usualSeconds)
     try await withCheckedThrowingContinuation { continuation in
@@ -192,7 +190,7 @@ final class KubernetesServer: Sendable {
     of api: KubernetesAPI, hosts: [String], url: String
   ) async throws {
     var authority = first
-    // What was revoked since it was read is found in the first round.
+    // Starting with no revisions makes the first iteration pick up revocations since the CA was read.
     var (seen, done): ([Revision], [Revision]) = ([], [])
     var schedule = RenewalSchedule()
     var problem = ""
@@ -201,7 +199,7 @@ final class KubernetesServer: Sendable {
       let present = KubernetesAuthority.revisions(in: member)
       if present != done || schedule.isDue(at: now) {
         do {
-          // Another authority counts from the next start on.
+          // A replaced CA only takes effect at the next start.
           if let new = try KubernetesAuthority.stored(in: member), new.pair == authority.pair {
             authority = new
             clients.replaceAdministratorToken(new.token)
@@ -216,7 +214,7 @@ final class KubernetesServer: Sendable {
           }
           (schedule.lastCheck, problem) = (nil, "\(error)")
         }
-        // Those of the former token, too, which has ended by now.
+        // This also closes the watches of the previous administrator token, which was replaced above.
         if present != seen { api.endRevokedWatches() }
         seen = present
       }
@@ -229,7 +227,7 @@ final class KubernetesServer: Sendable {
   ) throws {
     try files.prepare(authority, hosts: hosts, url: url) { days in
       logger.warning(
-        "the authority of the Kubernetes API expires soon, and no certificate is valid for longer",
+        "the CA of the Kubernetes API expires soon, and no certificate is valid for longer",
         metadata: [
           "days": "\(days)",
           "advice": "check the clock; if it is right, replace the CA (docs/certificates.md)",
@@ -237,7 +235,7 @@ final class KubernetesServer: Sendable {
     }
   }
 
-  /// What the machine calls itself; nil if that is no host's name, as where nobody gave it one.
+  /// The machine's host name; nil if it is not a valid DNS name, for example because it was never set.
   private static var machine: String? {
     var name = [CChar](repeating: 0, count: 256)
     guard unsafe gethostname(&name, 255) == 0 else { return nil }

@@ -3,23 +3,21 @@ internal import Glibc
 internal import HTTPTransport
 internal import Logging
 
-/// The certificate that `--auto-tls` makes: it vouches for itself, so that traffic is encrypted, and no client can
-/// know with whom it speaks.
+/// The self-signed certificate of `--auto-tls`. It encrypts traffic, but does not authenticate the server.
 struct AutomaticTLS: Sendable {
-  /// Where it lies, and stays for later starts.
+  /// The directory in which the certificate persists across restarts.
   var folder: String
   var years: Int64
-  /// The hosts that it names.
+  /// The certificate's SANs.
   var hosts: [String]
 
-  /// TLS as the flags have it, but for the files.
+  /// The TLS configuration from the flags, without the file paths.
   var options: TLSConfiguration
 
   /// At the start, a certificate that expires within 30 days is replaced.
   private static let leastSecondsLeft: Int64 = 30 * 86_400
   private static let names = ["localhost", "127.0.0.1", "::1"]
 
-  /// Where the certificate lies once it is made.
   var certificateFile: String { folder + "/cert.pem" }
 
   /// Issues the certificate, unless there is one that is valid now and does not expire soon.

@@ -5,21 +5,21 @@ internal import Logging
 internal import Member
 internal import Telemetry
 
-/// Tells when the certificates end that a member shows and trusts: always as a metric, and in the log at its start and
-/// each day from 30 days before. An authority whose place another has taken is told once, when it has ended.
+/// Reports the expiry of the certificates that a member presents and trusts: as a metric, and in the log at startup and
+/// daily from 30 days before. An expired CA that has a successor is logged only once.
 struct CertificateCalendar: Sendable {
   /// A file of certificates.
   struct Entry: Sendable, Equatable {
-    /// What the member has it for; a label of the metric.
+    /// The purpose of the file, which is a label of the metric.
     var role: String
     var file: String
-    /// What to do before it ends; nil where the member renews it by itself.
+    /// Renewal advice for the operator; nil if the member renews the certificate itself.
     var advice: String?
-    /// Whether it holds authorities, each of which counts for itself; else the certificates need each other.
+    /// Whether the file is a bundle of independent CAs rather than one certificate chain.
     var holdsAuthorities = false
   }
 
-  /// A certificate that ends soon, or has ended.
+  /// A certificate that expires soon, or has expired.
   struct Warning {
     var entry: Entry
     var certificate: CertificateDetails
@@ -44,7 +44,7 @@ struct CertificateCalendar: Sendable {
 
   private static let warningSeconds: Int64 = 30 * 86_400
   private static let renewal =
-    "put the renewed file in its place, which needs no restart; keelsonctl cluster renew makes those of keelsonctl"
+    "replace the file, which needs no restart; keelsonctl cluster renew renews the certificates of keelsonctl"
     + " cluster bootstrap"
   private static let another =
     "restart the member to replace it now; otherwise it is replaced just before it expires"
@@ -85,9 +85,9 @@ struct CertificateCalendar: Sendable {
     automatic = [settings.automaticTLS, peers.automaticTLS].compactMap { $0 }
   }
 
-  /// The certificate by whose end a file has to be renewed; nil if it cannot be read now.
+  /// Returns the certificate whose expiry is the deadline for renewing the file; nil if the file cannot be read.
   ///
-  /// An authority does not count if a later one has its name, nor when it has ended, as long as another lasts.
+  /// A CA is ignored if a later one has the same subject, or if it has expired while another is still valid.
   private func first(in entry: Entry, at now: Int64) -> CertificateDetails? {
     guard let all = try? CertificateDetails.file(entry.file) else { return nil }
     guard entry.holdsAuthorities else { return all.min { $0.end < $1.end } }
@@ -96,7 +96,7 @@ struct CertificateCalendar: Sendable {
       ?? newest.max { $0.end < $1.end }
   }
 
-  /// Authorities that have ended while others of their file last.
+  /// Returns the expired CAs in bundles that still have a valid one.
   func outlived(at now: Int64) -> [Warning] {
     entries.filter(\.holdsAuthorities).flatMap { entry in
       let all = (try? CertificateDetails.file(entry.file)) ?? []
@@ -104,12 +104,12 @@ struct CertificateCalendar: Sendable {
       return all.filter { $0.end < now }.map {
         Warning(
           entry: entry, certificate: $0, secondsLeft: $0.end - now,
-          advice: "take it out of the file when you renew that")
+          advice: "remove it from the file at the next renewal")
       }
     }
   }
 
-  /// Adds the ends to the metrics of the process. The files are read whenever they are asked for.
+  /// Registers the expiry metric. The files are read at each scrape.
   func register(in metrics: MetricRegistry) {
     metrics.collected(
       "keelson_certificate_end_timestamp_seconds",
@@ -122,7 +122,8 @@ struct CertificateCalendar: Sendable {
     }
   }
 
-  /// Logs when they end, and each day which of them do so soon. Reissues the self-signed ones when necessary.
+  /// Logs the expiry dates, warns daily about those that are near, and reissues self-signed certificates when
+  /// necessary.
   func follow(_ logger: Logger) {
     if entries.isEmpty { return }
     for certificate in automatic { Task { try await certificate.follow(logger) } }
@@ -135,15 +136,15 @@ struct CertificateCalendar: Sendable {
     }
     if !ends.isEmpty { logger.info("certificates are valid until", metadata: ends) }
     for note in outlived(at: now) {
-      logger.info("an authority has ended, and others are valid", metadata: note.metadata)
+      logger.info("a CA has expired, and others are valid", metadata: note.metadata)
     }
     Task {
       while true {
         for warning in warnings(at: Int64(time(nil))) {
           if warning.hasEnded {
-            logger.error("a certificate has ended", metadata: warning.metadata)
+            logger.error("a certificate has expired", metadata: warning.metadata)
           } else {
-            logger.warning("a certificate ends soon", metadata: warning.metadata)
+            logger.warning("a certificate expires soon", metadata: warning.metadata)
           }
         }
         try await Task.sleep(for: .seconds(86_400))
@@ -151,7 +152,7 @@ struct CertificateCalendar: Sendable {
     }
   }
 
-  /// Those that end within 30 days.
+  /// Returns the certificates that expire within 30 days.
   func warnings(at now: Int64) -> [Warning] {
     entries.compactMap { entry in
       guard let advice = entry.advice, let first = first(in: entry, at: now),

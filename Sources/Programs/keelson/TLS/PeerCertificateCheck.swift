@@ -4,13 +4,14 @@ internal import Identity
 internal import Member
 internal import Primitives
 
-/// Whether a certificate is that of the member that it speaks for. One authority may have signed those of clients too.
+/// Checks that a peer's certificate belongs to the member that the peer claims to be. The same CA may also sign client
+/// certificates.
 enum PeerCertificateCheck {
-  /// Why a member that connected is refused; nil if it is not. Its certificate must be for a host in its peer URLs, if
-  /// it is known by any, and for the address that it connects from. It may ask the name service, and so block.
+  /// Returns the reason for rejecting a peer, or nil. The certificate must match a host of the member's peer URLs, if
+  /// it has any, and the connection's source address. May block on DNS lookups.
   static func refusal(_ peer: PeerIdentity, peerURLs: [String]) -> PeerRefusal? {
     guard let certificate = peer.certificates.first else {
-      return PeerRefusal(.forbidden, "the connection shows no certificate")
+      return PeerRefusal(.forbidden, "the connection presents no certificate")
     }
     let names = CertificateNames(certificate)
     let hosts = peerURLs.compactMap(host(ofURL:))
@@ -18,7 +19,7 @@ enum PeerCertificateCheck {
       return PeerRefusal(
         .forbidden,
         "the certificate is not that of a member at \(hosts.joined(separator: " or ")); make one with"
-          + " 'keelsonctl pki peer \(hosts[0])', or name those that members have by --peer-cert-allowed-cn"
+          + " 'keelsonctl pki peer \(hosts[0])', or list the members' common names in --peer-cert-allowed-cn"
       )
     }
     guard let address = host(of: peer.remoteAddress), !isOne(address, of: names) else { return nil }
@@ -28,14 +29,14 @@ enum PeerCertificateCheck {
         + " --peer-skip-client-san-verification")
   }
 
-  /// Whether a certificate is for a host as a URL names it.
+  /// Returns whether a certificate's SANs match the host of a URL.
   private static func isFor(_ host: String, _ names: CertificateNames) -> Bool {
     names.matches(host: host) || names.addresses.contains { NumericHost.text($0) == host }
   }
 
   private static func host(ofURL url: String) -> String? {
     guard let mark = url.range(of: "://") else { return nil }
-    // What a certificate of who listens on a socket is for, as members expect it.
+    // Peers expect a certificate for `localhost` from a member that listens on a Unix socket.
     if url.hasPrefix("unix") { return "localhost" }
     let authority = String(url[mark.upperBound...].prefix { $0 != "/" })
     return host(of: authority) ?? authority
@@ -52,7 +53,7 @@ enum PeerCertificateCheck {
     if names.addresses.contains(where: { NumericHost.text($0) == address }) { return true }
     let plain = names.hosts.filter { !$0.hasPrefix("*.") }
     if plain.contains(where: { NumericHost.addresses(of: $0).contains(address) }) { return true }
-    // A name with a star cannot be looked up; the address can.
+    // A wildcard name cannot be resolved, so use a reverse lookup of the address.
     guard plain.count < names.hosts.count, let name = NumericHost.name(of: address) else {
       return false
     }
@@ -60,9 +61,9 @@ enum PeerCertificateCheck {
   }
 }
 
-/// Addresses as digits, and what the name service says of them.
+/// Formats IP addresses, and performs forward and reverse DNS lookups.
 enum NumericHost {
-  /// An address of four or sixteen bytes as text; nil for any other number.
+  /// Formats an address of 4 or 16 bytes; nil for any other length.
   static func text(_ address: Bytes) -> String? {
     let family = address.count == 4 ? AF_INET : address.count == 16 ? AF_INET6 : nil
     guard let family else { return nil }
@@ -72,7 +73,7 @@ enum NumericHost {
     return String(decoding: text.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
   }
 
-  /// The addresses of a host, as text; none if it has none.
+  /// Resolves a host name. Returns an empty array on failure.
   static func addresses(of host: String) -> [String] {
     var hints = unsafe addrinfo()
     unsafe hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
@@ -91,7 +92,7 @@ enum NumericHost {
     return found
   }
 
-  /// The name of an address; nil if the name service knows none.
+  /// Returns the reverse DNS name of an address, if it has one.
   static func name(of address: String) -> String? {
     var hints = unsafe addrinfo()
     unsafe hints.ai_flags = AI_NUMERICHOST

@@ -1,15 +1,16 @@
 internal import Glibc
 internal import HTTPTransport
 
-/// What an operator should know of how TLS is set up, said once at the start.
+/// Warnings about the TLS configuration, which are logged once at startup.
 enum TLSWarnings {
   static func lines(for settings: ServerSettings, _ values: FlagValues) -> [String] {
     var lines = plainText(settings.clientURLs + settings.httpURLs, beside: clientFlags, values)
     lines += plainText(settings.peers.listenURLs, beside: peerFlags, values)
     if sharesCAWithClients(settings) {
       lines.append(
-        "clients and members have certificates of one authority: a client's that names a member's host passes for that"
-          + " member. Make an authority for members (keelsonctl pki ca --dir members), and their certificates under it"
+        "clients and members have certificates from the same CA: a client whose certificate"
+          + " names a member's host can impersonate that member. Create a CA for members"
+          + " (keelsonctl pki ca --dir members), and issue their certificates from it"
           + " (keelsonctl pki peer HOST --dir members)")
     }
     return lines
@@ -32,14 +33,14 @@ enum TLSWarnings {
     "peer-crl-file", "peer-cert-allowed-cn", "peer-cert-allowed-hostname",
   ]
 
-  /// Addresses without TLS beside flags that ask for it.
+  /// Warns about plaintext listeners when TLS flags are set.
   private static func plainText(
     _ urls: [ListenURL], beside flags: [String], _ values: FlagValues
   ) -> [String] {
     let asked = flags.filter { TLSFlags.asks(values, $0) }.map { "--" + $0 }
     if asked.isEmpty { return [] }
     return urls.filter { !$0.isSecure }.map {
-      "\($0.text) is served as plain text, without certificates: no effect there has "
+      "\($0.text) is served as plain text, without certificates: these flags do not apply to it: "
         + asked.joined(separator: ", ")
     }
   }

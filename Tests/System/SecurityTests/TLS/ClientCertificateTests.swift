@@ -93,7 +93,7 @@ struct ClientCertificateTests {
       ])
     let refused = try await errors(outdated, authority, "server")
     #expect(refused.contains("its certificate ended on "), "\(refused)")
-    try await waits(for: "a certificate has ended", in: outdated)
+    try await waits(for: "a certificate has expired", in: outdated)
     try await waits(for: "late.pem, which ended on ", in: outdated)
   }
 
