@@ -7,17 +7,17 @@ internal import Foundation
 internal import MVCC
 internal import SwiftProtobuf
 
-/// What one entry of etcd's log (`etcdserverpb.InternalRaftRequest`) does to keys, leases, alarms, users and roles.
+/// An entry of etcd's log (`etcdserverpb.InternalRaftRequest`), reduced to its effect on keys, leases, alarms, users
+/// and roles.
 public struct InternalRequest: Hashable, Sendable {
-  /// The command; nil for what changes nothing of that: a login, a member's name, the cluster's version.
+  /// Nil for entries without such an effect, such as a login, member attributes or the cluster version.
   public var command: Command?
-  /// Who wanted it.
   public var author: CommandAuthor
 
-  /// Reads an entry's data.
+  /// Decodes the data of a log entry.
   ///
-  /// - Parameter hash: hashes a password, for etcd before 3.5, whose log has them in clear.
-  /// - Throws: `malformed` for bytes that are no request, or one of a kind that etcd does not have.
+  /// - Parameter hash: hashes a password. Before 3.5, etcd logs passwords in plain text.
+  /// - Throws: `malformed` if the data is not a request, or has a type that etcd does not define.
   public init(
     decoding data: Bytes, hash: (Bytes) throws(DecodingError) -> Bytes
   ) throws(DecodingError) {
@@ -32,8 +32,7 @@ public struct InternalRequest: Hashable, Sendable {
         try reader.skipField(wireType: tag.wireType)
       }
     }
-    // A request of the v2 API, which nothing of this is about: in a field of its own, or, before etcd 3.4,
-    // as it is, where the same field holds the method.
+    // Skip v2 API requests. Field 2 holds the v2 request or, before etcd 3.4, where it is not wrapped, its method.
     if parts.contains(where: { $0.field == 2 }) { return }
     for part in parts {
       let body = Data(data[part.content])
@@ -56,7 +55,7 @@ public struct InternalRequest: Hashable, Sendable {
     self.author = author
   }
 
-  /// Reads and reports that went through the log, logins, members' attributes, versions and downgrades.
+  /// Field numbers of reads, logins, member attributes, cluster versions and downgrades.
   private static let withoutEffect: Set<UInt64> = [
     3, 1012, 1013, 1102, 1106, 1107, 1202, 1300, 1301, 1302, 9900,
   ]
@@ -79,7 +78,7 @@ public struct InternalRequest: Hashable, Sendable {
   }
 }
 
-/// The requests that change something, by their fields.
+/// The mutating requests, by protobuf field number.
 private enum Kind: UInt64 {
   case put = 4
   case deleteRange = 5
@@ -101,7 +100,7 @@ private enum Kind: UInt64 {
   case roleGrantPermission = 1203
   case roleRevokePermission = 1204
 
-  /// etcd gives no lease less, with the election timeout that it has by default.
+  /// etcd's minimum lease TTL with the default election timeout.
   private static let leastLeaseSeconds: Int64 = 2
 
   func command(_ body: Data, hash: (Bytes) throws(DecodingError) -> Bytes) throws -> Command? {
@@ -193,7 +192,7 @@ private enum Kind: UInt64 {
     }
   }
 
-  /// What etcd stores: the hash that the member had made when the request came, in Base64.
+  /// Returns the stored password hash. The log has it in Base64, unless it has the plain password.
   private func passwordHash(
     _ encoded: String, _ password: String, _ hash: (Bytes) throws(DecodingError) -> Bytes
   ) throws -> Bytes {

@@ -3,7 +3,7 @@ internal import Foundation
 internal import MVCC
 internal import Primitives
 
-// The API's messages as the store's operations, for entries of etcd's log.
+// Converts the protobuf requests in etcd's log to store operations.
 
 extension PutOperation {
   init(_ request: Etcdserverpb_PutRequest) {
@@ -23,8 +23,8 @@ extension DeleteRangeOperation {
 }
 
 extension RangeOperation {
-  /// What matters of a read that nobody waits for: its keys, which are checked against permissions, and its
-  /// revision, which may be compacted and then fails the transaction.
+  /// Converts a replayed read, whose result is discarded. Only two things matter: the keys, which are checked against
+  /// permissions, and the revision, which fails the transaction if it is compacted.
   init(_ request: Etcdserverpb_RangeRequest) {
     self.init(KeyRange(Bytes(request.key), end: Bytes(request.rangeEnd)))
     revision = Revision(request.revision)
@@ -59,7 +59,7 @@ extension Comparison {
       throw .malformed
     }
     let target: Target
-    // The target counts, not which of the operands is there; a missing one is zero.
+    // `target` selects the operand, regardless of which one is set. A missing operand is zero.
     switch compare.target {
     case .version: target = .version(compare.version)
     case .create: target = .createRevision(compare.createRevision)

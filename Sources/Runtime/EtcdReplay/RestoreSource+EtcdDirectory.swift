@@ -7,8 +7,8 @@ internal import LinuxEnvironment
 internal import Primitives
 
 extension RestoreSource {
-  /// Everything that the etcd of a data directory had acknowledged: its database, and behind it the entries of its
-  /// log, carried out as etcd would have at its next start.
+  /// Reads all acknowledged writes from an etcd data directory: the database, followed by the log entries that etcd
+  /// would apply at its next start.
   ///
   /// - Throws: `SnapshotError` now, and `MemberError.damaged` later for an entry that cannot be read.
   public init(_ directory: EtcdDirectory) throws {

@@ -2,7 +2,7 @@ internal import MVCC
 internal import Primitives
 internal import SnapshotFile
 
-/// Whether a file is what a store held.
+/// Verifies a backup file.
 enum BackupCheck {
   /// Checks a file's SHA-256 and its pages, and hashes its history.
   static func read(_ path: String) throws(BackupFailure) -> SnapshotHash {
@@ -13,7 +13,7 @@ enum BackupCheck {
     }
   }
 
-  /// Reads a file as a restore will: its SHA-256, its pages, and the hash of its history, which must be the store's.
+  /// Verifies a file's SHA-256 and pages as a restore would, and compares the hash of its history with the store's.
   static func check(_ path: String, against expected: StoreHash) throws(BackupFailure) {
     let found = try read(path)
     // A store without any write has no record of its revision.

@@ -2,19 +2,18 @@ internal import Descriptors
 internal import Glibc
 internal import Primitives
 
-/// A file that is written under a hidden name and appears under its own only when `publish` is called. Dropped
-/// before that, it is removed.
+/// A file that is written under a hidden name and renamed by `publish`. It is removed if it is released before that.
 final class BackupFile {
-  /// The hidden name.
+  /// The hidden temporary path.
   let partPath: String
   private let folder: String
   private var descriptor: Int32
   private var isPublished = false
   private var unsynced = 0
-  /// Bytes that may wait for the disk.
+  /// The number of unsynced bytes that triggers an fsync.
   private static let syncBytes = 8 << 20
 
-  /// Begins a file; `name` is what it will be called.
+  /// Creates the temporary file for a backup that will be published as `name`.
   init(_ name: String, in folder: String) throws(BackupFailure) {
     self.folder = folder
     guard let file = AtomicFile(stem: folder + "/." + name) else {
@@ -28,8 +27,8 @@ final class BackupFile {
     if !isPublished { unsafe _ = unlink(partPath) }
   }
 
-  /// Adds bytes. They go to the disk a few megabytes at a time: a whole file that is synced at its end would hold up
-  /// the syncs of the store's log.
+  /// Appends bytes, and syncs every few megabytes: one large fsync at the end would stall the syncs of the write-ahead
+  /// log.
   func write(_ bytes: Bytes) throws(BackupFailure) {
     guard Descriptor.write(bytes, to: descriptor) else {
       throw BackupFolder.failure("write", partPath)
@@ -38,7 +37,7 @@ final class BackupFile {
     if unsynced >= Self.syncBytes { try sync() }
   }
 
-  /// Makes what was written durable, and has the kernel forget it: whoever reads the file then reads the disk.
+  /// Syncs and closes the file, and drops it from the page cache, so that verification reads from the disk.
   func finish() throws(BackupFailure) {
     try sync()
     let closed = close(descriptor)
@@ -52,7 +51,7 @@ final class BackupFile {
     unsynced = 0
   }
 
-  /// Gives the finished file its name, durably.
+  /// Renames the finished file, and syncs the directory.
   func publish(as name: String) throws(BackupFailure) {
     let path = folder + "/" + name
     guard unsafe rename(partPath, path) == 0 else { throw BackupFolder.failure("rename", partPath) }

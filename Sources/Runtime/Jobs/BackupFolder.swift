@@ -1,15 +1,15 @@
 internal import Descriptors
 internal import Glibc
 
-/// The folder of a member's backups: what lies in it, and whether there is room.
+/// The directory that holds a member's backups.
 struct BackupFolder: Sendable {
   let path: String
-  /// The part of the file names that tells the writers of a shared folder apart.
+  /// The part of the file names that distinguishes members that share the directory.
   let memberName: String
-  /// Bytes that stay free for the store where its data lies on the same file system.
+  /// Bytes that must stay free for the store if it is on the same file system.
   static let reserveBytes: Int64 = 64 << 20
 
-  /// Makes the folder if it is missing, and removes what an earlier process left half-written.
+  /// Creates the directory if needed, and removes partial files of an earlier process.
   func prepare() throws(BackupFailure) {
     var made = ""
     for part in path.split(separator: "/") {
@@ -23,16 +23,15 @@ struct BackupFolder: Sendable {
     }
   }
 
-  /// The member's backups, of all timelines.
+  /// Lists this member's backups of all timelines.
   func backups() throws(BackupFailure) -> [BackupName] {
     try files().compactMap { BackupName($0, of: memberName) }
   }
 
-  /// The path of a backup.
   func path(of backup: BackupName) -> String { path + "/" + backup.file(of: memberName) }
 
-  /// Removes what the retention does not keep; to be called after `new` was verified and published.
-  /// - Returns: how many were removed, and how many stay because they belong to another timeline or to none.
+  /// Removes expired backups. Call it only after `new` has been verified and published.
+  /// - Returns: the number of removed backups, and the number kept because they belong to another timeline or to none.
   func prune(
     _ retention: BackupRetention, after new: BackupName
   ) throws(BackupFailure) -> (removed: Int, foreign: Int) {
@@ -46,8 +45,7 @@ struct BackupFolder: Sendable {
     )
   }
 
-  /// Makes sure that so many bytes can be written. Where the store's data lies on the same file system,
-  /// `reserveBytes` must be left to it.
+  /// Checks that there is space for `byteCount` bytes, plus `reserveBytes` if the store is on the same file system.
   func checkRoom(for byteCount: Int64, dataDirectory: String) throws(BackupFailure) {
     var system = statvfs()
     guard unsafe statvfs(path, &system) == 0 else { throw Self.failure("look at", path) }

@@ -4,11 +4,10 @@ public import Member
 internal import Primitives
 internal import Synchronization
 
-/// Writes a member's full snapshots on a schedule: one after another, on threads of their own, while the member serves.
+/// Writes full snapshots of a running member on a schedule, one at a time, on background threads.
 ///
-/// Each member writes its own. A failure is logged and counted and never ends anything else; it is tried again.
+/// Each member writes its own backups. A failed backup is logged, counted and retried, and never stops the member.
 public final class BackupJob: Sendable {
-  /// What is known of the backups.
   public let record: BackupStatus
   private let settings: BackupSettings?
   private let member: Member
@@ -16,13 +15,13 @@ public final class BackupJob: Sendable {
   private let wake = FutexSignal()
   private let isStopping = Atomic<Bool>(false)
   private let isServerReady = Atomic<Bool>(false)
-  /// How long a member with data waits to be ready before it backs up what it has.
+  /// How long a member with data waits for readiness before it takes a backup anyway.
   private static let startPatience = Duration.seconds(10)
   private let thread = Mutex<MemberThread?>(nil)
-  /// Why the last backup failed, if it did.
+  /// The error of the last backup, if it failed.
   private let failure = Mutex<BackupFailure?>(nil)
 
-  /// The backups of `member`; without settings there are none, only their metrics.
+  /// Creates the job. With nil `settings` it takes no backups, and only exports the metrics.
   public init(
     _ settings: BackupSettings?, of member: Member, log: @escaping @Sendable (MemberNotice) -> Void
   ) {
@@ -32,7 +31,7 @@ public final class BackupJob: Sendable {
     record = BackupStatus(intervalSeconds: settings?.intervalSeconds ?? 0)
   }
 
-  /// Begins; once.
+  /// Starts the job. Call it only once.
   public func start() throws(MemberError) {
     guard let settings else { return }
     let isEmpty = member.store.currentRevision <= Revision(1)
@@ -43,10 +42,12 @@ public final class BackupJob: Sendable {
     thread.withLock { $0 = started }
   }
 
-  /// Tells that the server has created what a new store needs, such as the CA. The first backup waits for this.
+  /// Signals that the server has created the initial data of a new store, such as the CA. The first backup waits for
+  /// this.
   public func noteServerReady() { isServerReady.store(true, ordering: .releasing) }
 
-  /// A store that has data is worth a backup even if its cluster has no leader or no timeline. An empty one is not.
+  /// Waits until the server is ready. A store with data is backed up after a timeout, even without a leader or a
+  /// timeline.
   private func awaitServer(isEmpty: Bool) {
     let deadline = ContinuousClock.now + Self.startPatience
     while !isStopped() {
@@ -57,7 +58,7 @@ public final class BackupJob: Sendable {
     }
   }
 
-  /// Gives up a backup that is being written, and waits for the thread. To be called before the member stops.
+  /// Cancels a running backup, and joins the thread. Call it before the member stops.
   public func stop() {
     isStopping.store(true, ordering: .releasing)
     wake.signal()
@@ -70,7 +71,7 @@ public final class BackupJob: Sendable {
     while !isStopping.load(ordering: .acquiring) {
       let wait = schedule.secondsUntilDue(now: Self.now())
       if wait > 0 {
-        // Looked at again every minute: a clock that was set is noticed.
+        // Wake up at least once a minute, to notice changes of the wall clock.
         wake.wait(timeoutNanoseconds: min(wait, 60) * 1_000_000_000)
         continue
       }
@@ -90,7 +91,7 @@ public final class BackupJob: Sendable {
     }
   }
 
-  /// Has a thread make a backup, and waits for it.
+  /// Runs one backup on a new thread, and waits for it.
   private func carryOut(_ settings: BackupSettings, at begin: Int64) throws(BackupFailure) {
     let thread: MemberThread
     do throws(MemberError) {
@@ -109,7 +110,7 @@ public final class BackupJob: Sendable {
 
   private func isStopped() -> Bool { isStopping.load(ordering: .acquiring) }
 
-  /// What an earlier process left counts: neither a restart nor a crash makes a backup too many.
+  /// Finds the newest existing backup and records it in the status, so that a restart does not cause an extra backup.
   private func noteNewest(in folder: BackupFolder) -> BackupName? {
     let (timeline, now) = (member.timeline, Self.now())
     let own = try? folder.backups().filter { $0.timeline == timeline && $0.time <= now }

@@ -3,16 +3,15 @@ internal import Primitives
 
 /// The name of a backup: `keelson-MEMBER-20260131T235959Z-tTIMELINE-r1234.db`.
 struct BackupName: Hashable, Sendable {
-  /// Unix time at which it was begun.
+  /// Unix time at which the backup started.
   var time: Int64
-  /// The revision that it holds.
   var revision: Revision
-  /// The history that it belongs to; nil for a backup of a store that had no timeline yet.
+  /// Nil if the store had no timeline yet.
   var timeline: TimelineID?
 
   private static let stampCount = 16
 
-  /// What the names of a member's files begin with. What has no place in a file's name becomes `_`.
+  /// Returns the prefix of a member's file names. Characters that are unsafe in file names become `_`.
   static func prefix(_ member: String) -> String {
     let plain = member.map { character in
       let isPlain = character.isASCII && (character.isLetter || character.isNumber)
@@ -21,7 +20,6 @@ struct BackupName: Hashable, Sendable {
     return "keelson-" + String(plain) + "-"
   }
 
-  /// The file's name.
   func file(of member: String) -> String {
     let timeline = timeline.map { "-t\($0)" } ?? ""
     return "\(Self.prefix(member))\(Self.stamp(time))\(timeline)-r\(revision.rawValue).db"
@@ -33,7 +31,7 @@ struct BackupName: Hashable, Sendable {
     self.revision = revision
   }
 
-  /// Reads a name; nil if it is none of this member's.
+  /// Parses a file name. Returns nil if it is not a backup of this member.
   init?(_ file: String, of member: String) {
     let prefix = Self.prefix(member)
     guard file.hasPrefix(prefix), file.hasSuffix(".db") else { return nil }
@@ -48,7 +46,8 @@ struct BackupName: Hashable, Sendable {
     self.init(time: time, revision: Revision(revision), timeline: timeline)
   }
 
-  /// Whether a file is an unfinished backup of this member's: a dot, its name, mostly a random part, and an ending.
+  /// Returns whether a file is a partial backup of this member: a dot, the backup's name, an optional random part, and
+  /// a suffix.
   static func isUnfinished(_ file: String, of member: String) -> Bool {
     guard file.hasPrefix("."), file.hasSuffix(AtomicFile.ending) else { return false }
     let name = file.dropFirst().dropLast(AtomicFile.ending.count)
@@ -83,7 +82,7 @@ struct BackupName: Hashable, Sendable {
     return days(year, month, day) * 86_400 + hour * 3_600 + minute * 60 + second
   }
 
-  /// Days from 1970 to a date. Years are counted from March, so that the leap day is a year's last.
+  /// Returns the days from 1970 to a date. Years start in March, so that the leap day is the last day of a year.
   private static func days(_ year: Int64, _ month: Int64, _ day: Int64) -> Int64 {
     let shifted = month > 2 ? year : year - 1
     let dayOfYear = (153 * ((month + 9) % 12) + 2) / 5 + day - 1

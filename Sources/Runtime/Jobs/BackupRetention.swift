@@ -2,18 +2,18 @@ internal import Primitives
 
 /// Which older backups are kept when a new one has been verified.
 public enum BackupRetention: Hashable, Sendable {
-  /// All of them.
   case all
-  /// This many, the new one included.
+  /// Keeps this many backups, including the new one.
   case files(Int)
-  /// Those of the last so many seconds.
+  /// Keeps the backups that are at most this many seconds old.
   case seconds(Int64)
 
-  /// Backups that expire by age at once. A clock that is far ahead, or a long downtime, must not cost all of them.
+  /// The most backups that expire by age in one run, so that a clock far ahead or a long downtime does not delete them
+  /// all.
   static let expiredAtOnce = 2
 
   /// Parses a number of files, where 0 means all, or a duration of at least a second.
-  /// - Parameter seconds: `text` as a duration; nil if it is none.
+  /// - Parameter seconds: `text` parsed as a duration, or nil if it is not one.
   public init?(_ text: String, seconds: Int64?) {
     if let count = Int(text), (0...1_000_000).contains(count) {
       self = count == 0 ? .all : .files(count)

@@ -5,21 +5,20 @@ internal import Primitives
 internal import SnapshotFile
 internal import Synchronization
 
-/// One backup, from the pinned store to a checked file under its name.
+/// One backup: pins the store, writes a file, verifies it and publishes it.
 struct BackupRun {
   let settings: BackupSettings
   let member: Member
-  /// Asked between pieces of the file.
+  /// Polled between chunks.
   let isStopping: () -> Bool
   let log: @Sendable (MemberNotice) -> Void
 
-  /// Attempts at a state that no compaction changes while its hash is taken.
+  /// How often pinning is tried, because a compaction can change the history while it is hashed.
   private static let pinAttempts = 5
-  /// Bytes between two looks at whether to stop.
+  /// Bytes written between two checks of `isStopping`.
   private static let chunkBytes = 1 << 20
 
-  /// Writes, checks and publishes a file, and then removes old ones. On a thread of its own: it has a low priority
-  /// afterwards.
+  /// Writes, verifies and publishes a backup, and then prunes old ones. Needs its own thread, whose priority it lowers.
   func carryOut(at begin: Int64, noting record: BackupStatus) throws(BackupFailure) {
     let clock = ContinuousClock()
     let started = clock.now
@@ -29,11 +28,11 @@ struct BackupRun {
     guard member.hasState else {
       throw BackupFailure(description: "the member has no data yet, and waits for its cluster")
     }
-    // Before the pin: a timeline must never name data from before its start.
+    // Read the timeline before pinning: a backup must never carry a timeline that started after its data.
     let timeline = member.timeline
     let (pinned, expected) = try pin()
-    // Requests go first; on Linux this is of the thread alone. Not before: with a low priority it could be kept from
-    // running while it has a lock of the store's.
+    // Yield to requests. On Linux the priority applies to this thread only. Lowering it earlier would risk priority
+    // inversion while this thread holds the store's lock.
     _ = setpriority(Int32(PRIO_PROCESS.rawValue), 0, 10)
     try folder.checkRoom(for: pinned.writer.byteCount, dataDirectory: settings.dataDirectory)
     let backup = BackupName(time: begin, revision: pinned.revision, timeline: timeline)
@@ -50,7 +49,7 @@ struct BackupRun {
       $0.lastSeconds = duration
       $0.successes += 1
     }
-    // Only now: whatever went wrong before has cost no older file.
+    // Prune last, so that a failed backup never costs an older one.
     let (removed, foreign) = try folder.prune(settings.retention, after: backup)
     log(
       MemberNotice(
@@ -66,7 +65,7 @@ struct BackupRun {
         ]))
   }
 
-  /// Waits until the member has every write that was acknowledged so far; false if there is nobody to ask.
+  /// Waits until the member has applied all acknowledged writes. Returns false if no leader confirms that in time.
   private func catchUp() -> Bool {
     let answer = Answer()
     member.linearizableRead { result in answer.give((try? result.get()) != nil) }
@@ -102,7 +101,7 @@ struct BackupRun {
   }
 }
 
-/// An answer that comes from another thread.
+/// A one-shot boolean result that another thread delivers.
 private final class Answer: Sendable {
   private let value = Mutex<Bool?>(nil)
   private let wake = FutexSignal()
@@ -112,7 +111,7 @@ private final class Answer: Sendable {
     wake.signal()
   }
 
-  /// The answer, or false if none comes in time.
+  /// Waits for the result. Returns false on timeout.
   func wait(for limit: Duration, unless isStopping: () -> Bool) -> Bool {
     let clock = ContinuousClock()
     let deadline = clock.now + limit

@@ -1,21 +1,19 @@
-/// When the next backup is due, by the clock on the wall, so that a restart neither skips one nor makes one more.
+/// Computes when the next backup is due. It uses the wall clock, so that a restart neither skips nor repeats a backup.
 struct BackupSchedule: Sendable {
   private let interval: Int64
-  /// The time of the newest good file; nil: there is none.
+  /// Unix time of the newest verified backup, if any.
   private var last: Int64?
   private var notBefore: Int64?
 
-  /// - Parameters:
-  ///   - interval: seconds from one file to the next.
-  ///   - last: Unix time of the newest good file that is there.
+  /// - Parameter interval: seconds between backups.
   init(interval: Int64, last: Int64?) {
     self.interval = interval
     self.last = last
   }
 
-  /// Seconds until the next one is due; 0: now.
+  /// Returns the seconds until the next backup, or 0 if it is due.
   func secondsUntilDue(now: Int64) -> Int64 {
-    // A clock that was set back says nothing about the age of the newest file.
+    // If the clock was set back, the age of the newest backup is unknown.
     guard let last, last <= now else { return pause(now) }
     return max(last + interval - now, pause(now), 0)
   }
@@ -25,12 +23,11 @@ struct BackupSchedule: Sendable {
     return max(0, notBefore - now)
   }
 
-  /// Notes a good file.
   mutating func noteSuccess(at now: Int64) {
     last = now
     notBefore = nil
   }
 
-  /// Notes a failure: it is tried again after a tenth of the interval, at most five minutes.
+  /// Schedules a retry after a tenth of the interval, and at most five minutes.
   mutating func noteFailure(at now: Int64) { notBefore = now + min(300, max(1, interval / 10)) }
 }

@@ -1,19 +1,17 @@
-/// How full snapshots are written on a schedule.
+/// The configuration of scheduled backups.
 public struct BackupSettings: Hashable, Sendable {
-  /// Where the files go; made if it is missing.
+  /// The backup directory. It is created if needed.
   public var folder: String
-  /// Seconds from one file to the next, at least 1.
+  /// Seconds between backups, at least 1.
   public var intervalSeconds: Int64
-  /// What becomes of older files.
   public var retention: BackupRetention
-  /// The member's name, which is part of the files' names: several members may share a folder.
+  /// Part of the file names, because several members may share a directory.
   public var memberName: String
-  /// The folder of the store's own data: where it shares a file system with the backups, room is left for it.
+  /// The store's data directory. If it shares a file system with the backups, space is reserved for it.
   public var dataDirectory: String
 
   var backupFolder: BackupFolder { BackupFolder(path: folder, memberName: memberName) }
 
-  /// Describes a schedule.
   public init(
     folder: String, intervalSeconds: Int64, retention: BackupRetention, memberName: String,
     dataDirectory: String
@@ -26,8 +24,7 @@ public struct BackupSettings: Hashable, Sendable {
   }
 }
 
-/// Why a backup failed, in words for an operator.
+/// A backup error, with a message for the operator.
 public struct BackupFailure: Error, CustomStringConvertible {
-  /// The reason.
   public let description: String
 }

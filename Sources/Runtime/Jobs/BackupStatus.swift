@@ -1,21 +1,17 @@
 internal import Synchronization
 public import Telemetry
 
-/// What is known of a member's backups, and how it is measured.
+/// The status and metrics of a member's backups.
 public final class BackupStatus: Sendable {
-  /// The newest good file, and what happened since the member started.
+  /// The newest verified backup, and counters since the member started.
   public struct State: Hashable, Sendable {
-    /// Unix time at which the newest good file was begun, of an earlier process as well; 0: there is none.
+    /// Unix time at which the newest verified backup started, even in an earlier process. 0 if there is none.
     public var lastTime: Int64 = 0
-    /// The revision that it holds.
     public var lastRevision: Int64 = 0
-    /// Its bytes.
     public var lastBytes: Int64 = 0
-    /// Seconds that writing and checking it took; 0 if an earlier process did.
+    /// Seconds taken to write and verify the newest backup. 0 if an earlier process wrote it.
     public var lastSeconds: Double = 0
-    /// Good files that were written.
     public var successes = 0
-    /// Attempts that failed.
     public var failures = 0
   }
 
@@ -24,12 +20,11 @@ public final class BackupStatus: Sendable {
 
   init(intervalSeconds: Int64) { self.intervalSeconds = intervalSeconds }
 
-  /// What is known now.
   public var current: State { state.withLock { $0 } }
 
   func update(_ body: (inout State) -> Void) { state.withLock { body(&$0) } }
 
-  /// Adds the metrics; a member without a schedule shows them at zero.
+  /// Registers the metrics. They are zero on a member without a schedule.
   public func register(in registry: MetricRegistry) {
     let interval = Double(intervalSeconds)
     registry.computed(

@@ -5,7 +5,7 @@ internal import SnapshotFile
 ///
 /// The file is removed unless `finish` succeeds.
 public final class DownloadedBackup {
-  /// Stands in the file names in place of a member's name, since any member may send the snapshot.
+  /// Replaces the member name in file names, because any member may send the snapshot.
   private static let source = "snapshot"
 
   private let folder: BackupFolder

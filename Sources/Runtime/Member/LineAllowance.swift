@@ -2,27 +2,27 @@ internal import Environment
 internal import LinuxEnvironment
 internal import Synchronization
 
-/// Lets some lines a second into the log, and counts the others: nobody can fill it by asking for more.
+/// A rate limiter for log lines, so that clients cannot flood the log. It counts the suppressed lines.
 package final class LineAllowance: Sendable {
   private struct State {
-    /// When the present second began.
+    /// The start of the current one-second window.
     var start = MonotonicTime(nanoseconds: 0)
-    /// Lines in it.
+    /// Lines logged in the current window.
     var count = 0
-    /// What has had no line since the last one.
+    /// Lines suppressed since the last logged one.
     var untold = 0
   }
 
   private let clock = LinuxClock()
   private let state = Mutex(State())
 
-  /// Lines in a second.
+  /// The limit per second.
   private static let linesMax = 10
 
   package init() {}
 
-  /// Takes note of something that is worth a line.
-  /// - Returns: how many others have had none since the last one; nil if this gets none either.
+  /// Requests permission to log one line.
+  /// - Returns: the number of lines suppressed since the last logged one, or nil if this one is suppressed too.
   package func take() -> Int? {
     let now = clock.now()
     return state.withLock { state in

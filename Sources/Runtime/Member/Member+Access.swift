@@ -3,18 +3,17 @@ public import Primitives
 internal import ReplicaCore
 internal import Synchronization
 
-/// What whoever checks callers must hear about.
+/// An event that the authenticator must process.
 public enum TokenInvalidation: Sendable {
-  /// Users, roles or whether they count have changed, and with that some tokens are void.
+  /// Users, roles or the auth-enabled flag have changed, which invalidates some tokens.
   case changed(AccessOutcome.VoidTokens)
-  /// From now on a token stands for a user.
+  /// A token was issued to a user.
   case tokenIssued(Bytes, user: AccessName)
 }
 
 extension Member {
-  /// Has `observer` hear of every change of users and roles and of every token, in order and before whoever asked
-  /// for it gets an answer. It is called on the replica's thread and must return at once; a later observer takes
-  /// the place of an earlier one.
+  /// Registers the observer of auth changes and issued tokens, replacing any earlier one. It is called in log order,
+  /// before the client gets its response. It runs on the replica thread and must not block.
   public func observeAccess(_ observer: @escaping @Sendable (TokenInvalidation) -> Void) {
     shared.accessObserver.withLock { $0 = observer }
   }

@@ -3,19 +3,17 @@ public import Primitives
 public import ReplicaCore
 internal import Synchronization
 
-/// Who belongs to the cluster.
+/// Cluster membership.
 extension Member {
-  /// Has a member join, which is then to be started; completes with it.
+  /// Adds a member, which must then be started, and completes with the new member.
   ///
-  /// - Parameters:
-  ///   - isLearner: whether it only receives the log, until it is promoted.
-  ///   - gainsVote: whether a learner is promoted by the leader as soon as it has caught up.
+  /// - Parameter gainsVote: whether the leader promotes the learner as soon as it has caught up.
   public func addMember(
     peerURLs: [String], isLearner: Bool, gainsVote: Bool = false,
     by author: CommandAuthor = .unknown,
     completion: @escaping @Sendable (Result<ClusterMember, ProposalError>) -> Void
   ) {
-    // An identifier that no member ever had, since a removed member's must not come back.
+    // The ID is random, because the ID of a removed member must never be reused.
     let id = DerivedIdentifiers.member(
       peerURLs: peerURLs, token: configuration.clusterToken + "\(entropy.next())")
     let member = ClusterMember(
@@ -26,7 +24,7 @@ extension Member {
     }
   }
 
-  /// Has a member leave for good; completes with those who stay.
+  /// Removes a member permanently, and completes with the remaining members.
   public func removeMember(
     _ member: MemberID, by author: CommandAuthor = .unknown,
     completion: @escaping @Sendable (Result<[ClusterMember], ProposalError>) -> Void
@@ -34,7 +32,7 @@ extension Member {
     membership.remove(member, by: author, completion)
   }
 
-  /// Notes where other members reach a member; completes with all of them.
+  /// Updates a member's peer URLs, and completes with all members.
   public func updateMember(
     _ member: MemberID, peerURLs: [String], by author: CommandAuthor = .unknown,
     completion: @escaping @Sendable (Result<[ClusterMember], ProposalError>) -> Void
@@ -42,7 +40,7 @@ extension Member {
     membership.update(member, peerURLs: peerURLs, by: author, completion)
   }
 
-  /// Gives a learner that has caught up its vote; completes with all members.
+  /// Promotes a learner that has caught up, and completes with all members.
   public func promoteMember(
     _ member: MemberID, by author: CommandAuthor = .unknown,
     completion: @escaping @Sendable (Result<[ClusterMember], ProposalError>) -> Void
@@ -50,32 +48,33 @@ extension Member {
     membership.promote(member, by: author, completion)
   }
 
-  /// Hands the leadership to another member; completes when that leads. Only the leader can.
+  /// Transfers leadership, and completes when `member` is the leader. Fails on a follower.
   public func moveLeader(
     to member: MemberID, completion: @escaping @Sendable (Result<Void, ProposalError>) -> Void
   ) {
     membership.moveLeader(to: member, completion)
   }
 
-  /// Has `observer` hear when there has been no leader for three election timeouts, with false, and when there is
-  /// one again, with true. It is called on the replica's thread and must return at once.
+  /// Registers an observer that gets false after three election timeouts without a leader, and true when there is one
+  /// again. It runs on the replica thread and must not block.
   public func observeLeader(_ observer: @escaping @Sendable (Bool) -> Void) {
     shared.leaderObserver.withLock { $0 = observer }
   }
 
-  /// Has `observer` hear, with true, when the member has joined and may be sent clients, at once if it has; and every few
-  /// seconds until then, with false. It is called on the caller's or the replica's thread and must return at once.
+  /// Registers an observer that gets true once the member has joined and can serve clients (immediately if it already
+  /// has), and false every few seconds until then. It runs on the caller's thread or the replica thread and must not
+  /// block.
   public func observeJoining(_ observer: @escaping @Sendable (_ hasJoined: Bool) -> Void) {
     shared.joiningObserver.withLock { $0 = observer }
     if shared.hasJoined.load(ordering: .acquiring) { shared.tellOfJoining(true) }
   }
 
-  /// Has `observer` hear when this member is told that its history is in doubt. It is called on the replica's thread
-  /// and must return at once.
+  /// Registers an observer that is called when this member is quarantined. It runs on the replica thread and must not
+  /// block.
   public func observeQuarantine(_ observer: @escaping @Sendable () -> Void) {
     shared.doubtObserver.withLock { $0 = observer }
   }
 
-  /// What is known of the connections to the other members; none in a group of one.
+  /// The status of the connections to the peers. Empty in a single-member cluster.
   public var peers: [PeerStatus] { shared.peers?.peers ?? [] }
 }

@@ -5,27 +5,26 @@ public import Primitives
 internal import ReplicaCore
 public import SnapshotFile
 
-/// A state of the store that is held, and etcd's snapshot file of it in the making.
+/// A pinned view of the store, with a writer that encodes it as an etcd snapshot file.
 public struct PinnedSnapshot {
-  /// Gives the file piece by piece; it holds the state.
+  /// Produces the file in chunks, and holds the pin.
   public let writer: SnapshotWriter
-  /// The store's revision.
   public let revision: Revision
-  /// The revision that was compacted last; zero if none was.
+  /// The compacted revision, or zero.
   public let compacted: Revision
 }
 
 extension Member {
-  /// Pins the store's present state and prepares etcd's snapshot file of it.
+  /// Pins the store's current state, and returns a writer for its etcd snapshot file.
   ///
-  /// The writer gives the file piece by piece; making it reads every record's size once, so both
-  /// belong on a thread that may block. The pin ends with the writer.
+  /// Creating the writer scans the size of every record, so both must run on a thread that may block. The pin is
+  /// released with the writer.
   /// - Throws: `StoreError`, `EngineError` or `SnapshotError`.
   public func makeSnapshot() throws -> SnapshotWriter { try pinSnapshot().writer }
 
-  /// As `makeSnapshot`, and says of what state.
+  /// Like `makeSnapshot`, but also returns the snapshot's revisions.
   public func pinSnapshot() throws -> PinnedSnapshot {
-    // History below the floor would stay for ever in a directory that etcd restores from the file.
+    // Finish compacting first: an etcd restored from the file would keep history below the compacted revision forever.
     while store.compactSlice() {}
     let view = try store.snapshotView()
     var state = SnapshotState()
@@ -45,7 +44,7 @@ extension Member {
     }
     state.alarms = alarms.map { SnapshotAlarm(member: $0.member, type: UInt64($0.kind.rawValue)) }
     let access = try AccessTable.load(view.engine)
-    // A store that never had users says nothing about them.
+    // A store that never had users stores no auth revision.
     state.isAuthEnabled = access.isEnabled
     state.authRevision = access.revision > .first ? access.revision.rawValue : 0
     state.users = access.userNames.compactMap(access.user).map {
@@ -78,14 +77,14 @@ extension Member {
   private static let snapshotClusterVersion = "3.5.0"
 }
 
-/// Gives a snapshot's records one at a time, from pages that are scanned in turn.
+/// Iterates over a snapshot's records, reading one page at a time.
 private final class RecordPages {
   private let view: StoreSnapshot
   private var page: [Record] = []
   private var place = 0
   private var from = Revision.zero
   private var isAtEnd = false
-  /// Records of a page, and bytes, whichever is reached first; a page ends with a whole transaction.
+  /// The limits of a page in records and bytes. A page always ends at a transaction boundary.
   private static let pageRecords = 256
   private static let pageBytes = 1_048_576
 
@@ -94,7 +93,7 @@ private final class RecordPages {
   func next() throws -> Record? {
     if place == page.count, !isAtEnd { try readPage() }
     guard place < page.count else {
-      // Whoever has counted all records lives on beside whoever sends them.
+      // Free the page: the iterator that measured the records stays alive while the snapshot is sent.
       page = []
       place = 0
       return nil

@@ -6,9 +6,8 @@ public import ReplicaCore
 internal import Synchronization
 public import Telemetry
 
-/// What a member tells about itself.
 extension Member {
-  /// Where the member stands. Cost: some locks; no input or output but the engine's file sizes.
+  /// Cost: some locks, and no I/O except for the sizes of the engine's files.
   public var status: MemberStatus {
     let cluster = shared.cluster.withLock { $0 }
     let logicalBytes = store.logicalBytes
@@ -20,19 +19,19 @@ extension Member {
       appliedIndex: LogIndex(shared.appliedIndex.load(ordering: .relaxed)),
       flushedIndex: LogIndex(shared.flushedIndex.load(ordering: .relaxed)),
       revision: store.currentRevision,
-      // What the engine has not flushed yet takes as much room in the log.
+      // Changes that the engine has not flushed take about the same space in the log.
       sizeOnDiskBytes: max(store.engine.sizeOnDisk, logicalBytes), logicalBytes: logicalBytes,
       quotaBytes: configuration.quotaBytes,
       alarms: cluster.alarms, errors: shared.statusErrors, isReady: isReady)
   }
 
-  /// The current term: what answers' headers carry. Cost: one atomic load.
+  /// The current Raft term, for response headers. Cost: one atomic load.
   public var term: Term { Term(shared.term.load(ordering: .relaxed)) }
 
   /// The members of the cluster, by ascending identifier.
   public var members: [ClusterMember] { shared.cluster.withLock { $0.members } }
 
-  /// How much of what members write for each other all of them understand.
+  /// The highest feature level that all members support.
   public var level: FeatureLevel { shared.cluster.withLock { $0.level } }
 
   /// The identity of the store's history; nil until all members run a release that has timelines.
@@ -58,38 +57,36 @@ extension Member {
     configuration.autoCompaction.quotaCountsHistory ? store.logicalBytes : store.liveBytes
   }
 
-  /// The alarms that stand, in order.
+  /// The active alarms, sorted.
   public var alarms: [Alarm] { shared.cluster.withLock { $0.alarms } }
 
-  /// Whether the member has joined, it or another leads, and it has neither failed nor stopped.
+  /// Whether the member has joined, has a leader, and has neither failed nor stopped.
   public var isReady: Bool {
     shared.serves.load(ordering: .acquiring) && shared.hasJoined.load(ordering: .acquiring)
   }
 
-  /// Whether `store` holds a state of the cluster. A member without data has none until it has joined, and must not show
-  /// that to clients. Cost: one atomic load.
+  /// Whether `store` holds the cluster's data. A member without data must not serve its empty store before it has
+  /// joined. Cost: one atomic load.
   public var hasState: Bool { shared.hasState.load(ordering: .acquiring) }
 
-  /// Whether the member knows no leader, has no vote, no state or a history that is in doubt, so that some calls must be
-  /// refused. Cost: one atomic load.
+  /// Whether some calls must be rejected, because the member has no leader or no data, is a learner, or is quarantined.
+  /// Cost: one atomic load.
   public var isRestricted: Bool { shared.isRestricted.load(ordering: .relaxed) }
 
-  /// Whether the member's history may differ from that of most members, so that it must not be shown. Cost: one
-  /// atomic load.
+  /// Whether the member's history may differ from the majority's, so that it must not be served. Cost: one atomic load.
   public var isQuarantined: Bool { shared.isQuarantined.load(ordering: .relaxed) }
 
-  /// Whether the member knows a leader. Cost: one atomic load.
+  /// Cost: one atomic load.
   public var hasLeader: Bool { shared.leader.load(ordering: .relaxed) != 0 }
 
-  /// Whether the member leads, as far as it knows. Cost: one atomic load.
+  /// Whether the member considers itself the leader. Cost: one atomic load.
   public var isLeader: Bool { shared.isLeading }
 
-  /// Whether the member receives the log without a vote.
   public var isLearner: Bool {
     isRestricted && shared.cluster.withLock { $0.member(id)?.isLearner ?? false }
   }
 
-  /// Whether a linearizable read needs to ask no other member. Cost: one atomic load.
+  /// Whether linearizable reads need no round trip to other members. Cost: one atomic load.
   public var servesReadsAlone: Bool { shared.servesReads.load(ordering: .acquiring) }
 
   /// Whether a snapshot that the leader sent is being installed.
@@ -98,24 +95,22 @@ extension Member {
   /// How long the log's syncs took.
   public var logSyncDurations: Histogram { logSyncs.histogram }
 
-  /// How much of the time since some nanoseconds ago went by in syncs of the log that took 5 ms or more: what a slow
-  /// request waited for. Cost: a lock.
+  /// Returns how much of the last `nanoseconds` was spent in log syncs of 5 ms or more, to explain slow requests. Cost:
+  /// a lock.
   public func logSyncNanoseconds(inLast nanoseconds: Int64) -> Int64 {
     let now = clock.now()
     let begin = now + .nanoseconds(-nanoseconds)
     return logSyncs.longSyncs(during: begin..<now).saturatingNanoseconds
   }
 
-  /// How long it took to hand records to the engine, a batch at a time.
+  /// How long each batch of records took to write to the engine.
   public var engineFeedDurations: Histogram { shared.engineFeeds }
 
-  /// How long compactions took.
   public var compactionTimes: CompactionDurations { shared.compactions }
 
-  /// Bytes of keys and values that were put since the start. Cost: a look at each change of the last half second.
+  /// Bytes of keys and values put since startup. Cost: linear in the changes of the last half second.
   public var putBytes: Int64 { shared.putSizes.count(in: store) }
 
-  /// What the member has done so far.
   public var statistics: MemberStatistics {
     var statistics = MemberStatistics()
     statistics.appliedProposals = shared.counters.applied.load(ordering: .relaxed)

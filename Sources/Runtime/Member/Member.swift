@@ -8,24 +8,19 @@ public import ReplicaCore
 internal import Storage
 internal import Synchronization
 
-/// A running member: the replica on threads of its own, its data directory, and the doors to both.
+/// A running member: the replica with its threads, and its data directory.
 ///
-/// Every function may be called from any thread. Completions are called once, on the caller's
-/// thread or on one of the member's, which must not be held up: they hand over and return, and
-/// never call `stop`.
+/// All methods are thread-safe. Each completion is called once, on the caller's thread or one of the member's threads.
+/// It must not block, and must not call `stop`.
 public final class Member: Sendable {
-  /// The keys, leases and history. Reads go to it directly: those that must be linearizable after
-  /// `linearizableRead`, and those that take time by `runRead`, `runBulkRead` or `runLongRead`.
+  /// The keys, leases and history. Reads access the store directly: linearizable ones after `linearizableRead`, and
+  /// slow ones through `runRead`, `runBulkRead` or `runLongRead`.
   public let store: Store
-  /// The watches of the store.
   public let watches: WatchHub
-  /// The users and roles, and whether they count.
+  /// The users and roles, and whether auth is enabled.
   public let access: AccessStore
-  /// The cluster.
   public let cluster: ClusterID
-  /// This member.
   public let id: MemberID
-  /// What it was started with.
   public let configuration: MemberConfiguration
 
   private let leases: SharedLessor
@@ -41,14 +36,13 @@ public final class Member: Sendable {
   private let valueThread: MemberThread?
   private let closing: Mutex<Closing>
 
-  /// What `stop` releases, in order.
+  /// The resources that `stop` releases.
   private struct Closing: Sendable {
     var isOpen = true
     var lock: (any DirectoryLock)?
   }
 
-  /// Opens the data directory, or makes one that is missing or empty, replays the log and begins to
-  /// serve.
+  /// Opens the data directory, or initializes a missing or empty one, replays the log and starts serving.
   ///
   /// Cost: a scan of the engine, and the replay of the log since its last flush.
   public static func start(
@@ -104,14 +98,14 @@ public final class Member: Sendable {
     replicaThread = try MemberThread("keelson-replica") { replica.run() }
     shared.turns.open(replica)
     periodicTasks.look(clock.now())
-    // Without the thread each value comes when it is asked for.
+    // If the thread cannot be started, each value is loaded on demand.
     valueThread =
       store.hasValuesInEngine
       ? try? MemberThread("keelson-values") { Self.loadValues(shared, clock) } : nil
   }
 
-  /// Brings what the start left in the engine into memory, and rests for half as long as it works. A thread of low priority would
-  /// be no help: others might keep it from running while it has the store's lock.
+  /// Loads the values that startup left in the engine, sleeping half as long as it works. A low-priority thread would
+  /// risk priority inversion on the store's lock.
   private static func loadValues(_ shared: SharedMemberState, _ clock: any Clock) {
     var begin = clock.now()
     do throws(StoreError) {
@@ -132,17 +126,17 @@ public final class Member: Sendable {
 
   // MARK: Writes
 
-  /// Has a command replicated, made durable and applied.
+  /// Replicates, persists and applies a command.
   ///
-  /// `timeout` bounds the wait for a leader and for its turn; by default it is
-  /// `MemberConfiguration.requestTimeout`. Beyond `ReplicaLimits.queuedProposals` waiting ones it is
-  /// refused at once with `tooManyRequests`, on the caller's thread. Cost there: the encoding and a
-  /// lock. What needs more room also waits while the engine is far behind.
+  /// `timeout` bounds the wait for a leader and in the queue, and defaults to `MemberConfiguration.requestTimeout`. If
+  /// `ReplicaLimits.queuedProposals` proposals are already waiting, the command fails immediately with
+  /// `tooManyRequests`. Commands that add data also wait while the engine is far behind. Cost on the caller's thread:
+  /// encoding and a lock.
   ///
-  /// With `mayTurnHere` a small command may be carried out on the caller's thread, which is held up
-  /// for the sync of the log then: for a thread that has nothing else to do meanwhile.
+  /// With `mayTurnHere`, a small command may run inline on the caller's thread, which then blocks for the log's fsync.
+  /// Use it only on a thread that is otherwise idle.
   ///
-  /// The completion is also told when the command passed each stage, unless it was refused before that.
+  /// The completion also gets the timings of each stage, unless the command was rejected before it reached the replica.
   public func propose(
     _ command: Command, by author: CommandAuthor = .unknown, timeout: Duration? = nil,
     mayTurnHere: Bool = false,
@@ -171,7 +165,7 @@ public final class Member: Sendable {
     add(submission, to: shared, here: payload.count <= shortPayloadBytes ? turns : nil)
   }
 
-  /// Bytes of a command that is short.
+  /// The largest command that may run inline.
   private static let shortPayloadBytes = 65_536
 
   private static func add(
@@ -190,9 +184,8 @@ public final class Member: Sendable {
       Submission(kind: kind, asked: now, deadline: now + configuration.requestTimeout), to: shared)
   }
 
-  /// Compacts; with `physical` it completes only when what was dropped has left the engine as well,
-  /// or with `stopped` if the member stops before that: the compaction then goes on after the next
-  /// start.
+  /// Compacts the history up to `revision`. With `physical`, it completes only when the history is also removed from
+  /// the engine. If the member stops first, it fails with `stopped`, and the compaction resumes after a restart.
   public func compact(
     _ revision: Revision, physical: Bool, by author: CommandAuthor = .unknown,
     timeout: Duration? = nil,
@@ -217,9 +210,8 @@ public final class Member: Sendable {
 
   // MARK: Reads
 
-  /// Completes when reads of `store` see every write that was acknowledged before the call, by any
-  /// member. With one voter that is at once, on the caller's thread; else a majority is asked, once for all reads
-  /// that wait.
+  /// Completes when reads of `store` see every write that any member acknowledged before the call. With a single voter
+  /// it completes immediately on the caller's thread. Otherwise all waiting reads share one ReadIndex round.
   public func linearizableRead(
     completion: @escaping @Sendable (Result<Void, ProposalError>) -> Void
   ) {
@@ -229,21 +221,21 @@ public final class Member: Sendable {
     if !shared.turns.turn(.reads) { shared.queue.signal() }
   }
 
-  /// Runs a long read on a thread that may block; false, without running it, when too many wait
-  /// already.
+  /// Runs a read on a reader thread, where it may block. Returns false, without running it, if the queue is full.
   public func runRead(_ body: @escaping @Sendable () -> Void) -> Bool { readers.run(body) }
 
-  /// The same for thousands of keys, or one of many pieces of a stream. Those take turns with other reads, however many wait.
+  /// Like `runRead`, for thousands of keys or one chunk of a stream. Bulk reads alternate with short reads.
   public func runBulkRead(_ body: @escaping @Sendable () -> Void) -> Bool {
     readers.run(body, as: .bulk)
   }
 
-  /// The same for what may take seconds: it never has all threads.
+  /// Like `runRead`, for reads that may take seconds. They never occupy all reader threads.
   public func runLongRead(_ body: @escaping @Sendable () -> Void) -> Bool {
     readers.run(body, as: .long)
   }
 
-  /// Runs a read that tells what a write did which is done, however many others wait; false only if the member stops.
+  /// Runs a read that builds the response to an applied write, even if the queue is full. Returns false only during
+  /// shutdown.
   public func runOwedRead(
     _ body: @escaping @Sendable () -> Void, isLong: Bool, isBulk: Bool
   ) -> Bool {
@@ -252,19 +244,19 @@ public final class Member: Sendable {
 
   // MARK: Leases
 
-  /// Gives a lease its whole lifetime again, if this member may without asking others or writing anything.
+  /// Renews a lease, if this member can do so without contacting peers or writing to the log.
   public func renewLeaseAtOnce(_ lease: LeaseID) -> SharedLessor.Renewal {
     leases.renewAtOnce(lease, now: clock.now())
   }
 
-  /// Gives a lease its whole lifetime again, and completes with that lifetime in seconds.
+  /// Renews a lease, and completes with its TTL in seconds.
   public func renewLease(
     _ lease: LeaseID, completion: @escaping @Sendable (Result<Int64, ProposalError>) -> Void
   ) {
     add(.renewLease(lease, completion))
   }
 
-  /// Tells how long a lease has left. Its keys are in `store`.
+  /// Completes with a lease's remaining TTL. Its keys are in `store`.
   public func leaseTimeToLive(
     _ lease: LeaseID, completion: @escaping @Sendable (Result<LeaseStatus, ProposalError>) -> Void
   ) {
@@ -279,7 +271,7 @@ public final class Member: Sendable {
         if case .failure(let error) = $0 { completion(error) } else { completion(nil) }
       }
     }
-    // The only voter reads keys without that thread, but not leases.
+    // A single voter reads keys without the replica thread, so query a lease instead.
     leaseTimeToLive(.none) {
       guard case .failure(let error) = $0, error != .store(.leaseNotFound) else {
         return completion(nil)
@@ -288,24 +280,23 @@ public final class Member: Sendable {
     }
   }
 
-  /// Lists all leases in the order in which they end.
+  /// Lists all leases in order of expiry.
   public func leases(
     completion: @escaping @Sendable (Result<[LeaseID], ProposalError>) -> Void
   ) {
     add(.leases(completion))
   }
 
-  /// A random identifier for a lease that a client let the server name; above 0.
+  /// Returns a random positive lease ID, for clients that let the server choose one.
   public func makeLeaseID() -> LeaseID { LeaseID(Int64(max(1, entropy.next() >> 1))) }
 
   // MARK: Maintenance
 
-  /// Has space that compaction left given back to the file system in the background. Returns at
-  /// once.
+  /// Starts reclaiming the disk space of compacted history in the background, and returns immediately.
   public func defragment() { shared.engineWork.requestReclaim() }
 
-  /// Refuses new proposals, completes those that were taken, notes what leases have left, flushes,
-  /// and ends the member's threads. A second call waits for the first. Not from a completion.
+  /// Rejects new proposals, completes the accepted ones, checkpoints the leases, flushes, and joins the member's
+  /// threads. A second call waits for the first. Must not be called from a completion.
   public func stop() {
     shared.queue.close()
     for submission in shared.delayedWrites.close() { submission.refuse(.stopped) }

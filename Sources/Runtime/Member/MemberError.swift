@@ -7,24 +7,24 @@ public enum MemberError: Error, Hashable, Sendable {
   case newerFormat(directory: String, version: Int)
   /// Another process uses the directory.
   case locked(directory: String)
-  /// The directory holds something that must not be overwritten.
+  /// The directory holds data that must not be overwritten.
   case notEmpty(directory: String)
   /// The directory is etcd's.
   case ofEtcd(directory: String)
-  /// What is stored is damaged; `reason` names the file.
+  /// The stored data is corrupt. `reason` names the file.
   case damaged(reason: String)
-  /// The file system refused.
+  /// A file operation failed, or the configuration does not match the cluster.
   case file(reason: String)
   /// The member was removed from its cluster.
   case removed
-  /// The cluster writes what this release does not understand.
+  /// The cluster's feature level is higher than this release supports.
   case tooOld(FeatureLevel, cluster: FeatureLevel)
-  /// The system has no thread to give.
+  /// A thread could not be started.
   case noThread(errno: Int32)
 }
 
 extension MemberError: CustomStringConvertible {
-  /// What happened and what a person can do about it, in one line.
+  /// A one-line description of the error and its remedy.
   public var description: String {
     switch self {
     case .newerFormat(let directory, let version):

@@ -2,7 +2,7 @@ internal import CFutex
 internal import Glibc
 internal import Synchronization
 
-/// A thread of the system's, for work that blocks.
+/// An operating system thread for blocking work.
 package final class MemberThread: Sendable {
   private final class Start: Sendable {
     let name: String
@@ -14,7 +14,7 @@ package final class MemberThread: Sendable {
     }
   }
 
-  /// Bytes of its stack: nested transactions need little.
+  /// The stack size. Nested transactions need little.
   private static let stackBytes = 1 << 20
 
   private let thread: Mutex<pthread_t?>
@@ -43,7 +43,7 @@ package final class MemberThread: Sendable {
     thread = Mutex(started)
   }
 
-  /// Waits until the thread has ended. Once, and not from the thread itself.
+  /// Waits for the thread to exit. Must not be called from the thread itself.
   package func join() {
     let ended = thread.withLock { $0.take() }
     if let ended { pthread_join(ended, nil) }

@@ -1,25 +1,22 @@
-/// Where a member listens, or is reached: `http://HOST:PORT`, `https://HOST:PORT`, or a socket of the machine as
-/// `unix://PATH` or, under TLS, `unixs://PATH`.
+/// A listen or advertise URL: `http://HOST:PORT`, `https://HOST:PORT`, or a Unix domain socket as `unix://PATH` or,
+/// with TLS, `unixs://PATH`.
 ///
-/// What is no such URL is refused by etcd's rules: with a path, without a port or without the brackets of an IPv6 address
-/// it would count for a member that nobody reaches.
+/// Validation follows etcd. A URL with a path, without a port, or with an unbracketed IPv6 address would add an
+/// unreachable member.
 public struct MemberURL: Hashable, Sendable {
-  /// Where a URL leads.
   public enum Place: Hashable, Sendable {
-    /// A host's name or address, without brackets; empty for every address of the machine. And a port.
+    /// A host name or IP address without brackets, and a port. An empty host means all interfaces.
     case host(String, port: Int)
-    /// A socket's file; relative to the folder that a program runs in unless it begins with a slash.
+    /// The path of a Unix domain socket, absolute or relative to the working directory.
     case socket(path: String)
   }
 
-  /// As it was given.
+  /// The original URL string.
   public let text: String
-  /// Where it leads.
   public let place: Place
-  /// Whether TLS is spoken there.
+  /// Whether the URL uses TLS.
   public let isSecure: Bool
 
-  /// Reads a URL.
   public init(_ text: String) throws(MemberURLError) {
     let schemes = [("http", false), ("https", true), ("unix", false), ("unixs", true)]
     guard let (scheme, isSecure) = schemes.first(where: { text.hasPrefix($0.0 + "://") }) else {
@@ -56,12 +53,12 @@ public struct MemberURL: Hashable, Sendable {
     return .host(String(host), port: Int(port))
   }
 
-  /// The URL's host; nil for a socket of the machine.
+  /// The host, or nil for a Unix domain socket.
   public var host: String? {
     if case .host(let host, _) = place { host } else { nil }
   }
 
-  /// Reads URLs under which others are to reach a member. There must be one, and each must name a host or a socket.
+  /// Parses advertise URLs. There must be at least one, and each must name a host or a socket.
   public static func reachable(_ texts: [String]) throws(MemberURLError) -> [MemberURL] {
     if texts.isEmpty { throw MemberURLError("no valid URLs given") }
     var urls: [MemberURL] = []
@@ -76,9 +73,8 @@ public struct MemberURL: Hashable, Sendable {
   }
 }
 
-/// Why a text is no URL of a member.
+/// An invalid member URL.
 public struct MemberURLError: Error, Hashable, Sendable, CustomStringConvertible {
-  /// What is wrong, with the text.
   public let description: String
 
   init(_ description: String) { self.description = description }

@@ -2,19 +2,17 @@ internal import Glibc
 internal import Primitives
 internal import Synchronization
 
-/// Threads for reads that take long, so that neither the edge's event loops nor the apply path wait
-/// for them.
+/// A thread pool for slow reads, so that they block neither the event loops nor the apply path.
 ///
-/// Reads that may take seconds never have all of the threads: history for watches, and lists of some thousand keys, find
-/// one however many clients want everything. Bulk reads take turns with the short ones, so a get does not wait for a hundred
-/// lists, or for a piece of each of a hundred watches.
+/// Long reads never occupy all threads, so watch catch-up and medium-sized lists always make progress. Bulk reads
+/// alternate with short reads, so a get does not wait behind a hundred lists or watch chunks.
 final class ReaderPool: Sendable {
-  /// What a read is; each kind waits in a queue of its own.
+  /// Each kind of read has its own queue.
   enum Kind: Int, CaseIterable {
     case short
-    /// Thousands of keys, or one of many pieces of a stream.
+    /// Thousands of keys, or one chunk of a stream.
     case bulk
-    /// It may take seconds.
+    /// A read that may take seconds.
     case long
   }
 
@@ -22,10 +20,10 @@ final class ReaderPool: Sendable {
     private var queues = Kind.allCases.map { _ in WaitingWork() }
     /// Whether a bulk read goes before the next short read.
     var isBulkDue = false
-    /// Long reads under way.
+    /// The number of running long reads.
     var longAtWork = 0
-    /// The threads that found nothing to do, and that nobody has woken since. They share the lock with the queues, or a read
-    /// could wake a thread that has just taken another, and wait behind that one while the rest sleep.
+    /// Idle threads that have not been woken yet. The list shares the lock with the queues. Otherwise a read could wake
+    /// a thread that has just become busy, and wait for it while the other threads sleep.
     var idle: [FutexSignal] = []
     var isClosed = false
 
@@ -36,11 +34,11 @@ final class ReaderPool: Sendable {
   }
 
   private let state = Mutex(State())
-  /// What wakes each thread.
+  /// One wake-up signal for each thread.
   private let readers: [FutexSignal]
   private let threads = Mutex<[MemberThread]>([])
 
-  /// - Parameter count: how many threads; two at least, or long reads would never run.
+  /// - Parameter count: the number of threads. At least two are started, or long reads would never run.
   init(threads count: Int) throws(MemberError) {
     readers = (0..<max(2, count)).map { _ in FutexSignal() }
     for reader in readers {
@@ -49,9 +47,9 @@ final class ReaderPool: Sendable {
     }
   }
 
-  /// Has a body run; false if too many wait already or the pool is closed.
-  /// - Parameter isOwed: whether it tells what a write did that is done. Those are as few as writes, and are not refused
-  ///   because others wait.
+  /// Queues `body`. Returns false if the queue is full or the pool is closed.
+  /// - Parameter isOwed: whether the read builds the response to an applied write. Such reads ignore the queue limit,
+  ///   because the number of writes bounds them.
   func run(
     _ body: @escaping @Sendable () -> Void, as kind: Kind = .short, isOwed: Bool = false
   ) -> Bool {
@@ -66,7 +64,7 @@ final class ReaderPool: Sendable {
     return isTaken
   }
 
-  /// Runs what waits, and ends the threads.
+  /// Drains the queues, and joins the threads.
   func close() {
     state.withLock { $0.isClosed = true }
     for reader in readers { reader.signal() }
@@ -77,7 +75,7 @@ final class ReaderPool: Sendable {
     while true {
       let (next, isOver) = state.withLock { state in
         let next = take(from: &state)
-        // A wait may end without a signal.
+        // A wake-up may be spurious, so this thread may still be in the list.
         state.idle.removeAll { $0 === reader }
         if next == nil { state.idle.append(reader) }
         return (next, state.isClosed && state[.long].count == 0)
@@ -93,9 +91,9 @@ final class ReaderPool: Sendable {
     }
   }
 
-  /// The next read: who ended a long one looks for the next of them.
+  /// Dequeues the next read to run.
   private func take(from state: inout State) -> (body: @Sendable () -> Void, isLong: Bool)? {
-    // One thread is for long reads if there are any: there may always be some of the others.
+    // Give one thread to waiting long reads, which could otherwise starve.
     let isLongDue = state.longAtWork == 0 && state[.long].count > 0
     let isBulk = state[.bulk].count > 0 && (state.isBulkDue || state[.short].count == 0)
     if !isLongDue, let body = state[isBulk ? .bulk : .short].popFirst() {

@@ -7,16 +7,15 @@ internal import ReplicaCore
 internal import Synchronization
 internal import Telemetry
 
-/// How far a follower is, as its leader knows.
+/// A follower's replication progress, as tracked by the leader.
 struct FollowerProgress: Hashable, Sendable {
   var member: MemberID
   var matchIndex: LogIndex
   var isActive: Bool
 }
 
-/// What a member's threads share.
+/// The state that a member's threads share.
 final class SharedMemberState: Sendable {
-  /// Counted by whoever does it.
   struct Counters: ~Copyable, Sendable {
     let applied = Atomic<UInt64>(0)
     let refused = Atomic<UInt64>(0)
@@ -34,24 +33,23 @@ final class SharedMemberState: Sendable {
   let queue = SubmissionQueue(bound: ReplicaLimits.queuedProposals)
   let engineWork: EngineWork
   let delayedWrites = DelayedWrites()
-  /// For turns on threads that bring what is to be done.
+  /// Runs iterations inline on the threads that queue work.
   let turns = InlineReplicaTurn()
   let counters = Counters()
-  /// How long the engine took to be fed.
+  /// The durations of writes to the engine.
   let engineFeeds = Histogram(firstBoundMicroseconds: 1_000)
   let compactions = CompactionDurations()
   let putSizes: PutByteCounter
   let trimming: HeapTrimming
-  /// Whether the cluster added this member as a learner, as far as was known when it joined: until it has the snapshot.
+  /// Whether this member was added as a learner. Used until it has received the cluster's snapshot.
   let joinsAsLearner: Bool
   let cluster: Mutex<ClusterState>
   let access: AccessStore
   let history: StoreHistory
-  /// Who wants to know of changes of users and roles.
   let accessObserver = Mutex<(@Sendable (TokenInvalidation) -> Void)?>(nil)
-  /// The way to the other members; nil without any, and once the member has stopped.
+  /// The peer transport. Nil without peers, and after the member has stopped.
   let messenger = Mutex<(any PeerMessenger)?>(nil)
-  /// Threads for what takes long; nil before the start is done.
+  /// The reader threads. Nil until startup has finished.
   let readers = Mutex<ReaderPool?>(nil)
   /// Which peers are accepted, and where they are reached.
   let peerDirectory: Mutex<PeerDirectory>
@@ -59,17 +57,17 @@ final class SharedMemberState: Sendable {
   private let routePublication = Mutex<Void>(())
   /// How far the followers' logs are known to be durable, while this member leads.
   let followers = Mutex<[FollowerProgress]>([])
-  /// Who wants to know when there has been no leader for long, and that there is one again.
+  /// See `Member.observeLeader`.
   let leaderObserver = Mutex<(@Sendable (Bool) -> Void)?>(nil)
-  /// Who wants to know that this member's history is in doubt.
+  /// See `Member.observeQuarantine`.
   let doubtObserver = Mutex<(@Sendable () -> Void)?>(nil)
-  /// Who wants to know whether this member has joined.
+  /// See `Member.observeJoining`.
   let joiningObserver = Mutex<(@Sendable (Bool) -> Void)?>(nil)
-  /// Whether the cluster knows this member by other names and URLs than its own.
+  /// Whether the cluster has an outdated name, client URLs or feature level for this member.
   let needsPublication = Atomic<Bool>(false)
-  /// Who waits for the leadership to be handed over.
+  /// The pending leadership transfers.
   let transfers = Mutex<[MembershipChanges.Transfer]>([])
-  /// Lines about what is wrong at present.
+  /// The messages of current problems, for the member's status.
   let problems = Mutex<[String]>([])
 
   let term = Atomic<UInt64>(0)
@@ -77,23 +75,24 @@ final class SharedMemberState: Sendable {
   let commitIndex = Atomic<UInt64>(0)
   let appliedIndex = Atomic<UInt64>(0)
   let flushedIndex = Atomic<UInt64>(0)
-  /// Whether a read needs to ask no other member.
+  /// Whether linearizable reads need no round trip to peers.
   let servesReads = Atomic<Bool>(false)
-  /// Whether reads wait for their confirmation. Others may stay in the queue then: what ends the round takes them.
+  /// Whether a ReadIndex round is in flight. New reads then need no signal, because the end of the round drains the
+  /// queue.
   let awaitsReads = Atomic<Bool>(false)
-  /// Whether the member knows no leader, or has no vote.
+  /// See `Member.isRestricted`.
   let isRestricted = Atomic<Bool>(false)
-  /// Whether its history may differ from that of the others, so that it must not be shown.
+  /// See `Member.isQuarantined`.
   let isQuarantined: Atomic<Bool>
-  /// Whether the member has taken part since its start: had a leader, and what was committed by then.
+  /// Whether, since startup, the member has had a leader and applied everything that was committed at that time.
   let hasJoined = Atomic<Bool>(false)
-  /// Whether what it stores is a state of the cluster, if an old one: not empty, and not still to be proven.
+  /// Whether the store holds the cluster's data, possibly stale, and is neither empty nor awaiting confirmation.
   let hasState = Atomic<Bool>(false)
-  /// Whether a snapshot that another member sent is being put in place.
+  /// Whether a snapshot from the leader is being installed.
   let isTakingState = Atomic<Bool>(false)
   /// Whether `Member.stop` has been called.
   let isStopping = Atomic<Bool>(false)
-  /// Whether requests are served at all, by this member or by way of the leader.
+  /// Whether requests can be served, locally or through the leader.
   let serves = Atomic<Bool>(false)
 
   init(
@@ -111,7 +110,8 @@ final class SharedMemberState: Sendable {
     putSizes = PutByteCounter(after: store.currentRevision)
     joinsAsLearner = contacts.contains { $0.id == id && $0.isLearner }
     self.cluster = Mutex(cluster)
-    // The flag is often left out after the first start, and its default leads other members to themselves.
+    // The flag is often omitted after the first start, and its default, localhost, would make peers connect to
+    // themselves.
     let isAdvertised = configuration.peerURLs != MemberConfiguration.defaultPeerURLs
     var directory = PeerDirectory(
       member: id, instance: instance, advertisedURLs: isAdvertised ? configuration.peerURLs : [],
@@ -126,7 +126,7 @@ final class SharedMemberState: Sendable {
     self.history = history
   }
 
-  /// Shows other threads how far the replica has come.
+  /// Publishes the replica's term, leader and indexes to other threads.
   func publishPosition(of replica: Replica) {
     term.store(replica.term.rawValue, ordering: .relaxed)
     let lastLeader = leader.exchange(replica.leader.rawValue, ordering: .relaxed)
@@ -145,10 +145,10 @@ final class SharedMemberState: Sendable {
       ordering: .relaxed)
   }
 
-  /// Whether this member leads, as of a moment ago.
+  /// Whether this member is the leader. May be slightly stale.
   var isLeading: Bool { leader.load(ordering: .relaxed) == id.rawValue }
 
-  /// Notes whether the cluster knows this member by its own name, client URLs and level.
+  /// Checks whether the cluster has this member's current name, client URLs and feature level.
   func noteAttributes() {
     let known = cluster.withLock { $0.member(id) }
     let isKnown =
@@ -182,13 +182,12 @@ final class SharedMemberState: Sendable {
           details))
   }
 
-  /// Tells whoever cares that the member has joined, once, or that it still waits.
+  /// Notifies the observer that the member is still waiting or, exactly once, that it has joined.
   func tellOfJoining(_ hasJoined: Bool) {
     let observer = joiningObserver.withLock { hasJoined ? $0.take() : $0 }
     observer?(hasJoined)
   }
 
-  /// The way to the other members.
   var peers: (any PeerMessenger)? { messenger.withLock { $0 } }
 
   /// Tells the messenger that routes or this member's introduction have changed.
@@ -204,7 +203,7 @@ final class SharedMemberState: Sendable {
       }
   }
 
-  /// Runs something that may take seconds on a reader thread; false if too much of that waits already.
+  /// Runs a long read on a reader thread. Returns false if the queue is full.
   func runLongRead(_ body: @escaping @Sendable () -> Void) -> Bool {
     readers.withLock { $0 }?.run(body, as: .long) ?? false
   }
@@ -214,7 +213,7 @@ final class SharedMemberState: Sendable {
     observer?(notice)
   }
 
-  /// Ends the process, unless the owner's hook returns: then the member serves nothing more.
+  /// Reports a fatal error, which normally terminates the process. If `onFatal` returns, the member stops serving.
   func fail(_ line: String) {
     servesReads.store(false, ordering: .releasing)
     serves.store(false, ordering: .releasing)

@@ -4,17 +4,17 @@ internal import Primitives
 internal import ReplicaCore
 internal import Synchronization
 
-/// Compares the members' histories: the leader, after each compaction at the revision that it left as the oldest, and
-/// if it is told to, now and then at the present one.
+/// The leader's periodic comparison of the members' history hashes: at the compacted revision after each compaction
+/// and, if configured, at the current revision.
 ///
-/// The hash is over what the history says, not over what an engine happens to hold, so members that agree have the
-/// same. Whoever differs from most is told off with the CORRUPT alarm; where no hash is held by most, all are. A
-/// difference counts when it is seen twice.
+/// The hash covers the logical history, not the engine's contents, so it is equal on consistent members. A member that
+/// differs from the majority gets the CORRUPT alarm. If no hash has a majority, all members get it. A mismatch must be
+/// seen twice before the alarm is raised.
 final class CorruptionCheck: Sendable {
   private struct State {
     var next: MonotonicTime
     var nextSweep: MonotonicTime
-    /// The compaction point that was found equal everywhere.
+    /// The last compacted revision at which all members had the same hash.
     var checked = Revision.zero
     var suspects: Set<MemberID> = []
     var isUnderWay = false
@@ -34,7 +34,7 @@ final class CorruptionCheck: Sendable {
     state = Mutex(State(next: clock.now() + interval, nextSweep: clock.now() + sweepInterval))
   }
 
-  /// Begins a comparison if one is due.
+  /// Starts a comparison if one is due.
   func look(_ now: MonotonicTime) {
     guard shared.isLeading else { return }
     let others = shared.cluster.withLock { $0.members.map(\.id) }.filter { $0 != shared.id }
@@ -59,7 +59,8 @@ final class CorruptionCheck: Sendable {
     }
   }
 
-  /// Who disagrees, from the hashes of all members that could be compared with the leader.
+  /// Returns the members whose hash differs from the majority's, or all of them if the hashes differ and none has a
+  /// majority.
   static func minority(_ hashes: [MemberID: Int64], of members: Int) -> Set<MemberID> {
     let counts = Dictionary(grouping: hashes, by: \.value).mapValues(\.count)
     if counts.count < 2 { return [] }
@@ -91,7 +92,7 @@ final class CorruptionCheck: Sendable {
     for member in confirmed.sorted() { Self.raiseCorruptAlarm(member, at: revision, shared, clock) }
   }
 
-  /// Raises the CORRUPT alarm for a member, if it does not stand.
+  /// Raises the CORRUPT alarm for a member, unless it is already active.
   static func raiseCorruptAlarm(
     _ member: MemberID, at revision: Revision, _ shared: SharedMemberState, _ clock: any Clock
   ) {

@@ -4,14 +4,14 @@ internal import Primitives
 internal import ReplicaCore
 internal import Synchronization
 
-/// Holds a member back whose history is in doubt, until it agrees with that of most members: from its own CORRUPT
-/// alarm on, which somebody has to disarm first, and from its start on if it is to compare before it serves.
+/// Keeps a possibly corrupt member from serving until its history hash matches the majority's. The quarantine starts
+/// with the member's own CORRUPT alarm, which an operator must disarm first, or at startup with the initial corruption
+/// check.
 ///
-/// At its start it waits for the others as long as a request does: a member must be able to start where they are
-/// away.
+/// The initial check waits for the peers for only one request timeout, so that a member can start while they are down.
 final class CorruptionQuarantine: Sendable {
   private struct State {
-    /// Until when others are waited for at the start; nil once there is more than the wish to compare.
+    /// When the initial corruption check stops waiting for peers. Nil if corruption is actually suspected.
     var deadline: MonotonicTime?
     var isUnderWay = false
   }
@@ -29,7 +29,7 @@ final class CorruptionQuarantine: Sendable {
     state = Mutex(State(deadline: onlyWishes ? deadline : nil))
   }
 
-  /// Begins a comparison if the member is held back and nobody accuses it any more.
+  /// Starts a comparison if the member is quarantined and has no CORRUPT alarm.
   func look(_ now: MonotonicTime) {
     guard shared.isQuarantined.load(ordering: .relaxed) else { return }
     let (hasCorruptAlarm, members) = shared.cluster.withLock {
@@ -65,14 +65,15 @@ final class CorruptionQuarantine: Sendable {
     if hashes.values.count(where: { $0 == own }) > members / 2 {
       return lift("this member's history is that of most members")
     }
-    // Where no history is that of most, the leader's comparison accuses everybody.
+    // If no hash has a majority, the leader's check raises the alarm for all members.
     guard CorruptionCheck.minority(hashes, of: members) == [shared.id] else { return }
     state.withLock { $0.deadline = nil }
     CorruptionCheck.raiseCorruptAlarm(shared.id, at: revision, shared, clock)
   }
 
   private func lift(_ reason: String) {
-    // A doubt that comes later comes from an alarm, which may be gone before this is called again.
+    // A later quarantine is caused by an alarm and must not time out, even if the alarm is disarmed before the next
+    // check.
     state.withLock { $0.deadline = nil }
     shared.isQuarantined.store(false, ordering: .releasing)
     shared.configuration.log(
@@ -82,18 +83,17 @@ final class CorruptionQuarantine: Sendable {
   }
 }
 
-/// Asks all members for the hash of their histories at one revision.
+/// Requests the history hash at one revision from all members.
 enum HashComparison {
-  /// What a member says.
   struct Answer: Hashable, Sendable {
     var hash: Int64
-    /// Up to where its history is compacted.
+    /// The member's compacted revision.
     var floor: Int64
   }
 
   private static let timeout = Duration.seconds(60)
 
-  /// Asks; `completion` gets the answers of those that have one, whenever the last has come or is given up.
+  /// Sends the requests. `completion` gets the successful responses once every request has finished or timed out.
   static func begin(
     _ shared: SharedMemberState, _ messenger: any PeerMessenger, _ others: [MemberID],
     at revision: Revision,
@@ -116,8 +116,8 @@ enum HashComparison {
     }
   }
 
-  /// The hashes that can be compared with a member's: whoever has compacted further, or not as far yet, has another
-  /// history to hash.
+  /// Returns the hashes that are comparable with `member`'s: only members with the same compacted revision hash the
+  /// same history.
   static func comparable(
     _ answers: [MemberID: Answer], with member: MemberID
   ) -> [MemberID: Int64] {
@@ -126,7 +126,7 @@ enum HashComparison {
   }
 }
 
-/// Gathers the answers of one comparison.
+/// Collects the responses of one comparison.
 private final class HashCollection: Sendable {
   private struct State {
     var left: Int
@@ -144,7 +144,7 @@ private final class HashCollection: Sendable {
     self.completion = completion
   }
 
-  /// Notes a member's answer; nil if it has none.
+  /// Records a member's response, or nil if its request failed.
   func note(_ member: MemberID, _ answer: HashComparison.Answer?) {
     let answers = state.withLock { state in
       state.answers[member] = answer

@@ -3,10 +3,9 @@ internal import Primitives
 internal import ReplicaCore
 internal import Synchronization
 
-/// What a member sees to about twice a second, whoever asks.
+/// Background tasks that a member runs about twice a second.
 ///
-/// Each task looks at how things are and brings them to how they should be, so that one that failed is simply tried
-/// again.
+/// Each task is an idempotent reconciler, so a failed one is simply retried on the next run.
 final class PeriodicTasks: Sendable {
   private let shared: SharedMemberState
   private let clock: any Clock
@@ -27,7 +26,7 @@ final class PeriodicTasks: Sendable {
     quarantine.look(now)
   }
 
-  /// Tells the cluster under which name and URLs this member is reached, if that has changed.
+  /// Publishes this member's name and client URLs to the cluster, if they have changed.
   private func publishAttributes(_ now: MonotonicTime) {
     guard shared.needsPublication.load(ordering: .relaxed) else { return }
     let begins = isPublishing.compareExchange(

@@ -20,9 +20,9 @@ struct AutoCompactor {
     self.quotaBytes = quotaBytes
   }
 
-  /// The revision to compact now, or nil.
+  /// Returns the revision to compact now, or nil.
   ///
-  /// - Parameter revisionOlderThan: returns the newest revision that has at least an age.
+  /// - Parameter revisionOlderThan: returns the newest revision that is at least the given age.
   mutating func due(
     now: MonotonicTime, store: Store, revisionOlderThan: (Duration) -> Revision?
   ) -> Revision? {

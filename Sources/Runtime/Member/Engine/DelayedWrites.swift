@@ -4,9 +4,9 @@ internal import Primitives
 internal import ReplicaCore
 internal import Synchronization
 
-/// Writes that wait until the engine has caught up with those before them, since memory holds what it lacks.
+/// Backpressure for writes: they wait here while the engine is behind, because its backlog is held in memory.
 ///
-/// They wait here and not in the replica's queue, where reads and deletions would wait behind them. Any thread.
+/// They do not wait in the replica's queue, where they would block reads and deletions. Thread-safe.
 final class DelayedWrites: Sendable {
   private struct State {
     var waiting: [(submission: Submission, bytes: Int)] = []
@@ -14,21 +14,19 @@ final class DelayedWrites: Sendable {
     var isClosed = false
   }
 
-  /// Whether there is memory for what writes add.
   let memory = StoreMemoryLimit()
   private let limit: Int
   private let state = Mutex(State())
 
-  /// - Parameter limit: bytes of writes that may wait.
+  /// - Parameter limit: the maximum total bytes of waiting writes.
   init(limit: Int = min(MemberLimits.delayedWriteBytes, ResourceLimits.present.budgetBytes / 4)) {
     self.limit = limit
   }
 
-  /// How many wait.
   var count: Int { state.withLock { $0.waiting.count } }
 
-  /// Has a write of so many bytes wait, or says why not.
-  /// - Parameter onFirst: called if nobody else waits.
+  /// Queues a write, or returns the reason for rejecting it.
+  /// - Parameter onFirst: called if the queue was empty.
   func add(
     _ submission: Submission, bytes: Int, onFirst: () -> Void = {}
   ) -> ProposalError? {
@@ -44,23 +42,22 @@ final class DelayedWrites: Sendable {
     }
   }
 
-  /// Takes those that need not wait any more, in the order in which they came.
+  /// Removes and returns the writes that may proceed, in arrival order.
   ///
-  /// When half of its time is over, a write goes on as if it were short: short ones alone may keep the engine so busy that
-  /// there is never room for others.
-  /// - Parameter mustWait: whether a write of so many bytes must.
+  /// After half of its timeout a write is treated as small, because small writes alone could starve large ones.
+  /// - Parameter mustWait: returns whether a write of the given size must still wait.
   func takeReady(at now: MonotonicTime, _ mustWait: (Int) -> Bool) -> [Submission] {
     state.withLock { state in
       Self.take(&state) { !mustWait($0.submission.isHalfOver(at: now) ? 0 : $0.bytes) }
     }
   }
 
-  /// Takes those whose time is over.
+  /// Removes and returns the writes whose deadline has passed.
   func takeOverdue(at now: MonotonicTime) -> [Submission] {
     state.withLock { Self.take(&$0) { $0.submission.deadline < now } }
   }
 
-  /// Takes all, and lets nobody wait any more.
+  /// Removes and returns all writes, and rejects later ones.
   func close() -> [Submission] {
     state.withLock { state in
       state.isClosed = true
@@ -86,10 +83,11 @@ extension Submission {
 }
 
 extension SharedMemberState {
-  /// Has a write wait, or refuses it, if it must wait for the engine or there is no memory for it; false if it may go on.
-  /// - Parameter bytes: those of the command as it goes into the log.
+  /// Delays a write if the engine is backlogged, or rejects it if memory is short. Returns false if the write may
+  /// proceed.
+  /// - Parameter bytes: the size of the encoded command.
   func delays(_ submission: Submission, _ command: Command, bytes: Int) -> Bool {
-    // The command is kept as it came, too.
+    // The decoded command stays in memory too.
     let bytes = 2 * bytes
     guard command.mayGrow else { return false }
     if delayedWrites.memory.isLookDue(after: bytes) { lookAtMemory() }
@@ -105,13 +103,13 @@ extension SharedMemberState {
       counters.refused.add(1, ordering: .relaxed)
       submission.refuse(refusal)
     } else if !engineWork.isBacklogged(for: bytes) {
-      // The engine has caught up meanwhile, and may look for nobody any more.
+      // The engine has caught up in the meantime, and may not check this queue again.
       admitDelayedWrites(at: submission.marks.asked)
     }
     return true
   }
 
-  /// Lets writes go on that have waited for the engine, if it has caught up, and refuses those that have waited too long.
+  /// Admits delayed writes if the engine has caught up, and rejects those that have timed out.
   func admitDelayedWrites(at now: MonotonicTime) {
     engineWork.noteBacklog(of: store)
     lookAtMemory()
@@ -127,7 +125,7 @@ extension SharedMemberState {
     }
   }
 
-  /// Looks whether there is memory for more keys and leases, and says so when that changes.
+  /// Rechecks the memory limit for keys and leases, and logs a change.
   private func lookAtMemory() {
     guard let isReached = delayedWrites.memory.look(store) else { return }
     let line =
@@ -135,7 +133,7 @@ extension SharedMemberState {
       + "compact, or give the member more memory"
     problems.withLock { lines in
       lines.removeAll { $0 == line }
-      // Another thread may have looked since.
+      // Another thread may have rechecked the limit in the meantime.
       if delayedWrites.memory.isReached { lines.append(line) }
     }
     configuration.log(

@@ -2,17 +2,17 @@ internal import Environment
 internal import Glibc
 internal import MVCC
 
-/// Writes down deletions of many keys, a slice at a time, and has watches told. It also looks after writes that wait for the
-/// engine: whether they may go on, or their time is over.
+/// Writes the tombstones of lazy range deletions in slices, and has watches notified. It also admits or times out
+/// delayed writes.
 ///
-/// Watches wait for the deletions, also those of other keys, and clients for their writes. So this has a thread of its own:
-/// that of the engine may be flushing or rewriting files for seconds.
+/// All watches wait for the tombstones, and clients wait for their writes. So this does not run on the engine thread,
+/// which may flush or compact files for seconds.
 struct DeletionThread {
-  /// The rest behind each slice, in microseconds. A thread that never rests is stopped by the system when its time is over,
-  /// which would mostly be while it has the store's lock.
+  /// The sleep after each slice, in microseconds. Without it the kernel would usually preempt this thread while it
+  /// holds the store's lock.
   private static let rest: UInt32 = 50
 
-  /// Between two looks at writes that wait.
+  /// The interval between checks of the delayed writes.
   private static let lookMilliseconds: Int64 = 100
 
   private let shared: SharedMemberState
@@ -23,7 +23,7 @@ struct DeletionThread {
     self.clock = clock
   }
 
-  /// Runs until the engine's work is stopped. What is left then is written down with the last flush.
+  /// Runs until `EngineWork.stop`. The final flush writes the remaining tombstones.
   func run() {
     var written = shared.store.writtenDeletions
     var nextLook = clock.now()

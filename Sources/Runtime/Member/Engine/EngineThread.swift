@@ -6,19 +6,19 @@ internal import ReplicaCore
 internal import Synchronization
 internal import Telemetry
 
-/// What the engine thread does: it feeds the engine from behind, flushes it, drops history in
-/// slices, and gives space back, so that none of that holds up the replica thread.
+/// The engine thread writes applied changes to the engine in the background, flushes it, compacts history in slices and
+/// reclaims disk space, so that none of this blocks the replica thread.
 ///
-/// `@unchecked`: only the thread itself uses what varies.
+/// `@unchecked Sendable`: only the engine thread accesses the mutable state.
 final class EngineThread: @unchecked Sendable {
-  /// How long a write waits at most before the engine is fed.
+  /// The longest delay before an applied change is written to the engine.
   private static let lookMilliseconds: Int64 = 500
-  /// How many times as long as a slice of compaction the pause behind it is, and its bounds in milliseconds. The
-  /// longest keeps a slow disk from making history grow faster than it is dropped.
+  /// The pause after a compaction slice as a multiple of the slice's duration, and its bounds in milliseconds. The
+  /// upper bound keeps history from growing faster than it is compacted on a slow disk.
   private static let restPerSlice: Int64 = 4
   private static let leastPause: Int64 = 1
   private static let longestPause: Int64 = 10
-  /// The wait after a refusal before the engine is asked again, and for how long it is asked.
+  /// The retry interval after the engine has rejected a write, and the total time to keep retrying.
   private static let retryInterval = Duration.seconds(2)
   private static let patience = Duration.seconds(60)
 
@@ -29,10 +29,10 @@ final class EngineThread: @unchecked Sendable {
   private var compactor: AutoCompactor
   private var problem: String?
   private var refusedSince: MonotonicTime?
-  /// When the compaction under way began.
+  /// When the running compaction started.
   private var compactionBegin: MonotonicTime?
 
-  /// `propose` is called with revisions that the configuration wants compacted, `periodic` about twice a second.
+  /// `propose` is called with each revision to auto-compact. `periodic` is called about twice a second.
   init(
     shared: SharedMemberState, clock: any Clock,
     periodic: @escaping @Sendable (MonotonicTime) -> Void,
@@ -46,14 +46,13 @@ final class EngineThread: @unchecked Sendable {
       shared.configuration.autoCompaction, quotaBytes: shared.configuration.quotaBytes)
   }
 
-  /// Runs until the work's `stop`; then everything that was applied has been flushed, if the disk
-  /// allows.
+  /// Runs until `EngineWork.stop`, and then flushes all applied changes if the disk allows.
   func run() {
     while !shared.engineWork.isStopping {
       if look() {
         shared.engineWork.sleep(milliseconds: Self.lookMilliseconds)
       } else {
-        // What wakes the thread meanwhile does not make the engine take more.
+        // Ignore wake-ups until the retry interval has passed.
         let retry = clock.now() + Self.retryInterval
         while clock.now() < retry, !shared.engineWork.isStopping {
           shared.engineWork.sleep(milliseconds: Self.lookMilliseconds)
@@ -66,7 +65,7 @@ final class EngineThread: @unchecked Sendable {
     shared.engineWork.abandonCompactions()
   }
 
-  /// Does what there is to do; false if the engine refused for a reason that may pass.
+  /// Does all pending work. Returns false if the engine failed with a possibly transient error.
   private func look() -> Bool {
     let now = clock.now()
     shared.engineWork.runPreparation()
@@ -82,7 +81,7 @@ final class EngineThread: @unchecked Sendable {
       guard feed() else { return false }
       shared.engineFeeds.observe(nanoseconds: (clock.now() - begin).saturatingNanoseconds)
     }
-    // Also where there was nothing: another thread may have noted late how much that was before.
+    // Needed even if nothing was written: another thread may have stored a stale backlog size.
     shared.admitDelayedWrites(at: clock.now())
     evictValues()
     if shared.engineWork.takeFlush() {
@@ -112,17 +111,18 @@ final class EngineThread: @unchecked Sendable {
     if let revision { propose(revision) }
   }
 
-  /// Leaves values to the engine where memory is short. Writes make them as quickly as this thread takes them away, or are
-  /// held back until it has fed the engine.
+  /// Evicts values from memory when it is short. Writes cannot outpace the eviction, because the engine's backlog then
+  /// delays them.
   private func evictValues() {
     while shared.store.evictValues(), !shared.engineWork.isStopping {
       shared.engineWork.runPreparation()
-      // Writes wait: they come first.
+      // Delayed writes have priority.
       if shared.engineWork.isBacklogged(for: 0) { return }
     }
   }
 
-  /// Has the engine take what it lacks, and counts what was put before: until the engine has them, no changes are forgotten.
+  /// Writes pending changes to the engine. Put bytes are counted first, because the store may drop changes once they
+  /// are written.
   private func feed() -> Bool {
     shared.putSizes.count(in: shared.store)
     return attempt { () throws(StoreError) in try shared.store.writeToEngine() }
@@ -140,7 +140,7 @@ final class EngineThread: @unchecked Sendable {
     return true
   }
 
-  /// Drops what is due, a slice at a time.
+  /// Runs a pending compaction in slices.
   private func compact() -> Bool {
     let floor = shared.store.finishedCompactRevision
     let isDue = shared.store.compactedRevision > floor
@@ -154,7 +154,7 @@ final class EngineThread: @unchecked Sendable {
       }
       guard isUnfinished else { break }
       shared.engineWork.runPreparation()
-      // Requests for a flush, and records, need not wait for the last slice.
+      // Flush requests and new records need not wait for the last slice.
       let feedBegin = clock.now()
       guard feed() else { return false }
       shared.admitDelayedWrites(at: clock.now())
@@ -180,7 +180,7 @@ final class EngineThread: @unchecked Sendable {
     return true
   }
 
-  /// Has the engine delete what was dropped, where enough has gathered.
+  /// Deletes compacted records from the engine, once enough have accumulated.
   private func purge() -> Bool {
     var isUnfinished = true
     while isUnfinished, !shared.engineWork.isStopping {
@@ -195,15 +195,15 @@ final class EngineThread: @unchecked Sendable {
     return true
   }
 
-  /// Leaves processor and lock to requests for several times as long as a slice took.
+  /// Leaves the CPU and the store's lock to requests for a multiple of the slice's duration.
   private func pause(after work: Duration) {
     let milliseconds = work.saturatingNanoseconds * Self.restPerSlice / 1_000_000
     shared.engineWork.sleep(
       milliseconds: min(max(milliseconds, Self.leastPause), Self.longestPause))
   }
 
-  /// Gives the space of dropped history back, in intervals of revisions, so that flushes and a stop
-  /// need not wait for all of it.
+  /// Reclaims the disk space of compacted history, one revision range at a time, so that flushes and shutdown need not
+  /// wait for all of it.
   private func reclaim() -> Bool {
     let isPurged = attempt { () throws(StoreError) in
       try shared.store.purgeAll { shared.engineWork.runPreparation() }
@@ -237,7 +237,7 @@ final class EngineThread: @unchecked Sendable {
       } catch {
         switch error {
         case .corrupt(let detail): throw .corrupt(detail: detail)
-        // RocksDB does not say why a compaction failed. If it cannot go on, the next write says so.
+        // RocksDB does not report why a compaction failed. If the error is permanent, the next write reports it.
         case .noSpace(let detail), .failed(let detail), .locked(let detail):
           throw .engineFull(detail: detail)
         }
@@ -245,9 +245,9 @@ final class EngineThread: @unchecked Sendable {
     }
   }
 
-  /// Runs a call of the engine's. A full disk is reported and may pass. Damage, a full disk that lasts, and any other
-  /// refusal end the process: the log has everything, and grows meanwhile. After an error of the disk RocksDB takes no
-  /// writes until it is opened anew, even if the disk works again.
+  /// Runs an engine call. A full disk is reported and retried. Corruption, a disk that stays full and any other error
+  /// terminate the process, because the log has all writes and would only keep growing. After an I/O error RocksDB
+  /// rejects writes until it is reopened, even if the disk has recovered.
   @discardableResult
   private func attempt(_ body: () throws(StoreError) -> Void) -> Bool {
     do throws(StoreError) {

@@ -5,7 +5,7 @@ internal import Storage
 internal import Synchronization
 internal import WriteAheadLog
 
-/// What waits for the engine thread.
+/// The pending work of the engine thread.
 final class EngineWork: Sendable {
   private struct State {
     var wantsFlush = false
@@ -14,7 +14,7 @@ final class EngineWork: Sendable {
     var compactions: [(revision: Revision, completion: @Sendable (Bool) -> Void)] = []
     var preparation: SegmentPreallocation?
     var mark: SyncMarkWrite?
-    /// Engines that are not in use any more, for as long as somebody still reads them.
+    /// Replaced engines that may still have readers.
     var retired: [Retired] = []
   }
 
@@ -24,36 +24,36 @@ final class EngineWork: Sendable {
     var name: String
   }
 
-  /// Bytes that the engine lacks at which it is fed at once, rather than at the next look.
+  /// The backlog in bytes at which the engine thread is woken immediately.
   private static let eagerBytes = 4 * 1024 * 1024
   private let state = Mutex(State())
   private let wake = FutexSignal()
-  /// Wakes the thread that writes deletions down, and looks after writes that wait.
+  /// Wakes the deletion thread.
   private let deletionWake = FutexSignal()
-  /// Bytes that the engine lacked at the last look.
+  /// The bytes not yet written to the engine, as last measured.
   private let backlog = Atomic<Int>(0)
-  /// Bytes that the engine lacks at which writes wait until it catches up. Until then they stay in memory.
+  /// The backlog in bytes above which writes are delayed. The backlog is held in memory.
   private let backlogBytes: Int
-  /// Bytes of a write that is short: twice those of its command.
+  /// The size up to which a write counts as small, measured as twice its encoded command.
   static let shortBytes = 65_536
 
   init(backlogBytes: Int) { self.backlogBytes = backlogBytes }
 
-  /// Whether the engine is so far behind that a write of so many bytes must wait. Short ones go on for longer, so that they do
-  /// not wait for those who write much.
+  /// Returns whether a write of this size must wait for the engine. Small writes have twice the limit, so that bulk
+  /// writers do not delay them.
   func isBacklogged(for bytes: Int) -> Bool {
     let limit = bytes <= Self.shortBytes ? 2 * backlogBytes : backlogBytes
     return backlog.load(ordering: .relaxed) > limit
   }
 
-  /// Tells that the engine lacks something, or may.
+  /// Signals that the store may have changes that are not in the engine yet.
   func noteUnwritten(by store: Store) {
     if noteBacklog(of: store) >= Self.eagerBytes { wake.signal() }
     if store.completeRevision < store.currentRevision { deletionWake.signal() }
   }
 
-  /// Notes whether writes must wait for the engine, and answers how many bytes it lacks. For its own thread, which need not
-  /// be woken: what lies behind a deletion that is being written down cannot be fed yet.
+  /// Updates and returns the backlog size, without waking the engine thread. That thread calls this itself, and would
+  /// otherwise spin on changes that cannot be written until a range deletion has finished.
   @discardableResult
   func noteBacklog(of store: Store) -> Int {
     let bytes = store.unwrittenBytes
@@ -61,25 +61,24 @@ final class EngineWork: Sendable {
     return bytes
   }
 
-  /// Tells that a write waits for the engine, as none did before.
+  /// Signals that the queue of delayed writes is no longer empty.
   func noteDelayedWrite() { deletionWake.signal() }
 
-  /// Asks for a flush.
   func requestFlush() {
     state.withLock { $0.wantsFlush = true }
     wake.signal()
   }
 
-  /// Asks for space to be given back.
   func requestReclaim() {
     state.withLock { $0.wantsReclaim = true }
     wake.signal()
   }
 
-  /// Wakes the thread because there may be history to drop.
+  /// Wakes the engine thread, because a compaction may be pending.
   func noteCompaction() { wake.signal() }
 
-  /// Has the log's next segment made ready, or noted how far the log is synced: at the next look, which is soon.
+  /// Schedules the preallocation of the next log segment, or a write of the sync mark. The mark waits for the thread's
+  /// next run.
   func prepare(_ work: LogMaintenance) {
     switch work {
     case .segment(let preparation):
@@ -89,14 +88,14 @@ final class EngineWork: Sendable {
     }
   }
 
-  /// Calls `completion` with true when history up to a revision has left the engine, or with false
-  /// when the thread ends before that.
+  /// Calls `completion` with true once the history up to `revision` is removed from the engine, or with false if the
+  /// thread stops first.
   func awaitCompaction(_ revision: Revision, _ completion: @escaping @Sendable (Bool) -> Void) {
     state.withLock { $0.compactions.append((revision, completion)) }
     wake.signal()
   }
 
-  /// Tells the threads to end, and that of the engine to flush before.
+  /// Stops the engine thread, which flushes first, and the deletion thread.
   func stop() {
     state.withLock { $0.isStopping = true }
     wake.signal()
@@ -129,7 +128,7 @@ final class EngineWork: Sendable {
     for compaction in waiting { compaction.completion(false) }
   }
 
-  /// Removes an engine's directory once nobody reads it any more.
+  /// Removes an engine's directory once the engine has no more readers.
   func retire(_ engine: any Engine, _ directories: EngineDirectories, _ name: String) {
     state.withLock {
       $0.retired.append(Retired(engine: engine, directories: directories, name: name))
@@ -148,8 +147,8 @@ final class EngineWork: Sendable {
   func runPreparation() { state.withLock { $0.preparation.take() }?.run() }
   func writeMark() { state.withLock { $0.mark.take() }?.run() }
 
-  /// Sleeps until a deletion of many keys may have to be written down, or a write waits as none did before.
-  /// - Parameter milliseconds: for how long at most; nil: without a bound.
+  /// Sleeps until a range deletion may need tombstones, or the first write is delayed.
+  /// - Parameter milliseconds: the timeout, or nil for none.
   func awaitDeletion(milliseconds: Int64?) {
     deletionWake.wait(timeoutNanoseconds: milliseconds.map { $0 * 1_000_000 })
   }

@@ -3,22 +3,21 @@ internal import Environment
 internal import LinuxEnvironment
 internal import Synchronization
 
-/// Gives memory back that a store does not need any more: glibc keeps free pages that lie between blocks in use.
+/// Returns freed heap memory to the operating system, because glibc keeps free pages between allocated blocks.
 ///
-/// Nobody can allocate meanwhile: for some 5 to 20 ms if it is 32 MiB, the longer the more has been given back before. So it
-/// goes in portions while a store shrinks, with long pauses.
+/// A trim blocks all allocation: about 5 to 20 ms for 32 MiB, and longer the more was trimmed before. So a shrinking
+/// store is trimmed in portions, with long pauses.
 final class HeapTrimming: Sendable {
   private let clock: any Clock
   private let schedule: Mutex<TrimmingSchedule>
 
-  /// Begins when a store is opened.
   init(_ clock: any Clock) {
     self.clock = clock
     schedule = Mutex(TrimmingSchedule(now: clock.now()))
   }
 
-  /// To be called where a store may have shrunk, with the bytes that it holds.
-  /// - Returns: whether it may shrink on; if not, there is memory to be given back, and it is too soon.
+  /// Trims the heap if that is due. Call it with the store's size in memory whenever the store may have shrunk.
+  /// - Returns: whether the store may release more memory. False if a trim is pending, but not yet allowed.
   @discardableResult
   func look(_ bytes: Int) -> Bool {
     let begin = clock.now()
@@ -34,54 +33,53 @@ final class HeapTrimming: Sendable {
     return true
   }
 
-  /// Whether the process has three quarters of what it may; with less than 1 GiB, of half of that.
+  /// Whether the resident size exceeds three quarters of the memory budget.
   private static var isMemoryShort: Bool {
     ResourceLimits.residentBytes > ResourceLimits.present.budgetBytes / 4 * 3
   }
 }
 
-/// When there is enough to give back, or need.
+/// Decides when to trim the heap.
 struct TrimmingSchedule {
   enum Decision {
-    /// There is nothing to give back.
+    /// There is nothing to trim.
     case nothing
-    /// There is, and it is too soon.
+    /// There is memory to trim, but the last trim was too recent.
     case wait
     case trim
   }
 
-  /// Bytes that are worth the trouble.
+  /// The smallest amount that is worth a trim.
   private static let portionBytes = 16 << 20
-  /// Between two portions, and how many times as long as one took.
+  /// The minimum pause between trims, absolute and as a multiple of the last trim's duration.
   private static let pause = Duration.milliseconds(500)
   private static let pausePerDuration: Int64 = 40
-  /// A start leaves free memory behind, in a store of so many bytes.
+  /// The store size above which loading leaves enough free memory for a trim.
   private static let loadedBytes = 128 << 20
-  /// When that is given back.
+  /// The delay of the trim after startup.
   private static let afterStart = Duration.seconds(10)
-  /// Where a store does not shrink, requests may still need much memory and leave it free. So it is looked at so often whether
-  /// memory is short, and more seldom if it took long to give some back, or if there was little: then the memory is in use.
+  /// The interval between checks for memory pressure, because requests can leave free memory behind even if the store
+  /// does not shrink. The interval grows if a trim was slow or freed little.
   private static let interval = Duration.seconds(1)
   private static let intervalPerDuration: Int64 = 50
   private static let longestInterval = Duration.seconds(16)
 
-  /// The most bytes that there were since memory was last given back.
+  /// The store's peak size since the last trim.
   private var mostBytes = 0
   private var nextPortion: MonotonicTime
   private var nextLook: MonotonicTime
-  /// When to give back what the start left behind; nil once that is done.
+  /// When the trim after startup is due. Nil once it is done.
   private var tidying: MonotonicTime?
-  /// The least time until the next look, after less was given back than is worth the trouble.
+  /// The backoff before the next check, after a trim freed less than `portionBytes`.
   private var patience = Duration.zero
 
-  /// Begins when a store is opened.
   init(now: MonotonicTime) {
     nextPortion = now
     nextLook = now + Self.interval
     tidying = now + Self.afterStart
   }
 
-  /// What is to be done now, where the store holds so many bytes.
+  /// Decides whether to trim now, given the store's size in memory.
   mutating func decide(
     _ bytes: Int, now: MonotonicTime, isMemoryShort: @autoclosure () -> Bool = false
   ) -> Decision {
@@ -102,7 +100,7 @@ struct TrimmingSchedule {
     return .trim
   }
 
-  /// Notes how long that took, and by how much the process has shrunk.
+  /// Records the duration of a trim and the memory that it freed.
   mutating func note(_ duration: Duration, freedBytes: Int, at end: MonotonicTime) {
     patience =
       freedBytes >= Self.portionBytes

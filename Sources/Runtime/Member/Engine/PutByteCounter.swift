@@ -2,9 +2,9 @@ internal import MVCC
 internal import Primitives
 internal import Synchronization
 
-/// How many bytes of keys and values were put since the member started, through whichever member they came.
+/// Counts the bytes of keys and values that were put through any member since this one started.
 ///
-/// Counted behind the writes, from what the store keeps of its last changes.
+/// It counts off the write path, from the store's buffer of recent changes.
 final class PutByteCounter: Sendable {
   private struct State {
     var counted: Revision
@@ -12,13 +12,13 @@ final class PutByteCounter: Sendable {
   }
 
   private let state: Mutex<State>
-  /// Changes that are asked for at once, so that the writer waits some microseconds at most.
+  /// Events read per lock acquisition, so that the writer waits for microseconds at most.
   private static let eventsAtOnce = 256
 
-  /// Nothing yet; what came up to `revision` does not count.
+  /// Counts only changes after `revision`.
   init(after revision: Revision) { state = Mutex(State(counted: revision)) }
 
-  /// Counts what has been put since the last call, and tells the sum. Cost: a look at each change.
+  /// Adds the puts since the last call, and returns the total. Cost: linear in the new changes.
   @discardableResult
   func count(in store: Store) -> Int64 {
     state.withLock { state in
@@ -26,7 +26,7 @@ final class PutByteCounter: Sendable {
       while state.counted < present {
         let slice = store.recentEvents(
           from: state.counted.next, through: present, maxEvents: Self.eventsAtOnce)
-        // Another member's snapshot was put in place of this one: its changes never passed here.
+        // A snapshot was installed, so these changes were never in the buffer.
         guard let slice else {
           state.counted = present
           break

@@ -2,37 +2,37 @@ internal import LinuxEnvironment
 internal import MVCC
 internal import Synchronization
 
-/// Whether keys and leases leave too little memory for the rest of the process, and for its next start, which needs as much.
+/// Detects when keys and leases leave too little memory for the rest of the process, or for a restart.
 ///
-/// Short values and leases always lie in memory: nothing but a refusal keeps them from using up all of it. Long answers may
-/// take much memory for a while as well, so it counts only while the store has more than its budget, too. Any thread.
+/// Small values and leases always stay in memory, so only rejecting writes bounds them. Large responses also use memory
+/// temporarily, so the limit applies only while the store exceeds its own budget too. Thread-safe.
 final class StoreMemoryLimit: Sendable {
-  /// Bytes that a lease takes, with its place in the leader's clock, about.
+  /// The approximate memory of one lease, including its expiry entry on the leader.
   private static let leaseBytes = 400
-  /// Bytes that writes may add between two looks.
+  /// Bytes that writes may add between two checks.
   private static let lookBytes = 4 << 20
 
-  /// Bytes of memory that the process may have.
+  /// The memory limit of the process.
   let memoryBytes = Atomic(ResourceLimits.present.memoryBytes)
   private let reached = Atomic(false)
   private let unseenBytes = Atomic(0)
 
-  /// As of the last look.
+  /// The result of the last check.
   var isReached: Bool { reached.load(ordering: .relaxed) }
 
-  /// Counts a write of so many bytes, and tells whether it is time to look again.
+  /// Counts a write, and returns whether the next check is due.
   func isLookDue(after bytes: Int) -> Bool {
     let unseen = unseenBytes.add(bytes + Self.leaseBytes, ordering: .relaxed).newValue
     return unseen >= Self.lookBytes
       && unseenBytes.exchange(0, ordering: .relaxed) >= Self.lookBytes
   }
 
-  /// Looks again. Cost: some locks, and a small file.
-  /// - Returns: whether the limit is reached, if that has changed.
+  /// Rechecks the limit. Cost: some locks, and reading a small file.
+  /// - Returns: whether the limit is reached, or nil if that has not changed.
   func look(_ store: Store, residentBytes: Int = ResourceLimits.residentBytes) -> Bool? {
     let memory = memoryBytes.load(ordering: .relaxed)
     let stored = store.heldBytes + store.statistics.leases * Self.leaseBytes
-    // A little has to be free again, so that a store at its brim is not refused and let go on in turn.
+    // Hysteresis, so that a store at the limit does not flap.
     let limit = memory / 4 * 3 - (isReached ? memory / 32 : 0)
     let isReached =
       residentBytes > limit && stored > max(memory / 4, store.configuration.memoryBytes)

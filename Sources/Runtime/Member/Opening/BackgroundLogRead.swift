@@ -2,9 +2,9 @@ internal import Storage
 internal import Synchronization
 internal import WriteAheadLog
 
-/// The log, read on a thread of its own while the caller opens the engine.
+/// Reads the log on a background thread while the caller opens the engine.
 ///
-/// Reading it waits for the disk, reading an engine for the processors.
+/// The two overlap well: reading the log is I/O-bound, and loading the engine is CPU-bound.
 final class BackgroundLogRead: PendingLogRead {
   private final class Outcome: Sendable {
     let result = Mutex<Result<ScannedLog, LogError>?>(nil)
@@ -14,7 +14,7 @@ final class BackgroundLogRead: PendingLogRead {
   private let read: @Sendable () throws(LogError) -> ScannedLog
   private let thread: MemberThread?
 
-  /// Begins to read. Where no thread can be had, `take` reads.
+  /// Starts reading. If no thread can be started, `take` reads synchronously.
   init(_ read: @escaping @Sendable () throws(LogError) -> ScannedLog) {
     self.read = read
     thread = try? MemberThread("keelson-log-in") { [outcome] in
@@ -23,14 +23,14 @@ final class BackgroundLogRead: PendingLogRead {
     }
   }
 
-  /// Waits until the log is read, and hands it over. Once.
+  /// Waits for the read, and returns its result. Call it only once.
   func take() throws(LogError) -> ScannedLog {
     thread?.join()
     guard let result = outcome.result.withLock({ $0.take() }) else { return try read() }
     return try result.get()
   }
 
-  /// Waits until the thread is done, and lets go of what it read, the lock on the log's directory included.
+  /// Waits for the read and discards its result, which releases the lock on the log's directory.
   func drop() {
     thread?.join()
     outcome.result.withLock { $0 = nil }

@@ -3,9 +3,9 @@ internal import Raft
 internal import ReplicaCore
 internal import Storage
 
-/// Who a member is that begins a cluster, or joins one.
+/// Derives the identity of a member that bootstraps or joins a cluster.
 extension DataDirectory {
-  /// Begins a cluster. Every member that it is begun with makes the same one of it for itself.
+  /// Bootstraps a cluster. All initial members derive the same cluster state independently.
   func bootstrap(_ configuration: MemberConfiguration) throws(MemberError) -> Identity {
     let initial = try InitialCluster(
       InitialMember(name: configuration.name, peerURLs: configuration.peerURLs),
@@ -18,7 +18,7 @@ extension DataDirectory {
     return identity
   }
 
-  /// Joins a cluster in which this member was added: it is known there by its peer URLs.
+  /// Joins a cluster to which this member was added. The member is identified by its peer URLs.
   func join(
     _ cluster: ClusterState, _ configuration: MemberConfiguration
   ) throws(MemberError) -> Identity {
@@ -29,9 +29,9 @@ extension DataDirectory {
 }
 
 extension ClusterState {
-  /// The entry of a member that joins: one that was added, or one that ran before and has lost its data.
+  /// Returns the entry of a joining member: a newly added one, or one that has run before and lost its data.
   ///
-  /// - Throws: the cluster does not know it, or has no majority without it to give it back what it has lost.
+  /// - Throws: if the member is not in the cluster, or the other members have no quorum to restore its data.
   func joiner(_ configuration: MemberConfiguration) throws(MemberError) -> ClusterMember {
     let urls = configuration.peerURLs.sorted()
     guard let own = members.first(where: { $0.peerURLs.sorted() == urls }) else {
@@ -51,6 +51,6 @@ extension ClusterState {
 }
 
 extension ClusterMember {
-  /// Whether the member has run before, as far as the cluster knows: it may have promised something.
+  /// Whether the cluster has seen the member run, so that it may have voted or acknowledged entries.
   var hasRun: Bool { !clientURLs.isEmpty || takesPart }
 }

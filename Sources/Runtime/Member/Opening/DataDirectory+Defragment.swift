@@ -2,19 +2,17 @@ internal import Environment
 internal import SnapshotFile
 public import Storage
 
-/// Bytes of an engine's files around a rewrite.
+/// The size of the engine's files before and after defragmentation, in bytes.
 public struct ReclaimedSpace: Hashable, Sendable {
-  /// Bytes before.
   public var before: Int64
-  /// Bytes after.
   public var after: Int64
 }
 
 extension DataDirectory {
-  /// Rewrites the engine's files of a member that does not run, without what was overwritten or deleted in them.
+  /// Defragments the engine of a stopped member: rewrites its files without overwritten and deleted data.
   ///
-  /// What the member holds stays as it is; what its log alone has is not looked at. Cost: every byte of the engine is
-  /// read and written once, and meanwhile both copies need room.
+  /// The logical contents do not change, and the log is not read. Cost: the whole engine is read and written once, and
+  /// both copies need disk space meanwhile.
   /// - Throws: `MemberError.locked` if a member runs there, `.file` if the directory holds no member of Keelson,
   ///   `.damaged`.
   public static func reclaim(at path: String) throws(MemberError) -> ReclaimedSpace {
@@ -22,7 +20,7 @@ extension DataDirectory {
     if EtcdDirectory.isOne(path) {
       throw .file(reason: "\(path) is a data directory of etcd, which etcdutl defragments")
     }
-    // To lock a directory makes it.
+    // Check before locking, because locking creates the directory.
     guard (try? directory.files.exists(directory.memberPath)) == true else {
       throw .file(reason: "there is no member in \(path)")
     }

@@ -3,16 +3,15 @@ internal import LinuxEnvironment
 public import Storage
 internal import WriteAheadLog
 
-/// A member's place on disk.
 public typealias DataDirectory = Storage.DataDirectory
 
 extension DataDirectory {
-  /// A data directory on this machine's disk, with engines of RocksDB.
+  /// Creates a data directory on the local file system, with RocksDB as the engine.
   ///
   /// - Parameters:
-  ///   - segmentBytes: bytes of one file of the log.
-  ///   - syncsLog: whether the log is synced, so that it can note up to where.
-  ///   - cacheBytes: bytes of memory for an engine's cache.
+  ///   - segmentBytes: the size of one log segment.
+  ///   - syncsLog: whether the log is synced, and therefore keeps a sync mark.
+  ///   - cacheBytes: the size of the engine's block cache.
   init(
     _ path: String, separateLog: String? = nil,
     segmentBytes: Int = LogConfiguration.usualSegmentBytes, syncsLog: Bool = true,
@@ -26,7 +25,6 @@ extension DataDirectory {
   }
 }
 
-/// Opens engines of RocksDB.
 private final class RocksEngineFactory: EngineFactory {
   private let cacheBytes: Int
 

@@ -7,28 +7,26 @@ public import ReplicaCore
 public import SnapshotFile
 public import Storage
 
-/// What a restored member is told apart by, and what it does with the revisions that clients may
-/// remember.
+/// The identity of a restored member, and how the restore handles revisions that clients may have cached.
 public struct RestoreOptions: Sendable {
-  /// What the member is called (`--name`).
+  /// The member name (`--name`).
   public var name = "default"
-  /// Where other members will reach it (`--initial-advertise-peer-urls`).
+  /// The advertised peer URLs (`--initial-advertise-peer-urls`).
   public var peerURLs: [String] = ["http://localhost:2380"]
-  /// The members that are restored together, this one among them, each from the same source with the same options
-  /// (`--initial-cluster`); none: this one alone.
+  /// All members of the restored cluster, including this one (`--initial-cluster`). Each must be restored from the same
+  /// source with the same options. Empty for a single member.
   public var initialMembers: [InitialMember] = []
-  /// What tells clusters of equal URLs apart (`--initial-cluster-token`).
+  /// Distinguishes clusters with the same URLs (`--initial-cluster-token`).
   public var clusterToken = "etcd-cluster"
-  /// Where the log shall lie, if not below the data directory (`--wal-dir`).
+  /// The log directory, if it is outside the data directory (`--wal-dir`).
   public var logDirectory: String?
-  /// How far the revision jumps ahead, so that caches filled from a later state than the snapshot's
-  /// do not take new writes for old ones (`--bump-revision`).
+  /// How far to raise the revision, so that caches that are newer than the snapshot do not mistake new writes for old
+  /// ones (`--bump-revision`).
   ///
-  /// Nil: above the revisions of all earlier restores, when the cluster starts. That compacts the history, so without
-  /// `marksCompacted` it means 1,000,000,000.
+  /// If nil, the revision jumps above those of all earlier restores when the cluster starts. That compacts the history,
+  /// so without `marksCompacted` nil means 1,000,000,000.
   public var bumpRevision: Int64?
-  /// Marks everything up to the new revision as compacted, so that watches from before begin anew
-  /// (`--mark-compacted`).
+  /// Marks all history up to the new revision as compacted, so that old watchers must relist (`--mark-compacted`).
   public var marksCompacted = true
 
   /// Whether the revision jumps when the cluster starts.
@@ -38,26 +36,24 @@ public struct RestoreOptions: Sendable {
   /// `--bump-revision 0`, which would not jump, gets another cluster ID.
   var immediateBump: Int64 { max(0, bumpRevision ?? (jumpsAtStart ? 1 : 1_000_000_000)) }
 
-  /// etcdutl's names and Keelson's care for caches.
   public init() {}
 }
 
-/// What a member's directory can be made from: records in the order of their revisions, leases, users and roles.
+/// The contents to restore: records in revision order, leases, users and roles.
 public struct RestoreSource {
-  /// Passes every record, in ascending order of revisions, until its argument answers false.
+  /// Passes each record to `body` in ascending revision order, until `body` returns false.
   public var forEachRecord: (_ body: (SnapshotRecord) throws -> Bool) throws -> Void
-  /// The leases.
   public var leases: [SnapshotLease]
-  /// The compaction floor; 0 if there is none.
+  /// The compacted revision, or 0.
   public var compactedRevision: Revision
-  /// Users, roles, and whether they count.
+  /// The users and roles, and whether auth is enabled.
   public var access: AccessState
-  /// The alarms that stand. They are not taken over, but decide which of the commands in `replay` count.
+  /// The active alarms. They are not restored, but determine which commands in `replay` take effect.
   public var alarms: [SnapshotAlarm] = []
-  /// Passes what was acknowledged after the records, in order, with who wanted it; nil if there is nothing.
+  /// Passes the commands acknowledged after the records to `body`, in order and with their authors. Nil if there are
+  /// none.
   public var replay: ((_ body: (Command, CommandAuthor) throws -> Void) throws -> Void)?
 
-  /// Describes a source.
   public init(
     leases: [SnapshotLease], compactedRevision: Revision, access: AccessState = AccessState(),
     forEachRecord: @escaping (_ body: (SnapshotRecord) throws -> Bool) throws -> Void
@@ -79,32 +75,26 @@ public struct RestoreSource {
   }
 }
 
-/// What a restore made.
 public struct RestoreResult: Hashable, Sendable {
-  /// The new cluster.
   public var cluster: ClusterID
-  /// The member.
   public var member: MemberID
   /// The revision in the new data directory.
   public var revision: Revision
   /// The number of records, without those of replayed commands.
   public var records = 0
-  /// The number of commands that were replayed behind the records.
+  /// The number of commands replayed after the records.
   public var replayed = 0
 }
 
 extension DataDirectory {
-  /// Makes the directory of a member of a new cluster from a snapshot's content. It must hold no
-  /// member yet.
+  /// Creates the data directory of a member of a new cluster from a snapshot. The directory must not hold a member yet.
   ///
-  /// Of several members each is made so, and they begin the cluster together. Its identifier follows from what was
-  /// restored: members that begin with something else do not come into it.
+  /// In a multi-member cluster each member is restored this way. The cluster ID is derived from the restored data, so a
+  /// member restored from different data cannot join.
   ///
-  /// Alarms are not taken over: they were about members that the new cluster has not. Memory: a few
-  /// megabytes, and the leases.
-  /// - Throws: `MemberError.notEmpty`, `.locked`, `.damaged` for records that cannot be read or are
-  ///   out of
-  ///   order, `.file`.
+  /// Alarms are not restored, because they refer to members of the old cluster. Memory: a few megabytes, plus the
+  /// leases.
+  /// - Throws: `MemberError.notEmpty`, `.locked`, `.file`, or `.damaged` if records are unreadable or out of order.
   public static func create(
     at path: String, from source: RestoreSource, options: RestoreOptions = RestoreOptions()
   ) throws(MemberError) -> RestoreResult {
@@ -141,7 +131,7 @@ extension DataDirectory {
     return result
   }
 
-  /// SHA-256 over all that an engine holds, in hexadecimal digits.
+  /// Returns the SHA-256 of the engine's contents, in hexadecimal.
   private static func digest(of engine: any Engine) throws(EngineError) -> String {
     let hash = SHA256Stream()
     for table in Table.allCases {
@@ -208,7 +198,7 @@ extension DataDirectory {
       value: StoreLayout.bigEndian(Int64(StoreLayout.formatVersion)))
     batch.put(
       .meta, key: StoreLayout.appliedKey, value: StoreLayout.encodeApplied(.zero, revision))
-    // What lies below the floor is dropped after the first start, as after any compaction.
+    // History below the compacted revision is removed after the first start, as after any compaction.
     if floor > .zero {
       batch.put(
         .meta, key: StoreLayout.scheduledCompactionKey, value: StoreLayout.bigEndian(floor.rawValue)
@@ -218,7 +208,7 @@ extension DataDirectory {
 }
 
 extension AccessState {
-  /// The users and roles of a snapshot file. Those of an etcd that never had any begin as new ones do.
+  /// Decodes the users and roles of a snapshot file. If auth was never used, the auth revision starts at 1.
   fileprivate init(_ state: SnapshotState) throws(MemberError) {
     do throws(DecodingError) {
       var (users, roles): ([User], [Role]) = ([], [])
@@ -233,7 +223,7 @@ extension AccessState {
   }
 }
 
-/// Puts records into an engine, in batches, and checks each on its way.
+/// Validates records, and writes them to an engine in batches.
 private struct RecordCopy {
   private static let batchBytes = 4 * 1024 * 1024
 

@@ -1,20 +1,19 @@
 internal import Primitives
 
-/// Identifiers that follow from what a cluster is made of, so that a bootstrap that is repeated
-/// after it was interrupted gives the same ones.
+/// Derives member and cluster IDs deterministically, so that repeating an interrupted bootstrap gives the same IDs.
 enum DerivedIdentifiers {
-  /// The member's identifier: from its peer URLs, in whatever order, and the cluster's token.
+  /// Derives a member ID from the peer URLs, in any order, and the cluster token.
   static func member(peerURLs: [String], token: String) -> MemberID {
     MemberID(hash(peerURLs.sorted() + [token]))
   }
 
-  /// The cluster's identifier: from its members', and from what it begins with if that is not nothing.
+  /// Derives a cluster ID from the member IDs and, after a restore, the digest of the initial data.
   static func cluster(members: [MemberID], content: String? = nil) -> ClusterID {
     ClusterID(rawValue: hash(members.sorted().map(\.description) + (content.map { [$0] } ?? [])))
   }
 
-  /// FNV-1a over the texts, each behind a zero byte, and a final mix, because it spreads its last
-  /// bytes badly. Never 0, which means "none".
+  /// Computes FNV-1a over the strings, each prefixed with a zero byte, plus a final mix, because FNV diffuses the last
+  /// bytes poorly. Never returns 0, which means "none".
   private static func hash(_ texts: [String]) -> UInt64 {
     var state: UInt64 = 0xCBF2_9CE4_8422_2325
     for text in texts {

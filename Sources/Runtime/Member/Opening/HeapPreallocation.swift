@@ -2,31 +2,31 @@ internal import CFutex
 internal import Glibc
 internal import LinuxEnvironment
 
-/// Has the heap grow in large steps before much is allocated at once.
+/// Grows the heap in large steps before bulk allocation.
 ///
-/// glibc grows the heap of a thread by a few pages at a time, each with a system call that holds up the other threads'
-/// page faults: a sixth of the time of loading a million keys. A large block that is freed again leaves its memory
-/// to the blocks that follow. (Huge pages for it cost twice what they save, where the kernel has to make them first.)
+/// glibc grows a thread's arena a few pages at a time, with system calls that block the page faults of other threads.
+/// That costs a sixth of the time to load a million keys. Allocating and freeing one large block leaves its memory for
+/// later allocations. Huge pages would cost twice what they save if the kernel has to assemble them first.
 enum HeapPreallocation {
   private static let memoryBytes = ResourceLimits.present.memoryBytes
-  /// Blocks beyond this size are mapped by themselves, and go back to the system at once; glibc takes no more. Smaller with
-  /// little memory, since each thread's heap keeps the room of its own: in all, a fifth of 512 MiB.
+  /// The mmap threshold: larger blocks are mapped individually and unmapped when freed. 32 MiB is glibc's maximum. It
+  /// is lower with little memory, because each arena keeps its free space: in total a fifth of 512 MiB.
   private static let largestBlock = memoryBytes < 4 << 30 ? 256 << 10 : 32 << 20
-  /// Heaps with very little memory, for the same reason.
+  /// The number of arenas with very little memory, for the same reason.
   private static let fewHeaps: Int32 = 2
 
-  /// Lets large blocks come from the heap, whose memory then stays for the next, and leaves no small ones to be tidied up
-  /// all at once.
+  /// Tunes malloc: large blocks come from the heap and are reused, and small blocks are coalesced when freed, not in
+  /// bulk later.
   static func prepare() {
     keelson_heap_keep(Int32(largestBlock))
     keelson_heap_join_at_once()
     if memoryBytes < 1 << 30 { keelson_heap_share(fewHeaps) }
   }
 
-  /// Bytes of small blocks that are left to be tidied up all the same.
+  /// Bytes of freed small blocks that still await coalescing.
   static var looseBytes: Int { keelson_heap_loose_bytes() }
 
-  /// Runs a body with room for `bytes` of small blocks in the calling thread's heap.
+  /// Runs `body` after growing the calling thread's arena for `bytes` of small blocks.
   static func reserving(_ bytes: Int, _ body: () -> Void) {
     let size = min(bytes, largestBlock - 4_096)
     guard size >= 1 << 20 else { return body() }

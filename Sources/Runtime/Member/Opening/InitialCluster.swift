@@ -2,21 +2,21 @@ internal import Primitives
 internal import ReplicaCore
 internal import Storage
 
-/// The members that a cluster begins with: each of them makes out the same ones for itself.
+/// The initial members of a cluster. Each member derives the same list independently.
 struct InitialCluster {
-  /// Who it is that begins here.
+  /// The ID of the local member.
   let own: MemberID
   private let members: [ClusterMember]
 
   /// - Parameters:
-  ///   - founders: all of them; none: this one alone.
-  ///   - clientURLs: where clients reach this member; the others learn it when it has started.
+  ///   - initialMembers: all initial members. Empty for a single-member cluster.
+  ///   - clientURLs: this member's client URLs. Peers learn them after it has started.
   init(
     _ own: InitialMember, among initialMembers: [InitialMember], token: String,
     clientURLs: [String] = []
   ) throws(MemberError) {
     let initialMembers = initialMembers.isEmpty ? [own] : initialMembers
-    // By its URLs: who takes the others from DNS does not know their names.
+    // Match by URL, because members discovered through DNS have no known names.
     let urls = Set(own.peerURLs)
     guard initialMembers.contains(where: { Set($0.peerURLs) == urls }) else {
       throw .file(
@@ -39,19 +39,18 @@ struct InitialCluster {
     }
   }
 
-  /// Whether there is one member only.
   var isAlone: Bool { members.count == 1 }
 
-  /// The member and its cluster.
-  /// - Parameter content: what the cluster begins with, where that may differ from member to member by mistake: those
-  ///   that begin with something else are another cluster's.
+  /// Returns the member ID and the cluster ID.
+  /// - Parameter content: a digest of the initial data. Members that start with different data get different cluster
+  ///   IDs.
   func identity(content: String? = nil) -> DataDirectory.Identity {
     DataDirectory.Identity(
       cluster: DerivedIdentifiers.cluster(members: members.map(\.id), content: content), member: own
     )
   }
 
-  /// What the members know of each other at first.
+  /// Returns the initial cluster state.
   func state(_ cluster: ClusterID) -> ClusterState {
     ClusterState(cluster: cluster, members: members, level: .newest)
   }

@@ -1,17 +1,16 @@
-/// Why `--initial-cluster` and what else tells of a cluster's beginning do not go together.
+/// An invalid `--initial-cluster`, or a conflict with the other bootstrap flags.
 public struct InitialClusterError: Error, Hashable, Sendable, CustomStringConvertible {
-  /// What is wrong, and what to do.
   public var description: String
 }
 
 extension InitialMember {
-  /// The members that `--initial-cluster` names.
+  /// Parses `--initial-cluster`.
   ///
   /// - Parameters:
-  ///   - entries: `NAME=URL`, one for each URL.
-  ///   - name: what this member is called (`--name`).
-  ///   - peerURLs: where it is reached (`--initial-advertise-peer-urls`); nil if nobody says so.
-  /// - Throws: one has no URL that can be, or this member is not among them, or has other URLs there.
+  ///   - entries: one `NAME=URL` for each URL.
+  ///   - name: this member's `--name`.
+  ///   - peerURLs: this member's `--initial-advertise-peer-urls`, or nil if the flag is not set.
+  /// - Throws: if a URL is invalid, or this member is missing or is listed with other URLs.
   public static func cluster(
     _ entries: [String], with name: String, at peerURLs: [String]?
   ) throws(InitialClusterError) -> [InitialMember] {

@@ -2,20 +2,21 @@ public import Primitives
 internal import ReplicaCore
 internal import Storage
 
-/// What other members say before this one has an identity.
+/// Processes the responses of peers before this member has an identity.
 extension MemberConfiguration {
-  /// The member that this one is if it begins a cluster.
+  /// The ID that this member gets if it bootstraps a cluster.
   public var initialMember: MemberID {
     DerivedIdentifiers.member(peerURLs: peerURLs, token: clusterToken)
   }
 
-  /// Has a member without data join the cluster that a member of it described, as `PeerMethod.members` asks.
+  /// Configures a member without data to join the cluster described by a `PeerMethod.members` response.
   ///
-  /// - Throws: this one was not added to that cluster, has lost data that the others cannot restore, or is new and
-  ///   its `initialMembers` differ from the cluster's.
+  /// - Throws: if this member was not added to that cluster, has lost data that the others cannot restore, or is new
+  ///   and its `initialMembers` differ from the cluster's.
   public mutating func join(_ answer: Bytes) throws(MemberError) {
     let cluster = try Self.cluster(answer)
-    // A member that has lost its disk starts with the list of the day on which it was added.
+    // A member that has lost its disk restarts with the `--initial-cluster` from when it was added, which may be
+    // outdated.
     let hasRun = try cluster.joiner(self).hasRun
     let known = Set(cluster.members.map { $0.peerURLs.sorted() })
     let named = Set(initialMembers.map { $0.peerURLs.sorted() })
@@ -28,15 +29,15 @@ extension MemberConfiguration {
     joining = cluster
   }
 
-  /// Has a member without data, that was to begin a cluster, take its place again in one that another member describes,
-  /// if it has run there.
+  /// Configures a member without data to rejoin the cluster described by a peer instead of bootstrapping, if it has run
+  /// there.
   ///
-  /// - Returns: whether it has.
-  /// - Throws: the others cannot give it back what it has lost, or have a cluster to which it does not belong, or another
-  ///   one than it would begin: to begin that with them would be in vain, or make two stores of one.
+  /// - Returns: whether the member rejoins.
+  /// - Throws: if the peers cannot restore its data, or belong to a cluster without this member, or to another cluster
+  ///   than it would bootstrap. Bootstrapping would then fail or cause a split brain.
   public mutating func rejoin(_ answer: Bytes) throws(MemberError) -> Bool {
     let cluster = try Self.cluster(answer)
-    // Who is about to join knows nobody yet.
+    // A peer that is itself still joining has an empty member list.
     if cluster.members.isEmpty { return false }
     if try cluster.joiner(self).hasRun {
       joining = cluster

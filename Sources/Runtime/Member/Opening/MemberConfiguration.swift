@@ -3,37 +3,32 @@ public import Primitives
 public import Raft
 public import ReplicaCore
 
-/// A member that a cluster is begun with (`--initial-cluster`).
+/// An initial member of a cluster (`--initial-cluster`).
 public struct InitialMember: Hashable, Sendable {
-  /// What it is called.
   public var name: String
-  /// Where other members reach it.
   public var peerURLs: [String]
 
-  /// Describes a member.
   public init(name: String, peerURLs: [String]) {
     self.name = name
     self.peerURLs = peerURLs
   }
 }
 
-/// Who a member is, for whoever connects it with the others.
+/// The inputs that the peer transport needs from a member.
 public struct PeerSetup: Sendable {
-  /// The cluster.
   public var cluster: ClusterID
-  /// This member.
   public var member: MemberID
-  /// The number of its data directory, by which others know its memory.
+  /// The ID of this member's data directory. It changes when the disk is replaced.
   public var instance: MemberInstance
-  /// Where what other members send goes.
+  /// Receives the messages and calls of peers.
   public var peerHandler: any PeerHandler
 }
 
-/// How old history is dropped without a client's asking (`--auto-compaction-mode`, `-retention`).
+/// The auto-compaction policy (`--auto-compaction-mode`, `--auto-compaction-retention`).
 public enum AutoCompaction: Hashable, Sendable {
   /// Only clients compact.
   case off
-  /// Keeps what was current at any moment of the last so many seconds.
+  /// Keeps every version that was current within the last `seconds`.
   case periodic(seconds: Int64)
   /// Keeps this many of the latest revisions.
   case revision(Int64)
@@ -44,68 +39,63 @@ public enum AutoCompaction: Hashable, Sendable {
   var quotaCountsHistory: Bool { if case .adaptive = self { false } else { true } }
 }
 
-/// What a member is started with. Durations are in milliseconds, sizes in bytes.
+/// The configuration of a member.
 public struct MemberConfiguration: Sendable {
-  /// Where the member keeps everything (`--data-dir`); created if it is missing.
+  /// The data directory (`--data-dir`). It is created if needed.
   public var dataDirectory: String
-  /// Where the log lies, if not below the data directory (`--wal-dir`).
+  /// The log directory, if it is outside the data directory (`--wal-dir`).
   public var logDirectory: String?
-  /// What the member is called (`--name`).
+  /// The member name (`--name`).
   public var name = "default"
-  /// Where other members will reach it (`--initial-advertise-peer-urls`). It enters the member list at the first
-  /// start only, and is announced to peers at every start.
+  /// The advertised peer URLs (`--initial-advertise-peer-urls`). They enter the member list only at the first start,
+  /// and are announced to peers at every start.
   public var peerURLs = MemberConfiguration.defaultPeerURLs
-  /// Where clients reach it (`--advertise-client-urls`); noted at every start.
+  /// The advertised client URLs (`--advertise-client-urls`), published at every start.
   public var clientURLs: [String] = ["http://localhost:2379"]
-  /// What tells clusters of equal URLs apart (`--initial-cluster-token`); used at the first start
-  /// only.
+  /// Distinguishes clusters with the same URLs (`--initial-cluster-token`). Used only at the first start.
   public var clusterToken = "etcd-cluster"
   /// Bytes that keys and values may take (`--quota-backend-bytes`).
   public var quotaBytes = ReplicaLimits.quotaBytes
-  /// Bytes of memory for keys and their newest values, about; beyond it values stay in the engine (`--memory-budget`).
+  /// The approximate memory for keys and their latest values (`--memory-budget`). Further values stay in the engine.
   public var memoryBytes = Int.max
-  /// Applied entries between two flushes of the engine, after which the log is cut
-  /// (`--snapshot-count`).
+  /// Applied entries between two engine flushes, after which the log is truncated (`--snapshot-count`).
   public var snapshotCount: UInt64 = 10_000
   /// Bytes of log between two flushes of the engine, whichever comes first.
   public var snapshotLogBytes = 64 * 1024 * 1024
-  /// The members that a new cluster is begun with, this one among them; none: this one alone. Used at the first
-  /// start only.
+  /// The initial members of a new cluster, including this one. Empty for a single member. Used only at the first start.
   public var initialMembers: [InitialMember] = []
-  /// The cluster that a member without data joins: what its members know of it; used at the first start only.
+  /// The cluster that a member without data joins, as reported by a peer. Used only at the first start.
   public var joining: ClusterState?
-  /// Begins again as the only member of the cluster, with the data that is there (`--force-new-cluster`).
+  /// Restarts as a single-member cluster with the existing data (`--force-new-cluster`).
   public var forcesNewCluster = false
-  /// Refuses changes of the membership that would leave too few members running
-  /// (`--strict-reconfig-check`).
+  /// Rejects membership changes that would cause a loss of quorum (`--strict-reconfig-check`).
   public var checksReconfiguration = true
   /// Learners that the cluster may have at a time (`--max-learners`).
   public var maxLearners = 1
-  /// Connects the member with the others; called once, before anything is sent. Nil: it has none.
+  /// Creates the peer transport. Called once, before anything is sent. Nil for a member without peers.
   public var connect: (@Sendable (PeerSetup) throws -> any PeerMessenger)?
   /// Flushed entries that stay in the log for followers that lag (`--snapshot-catchup-entries`).
   public var catchUpEntries: UInt64 = 5_000
-  /// Flushed bytes of the log that stay, too, where there are other members.
+  /// Flushed bytes that also stay in the log if the member has peers.
   public var catchUpBytes = ReplicaLimits.logBytesForFollowers
-  /// How often a leader says that it leads (`--heartbeat-interval`).
+  /// The leader's heartbeat interval (`--heartbeat-interval`).
   public var heartbeatMilliseconds = 100
-  /// Seconds at least between two comparisons of the members' histories, which follow compactions; 0: none
+  /// The minimum seconds between hash comparisons after compactions, or 0 to disable them
   /// (`--compact-hash-check-time`).
   public var historyCheckSeconds: Int64 = 60
-  /// Seconds between two comparisons of the members' histories as they are at present; 0: none
-  /// (`--corrupt-check-time`).
+  /// Seconds between hash comparisons at the current revision, or 0 to disable them (`--corrupt-check-time`).
   public var historySweepSeconds: Int64 = 0
   /// Whether the member compares its history with the others' before it serves
   /// (`--feature-gates=InitialCorruptCheck=true`).
   public var comparesHistoryAtStart = false
-  /// Called when the member was removed from the cluster: there is nothing left for it to do.
+  /// Called when the member has been removed from the cluster and can exit.
   public var onRemoved: @Sendable () -> Void = {}
-  /// Bytes of one file of the log, which is dropped as a whole.
+  /// The size of one log segment. The log is truncated by whole segments.
   public var logSegmentBytes = 64 * 1024 * 1024
   /// How long a request waits beyond two election timeouts.
   public var patience = Duration.seconds(5)
-  /// Whether a data directory without data becomes a new cluster's; if not, starting on it is an
-  /// error (`--initial-cluster-state existing`).
+  /// Whether an empty data directory bootstraps a new cluster. If false, starting with one is an error
+  /// (`--initial-cluster-state existing`).
   public var mayBootstrap = true
   /// Whether clients have certificates of the CA that members trust.
   public var sharesCAWithClients = false
@@ -115,29 +105,26 @@ public struct MemberConfiguration: Sendable {
   /// Whether the log is synced before a write is acknowledged; without it a machine that fails
   /// loses acknowledged writes (`--unsafe-no-fsync`).
   public var syncsLog = true
-  /// Syncs of the log that take longer are told, in nanoseconds (`--warning-unary-request-duration`).
+  /// Log syncs that take longer are logged (`--warning-unary-request-duration`).
   public var slowSyncNanoseconds: Int64 = 300_000_000
   /// Seconds between progress notifications of idle watches (`--watch-progress-notify-interval`).
   public var watchProgressSeconds: Int64 = 600
-  /// Bytes of an encoded command (`--max-request-bytes`).
+  /// The maximum size of an encoded command (`--max-request-bytes`).
   public var requestBytes = ProtocolLimits.requestBytes
-  /// How long a follower waits before it campaigns (`--election-timeout`); a lease lives no shorter
-  /// than half as long again.
+  /// How long a follower waits before it campaigns (`--election-timeout`). The minimum lease TTL is 1.5 times this.
   public var electionTimeoutMilliseconds = 1_000
-  /// What is compacted unasked.
   public var autoCompaction = AutoCompaction.off
   /// Bytes of memory for the engine's cache of blocks and for its write buffer together.
   public var engineCacheBytes = 64 * 1024 * 1024
-  /// Bytes that the engine may lack of what is applied, before further writes wait for it.
+  /// The backlog of applied bytes not yet in the engine above which writes are delayed.
   var engineBacklogBytes = min(256 << 20, ResourceLimits.present.budgetBytes / 8)
-  /// Ends the process after a failure that must not be retried: a failed sync, a damaged log or
-  /// engine. The argument is a line for a person.
+  /// Terminates the process after an error that must not be retried, such as a failed fsync or a corrupt log or engine.
+  /// The argument is a message for the operator.
   public var onFatal: @Sendable (String) -> Void
-  /// Takes lines that an operator may want: an opened log's torn tail, a flush that failed for want
-  /// of space.
+  /// Receives the member's log messages.
   public var log: @Sendable (MemberNotice) -> Void
 
-  /// The defaults of etcd's flags, for a data directory.
+  /// Creates a configuration with etcd's defaults.
   public init(
     dataDirectory: String,
     onFatal: @escaping @Sendable (String) -> Void = { fatalError($0) },
@@ -153,7 +140,7 @@ extension MemberConfiguration {
   /// The default of `--initial-advertise-peer-urls`.
   public static let defaultPeerURLs = ["http://localhost:2380"]
 
-  /// How long a request waits for a leader and for its turn: with etcd's patience five seconds and two election
+  /// How long a request may wait for a leader and in the queue. The default is etcd's: five seconds plus two election
   /// timeouts.
   public var requestTimeout: Duration {
     patience + .milliseconds(2 * electionTimeoutMilliseconds)
@@ -166,7 +153,7 @@ extension MemberConfiguration {
       : "delete data, or raise --quota-backend-bytes"
   }
 
-  /// Raft's times, in heartbeats.
+  /// Raft's timeouts, in heartbeat ticks.
   var raftSettings: RaftSettings {
     RaftSettings(electionTicks: max(2, electionTimeoutMilliseconds / heartbeatMilliseconds))
   }
@@ -174,33 +161,25 @@ extension MemberConfiguration {
   var tickInterval: Duration { .milliseconds(heartbeatMilliseconds) }
 }
 
-/// Something that an operator may want to know.
+/// A log message for the operator.
 public struct MemberNotice: Hashable, Sendable {
-  /// How much it matters.
   public enum Level: Hashable, Sendable { case information, warning, error }
 
-  /// A named number or text.
+  /// A structured log field.
   public struct Detail: Hashable, Sendable {
-    /// What it is, as a log's field.
     public var name: String
-    /// Its value.
     public var value: String
 
-    /// Names a value.
     public init(_ name: String, _ value: String) {
       self.name = name
       self.value = value
     }
   }
 
-  /// How much it matters.
   public var level: Level
-  /// What happened, as a sentence.
   public var message: String
-  /// The numbers and names that belong to it, in order.
   public var details: [Detail]
 
-  /// Describes what happened.
   public init(_ level: Level, _ message: String, _ details: [Detail] = []) {
     self.level = level
     self.message = message

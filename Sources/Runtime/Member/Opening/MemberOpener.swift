@@ -9,7 +9,7 @@ internal import Storage
 internal import Synchronization
 internal import WriteAheadLog
 
-/// Everything that a member is made of, opened in the order in which it must be.
+/// Opens the components of a member in dependency order.
 struct MemberOpener {
   let clock: any Clock = LinuxClock()
   let identity: DataDirectory.Identity
@@ -19,7 +19,7 @@ struct MemberOpener {
   let directory: DataDirectory
   let logSyncs: SyncDurations
 
-  /// How long work that may wait leaves the store to others, in microseconds: about a slice of a long read.
+  /// How long background work yields the store's lock, in microseconds: about one slice of a long read.
   private static let slicePause: UInt32 = 50
 
   init(_ configuration: MemberConfiguration) throws(MemberError) {
@@ -70,7 +70,7 @@ struct MemberOpener {
     settings.instance = stored.instance
     settings.learnersMax = configuration.maxLearners
     settings.quotaCountsHistory = configuration.autoCompaction.quotaCountsHistory
-    // Later than for clients' writes: where all disks are as fast, the leader holds those back before.
+    // Higher than the limit for client writes, so that with equally fast disks the leader applies backpressure first.
     settings.unwrittenBytes = 3 * configuration.engineBacklogBytes
     let contacts: [ClusterMember]
     do throws(ReplicaError) {
@@ -98,7 +98,7 @@ struct MemberOpener {
       history: replica.history, trimming: trimming)
   }
 
-  /// What a person is told of what is stored, where no replica can be made of it.
+  /// Converts an error from creating the replica to one for the operator.
   private static func explain(_ error: ReplicaError, _ directory: DataDirectory) -> MemberError {
     switch error {
     case .notAMember: .removed
@@ -109,7 +109,7 @@ struct MemberOpener {
     }
   }
 
-  /// Connects the member with the others, if it may have any.
+  /// Creates the peer transport, if one is configured.
   func connect() throws(MemberError) {
     guard let connect = shared.configuration.connect else { return }
     let peerHandler = MemberPeerHandler(
@@ -126,7 +126,6 @@ struct MemberOpener {
     }
   }
 
-  /// How what is stored is opened.
   private static func opening(
     _ directory: DataDirectory, _ configuration: MemberConfiguration, durations: SyncDurations,
     clock: any Clock, member: MemberID, trimming: HeapTrimming
@@ -137,7 +136,7 @@ struct MemberOpener {
       directory.files, clock: clock, durations: durations, syncs: configuration.syncsLog)
     opening.storeConfiguration = { engine in
       var settings = StoreConfiguration()
-      // A record takes a little more in memory than in a file.
+      // A record takes slightly more space in memory than on disk, hence the factor 5/4 below.
       settings.memoryBytes = configuration.memoryBytes
       settings.answerMemoryBytes = ResourceLimits.present.answerBytes
       settings.mayReleaseMore = { trimming.look($0) }
@@ -152,8 +151,8 @@ struct MemberOpener {
     return opening
   }
 
-  /// Leaves the other members behind: what is in the log is taken for committed, who belonged to the cluster is
-  /// forgotten, and that is made durable before anything else happens.
+  /// Implements `--force-new-cluster`: treats the whole log as committed, removes the other members, and flushes the
+  /// result before anything else runs.
   private static func beginAgain(
     _ settings: ReplicaConfiguration, _ log: WriteAheadLog, _ store: Store, now: MonotonicTime
   ) throws(ReplicaError) {

@@ -3,19 +3,19 @@ internal import LinuxEnvironment
 internal import MVCC
 internal import Synchronization
 
-/// Spreads the chunks of a store's load over the processors.
+/// Loads the chunks of a store in parallel.
 enum ParallelLoad {
-  /// More threads than these wait for the disk or for each other's memory.
+  /// More threads would only contend for the disk and for memory.
   private static let most = 4
 
-  /// A loop over as many threads as there are processors, the caller's among them, whose bodies take up `bytes` in
-  /// all.
+  /// Returns a parallel loop with up to one thread per processor, including the caller's. `bytes` is the expected total
+  /// allocation.
   static func loop(bytes: Int64) -> ConcurrentLoop {
     let processors = ResourceLimits.present.threads
     HeapPreallocation.prepare()
     return { count, body in
       let share = Share(count: count, bytes: Int(bytes) / max(1, count), body: body)
-      // A thread that cannot be had is one that does not help.
+      // If a thread cannot be started, the others do its share.
       let helpers = (1..<max(1, min(processors, most, count))).compactMap { _ in
         try? MemberThread("keelson-load") { share.work() }
       }
@@ -24,7 +24,7 @@ enum ParallelLoad {
     }
   }
 
-  /// A loop on a thread of its own that gives way to all others: for a snapshot that nobody waits for.
+  /// A loop on one low-priority thread, for a snapshot that no request waits for.
   static var yieldingLoop: ConcurrentLoop {
     { count, body in
       let share = Share(count: count, bytes: 0, body: body)

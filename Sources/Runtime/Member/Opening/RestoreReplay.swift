@@ -5,28 +5,28 @@ internal import Primitives
 internal import ReplicaCore
 internal import SnapshotFile
 
-/// Carries out, behind a restored snapshot, what had been acknowledged after it: in the engine itself, by the rules
-/// that a member of etcd goes by when it applies an entry.
+/// Applies the commands that were acknowledged after a restored snapshot directly to the engine, with etcd's apply
+/// rules.
 ///
-/// What was refused then is refused again: it is in the log all the same.
+/// The log also contains commands that etcd rejected when it applied them. They are rejected again.
 struct RestoreReplay {
   /// Commands that make up one batch of the engine.
   private static let batchCommands = 256
-  /// Bytes that the engine may lack before it is fed.
+  /// The backlog in bytes at which changes are written to the engine.
   private static let unwrittenBytesMax = 64 * 1024 * 1024
 
-  /// The store's revision in the end.
+  /// The store's revision after the replay.
   private(set) var revision: Revision
-  /// The compaction floor in the end.
+  /// The compacted revision after the replay.
   private(set) var floor: Revision
-  /// Users and roles in the end.
+  /// The users and roles after the replay.
   private(set) var access: AccessState
   /// The number of commands, refused ones included.
   private(set) var count = 0
   private var alarms: Set<Alarm>
   private let store: Store
 
-  /// Replays all of a source's commands. Memory: the index of all keys, as in a member that runs.
+  /// Replays all commands of `source`. Memory: the index of all keys, as in a running member.
   init(_ source: RestoreSource, into engine: any Engine) throws {
     var configuration = StoreConfiguration()
     configuration.concurrently = ParallelLoad.loop(bytes: engine.sizeOnDisk * 5 / 4)
@@ -77,8 +77,8 @@ struct RestoreReplay {
     }
   }
 
-  /// Whether etcd carries a command out. Alarms, compactions, grants of leases and checkpoints it checks, if at
-  /// all, before they enter the log.
+  /// Returns whether etcd would apply a command. etcd authorizes alarms, compactions, lease grants and checkpoints
+  /// before they enter the log, if at all.
   private func isAllowed(_ command: Command, by author: CommandAuthor) -> Bool {
     if alarms.contains(where: { $0.kind == .corrupt }), command.isClientWrite { return false }
     if alarms.contains(where: { $0.kind == .noSpace }), command.mayGrow { return false }

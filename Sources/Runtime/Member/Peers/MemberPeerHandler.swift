@@ -7,16 +7,15 @@ internal import ReplicaCore
 internal import Storage
 internal import Synchronization
 
-/// Takes what other members send, and answers what they ask.
+/// Handles the Raft messages, calls and snapshots that peers send.
 final class MemberPeerHandler: PeerHandler {
   private let shared: SharedMemberState
   private let directory: DataDirectory
   private let clock: any Clock
-  /// Carries out changes that only the leader can make.
   private let membership: MembershipChanges
   private let bootstrapGate: BootstrapGate
 
-  /// - Parameter initialMembers: others that this member is to begin a cluster with.
+  /// - Parameter initialMembers: the peers with which this member bootstraps a cluster.
   init(
     shared: SharedMemberState, directory: DataDirectory, clock: any Clock,
     initialMembers: [MemberID]
@@ -157,8 +156,8 @@ final class MemberPeerHandler: PeerHandler {
     if let refusal = shared.queue.add(submission) { submission.refuse(refusal) }
   }
 
-  /// Proposes what a follower's clients want. Each proposal's outcome is known when it is applied, there as here;
-  /// the answer names those that were refused before.
+  /// Proposes the writes that a follower has forwarded. The follower learns each result by applying the entry, so the
+  /// response lists only the proposals that were rejected before they entered the log.
   private func propose(
     _ payload: Bytes, from member: MemberID,
     _ reply: @escaping @Sendable (Result<Bytes, PeerRefusal>) -> Void
@@ -215,8 +214,8 @@ final class MemberPeerHandler: PeerHandler {
 }
 
 extension Command {
-  /// Whether a member may want this in its own name, without a user who is allowed to: it says who it is, or doubts its
-  /// own history.
+  /// Returns whether a member may propose this command without an authorized user: only its own attributes, or its own
+  /// CORRUPT alarm.
   fileprivate func isOwnBusiness(of member: MemberID) -> Bool {
     switch self {
     case .memberAttributes(member, _, _, _), .alarm(.activate, member, .corrupt): true
@@ -226,14 +225,14 @@ extension Command {
 }
 
 extension Result<CommandResult, ProposalError> {
-  /// Why the command did not come into the log, if it did not.
+  /// The error, if the command was rejected before it entered the log.
   fileprivate var refusal: ProposalError? {
     guard case .failure(let error) = self, PeerCallCodec.isRefusal(error) else { return nil }
     return error
   }
 }
 
-/// Gathers what became of proposals that came together.
+/// Collects the results of the proposals of one forwarded call.
 private final class ForwardOutcome: Sendable {
   private let state: Mutex<(left: Int, refusals: [(place: Int, error: ProposalError)])>
   private let completion: @Sendable ([(place: Int, error: ProposalError)]) -> Void

@@ -3,7 +3,7 @@ internal import Primitives
 internal import ReplicaCore
 internal import Synchronization
 
-/// Changes of who belongs to the cluster, and who leads it, with etcd's rules about what is safe when.
+/// Membership changes and leadership transfers, with etcd's safety checks.
 struct MembershipChanges: Sendable {
   typealias Completion = @Sendable (Result<[ClusterMember], ProposalError>) -> Void
 
@@ -42,8 +42,8 @@ struct MembershipChanges: Sendable {
     }
   }
 
-  /// Carries out a change, or completes with its refusal. A follower may not have applied the change that another member has
-  /// just acknowledged, so it catches up before it decides.
+  /// Validates a change, and then executes or rejects it. A follower first does a linearizable read, because it may not
+  /// have applied a change that another member has just acknowledged.
   private func decide(
     _ refusal: @escaping @Sendable () -> ProposalError?, _ completion: @escaping Completion,
     carryOut: @escaping @Sendable () -> Void
@@ -52,7 +52,7 @@ struct MembershipChanges: Sendable {
       switch (catchingUp, refusal()) {
       case (.success, nil): carryOut()
       case (.success, let refusal?): completion(.failure(refusal))
-      // That members are away says more than that they gave no answer. Other refusals may be out of date.
+      // `unhealthy` is more informative than the read's error. Other validation errors may be based on stale state.
       case (.failure, .unhealthy?): completion(.failure(.unhealthy))
       case (.failure(let error), _): completion(.failure(error))
       }
@@ -64,7 +64,7 @@ struct MembershipChanges: Sendable {
     shared.queue.signal()
   }
 
-  /// Gives a learner its vote. Only the leader knows whether it has caught up.
+  /// Promotes a learner. A follower forwards the request, because only the leader tracks the learner's progress.
   func promote(
     _ member: MemberID, by author: CommandAuthor = .member, _ completion: @escaping Completion
   ) {
@@ -75,7 +75,7 @@ struct MembershipChanges: Sendable {
     propose(.membership(.promote(member)), by: author, completion)
   }
 
-  /// Hands the leadership to another member, and completes when that leads.
+  /// Transfers leadership, and completes when `member` is the leader.
   func moveLeader(
     to member: MemberID, _ completion: @escaping @Sendable (Result<Void, ProposalError>) -> Void
   ) {
@@ -90,7 +90,7 @@ struct MembershipChanges: Sendable {
     shared.transfers.withLock { $0.append(Transfer(to: member, deadline, completion)) }
   }
 
-  /// Whoever waits for another leader.
+  /// A pending leadership transfer.
   struct Transfer: Sendable {
     var successor: MemberID
     var deadline: MonotonicTime
@@ -137,7 +137,7 @@ struct MembershipChanges: Sendable {
     }
   }
 
-  // MARK: What is safe
+  // MARK: Safety checks
 
   private var voters: [ClusterMember] { cluster.members.filter { !$0.isLearner } }
 
@@ -145,8 +145,9 @@ struct MembershipChanges: Sendable {
     cluster.members.contains { $0.id != member && !Set($0.peerURLs).isDisjoint(with: peerURLs) }
   }
 
-  /// Whether there would be no majority without one more voter, which only the strict check prevents. That voter would not
-  /// vote before a leader has admitted it, and there would be no leader. Only the second voter of a cluster needs none.
+  /// Whether the enlarged cluster would need the new voter for a quorum, which only the strict check prevents. That
+  /// would deadlock: a new voter does not vote until a leader has admitted it. The second voter of a cluster is the
+  /// exception.
   private var wouldNeedNewVoter: Bool {
     let voters = voters
     return voters.count > 1 && reachable(voters) < (voters.count + 1) / 2 + 1
@@ -174,7 +175,7 @@ struct MembershipChanges: Sendable {
     if rest.isEmpty || rest.count(where: \.hasStarted) < rest.count / 2 + 1 {
       return .notEnoughStarted
     }
-    // A member that is away already is no loss.
+    // Removing an unreachable member cannot cost the quorum.
     if !isReachable(member) { return nil }
     return reachable(rest) < rest.count / 2 + 1 ? .unhealthy : nil
   }
@@ -188,7 +189,7 @@ struct MembershipChanges: Sendable {
     // etcd's bound: nine tenths of the leader's log.
     if Double(reached) < Double(own) * 0.9 { return .learnerNotReady }
     guard isStrict else { return nil }
-    // Who has that much of the log runs, also if its name is not known yet.
+    // A learner that has caught up is running, even if it has not published its name yet.
     let started = voters.count(where: \.hasStarted) + 1
     return started < (voters.count + 1) / 2 + 1 ? .notEnoughStarted : nil
   }
@@ -202,6 +203,6 @@ struct MembershipChanges: Sendable {
 }
 
 extension ClusterMember {
-  /// Whether the member has run: then its name is known.
+  /// Whether the member has started and published its attributes.
   fileprivate var hasStarted: Bool { !name.isEmpty && !clientURLs.isEmpty }
 }

@@ -2,12 +2,12 @@ internal import MVCC
 internal import Primitives
 internal import ReplicaCore
 
-/// What members ask each other beside Raft's messages, as bytes. A number that a release does not know is an error
-/// that the asking member reports.
+/// Encodes the calls between members, other than Raft messages. The caller reports an unknown error code as
+/// `connectionLost`.
 enum PeerCallCodec {
   // MARK: Proposals
 
-  /// Proposals in envelopes.
+  /// Encodes forwarded proposals, each already in its envelope.
   static func encode(_ payloads: some Collection<Bytes>) -> Bytes {
     var writer = ByteWriter(capacity: payloads.reduce(10) { $0 + $1.count + 10 })
     writer.appendVarint(UInt64(payloads.count))
@@ -31,7 +31,7 @@ enum PeerCallCodec {
     return payloads
   }
 
-  /// Which of a call's proposals were refused, by their place, and why.
+  /// Encodes the index and the error of each rejected proposal of a call.
   static func encode(refusals: [(place: Int, error: ProposalError)]) -> Bytes {
     var writer = ByteWriter(capacity: refusals.count * 4 + 4)
     writer.appendVarint(UInt64(refusals.count))
@@ -55,7 +55,7 @@ enum PeerCallCodec {
     return refusals
   }
 
-  // MARK: Numbers, and errors in their place
+  // MARK: Integer results
 
   static func encode(_ result: Result<[Int64], ProposalError>) -> Bytes {
     var writer = ByteWriter(capacity: 32)
@@ -94,7 +94,7 @@ enum PeerCallCodec {
 
   // MARK: Errors
 
-  /// Each error's number on the wire; those of a command's own outcome never travel.
+  /// The wire code of each error. Errors from applying a command are never sent.
   private static let codes: [(code: UInt8, error: ProposalError)] = [
     (1, .stopped), (2, .noLeader), (3, .tooManyRequests), (4, .requestTooLarge), (5, .noSpace),
     (6, .corrupt), (7, .timeout), (8, .leaderChanged), (9, .store(.leaseNotFound)),
@@ -108,14 +108,15 @@ enum PeerCallCodec {
     codes.first { $0.error == error }?.code ?? unknown
   }
 
-  /// What an error means to who asked: a leader that stops has done nothing, and there will be another one.
+  /// Decodes an error code. `stopped` becomes `noLeader`: the request had no effect, and can be retried with the next
+  /// leader.
   private static func error(_ code: UInt8) -> ProposalError {
     let error = codes.first { $0.code == code }?.error ?? .connectionLost
     return error == .stopped ? .noLeader : error
   }
 
-  /// Whether the leader refused a proposal before it was in the log, or cannot say what becomes of it: the follower
-  /// will not apply it as its own. The outcome of an entry is what its own apply gives.
+  /// Returns whether the leader rejected a proposal before appending it, or cannot determine its result. In all other
+  /// cases the follower gets the result by applying the entry.
   static func isRefusal(_ error: ProposalError) -> Bool {
     switch error {
     case .stopped, .noLeader, .tooManyRequests, .requestTooLarge, .noSpace, .corrupt, .timeout,

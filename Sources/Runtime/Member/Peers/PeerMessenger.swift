@@ -2,164 +2,148 @@ public import Primitives
 public import Raft
 public import ReplicaCore
 
-/// How a member reaches the others of its cluster.
+/// The outbound side of the peer transport.
 ///
-/// Every function returns at once and may be called from any thread.
+/// All methods are thread-safe and non-blocking.
 public protocol PeerMessenger: AnyObject, Sendable {
-  /// Queues messages for their receivers, in order for each of them.
+  /// Queues Raft messages, preserving their order for each peer.
   ///
-  /// A receiver's queue is bounded in bytes: what does not fit is dropped, as is what a broken
-  /// connection loses, and `PeerHandler.unreachable` says so. Messages to members that `update` did not
-  /// name are dropped.
+  /// Each peer's queue is bounded in bytes. Messages are dropped if it is full or the connection breaks, which is
+  /// reported through `PeerHandler.unreachable`. Messages to members that were not passed to `update` are dropped too.
   func send(_ messages: [Message])
 
-  /// Streams a snapshot to a member, chunk by chunk as the receiver takes it, one snapshot at a time for each
-  /// member.
+  /// Streams a snapshot to a peer with flow control, one snapshot at a time for each peer.
   ///
-  /// A connection that breaks is made again and the transfer goes on where it stood.
+  /// If the connection breaks, the transfer reconnects and resumes.
   /// - Parameters:
-  ///   - metadata: what the snapshot is.
-  ///   - next: the next chunk, nil behind the last; called on a thread of the messenger that may block.
-  ///   - completion: called once, with the last entry of the snapshot when the receiver holds it durably,
-  ///     or nil if it does not, on a thread that must not be held up.
+  ///   - next: returns the next chunk, or nil after the last. It is called on a transport thread, and may block.
+  ///   - completion: called once, with the snapshot's last index if the peer has stored it durably, or else nil. Must
+  ///     not block.
   func sendSnapshot(
     to member: MemberID, metadata: SnapshotMetadata,
     next: @escaping @Sendable () throws -> RaftSnapshotChunk?,
     completion: @escaping @Sendable (LogIndex?) -> Void)
 
-  /// Asks a member something.
-  /// - Parameters:
-  ///   - timeout: after it the call ends with `.timeout`.
-  ///   - completion: called once, on a thread that must not be held up; it may be called before this
-  ///     function returns.
+  /// Sends a request to a peer.
+  /// - Parameter completion: called once, possibly before this method returns. Must not block.
   func call(
     _ member: MemberID, _ method: PeerMethod, _ payload: Bytes, timeout: Duration,
     completion: @escaping @Sendable (Result<Bytes, PeerCallError>) -> Void)
 
-  /// Who the members are and where. This member may be among them. Connections to those who are gone end a moment later,
-  /// so that they still hear what is said to them now. A changed `PeerHandler.introduction` precedes later messages.
+  /// Sets the member list, which may include this member. Connections to removed members close after a short delay, so
+  /// that pending messages still arrive. A changed `PeerHandler.introduction` is sent before later messages.
   func update(_ members: [ClusterMember])
 
-  /// What is known of the connections to the other members, by ascending identifier.
+  /// The status of the connections to the peers, sorted by member ID.
   var peers: [PeerStatus] { get }
 }
 
-/// What a member takes from the others of its cluster. Called on threads of the messenger.
+/// The inbound side of the peer transport. It is called on the transport's threads.
 public protocol PeerHandler: AnyObject, Sendable {
-  /// Takes messages of one member, in the order in which it sent them; must return at once.
+  /// Receives messages of one peer, in the order in which they were sent. Must not block.
   func receive(_ messages: [Message])
 
-  /// What was sent to a member lately may be lost; must return at once.
+  /// Reports that recent messages to a peer may be lost. Must not block.
   func unreachable(_ member: MemberID)
 
-  /// Another member will not talk to this one, for example since this one was removed from the cluster;
-  /// must return at once. Repeated with each attempt.
+  /// Reports that a peer has rejected this member, for example because it was removed. Called for each attempt. Must
+  /// not block.
   func refused(by member: MemberID, _ refusal: PeerRefusal)
 
   /// The member list that this member has applied.
   var members: [ClusterMember] { get }
 
-  /// What this member tells the others about itself. `PeerMessenger.update` is called when it changes.
+  /// This member's handshake data. `PeerMessenger.update` is called when it changes.
   var introduction: PeerIntroduction { get }
 
-  /// Decides on a peer that connects or introduces itself again, as `PeerDirectory.admit` does.
+  /// Decides whether to accept a peer that connects or repeats its handshake. See `PeerDirectory.admit`.
   func admit(_ peer: PeerIntroduction) -> PeerVerdict
 
-  /// Decides on further traffic from a peer.
+  /// Decides whether to accept further traffic from a peer.
   func verdict(on peer: PeerIntroduction) -> PeerVerdict
 
-  /// Whether an instance of a member is the one that the cluster knows, or it knows none yet: others get no answers.
-  /// Nobody but members knows these numbers.
+  /// Returns whether `instance` is the member's registered instance, or none is registered yet. Calls from other
+  /// instances are not served. Only members know the instance IDs.
   func counts(_ instance: MemberInstance, of member: MemberID) -> Bool
 
-  /// The URLs of which the peer's certificate must match one; none if nothing is known about the peer.
+  /// Returns the URLs of which the peer's certificate must match one. Empty for an unknown peer.
   func certificateURLs(of peer: PeerIntroduction) -> [String]
 
-  /// Makes ready for a snapshot that another member sends; may block. A snapshot that was begun before and not
-  /// finished is abandoned first.
+  /// Prepares to receive a snapshot, and abandons any unfinished earlier one. May block.
   func receiveSnapshot(
     from member: MemberID, metadata: SnapshotMetadata
   ) throws(PeerRefusal) -> any RaftSnapshotSink
 
-  /// Answers a question of another member, at once or later; must return at once.
+  /// Handles a peer's request, and replies immediately or later. Must not block.
   func serve(
     _ method: PeerMethod, from member: MemberID, _ payload: Bytes,
     reply: @escaping @Sendable (Result<Bytes, PeerRefusal>) -> Void)
 }
 
-/// Where a snapshot that arrives goes. Called by one thread at a time, which may block.
+/// Receives the chunks of an incoming snapshot. It is called by one thread at a time, and may block.
 public protocol RaftSnapshotSink: AnyObject, Sendable {
-  /// Takes the next chunk.
   func append(_ chunk: RaftSnapshotChunk) throws(PeerRefusal)
 
-  /// Makes the snapshot durable, with its last chunk in it, and hands it over to the member.
+  /// Makes the complete snapshot durable, and passes it to the replica.
   func finish() throws(PeerRefusal)
 
-  /// Drops what has arrived: the sender gave up, or another state takes its place.
+  /// Discards the received chunks, because the sender gave up or another snapshot replaces this one.
   func abandon()
 }
 
-/// What one member asks another. Numbers are those of the wire; a member refuses those that it does
-/// not know.
+/// The method of a call between members. The raw value is the wire code. A member rejects unknown methods.
 public struct PeerMethod: RawRepresentable, Hashable, Sendable {
-  /// The number on the wire.
   public var rawValue: UInt8
 
-  /// Wraps a number.
   public init(rawValue: UInt8) { self.rawValue = rawValue }
 
-  /// A command that the leader shall propose.
+  /// Forwards proposals to the leader.
   public static let propose = PeerMethod(rawValue: 1)
-  /// The leader shall give a lease its whole lifetime again.
+  /// Renews a lease on the leader.
   public static let renewLease = PeerMethod(rawValue: 2)
-  /// What a lease has left, by the leader's clock.
+  /// Gets a lease's remaining TTL from the leader.
   public static let leaseTimeToLive = PeerMethod(rawValue: 3)
-  /// All leases, in the order in which they end.
+  /// Lists all leases in order of expiry.
   public static let leases = PeerMethod(rawValue: 4)
   /// The hash of the history up to a revision.
   public static let hash = PeerMethod(rawValue: 5)
-  /// The leader shall hand over its leadership.
+  /// Requests a leadership transfer from the leader.
   public static let moveLeader = PeerMethod(rawValue: 6)
-  /// The leader shall make a learner a voter.
+  /// Requests the promotion of a learner from the leader.
   public static let promote = PeerMethod(rawValue: 7)
   /// The cluster and its members, for a process that has no identity yet.
   public static let members = PeerMethod(rawValue: 8)
 }
 
-/// Why a member did not do what another asked for.
+/// A peer's rejection of a connection or a request.
 public struct PeerRefusal: Error, Hashable, Sendable, CustomStringConvertible {
-  /// The reason, for programs.
   public enum Code: UInt8, Hashable, Sendable {
-    /// It belongs to another cluster.
+    /// The peer belongs to another cluster.
     case clusterMismatch = 1
-    /// It is not the member that was addressed: the address is another's.
+    /// Another member than the intended one listens at this address.
     case memberMismatch = 2
-    /// The asking member was removed from the cluster.
+    /// The calling member was removed from the cluster.
     case removed = 3
-    /// The two speak no common protocol.
+    /// The two members have no protocol version in common.
     case incompatible = 4
     /// The certificate is not one of this cluster's members.
     case forbidden = 5
-    /// What was sent cannot be read.
+    /// The request cannot be decoded.
     case malformed = 6
-    /// It does not know the method.
     case unknownMethod = 7
-    /// It does not lead.
     case notLeader = 8
-    /// It is busy with the like, or stops; asking again later may help.
+    /// The peer is busy or shutting down. A retry may succeed.
     case unavailable = 9
-    /// It tried, and failed.
+    /// The peer accepted the request, but failed to execute it.
     case failed = 10
-    /// Its data has another history under the same cluster ID.
+    /// The peer's data has another history under the same cluster ID.
     case otherHistory = 11
   }
 
-  /// The reason, for programs.
   public var code: Code
-  /// The reason, and what a person can do about it.
+  /// The reason and its remedy, for the operator.
   public var message: String
 
-  /// Describes a refusal.
   public init(_ code: Code, _ message: String) {
     self.code = code
     self.message = message
@@ -175,32 +159,28 @@ public struct PeerRefusal: Error, Hashable, Sendable, CustomStringConvertible {
       + " If the others are not a majority, start one of them once with --force-new-cluster")
 }
 
-/// Why a question to another member has no answer.
+/// The error of a call to a peer.
 public enum PeerCallError: Error, Hashable, Sendable {
-  /// There is no connection to it: it has not seen the question.
+  /// There is no connection, so the peer has not received the request.
   case unreachable
-  /// The connection broke, or too much waits already: whether it saw the question is not known.
+  /// The connection broke, or its queue was full. The peer may have received the request.
   case lost
-  /// The time ran out: whether it saw the question is not known.
+  /// The call timed out. The peer may have received the request.
   case timeout
-  /// It refused.
   case refused(PeerRefusal)
 }
 
-/// How the connection to another member stands.
+/// The status of the connection to a peer.
 public struct PeerStatus: Hashable, Sendable {
-  /// The other member.
   public var member: MemberID
-  /// Whether messages reach it.
   public var isConnected: Bool
-  /// Its release, as it said when it last connected; nil before.
+  /// The release that the peer reported in its last handshake, if any.
   public var version: String?
-  /// The newest protocol that both speak; 0 before they connected.
+  /// The highest protocol version that both members support, or 0 before the first connection.
   public var protocolNumber: UInt32
-  /// The time that a question and its answer took lately; nil before the first.
+  /// The recent round-trip time, or nil before the first measurement.
   public var roundTrip: Duration?
 
-  /// Describes a connection.
   public init(
     member: MemberID, isConnected: Bool, version: String? = nil, protocolNumber: UInt32 = 0,
     roundTrip: Duration? = nil

@@ -1,7 +1,7 @@
 internal import ReplicaCore
 internal import Storage
 
-/// Takes a snapshot that another member sends, and hands it to the replica's thread when it is whole.
+/// Receives a snapshot from a peer, and passes it to the replica thread when it is complete.
 final class RaftSnapshotReceiver: RaftSnapshotSink {
   private let incomingSnapshot: IncomingRaftSnapshot
   private let queue: SubmissionQueue

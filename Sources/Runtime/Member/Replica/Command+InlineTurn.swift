@@ -3,7 +3,7 @@ internal import Primitives
 internal import ReplicaCore
 
 extension Command {
-  /// Whether it changes a few keys at most, so that its turn is little more than a sync of the log.
+  /// Whether the command changes only a few keys, so that its iteration costs little more than one log sync.
   var isShort: Bool {
     switch self {
     case .store(.put), .store(.grantLease): true

@@ -1,10 +1,10 @@
 internal import CFutex
 internal import Synchronization
 
-/// A signal for one thread that sleeps until there is work: a raw futex, because waking a thread
-/// through a condition variable costs twice as much or more.
+/// Wakes one thread that sleeps until there is work. It uses a raw futex, because a condition variable costs at least
+/// twice as much.
 ///
-/// Signals that come while the thread is awake cost one atomic exchange and are kept as one.
+/// Signals sent while the thread is awake cost one atomic exchange, and are coalesced.
 @safe
 package final class FutexSignal: Sendable {
   private enum State {
@@ -13,7 +13,7 @@ package final class FutexSignal: Sendable {
     static let sleeping: UInt32 = 2
   }
 
-  /// Allocated, so that the kernel sees one address for the word's whole life.
+  /// Heap-allocated, because the futex word needs a stable address.
   private nonisolated(unsafe) let word: UnsafeMutablePointer<Atomic<UInt32>>
 
   package init() {
@@ -32,8 +32,7 @@ package final class FutexSignal: Sendable {
     if before == State.sleeping { unsafe keelson_futex_wake(address, 1) }
   }
 
-  /// Sleeps until a signal, or for `timeoutNanoseconds` (nil: without a bound). It may return
-  /// early; the caller looks for work either way. For one thread.
+  /// Sleeps until a signal or the timeout (nil for none). Wake-ups may be spurious. Only one thread may wait.
   package func wait(timeoutNanoseconds: Int64?) {
     let fell = unsafe word.pointee.compareExchange(
       expected: State.idle, desired: State.sleeping, ordering: .acquiringAndReleasing)

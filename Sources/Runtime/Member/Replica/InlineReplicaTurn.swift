@@ -1,28 +1,28 @@
 internal import Synchronization
 
-/// The way to the replica from a thread that brings it something, for a turn on that thread. Any thread.
+/// Lets a thread that has queued work run the replica's iteration inline. Thread-safe.
 final class InlineReplicaTurn: Sendable {
-  /// What was queued before.
+  /// What the caller has queued.
   enum Reason {
-    /// A submission, where this member is the group.
+    /// A submission in a single-member cluster.
     case submission
-    /// Reads, which other members have to confirm.
+    /// Linearizable reads that a quorum must confirm.
     case reads
-    /// Messages of other members about such reads.
+    /// Peer messages about such reads.
     case messages
   }
 
-  /// The replica keeps the log's directory locked, so nobody may hold it once the member has stopped.
+  /// Cleared when the member stops, because the replica holds the lock on the log's directory.
   private let replica = Mutex<ReplicaThread?>(nil)
 
-  /// Lets turns in from now on.
+  /// Enables inline iterations.
   func open(_ thread: ReplicaThread) { replica.withLock { $0 = thread } }
 
-  /// Lets none in any more, and waits for the one that is under way.
+  /// Disables inline iterations, and waits for a running one.
   func close() { replica.withLock { $0 = nil } }
 
-  /// Runs a turn on the caller's thread, for what is queued already, unless another one runs.
-  /// - Returns: whether it ran; if not, the replica thread must be woken.
+  /// Runs an iteration for the queued work on the caller's thread, unless one is already running.
+  /// - Returns: whether it ran. If not, the caller must wake the replica thread.
   func turn(_ reason: Reason) -> Bool {
     replica.withLockIfAvailable { $0?.runInlineTurn(reason) ?? false } ?? false
   }

@@ -1,16 +1,16 @@
 internal import Environment
 internal import Primitives
 
-/// Notices when a member that had a leader has none any more, and when there is one again: each change once.
+/// Detects the loss and the return of a leader, and reports each change once.
 struct LeaderWatch {
   enum Change: Equatable {
     /// The leader is gone, and the others may elect another.
     case lostLeader(MemberID)
-    /// There is no leader, and too few members are within reach to elect one.
+    /// There is no leader, and too few members are reachable to elect one.
     case lostMajority
-    /// There is a leader again, after so long.
+    /// There is a leader again after the given time.
     case found(MemberID, after: Duration)
-    /// Another member leads, without a time between.
+    /// The leader changed without an observed gap.
     case replaced(by: MemberID)
   }
 
@@ -18,7 +18,8 @@ struct LeaderWatch {
   private var lostAt: MonotonicTime?
   private var hasToldOfMajority = false
 
-  /// Takes a look; nil if there is nothing new. Who has not had any leader yet is still joining, which others tell.
+  /// Returns the change since the last call, if any. A member that never had a leader is still joining, which is
+  /// reported elsewhere.
   mutating func look(
     _ leader: MemberID, hasMajority: @autoclosure () -> Bool, at now: MonotonicTime
   ) -> Change? {

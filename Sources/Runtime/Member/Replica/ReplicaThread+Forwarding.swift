@@ -3,14 +3,13 @@ internal import MVCC
 internal import Primitives
 internal import ReplicaCore
 
-/// What the leader does for this member's clients.
+/// Forwards the requests of a follower's clients to the leader.
 extension ReplicaThread {
-  /// Has the leader propose what clients of this member want.
   func forward(_ proposals: [ForwardedProposal], to leader: MemberID) {
     var batch: [ForwardedProposal] = []
     var bytes = 0
     for proposal in proposals {
-      // The leader may have a long one wait for its engine, and tells of a call's refusals together.
+      // Send a large proposal alone: the leader may delay it for its engine, and sends one response for the whole call.
       if 2 * proposal.payload.count > EngineWork.shortBytes {
         call(leader, [proposal])
         continue
@@ -39,7 +38,7 @@ extension ReplicaThread {
           return queue.add(.forwardRefused(numbers.map { ($0, .connectionLost) }))
         }
         let known = refusals.filter { numbers.indices.contains($0.place) }
-        // What was appended is answered when it is applied here.
+        // Accepted proposals are completed when this member applies them.
         if !known.isEmpty {
           queue.add(.forwardRefused(known.map { (numbers[$0.place], $0.error) }))
         }
@@ -50,7 +49,7 @@ extension ReplicaThread {
     }
   }
 
-  /// Asks the leader what only its clocks know.
+  /// Forwards a lease request, because only the leader tracks lease expiry.
   func ask(_ leader: MemberID, _ submission: Submission) {
     guard let messenger = shared.peers, leader != .none else { return park(submission) }
     let (method, payload): (PeerMethod, Bytes)
@@ -78,10 +77,10 @@ extension ReplicaThread {
 }
 
 extension ProposalError {
-  /// What a call that failed means for what it carried.
+  /// Converts the error of a peer call to the error of the forwarded request.
   init(_ error: PeerCallError) {
     switch error {
-    // Nothing was done: there may be another leader, or a connection, soon.
+    // The request had no effect, so it can be retried once there is a leader or a connection.
     case .unreachable: self = .noLeader
     case .refused(let refusal): self = refusal.code == .failed ? .connectionLost : .noLeader
     case .lost: self = .connectionLost
@@ -91,7 +90,7 @@ extension ProposalError {
 }
 
 extension Submission {
-  /// Answers a question about leases with what the leader said.
+  /// Completes a lease request with the leader's response.
   fileprivate func complete(numbers: Result<[Int64], ProposalError>) {
     switch (kind, numbers) {
     case (_, .failure(let error)): refuse(error)

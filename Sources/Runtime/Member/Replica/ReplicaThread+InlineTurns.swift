@@ -3,21 +3,20 @@ internal import Primitives
 internal import ReplicaCore
 internal import Synchronization
 
-/// Turns on the thread that brings what is to be done.
+/// Inline iterations, which run on the thread that has queued the work.
 ///
-/// A client that makes one request after the other would pay for two wake-ups with each: of the replica thread, and of
-/// the event loop for the answer. So where this member is the group and the replica is at rest, the event loop runs the
-/// turn itself, sync of the log included. It is the same turn, and the baton sees to it that there is one at a time.
+/// A sequential client would pay for two wake-ups per request: the replica thread's, and the event loop's for the
+/// response. So in a single-member cluster with an idle replica, the event loop runs the iteration itself, including
+/// the log sync. `iterationLock` serializes all iterations.
 ///
-/// Reads that other members have to confirm need no disk: whoever brings them, or what is said about them, runs their
-/// turn as well. A question of a follower then wakes one thread of the leader, and its answer one of the follower.
+/// Linearizable reads need no disk, so the thread that queues them, or receives messages about them, also runs their
+/// iteration. A follower's ReadIndex request then wakes one thread on the leader, and the response one on the follower.
 extension ReplicaThread {
-  /// Runs a turn on the caller's thread, for what is queued already, unless somebody else does at this
-  /// moment or it would not pay.
-  /// - Returns: whether the turn ran; if not, the replica thread must be woken.
+  /// Runs an iteration for the queued work on the caller's thread, unless one is running or it would not be worthwhile.
+  /// - Returns: whether the iteration ran. If not, the caller must wake the replica thread.
   func runInlineTurn(_ reason: InlineReplicaTurn.Reason) -> Bool {
     let isDone = baton.withLockIfAvailable { _ in
-      // The queue is empty then: the last turn took all.
+      // The final iteration has drained the queue.
       if isOver { return true }
       let now = clock.now()
       guard allowsTurn(reason, at: now) else { return false }
@@ -25,8 +24,8 @@ extension ReplicaThread {
       if reason == .submission {
         singleClient.noteInlineTurn(from: now, to: clock.now(), isCrowded: shared.queue.count > 0)
       }
-      // The thread sleeps until what was due before this turn; a new lease may end sooner, and watches may still have to
-      // be told something.
+      // The replica thread computed its wake-up time before this iteration. A new lease may expire sooner, and watches
+      // may have events left to publish.
       let isDueSooner = nextDue.map { due in sleepsUntil.map { due < $0 } ?? true } ?? false
       if isDueSooner || unpublished != nil { shared.queue.signal() }
       return true
@@ -38,7 +37,7 @@ extension ReplicaThread {
     if reason == .submission {
       return singleClient.allowsInlineTurn(at: now) && replica.servesReadsAlone && !replica.hasPeers
     }
-    // What is due may need the disk, as may entries that wait to be applied, and what waits for a leader.
+    // Timers, unapplied entries and parked requests may all need the disk.
     guard replica.canServe, !replica.hasWaitingEntries, parked.isEmpty,
       nextDue.map({ $0 > now }) ?? true
     else { return false }
@@ -47,24 +46,24 @@ extension ReplicaThread {
   }
 }
 
-/// Whether the replica has one client at a time, by what happened of late.
+/// Estimates from recent iterations whether the replica has only one sequential client.
 struct SingleClientDetector {
-  /// Turns since two requests met.
+  /// Iterations since requests last overlapped.
   private var quietTurns = 0
-  /// Until when turns stay on the replica thread, because one of them took long.
+  /// Inline iterations are disabled until this time, because one was slow.
   private var holdUntil: MonotonicTime?
   private var wasBusy = false
 
-  /// Turns without a meeting after which a request may run its own.
+  /// Iterations without overlapping requests after which inline iterations are allowed.
   private static let quiet = 16
-  /// What a turn may take: a disk whose sync takes longer would hold up an event loop for as long.
+  /// The time limit of an inline iteration, because a slow fsync blocks the event loop.
   private static let shortTurn = Duration.milliseconds(20)
-  /// For how long turns stay on the replica thread after a longer one.
+  /// How long inline iterations stay disabled after a slow one.
   private static let hold = Duration.milliseconds(500)
 
-  /// Takes note of a turn of the replica thread.
+  /// Records an iteration of the replica thread.
   mutating func note(submissions: Int, hadWork: Bool) {
-    // What is found right after a turn came during it.
+    // A submission found right after a busy iteration arrived during that iteration.
     if submissions > 1 || (submissions > 0 && wasBusy) {
       quietTurns = 0
     } else if submissions == 1 {
@@ -78,7 +77,7 @@ struct SingleClientDetector {
     return holdUntil.map { $0 <= now } ?? true
   }
 
-  /// Takes note of a turn on the thread of a request; `isCrowded` says that others came meanwhile.
+  /// Records an inline iteration. `isCrowded` means that other requests arrived during it.
   mutating func noteInlineTurn(from start: MonotonicTime, to end: MonotonicTime, isCrowded: Bool) {
     wasBusy = false
     if isCrowded { quietTurns = 0 }

@@ -3,17 +3,17 @@ internal import Primitives
 internal import ReplicaCore
 internal import Synchronization
 
-/// How a member that was started finds out that it may serve, and what it says until then.
+/// Determines when a started member can serve clients, and logs what it waits for until then.
 ///
-/// One read that the leader confirms shows all of it: there is a leader, and what was committed when the member began is
-/// applied here.
+/// One successful linearizable read proves that there is a leader, and that all entries committed before the start are
+/// applied.
 extension ReplicaThread {
-  /// Seconds between two lines about what is waited for.
+  /// The interval between log lines about the wait.
   private static let reportInterval = Duration.seconds(5)
 
-  /// Notes what the member has at its start.
+  /// Publishes the member's initial state.
   func beginJoining(_ now: MonotonicTime) {
-    // What others have to prove first, or have not sent yet, is not shown.
+    // Do not serve data that peers have yet to confirm or to send.
     let hasState =
       !replica.isRecovering && !replica.isInitialMember && !replica.cluster.members.isEmpty
       && !awaitsVote
@@ -23,7 +23,7 @@ extension ReplicaThread {
     if replica.servesReadsAlone { noteJoined() }
   }
 
-  /// Asks whether the member has joined by now, and says from time to time for whom it waits.
+  /// Starts a linearizable read to test whether the member has joined, and periodically logs what it waits for.
   func goOnJoining(_ now: MonotonicTime) {
     if shared.hasJoined.load(ordering: .relaxed) { return }
     if replica.servesReadsAlone { return noteJoined() }
@@ -36,7 +36,7 @@ extension ReplicaThread {
     shared.tellOfJoining(false)
   }
 
-  /// A read was confirmed and may be served.
+  /// Marks the member as joined, after a successful linearizable read.
   func noteJoined() {
     if shared.hasJoined.load(ordering: .relaxed) { return }
     shared.hasState.store(true, ordering: .releasing)
@@ -45,14 +45,14 @@ extension ReplicaThread {
     shared.tellOfJoining(true)
   }
 
-  /// Whether the member is about to get a vote, as one that had it before or was added so: its clients wait for that as
-  /// well, since a learner refuses most of what they ask.
+  /// Whether the member is a learner that will be promoted automatically. Its clients wait for the promotion, because a
+  /// learner rejects most requests.
   var awaitsVote: Bool {
     !shared.hasJoined.load(ordering: .relaxed)
       && replica.cluster.member(shared.id)?.gainsVote == true
   }
 
-  // MARK: What is said
+  // MARK: Logging
 
   private var reportOfWaiting: MemberNotice {
     let prefix = "this member does not serve yet: it waits for "
@@ -83,7 +83,7 @@ extension ReplicaThread {
       details)
   }
 
-  /// Members by name and URL, as far as they are known.
+  /// Formats members with their names and URLs, if known.
   private func describe(_ members: [MemberID]) -> String {
     members.map { id in
       guard let member = replica.cluster.member(id) else { return "\(id)" }

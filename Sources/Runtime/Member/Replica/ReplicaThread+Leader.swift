@@ -4,9 +4,8 @@ internal import Raft
 internal import ReplicaCore
 internal import Synchronization
 
-/// What a member says of its leader.
 extension ReplicaThread {
-  /// Tells of a leader that is lost or found.
+  /// Logs the loss or the change of the leader.
   func reportLeader(_ now: MonotonicTime) {
     let change = leaderWatch.look(replica.leader, hasMajority: reachesMajority, at: now)
     guard let change, !isRemoved, !shared.isStopping.load(ordering: .relaxed) else { return }

@@ -7,21 +7,22 @@ internal import ReplicaCore
 internal import Storage
 internal import Synchronization
 
-/// What the replica thread does about other members.
+/// The replica thread's handling of peers.
 extension ReplicaThread {
-  // MARK: What comes
+  // MARK: Ticks and peer events
 
-  /// Whether time matters to the replica. One that is left alone leads only after an election timeout.
+  /// Whether the replica needs ticks. A member that has become the only one still needs an election timeout to become
+  /// leader.
   private var needsTicks: Bool { replica.hasPeers || replica.role != .leader }
 
-  /// Has ticks come from now on, if the replica needs them.
+  /// Starts the ticks, if the replica needs them.
   func beginTicks(_ now: MonotonicTime) {
     guard nextTick == nil, needsTicks, shared.peers != nil else { return }
     nextTick = now + shared.configuration.tickInterval
   }
 
-  /// A heartbeat's time has passed. A thread that was held up for longer does not make up for it: a member that was
-  /// paused must not take its own pause for the leader's.
+  /// Advances Raft by one heartbeat interval. Missed ticks are not made up, so that a paused member does not mistake
+  /// its own pause for a failed leader.
   func tick(_ now: MonotonicTime) {
     let goesOn = needsTicks || !parked.isEmpty || removalDeadline != nil
     nextTick = goesOn ? now + shared.configuration.tickInterval : nil
@@ -38,7 +39,7 @@ extension ReplicaThread {
     }
   }
 
-  /// Shows how far the others are.
+  /// Publishes the followers' progress.
   private func noteFollowers() {
     guard replica.role == .leader else { return }
     let followers = replica.followers.map {
@@ -47,7 +48,7 @@ extension ReplicaThread {
     shared.followers.withLock { $0 = followers }
   }
 
-  /// Tells whoever cares when there has been no leader for three election timeouts, as etcd does.
+  /// Notifies the observer after three election timeouts without a leader, as etcd does.
   private func watchLeader() {
     let patience = 3 * shared.configuration.raftSettings.electionTicks
     if replica.leader == .none {
@@ -59,8 +60,8 @@ extension ReplicaThread {
     }
   }
 
-  /// Answers those who wait for another leader, if it leads or their time is over; without a time all of them, because the
-  /// member stops.
+  /// Completes the leadership transfers that have succeeded or timed out. With a nil `now` the member is stopping, and
+  /// all complete.
   func completeTransfers(_ now: MonotonicTime?) {
     let leader = replica.leader
     let isDone = { (transfer: MembershipChanges.Transfer) in
@@ -101,7 +102,7 @@ extension ReplicaThread {
     if contents.messages.isEmpty, contents.news.isEmpty { return }
     // A learner may be promoted as soon as it has caught up.
     if hasLearners { noteFollowers() }
-    // What a leader is about to propose tells the others, in one message each, what is committed by now too.
+    // The leader's next append carries the commit index too, so defer the effects to send one message to each follower.
     if contents.news.isEmpty, replica.role == .leader, replica.canServe, parked.isEmpty,
       !contents.submissions.isEmpty
     {
@@ -154,7 +155,7 @@ extension ReplicaThread {
     }
     beginTicks(clock.now())
     if !present.contains(shared.id), gone.contains(shared.id) {
-      // The replica says when it may go.
+      // The replica emits `retired` when the member may exit.
       isRemoved = true
       removalDeadline = nil
       shared.serves.store(false, ordering: .releasing)
@@ -165,7 +166,7 @@ extension ReplicaThread {
     shared.publishRoutes()
   }
 
-  /// A copy for when the engine cannot be read any more; without it a damaged engine needs a person.
+  /// Saves a copy of the membership outside the engine. Without it, a corrupt engine cannot be repaired automatically.
   private func note(_ cluster: ClusterState) {
     do throws(StorageError) { try directory.noteCluster(cluster) } catch {
       shared.configuration.log(
@@ -175,8 +176,8 @@ extension ReplicaThread {
     }
   }
 
-  /// Others say that this member does not belong to the cluster any more. If it finds that in its own log, it goes by
-  /// that. If not, it goes on for as long: those who have not heard of it yet may need its vote.
+  /// Handles a peer's report that this member was removed. Unless the member finds the removal in its own log, it keeps
+  /// running for three election timeouts, because peers that have not seen the removal may need its vote.
   private func noteRemoval(_ now: MonotonicTime) {
     if isRemoved { return }
     isRemoved = true
@@ -184,7 +185,7 @@ extension ReplicaThread {
     shared.serves.store(false, ordering: .releasing)
   }
 
-  /// The member was removed, and has nothing left to do. It cannot come back: its own data say that it was removed.
+  /// Shuts down a removed member. It cannot restart, because its own data records the removal.
   func retire(isHeard: Bool) {
     hasRetired = true
     if !isHeard {
@@ -197,9 +198,9 @@ extension ReplicaThread {
     shared.configuration.onRemoved()
   }
 
-  // MARK: Lost memory
+  // MARK: Data loss
 
-  /// Says whose vote was taken away because it has lost what it had promised: the leader does, and that member itself.
+  /// Logs that a member was demoted because it has lost data. Only the leader and the affected member log this.
   private func reportLostData(_ cluster: ClusterState, _ before: ClusterState) {
     for member in cluster.members where replica.role == .leader || member.id == shared.id {
       guard let instance = member.recoveringInstance,
@@ -215,7 +216,7 @@ extension ReplicaThread {
     }
   }
 
-  /// Another member was started with a data directory that it had before its present one.
+  /// Logs that a peer was started with an outdated copy of its data directory.
   func noteOldData(of member: MemberID) {
     shared.configuration.log(
       MemberNotice(
@@ -225,8 +226,8 @@ extension ReplicaThread {
         [.init("member", "\(member)")]))
   }
 
-  /// The member has promised what it does not know any more: its next start begins anew, if the others can give it the
-  /// snapshot.
+  /// Stops a member that has lost votes or acknowledged entries. If the peers can send a snapshot, its next start
+  /// reinitializes it.
   func reinitialize(_ reason: String) {
     let cluster = shared.cluster.withLock { $0 }
     if case .refuse(let advice) = DamageRepair.repair(for: shared.id, in: cluster) {
@@ -240,8 +241,8 @@ extension ReplicaThread {
     )
   }
 
-  /// Two members know different entries to be committed. One that does not lead shows nothing more until its history
-  /// has been compared with the others'.
+  /// Handles a conflict between the committed entries of two members. A follower is quarantined until its history has
+  /// been compared with the others'.
   func contradicted(by member: MemberID, at index: LogIndex) {
     if contradictions.updateValue(index, forKey: member) != nil { return }
     shared.configuration.log(
@@ -256,9 +257,8 @@ extension ReplicaThread {
     shared.doubtObserver.withLock { $0 }?()
   }
 
-  // MARK: States
+  // MARK: Snapshots
 
-  /// Sends a member what the store holds.
   func sendSnapshot(to member: MemberID) {
     let queue = shared.queue
     guard let messenger = shared.peers else { return }
@@ -279,7 +279,7 @@ extension ReplicaThread {
     if !isTaken { queue.add(.snapshotSent(to: member, last: nil)) }
   }
 
-  /// Goes on with the snapshot that arrived: the log begins behind it already.
+  /// Installs the received snapshot. The log has already been reset to start after it.
   func installSnapshot(_ metadata: SnapshotMetadata) {
     guard let incomingSnapshot = incomingSnapshot.take(), incomingSnapshot.metadata == metadata
     else {
@@ -297,7 +297,7 @@ extension ReplicaThread {
       replica.step(.start(clock.now()), into: &effects)
       shared.tellOfAccess(.changed(replica.access.revision == users ? .none : .all))
     } catch ReplicaError.notAMember {
-      // It was removed while the snapshot was on its way.
+      // This member was removed while the snapshot was in transit.
       return noteRemoval(clock.now())
     } catch ReplicaError.tooOld(let level, let cluster) {
       return shared.fail(ReplicaError.describe(tooOld: level, cluster: cluster))
@@ -320,9 +320,9 @@ extension ReplicaThread {
   }
 }
 
-/// A snapshot on its way out.
+/// An outgoing snapshot.
 ///
-/// `@unchecked`: the link asks for one chunk after the other.
+/// `@unchecked Sendable`: only the transport's snapshot thread reads the chunks, one at a time.
 private final class RaftSnapshotSource: @unchecked Sendable {
   private let reader: RaftSnapshotReader
 

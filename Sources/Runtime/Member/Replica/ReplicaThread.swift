@@ -6,14 +6,14 @@ internal import ReplicaCore
 internal import Storage
 internal import Synchronization
 
-/// What the replica thread does: it takes all that has queued, gives it to the replica as one
-/// batch, and carries out the effects.
+/// The replica thread's loop. Each iteration drains the queue, passes the contents to the replica as one batch, and
+/// executes the effects.
 ///
-/// One such turn may also run on the thread of a client's request that finds the replica at rest
-/// (`ReplicaThread+InlineTurns.swift`).
+/// If the replica is idle, an iteration may also run inline on a request's thread
+/// (`ReplicaThread+InlineIterations.swift`).
 ///
-/// `@unchecked`: after `start`, which runs before the thread exists, only who holds the baton uses
-/// the replica, the waiting requests and what else varies here.
+/// `@unchecked Sendable`: `iterationLock` guards the replica and all other mutable state. Only `start`, which runs
+/// before the thread exists, does not take it.
 final class ReplicaThread: @unchecked Sendable {
   var replica: Replica
   let shared: SharedMemberState
@@ -24,46 +24,43 @@ final class ReplicaThread: @unchecked Sendable {
   var contents = SubmissionQueue.Contents()
   private var requests: [ReplicaRequest] = []
   var effects: [ReplicaEffect] = []
-  /// Requests that the replica has, by their number; free numbers are in `free`.
+  /// In-flight requests, indexed by request ID. `free` lists the unused slots.
   private var waiting: [Submission?] = []
   private var free: [Int] = []
   /// Requests that wait for a leader.
   var parked: [Submission] = []
   /// When the next tick is due; nil while there are no other members.
   var nextTick: MonotonicTime?
-  /// Ticks since there was a leader.
+  /// Ticks since the leader was lost.
   var leaderlessTicks = 0
-  /// What was told of leaders.
   var leaderWatch = LeaderWatch()
   var isRemoved = false
-  /// Whether the replica said that a member that was removed has nothing left to do.
+  /// Whether the replica has reported that this removed member may exit.
   var hasRetired = false
-  /// Whether somebody follows without a vote.
   var hasLearners: Bool
-  /// Members that know other entries to be committed than this one, and from where on.
+  /// Peers whose committed entries conflict with this member's, with the index of the conflict.
   var contradictions: [MemberID: LogIndex] = [:]
-  /// The snapshot that is being put in place.
+  /// The snapshot that is being installed.
   var incomingSnapshot: IncomingRaftSnapshot?
-  /// When it is said next for whom a member waits that has not joined.
+  /// When a member that has not joined next logs what it waits for.
   var nextReport = MonotonicTime(nanoseconds: 0)
-  /// When the member ends because it was removed.
+  /// When this removed member exits.
   var removalDeadline: MonotonicTime?
-  /// Until when a member that stops waits for others: for another leader, and for what it has asked of the leader.
+  /// How long a stopping member waits for the leadership transfer and for its forwarded requests.
   private var stopDeadline: MonotonicTime?
-  /// Who holds it runs a turn.
+  /// Held during each iteration.
   let baton = Mutex<Void>(())
-  /// When the thread looks again by itself; nil: when it is woken.
+  /// When the replica thread wakes up by itself. Nil if it sleeps until it is signalled.
   var sleepsUntil: MonotonicTime?
-  /// Whether the replica was prepared for the end: there are no turns any more.
+  /// Whether the final iteration has run.
   var isOver = false
-  /// The revision up to which watches are still to be told what happened, where that takes several turns.
+  /// The revision up to which events remain to be published to watches, if that takes several iterations.
   private(set) var unpublished: Revision?
-  /// The last revision up to which watches were to be told.
+  /// The last revision passed to `publish`.
   private var lastPublication = Revision.zero
-  /// How crowded it was of late.
   var singleClient = SingleClientDetector()
 
-  /// What the thread does after a turn.
+  /// What the thread does after an iteration.
   private enum Next {
     case turn
     case sleep(nanoseconds: Int64?)
@@ -95,7 +92,7 @@ final class ReplicaThread: @unchecked Sendable {
     beginJoining(now)
   }
 
-  /// Has the replica say when it is about to wait for the disk.
+  /// Installs the callback that the replica calls before each log sync.
   func setHook() {
     replica.beforeSync = { [unowned self] effects in self.carryOutEarly(&effects) }
   }
@@ -111,7 +108,7 @@ final class ReplicaThread: @unchecked Sendable {
     }
   }
 
-  /// One turn of the thread itself, which also ends the member.
+  /// Runs one iteration on the replica thread itself, which also handles shutdown.
   private func lastingTurn() -> Next {
     let hadWork = turn(clock.now())
     singleClient.note(submissions: contents.submissions.count, hadWork: hadWork)
@@ -130,8 +127,8 @@ final class ReplicaThread: @unchecked Sendable {
     return nanoseconds > 0 ? .sleep(nanoseconds: nanoseconds) : .turn
   }
 
-  /// Takes what has queued, and what is due, and carries it out. Only for who holds the baton.
-  /// - Returns: whether anything came of it.
+  /// Processes the queued work and the due timers. The caller must hold `iterationLock`.
+  /// - Returns: whether the replica produced effects.
   func turn(_ now: MonotonicTime) -> Bool {
     marks = ReplicaTurnTimes(taken: now)
     shared.queue.take(into: &contents)
@@ -141,7 +138,8 @@ final class ReplicaThread: @unchecked Sendable {
     }
     if contents.hasWrittenDeletions { replica.step(.deletionsWritten, into: &effects) }
     if let due = nextTick, due <= now { tick(now) }
-    // What ends a round of reads among the messages begins the next one: for these as well.
+    // Admit reads before the messages: a message that completes one ReadIndex round starts the next, which then
+    // includes them.
     if !contents.messages.isEmpty { admitReads(at: now) }
     takeNews(now)
     if let due = replica.nextTimer, due <= now { replica.step(.timer(now), into: &effects) }
@@ -154,27 +152,28 @@ final class ReplicaThread: @unchecked Sendable {
     return hadWork
   }
 
-  /// Tells those who bring reads whether they may leave them in the queue, because a round is under way.
+  /// Publishes whether a ReadIndex round is in flight. During one, callers queue reads without waking this thread.
   private func noteReads() {
     let awaitsReads = replica.awaitsReads
     if awaitsReads == shared.awaitsReads.load(ordering: .relaxed) { return }
     shared.awaitsReads.store(awaitsReads, ordering: .releasing)
-    // Somebody may have left one meanwhile.
+    // A read may have been queued without a signal in the meantime.
     if !awaitsReads, shared.queue.hasReads { shared.queue.signal() }
   }
 
-  /// When there is something to do even if nothing comes.
+  /// The time of the next tick or timer.
   var nextDue: MonotonicTime? {
     let timer = replica.nextTimer
     guard let nextTick else { return timer }
     return min(timer ?? nextTick, nextTick)
   }
 
-  /// Whether nothing is left to be done for the others: a leader hands its leadership on, if somebody takes it, so
-  /// that nobody has to wait for an election, and who waits for an answer gets it.
+  /// Returns whether shutdown can proceed. A leader first transfers leadership, to avoid an election timeout, and
+  /// pending requests get time to complete.
   private func mayStop(_ now: MonotonicTime) -> Bool {
     guard replica.hasPeers, !replica.hasFailed else { return true }
-    // Those that remain may have no leader before they know of its removal. The replica gives up on them in the end.
+    // The remaining members may be unable to elect a leader until they learn of the removal. The replica eventually
+    // gives up.
     if replica.isAnnouncingRemoval { return hasRetired }
     let isAwaited = waiting.count > free.count
     if replica.role != .leader, !isAwaited { return true }
@@ -203,7 +202,7 @@ final class ReplicaThread: @unchecked Sendable {
     completeTransfers(nil)
   }
 
-  /// Gives the reads that have queued to the replica, as one request.
+  /// Passes the queued reads to the replica as one request.
   private func admitReads(at now: MonotonicTime) {
     if contents.reads.isEmpty { return }
     requests.removeAll(keepingCapacity: true)
@@ -222,7 +221,7 @@ final class ReplicaThread: @unchecked Sendable {
     shared.counters.batches.add(1, ordering: .relaxed)
   }
 
-  /// Gives what has waited for a leader to the replica, if there is one.
+  /// Retries the requests that were waiting for a leader.
   func admitParked(at now: MonotonicTime) {
     if parked.isEmpty { return }
     let waiting = parked
@@ -262,7 +261,7 @@ final class ReplicaThread: @unchecked Sendable {
     }
   }
 
-  /// Keeps a request until there is a leader, or its time is over.
+  /// Holds a request until there is a leader or it times out.
   func park(_ submission: Submission) {
     guard parked.count < ReplicaLimits.queuedProposals else {
       return submission.refuse(.tooManyRequests)
@@ -279,7 +278,7 @@ final class ReplicaThread: @unchecked Sendable {
     return RequestID(rawValue: UInt64(slot))
   }
 
-  /// Notes for requests of this turn, which wait for other members now, when this member's log had them.
+  /// Records the local log sync time for this iteration's proposals, which now wait for a quorum.
   private func noteLogged() {
     let logged = logged
     if logged == marks.taken { return }
@@ -289,12 +288,12 @@ final class ReplicaThread: @unchecked Sendable {
     }
   }
 
-  /// When the log was last synced in this turn; its beginning if it was not.
+  /// The end of the last log sync in this iteration, or the iteration's start if there was none.
   private var logged: MonotonicTime { max(marks.taken, logSyncs.lastEnd) }
 
   func carryOut() {
     if effects.isEmpty { return }
-    // Whoever is told of a write may read the position that it brought.
+    // Publish the position first: a client may read it as soon as its write completes.
     shared.publishPosition(of: replica)
     var hasUnwrittenRecords = false
     var metadata: SnapshotMetadata?
@@ -329,8 +328,8 @@ final class ReplicaThread: @unchecked Sendable {
     if hasUnwrittenRecords { noteUnwritten() }
   }
 
-  /// Carries out what a step has brought so far, while the replica is about to wait for the disk: answers to
-  /// what is applied, messages, and work for other threads, up to the first effect of another kind.
+  /// Executes the leading effects that need not wait for the log sync: responses to applied commands, messages, and
+  /// work for other threads. Stops at the first effect of another kind.
   private func carryOutEarly(_ effects: inout [ReplicaEffect]) {
     var count = 0
     var hasUnwrittenRecords = false
@@ -348,28 +347,28 @@ final class ReplicaThread: @unchecked Sendable {
       count += 1
     }
     effects.removeFirst(count)
-    // What is answered behind the sync has a time of its own.
+    // Responses after the sync get a new timestamp.
     marks.applied = nil
     send(&letters)
     if hasUnwrittenRecords { noteUnwritten() }
   }
 
-  /// Tells the engine's threads that there is something to write.
+  /// Notifies the engine and deletion threads of unwritten changes.
   private func noteUnwritten() {
     shared.engineWork.noteUnwritten(by: shared.store)
-    // A flush or a hash may have written a deletion of many keys down since the replica looked: its thread has nothing to
-    // do then, and would not have watches told.
+    // A flush or a hash may have written the tombstones of a range deletion since the replica last checked. The
+    // deletion thread then has nothing to do, and would not trigger the watches.
     let complete = shared.store.completeRevision
     if complete > lastPublication { publish(through: complete) }
   }
 
-  /// Tells watches what has happened, or some of it: the next turns go on.
+  /// Publishes events to watches. If there are too many, the following iterations continue.
   func publish(through revision: Revision) {
     lastPublication = revision
     unpublished = shared.watches.publish(through: revision) ? nil : revision
   }
 
-  /// Sends messages, and of those with entries only what the next to the same member does not say as well.
+  /// Sends messages, skipping empty appends that a later message to the same peer makes redundant.
   private func send(_ letters: inout [Message]) {
     if letters.isEmpty { return }
     var place = 0
@@ -384,7 +383,7 @@ final class ReplicaThread: @unchecked Sendable {
     letters.removeAll()
   }
 
-  /// Answers what the replica can't any more. Whether a write is in the log is not known, so it is a timeout.
+  /// Fails all in-flight requests. The error is a timeout, because a write may or may not be in the log.
   private func refuseWaiting() {
     for slot in waiting.indices {
       guard let submission = waiting[slot].take() else { continue }
@@ -399,7 +398,7 @@ final class ReplicaThread: @unchecked Sendable {
       return
     }
     free.append(slot)
-    // Nothing was done, and there may be a leader again before the time is over.
+    // The request had no effect, and a leader may be elected before its deadline.
     if case .failure(.noLeader) = result, nextTick != nil { return park(submission) }
     if case .success(.readable) = result { noteJoined() }
     if case .propose = submission.kind {
@@ -418,8 +417,8 @@ final class ReplicaThread: @unchecked Sendable {
 }
 
 extension Message {
-  /// Whether this only tells a follower what is committed, and a later message tells it too. Raft bears the loss
-  /// of any message, and of this one nothing is lost.
+  /// Returns whether this is an empty append whose commit index a later message also carries. Dropping it is safe,
+  /// because Raft tolerates message loss.
   fileprivate func isRepeated(in later: ArraySlice<Message>) -> Bool {
     guard case .append(let request) = content, request.entries.isEmpty else { return false }
     return later.contains { message in

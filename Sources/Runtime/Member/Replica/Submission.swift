@@ -5,7 +5,7 @@ internal import Synchronization
 
 /// A request on its way to the replica thread.
 struct Submission: Sendable {
-  /// Told what became of a proposal, and how long each part of that took; nil where it was not tried.
+  /// Receives a proposal's result and its timings. The timings are nil if the proposal was rejected early.
   typealias ProposalCompletion =
     @Sendable (Result<CommandResult, ProposalError>, WriteTimings?) ->
     Void
@@ -17,19 +17,19 @@ struct Submission: Sendable {
     var logged: MonotonicTime
   }
 
-  /// What is asked for, and whom to tell.
+  /// The request and its completion.
   enum Kind: Sendable {
-    /// The replica thread numbers the proposal.
+    /// The replica thread assigns the proposal's request ID.
     case propose(Proposal, ProposalCompletion)
     case renewLease(LeaseID, @Sendable (Result<Int64, ProposalError>) -> Void)
     case leaseTimeToLive(LeaseID, @Sendable (Result<LeaseStatus, ProposalError>) -> Void)
     case leases(@Sendable (Result<[LeaseID], ProposalError>) -> Void)
-    /// Reads that one question to the other members answers together.
+    /// Linearizable reads that share one ReadIndex round.
     case reads([@Sendable (Result<Void, ProposalError>) -> Void])
   }
 
   var kind: Kind
-  /// When it is no longer worth beginning.
+  /// The request times out if it has not been admitted by this time.
   var deadline: MonotonicTime
   var marks: Marks
 
@@ -39,7 +39,7 @@ struct Submission: Sendable {
     marks = Marks(asked: asked, taken: asked, logged: asked)
   }
 
-  /// Tells whoever waits that nothing was done.
+  /// Completes the request with an error.
   func refuse(_ error: ProposalError) {
     switch kind {
     case .propose(_, let completion): completion(.failure(error), nil)
@@ -50,9 +50,9 @@ struct Submission: Sendable {
     }
   }
 
-  /// Tells whoever waits what became of it.
+  /// Completes the request with the replica's result.
   ///
-  /// - Parameter times: of a proposal, when it was known that a majority had it, and when it was carried out.
+  /// - Parameter times: when a proposal was committed, and when it was applied.
   func complete(
     _ result: Result<ReplicaAnswer, ProposalError>,
     _ times: (agreed: MonotonicTime, applied: MonotonicTime)? = nil

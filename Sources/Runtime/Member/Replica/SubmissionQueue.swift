@@ -5,21 +5,21 @@ internal import ReplicaCore
 internal import Storage
 internal import Synchronization
 
-/// What other members, or what is on its way to them, have to tell the replica thread.
+/// A peer-related event for the replica thread.
 enum PeerEvent: Sendable {
   case unreachable(MemberID)
-  /// What was asked of the leader is to be asked again: nothing was done.
+  /// A forwarded request had no effect, and must be retried.
   case again(Submission)
   case forwardRefused([(number: UInt64, error: ProposalError)])
   case snapshotSent(to: MemberID, last: LogIndex?)
-  /// A whole snapshot has arrived.
+  /// A snapshot has been received completely.
   case snapshotArrived(IncomingRaftSnapshot)
   case transferLeadership(to: MemberID)
-  /// This member does not belong to the cluster any more, as another one says.
+  /// A peer reports that this member was removed.
   case removed(by: MemberID)
 }
 
-/// What waits for the replica thread: many threads put in, one takes all.
+/// The replica thread's input queue, with many producers and one consumer that drains it.
 final class SubmissionQueue: Sendable {
   typealias ReadCompletion = @Sendable (Result<Void, ProposalError>) -> Void
 
@@ -30,7 +30,7 @@ final class SubmissionQueue: Sendable {
     var messageBytes = 0
     /// Messages that may need the disk.
     var longMessages = 0
-    /// The latest term of a message, and the last entry that a heartbeat says to be committed.
+    /// The highest term of any queued message, and the highest commit index of any queued heartbeat.
     var newest = (term: Term.zero, commit: LogIndex.zero)
     var news: [PeerEvent] = []
     var flushedIndex: LogIndex?
@@ -38,20 +38,19 @@ final class SubmissionQueue: Sendable {
     var isClosed = false
   }
 
-  /// What the replica thread finds.
+  /// The drained contents of the queue.
   struct Contents {
     var submissions: [Submission] = []
-    /// Reads that must be confirmed.
+    /// Linearizable reads that a quorum must confirm.
     var reads: [ReadCompletion] = []
-    /// Messages of other members, in the order in which they came.
+    /// Peer messages in arrival order.
     var messages: [Message] = []
-    /// What else concerns other members.
     var news: [PeerEvent] = []
-    /// What the engine has flushed since the last look.
+    /// The index up to which the engine has flushed, if it has since the last drain.
     var flushedIndex: LogIndex?
-    /// Whether a deletion of many keys was written down since the last look.
+    /// Whether the tombstones of a range deletion were completed since the last drain.
     var hasWrittenDeletions = false
-    /// Whether nothing more will come from clients.
+    /// Whether the queue accepts no more client requests.
     var isClosed = false
   }
 
@@ -61,10 +60,10 @@ final class SubmissionQueue: Sendable {
 
   init(bound: Int) { self.bound = bound }
 
-  /// The number of requests that wait.
+  /// The number of queued submissions.
   var count: Int { state.withLock { $0.submissions.count } }
 
-  /// Queues a request, or says why not. With `isSilent` somebody who takes it must be found by the caller.
+  /// Queues a request, or returns the error. With `isSilent`, the caller must run an iteration or call `signal`.
   func add(_ submission: Submission, isSilent: Bool = false) -> ProposalError? {
     let refusal = state.withLock { (state) -> ProposalError? in
       if state.isClosed { return .stopped }
@@ -76,7 +75,7 @@ final class SubmissionQueue: Sendable {
     return refusal
   }
 
-  /// Queues requests together, so that they make one batch; says which found no room, and why.
+  /// Queues requests atomically, so that they form one batch. Returns the index and the error of each rejected request.
   func add(_ submissions: [Submission]) -> [(place: Int, error: ProposalError)] {
     let refusals = state.withLock { state -> [(place: Int, error: ProposalError)] in
       let room = state.isClosed ? 0 : max(0, bound - state.submissions.count)
@@ -88,7 +87,7 @@ final class SubmissionQueue: Sendable {
     return refusals
   }
 
-  /// Queues a read that other members must confirm, or says why not. Somebody who takes it must be found by the caller.
+  /// Queues a linearizable read, or returns the error. The caller must ensure that an iteration follows.
   func add(read completion: @escaping ReadCompletion) -> ProposalError? {
     state.withLock { (state) -> ProposalError? in
       if state.isClosed { return .stopped }
@@ -98,8 +97,8 @@ final class SubmissionQueue: Sendable {
     }
   }
 
-  /// Queues messages of another member; somebody who takes them must be found by the caller. Beyond the bound they are
-  /// dropped, which Raft takes for a network that loses them.
+  /// Queues peer messages. The caller must ensure that an iteration follows. Messages beyond the limit are dropped,
+  /// which Raft treats as network loss.
   func add(_ messages: [Message]) {
     state.withLock { state in
       for message in messages {
@@ -118,12 +117,11 @@ final class SubmissionQueue: Sendable {
     }
   }
 
-  /// Whether reads wait.
   var hasReads: Bool { state.withLock { !$0.reads.isEmpty } }
 
-  /// Whether all that waits is reads, or also messages about reads that tell of no later term and of nothing newly
-  /// committed: terms, and changes of the membership, are written down.
-  /// - Parameter known: the replica's term and commit index; nil: there may be no messages.
+  /// Returns whether the queue holds only reads, and read-related messages with no newer term or commit index. A new
+  /// term or a committed membership change would need a disk write.
+  /// - Parameter known: the replica's term and commit index, or nil to allow no messages.
   func holdsReadsOnly(orMessagesWithin known: (term: Term, commit: LogIndex)?) -> Bool {
     state.withLock { state in
       guard state.submissions.isEmpty, state.news.isEmpty, state.flushedIndex == nil,
@@ -135,7 +133,7 @@ final class SubmissionQueue: Sendable {
     }
   }
 
-  /// Queues news about other members. After `close` nobody may be there any more to ask again: such a request is refused.
+  /// Queues a peer event. After `close`, a retry fails with `stopped`, because the replica thread may have exited.
   func add(_ news: PeerEvent) {
     let isClosed = state.withLock { state in
       if state.isClosed, case .again = news { return true }
@@ -152,7 +150,7 @@ final class SubmissionQueue: Sendable {
     wake.signal()
   }
 
-  /// Tells the replica thread that a deletion of many keys was written down.
+  /// Notifies the replica thread that the tombstones of a range deletion are written.
   func deletionsWritten() {
     state.withLock { $0.hasWrittenDeletions = true }
     wake.signal()
@@ -164,10 +162,10 @@ final class SubmissionQueue: Sendable {
     wake.signal()
   }
 
-  /// Has the replica thread look.
+  /// Wakes the replica thread.
   func signal() { wake.signal() }
 
-  /// Takes everything, leaving `contents`' old memory to fill.
+  /// Drains the queue into `contents`, swapping the buffers to reuse their memory.
   func take(into contents: inout Contents) {
     contents.submissions.removeAll(keepingCapacity: true)
     contents.reads.removeAll(keepingCapacity: true)
@@ -188,13 +186,13 @@ final class SubmissionQueue: Sendable {
     }
   }
 
-  /// Sleeps until something is added, or for a while. For the replica thread.
+  /// Sleeps until a signal or the timeout. Only the replica thread may call this.
   func wait(timeoutNanoseconds: Int64?) { wake.wait(timeoutNanoseconds: timeoutNanoseconds) }
 }
 
 extension Message {
-  /// Whether it is about reads, or a sign of life: nothing that has to reach the disk, unless the term or what is committed
-  /// is new.
+  /// Whether this is a ReadIndex or heartbeat message, which needs no disk write unless its term or commit index is
+  /// new.
   var isAboutReads: Bool {
     switch content {
     case .heartbeat, .heartbeatResponse, .readRequest, .readResponse: true
@@ -202,7 +200,7 @@ extension Message {
     }
   }
 
-  /// About how many bytes the message keeps.
+  /// The approximate memory size of the message.
   fileprivate var estimatedBytes: Int {
     guard case .append(let request) = content else { return 128 }
     return request.entries.reduce(128) { $0 + $1.payload.count + 48 }

@@ -2,20 +2,21 @@ internal import Environment
 internal import Synchronization
 internal import Telemetry
 
-/// How long the log's syncs took, each from the first write of its batch on: direct writes wait for the disk too.
+/// The durations of log syncs, measured from the first write of each batch, because direct I/O writes also wait for the
+/// disk.
 final class SyncDurations: Sendable {
   let histogram = Histogram(firstBoundMicroseconds: 1_000)
   let nanoseconds = Atomic<Int64>(0)
   private let end = Atomic<UInt64>(0)
-  /// The last syncs that took long, in the order of their ends.
+  /// The most recent slow syncs, ordered by end time.
   private let long = Mutex<[Range<MonotonicTime>]>([])
   private let slowNanoseconds: Int64
   private let log: @Sendable (MemberNotice) -> Void
   private let allowance = LineAllowance()
 
-  /// What a sync must take to be remembered by itself.
+  /// The duration from which a sync is recorded individually.
   private static let longNanoseconds: Int64 = 5_000_000
-  /// Long syncs that are remembered: those of half a second at least.
+  /// The number of recorded slow syncs. They cover at least half a second.
   private static let longMax = 128
 
   /// - Parameter slowNanoseconds: syncs that take longer are logged.
@@ -49,7 +50,7 @@ final class SyncDurations: Sendable {
     log(MemberNotice(.warning, "a sync of the log took long", details))
   }
 
-  /// How much of a time went by in long syncs, as far back as they are remembered. Cost: a lock.
+  /// Returns how much of `time` was spent in the recorded slow syncs. Cost: a lock.
   func longSyncs(during time: Range<MonotonicTime>) -> Duration {
     long.withLock { long in
       long.reduce(.zero) { sum, sync in
@@ -60,8 +61,7 @@ final class SyncDurations: Sendable {
   }
 }
 
-/// The file system as the log uses it: its syncs are timed, or left out if the operator accepts
-/// that.
+/// The file system of the write-ahead log. It times the syncs, or skips them with `--unsafe-no-fsync`.
 final class TimedLogFileSystem: FileSystem {
   private let base: any FileSystem
   private let clock: any Clock
@@ -108,9 +108,9 @@ final class LogFile: File {
   private let clock: any Clock
   private let durations: SyncDurations
   private let syncs: Bool
-  /// Whether it takes the log's batches. Clients do not wait for the others: marks, and files that are made in advance.
+  /// Whether this is an active log segment. Clients do not wait for the sync mark or for preallocated files.
   private let isSegment: Bool
-  /// When the first write began that is not synced; 0 if there is none.
+  /// The start of the first unsynced write, or 0.
   private let writeBegin = Atomic<UInt64>(0)
 
   init(_ base: any File, clock: any Clock, durations: SyncDurations, syncs: Bool) {

@@ -1,24 +1,22 @@
 internal import Environment
 public import ReplicaCore
 
-/// When a write passed the stages of its way through this member.
+/// The times at which a write passed each stage on this member.
 ///
-/// Moments are nanoseconds of the machine's monotonic clock, the same for all threads. They cost a write three copies;
-/// the clock is read for each batch.
+/// All times are nanoseconds of the monotonic clock. The clock is read once per batch, so a write pays only for three
+/// copies.
 public struct WriteTimings: Sendable {
-  /// What was asked for.
   public var command: Command { proposal.command }
-  /// Who asked.
   public var author: CommandAuthor { proposal.author }
   /// When the write was submitted. A batch reads the clock before it drains the queue, so this is capped at `taken`.
   public var asked: UInt64 { min(marks.asked, marks.taken).nanoseconds }
-  /// The replica took it from the queue.
+  /// When the replica dequeued the write.
   public var taken: UInt64 { marks.taken.nanoseconds }
-  /// This member's log held it durably; where another member leads, as `taken`.
+  /// When the write was durable in the local log. Equal to `taken` on a follower.
   public var logged: UInt64 { marks.logged.nanoseconds }
-  /// A majority had it: as `logged` where one member is that.
+  /// When the write was committed. Equal to `logged` with a single voter.
   public let agreed: UInt64
-  /// It was carried out, and with it all that was agreed on at the same time.
+  /// When the write was applied, together with the rest of its committed batch.
   public let applied: UInt64
 
   private let proposal: Proposal
@@ -35,10 +33,10 @@ public struct WriteTimings: Sendable {
   }
 }
 
-/// When the replica's present turn passed its stages.
+/// The timestamps of the replica's current iteration.
 struct ReplicaTurnTimes {
-  /// What had queued was taken, and other members' messages read.
+  /// When the queue was drained.
   var taken = MonotonicTime(nanoseconds: 0)
-  /// The first answer was given, after everything was applied; nil before.
+  /// When the first response was sent, after the batch was applied. Nil until then.
   var applied: MonotonicTime?
 }
