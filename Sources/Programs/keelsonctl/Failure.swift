@@ -1,25 +1,25 @@
 internal import Glibc
 internal import KeelsonClient
 
-/// How the program ends, by etcdctl's numbers.
+/// The exit codes, which are the same as etcdctl's.
 enum ExitStatus: Int32 {
   /// A request failed.
   case error = 1
-  /// The connection does not work.
+  /// The connection failed.
   case badConnection = 2
-  /// What was read from standard input cannot be used.
+  /// Standard input is invalid.
   case invalidInput = 3
   /// A flag's value, or the output format, is not supported.
   case badFeature = 4
-  /// The server ended what was to go on, or what a command needed was lost while it ran.
+  /// The server canceled a stream, or a lock or lease was lost while a command ran.
   case interrupted = 5
   /// A file cannot be read or written.
   case inputOutput = 6
-  /// The arguments do not fit the command.
+  /// The arguments are invalid for the command.
   case badArguments = 128
 }
 
-/// Why a command ends early: one line for people, and the exit status.
+/// A command's error: a one-line message, and the exit status.
 struct Failure: Error, Equatable {
   var status: ExitStatus
   var message: String
@@ -29,14 +29,14 @@ struct Failure: Error, Equatable {
     self.message = message
   }
 
-  /// Why the system refused something about a file, by `errno`.
+  /// Returns the failure for the current `errno` of a file operation.
   static func ofSystem(_ path: String) -> Failure {
     Failure(.inputOutput, "\(path): \(unsafe String(cString: strerror(errno)).lowercased())")
   }
 
   static func badArguments(_ message: String) -> Failure { Failure(.badArguments, message) }
 
-  /// What is printed for any error that a command throws.
+  /// Maps any error that a command throws to a message and an exit status.
   init(_ error: any Error) {
     switch error {
     case let failure as Failure: self = failure
@@ -44,7 +44,7 @@ struct Failure: Error, Equatable {
       switch error.code {
       case .invalidConfiguration: self.init(.badArguments, error.message)
       case .file: self.init(.inputOutput, error.message)
-      // etcdctl logs in while it connects.
+      // etcdctl authenticates while it connects, so it reports this as a connection error.
       case .authenticationFailed: self.init(.badConnection, error.message)
       default: self.init(.error, error.message)
       }

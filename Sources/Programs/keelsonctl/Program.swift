@@ -3,7 +3,7 @@ internal import Descriptors
 internal import Glibc
 internal import Primitives
 
-/// The program: arguments to a command, the command's outcome to an exit status.
+/// The entry point: runs the command that the arguments select, and maps its outcome to an exit status.
 @main
 enum Program {
   static func main() async {
@@ -14,11 +14,11 @@ enum Program {
         unsafe Bytes(UnsafeRawBufferPointer(start: raw, count: strlen(raw))))
     }
     let status = await run(arguments)
-    // Connections' threads are still there, and what `exit` tidies up could be in their hands. Output has no buffers.
+    // `exit` could destroy state that connection threads still use. Output is unbuffered, so nothing is lost.
     _exit(status)
   }
 
-  /// Carries out one command line; returns the exit status.
+  /// Executes one command line, and returns the exit status.
   static func run(_ arguments: [String]) async -> Int32 {
     var parsed: (any ParsableCommand)?
     var arguments = arguments
@@ -44,7 +44,7 @@ enum Program {
     } catch let failure as ChildFailure {
       return report([failure.reason], failure.status)
     } catch  where Keelsonctl.exitCode(for: error) == .success {
-      // Help and version come this way.
+      // The parser throws for --help and --version too.
       Output.write(HelpPage.text(Keelsonctl.fullMessage(for: error)) + "\n")
       return 0
     } catch  where parsed == nil {
@@ -65,7 +65,7 @@ enum Program {
 
 /// Standard output and standard error, written at once and without buffers.
 enum Output {
-  /// Writes to standard output; ends the program when that fails: quietly if nobody reads any more, else with the reason.
+  /// Writes to standard output, and exits on failure: silently for a broken pipe, otherwise with the reason.
   static func write(_ bytes: Bytes) {
     if Descriptor.write(bytes, to: STDOUT_FILENO) { return }
     if errno == EPIPE { _exit(ExitStatus.error.rawValue) }
@@ -74,10 +74,8 @@ enum Output {
     _exit(ExitStatus.inputOutput.rawValue)
   }
 
-  /// The same for text.
   static func write(_ text: String) { write(Bytes(text.utf8)) }
 
-  /// Writes to standard error.
   static func writeError(_ text: String) {
     _ = Descriptor.write(Bytes(text.utf8), to: STDERR_FILENO)
   }
@@ -85,10 +83,9 @@ enum Output {
 
 /// Standard input, in bytes.
 enum Input {
-  /// What a value on standard input may have. Beyond: an error; no server takes a longer request.
+  /// The maximum size of the input. No server accepts a larger request.
   private static let bytesMax = 512 * 1024 * 1024
 
-  /// Everything up to the end.
   static func readAll() throws(Failure) -> Bytes {
     var all: Bytes = []
     while let part = try readSome() {
@@ -114,12 +111,12 @@ enum Input {
     }
   }
 
-  /// Takes lines off standard input, one by one.
+  /// Reads standard input line by line.
   struct Lines {
     private var pending: Bytes = []
     private var isAtEnd = false
 
-    /// The next line without its end; nil at the end. A last line without an end counts.
+    /// Returns the next line without its newline; nil at the end of input. An unterminated last line counts.
     mutating func next() throws(Failure) -> Bytes? {
       while true {
         if let end = pending.firstIndex(of: UInt8(ascii: "\n")) {

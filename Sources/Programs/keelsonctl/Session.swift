@@ -1,13 +1,13 @@
 internal import Glibc
 internal import KeelsonClient
 
-/// What a command needs to do its work: settings, a client, and a way to print.
+/// The settings, client and output format of a command.
 struct Session {
   let settings: Settings
   let client: StoreClient
 
   /// - Parameter tables: whether the command can print a table.
-  /// - Parameter messages: whether its answer is one message that can be printed as protobuf.
+  /// - Parameter messages: whether its result is one message that can be printed as protobuf.
   /// - Parameter fields: whether it can be printed as fields.
   init(
     _ options: GlobalOptions, tables: Bool = false, messages: Bool = true, fields: Bool = true
@@ -17,7 +17,7 @@ struct Session {
     try self.init(settings)
   }
 
-  /// The session of a command whose output is lines of text, in the simple format alone.
+  /// Creates the session of a command that only supports the simple format.
   static func ofLines(_ options: GlobalOptions) throws(Failure) -> Session {
     let session = try Session(options)
     if session.settings.format != .simple { throw session.settings.format.unsupported }
@@ -44,8 +44,8 @@ struct Session {
       try settings.format.render(answer, isHexadecimal: settings.isHexadecimal))
   }
 
-  /// The endpoints that a command about members is carried out on.
-  /// - Parameter cluster: whether the members' own addresses are asked for.
+  /// Returns the endpoints for a per-member command.
+  /// - Parameter cluster: whether to use the client URLs of all members.
   func endpoints(ofCluster cluster: Bool) async throws -> [String] {
     guard cluster else { return settings.endpoints }
     let urls = try await client.members().members.flatMap(\.clientURLs)

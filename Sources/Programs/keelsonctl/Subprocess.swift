@@ -4,18 +4,16 @@ internal import Synchronization
 
 /// Runs other programs.
 enum Subprocess {
-  /// How a program ended.
   enum Outcome: Equatable {
     case exited(Int32)
     case signalled(Int32)
-    /// It could not be started.
+    /// The program could not be started.
     case failed(String)
   }
 
-  /// Runs a program, found as a shell would find it, and waits for its end.
-  /// - Parameters:
-  ///   - variables: what is added to this program's environment.
-  ///   - running: by which it can be sent signals meanwhile.
+  /// Runs a program from `PATH`, and waits for it to exit.
+  /// - Parameter variables: added to the inherited environment.
+  /// - Parameter running: a handle for sending signals to the program.
   static func run(
     _ arguments: [Bytes], adding variables: [String: String],
     as running: RunningProgram = RunningProgram()
@@ -40,13 +38,12 @@ enum Subprocess {
     return signal == 0 ? .exited((status >> 8) & 0xff) : .signalled(signal)
   }
 
-  /// Whether a variable is short enough for the environment of a program (`MAX_ARG_STRLEN` of execve(2), with the name and
-  /// a byte at either end of the text).
+  /// Returns whether `NAME=VALUE` and its terminator fit in `MAX_ARG_STRLEN` of execve(2).
   static func takes(_ name: String, _ value: String) -> Bool {
     name.utf8.count + value.utf8.count + 2 <= 131_072
   }
 
-  /// Threads of the runtime block signals, and the transport ignores SIGPIPE: neither is for others.
+  /// Resets the child's signals, because runtime threads block signals and the transport ignores SIGPIPE.
   private static func plainSignals() -> posix_spawnattr_t {
     var attributes = posix_spawnattr_t()
     unsafe posix_spawnattr_init(&attributes)
@@ -62,7 +59,7 @@ enum Subprocess {
     return attributes
   }
 
-  /// An array of C strings that ends with nil, for the time of the call.
+  /// Calls `body` with a null-terminated array of C strings, which is only valid during the call.
   private static func withCStrings<Result>(
     _ strings: [Bytes],
     _ body: (UnsafeMutablePointer<UnsafeMutablePointer<CChar>?>) -> Result
@@ -79,7 +76,7 @@ enum Subprocess {
   }
 }
 
-/// A program that runs, or is about to, for those that send it signals.
+/// A handle for signalling a subprocess that is running or about to start.
 final class RunningProgram: Sendable {
   private enum State {
     case waiting(signals: [Int32])
@@ -89,7 +86,7 @@ final class RunningProgram: Sendable {
 
   private let state = Mutex(State.waiting(signals: []))
 
-  /// Sends a signal: at once, when the program starts, or never if it has ended.
+  /// Sends a signal. It is deferred if the program has not started, and dropped if it has exited.
   func signal(_ number: Int32) {
     state.withLock { state in
       switch state {
@@ -100,13 +97,13 @@ final class RunningProgram: Sendable {
     }
   }
 
-  /// Returns how it ended, as `waitpid` tells it; nil if the system does not know the process.
+  /// Waits for the process, and returns its `waitpid` status; nil if there is no such child.
   fileprivate func waitForEnd(of process: pid_t) -> Int32? {
     state.withLock { state in
       if case .waiting(let signals) = state { for number in signals { _ = kill(process, number) } }
       state = .running(process)
     }
-    // The number is the program's until it is reaped, and only then may somebody else have it.
+    // Wait without reaping: after reaping, the PID could be reused while `signal` still sends to it.
     var information = unsafe siginfo_t()
     while unsafe waitid(P_PID, id_t(process), &information, WEXITED | WNOWAIT) < 0 {
       if errno != EINTR { break }
@@ -120,7 +117,7 @@ final class RunningProgram: Sendable {
   }
 }
 
-/// Runs `body` on a thread of its own, which ends with it.
+/// Runs `body` on a new detached thread.
 func detachThread(_ body: @escaping @Sendable () -> Void) {
   final class Box {
     let body: @Sendable () -> Void

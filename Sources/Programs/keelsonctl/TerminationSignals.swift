@@ -1,23 +1,22 @@
 internal import Glibc
 internal import Synchronization
 
-/// SIGINT and SIGTERM for commands that have something to give back before they end.
+/// Catches SIGINT and SIGTERM for commands that must clean up before they exit.
 ///
-/// A handler writes to a pipe that somebody reads: in a handler itself nearly nothing is allowed.
+/// The handler only writes to a pipe, because few functions are async-signal-safe.
 struct TerminationSignals: Sendable {
-  /// A signal that came.
   struct Signal: Sendable {
     var number: Int32
-    /// Whether the terminal sent it, which sends it to all programs that run there.
+    /// Whether the terminal sent the signal, to the whole foreground process group.
     var isForAll: Bool
   }
 
   private static let writeEnd = Atomic<Int32>(-1)
-  /// Marks a signal from the terminal; signals' numbers are smaller.
+  /// The bit that marks a signal from the terminal. Signal numbers are smaller.
   private static let terminalMark: UInt8 = 0x80
   private let readEnd: Int32
 
-  /// From now on the signals do not end the process.
+  /// Installs the handlers, so that the signals no longer terminate the process.
   init() {
     var ends: [Int32] = [-1, -1]
     let error = unsafe ends.withUnsafeMutableBufferPointer { unsafe pipe($0.baseAddress!) }
@@ -27,7 +26,7 @@ struct TerminationSignals: Sendable {
     Self.writeEnd.store(ends[1], ordering: .sequentiallyConsistent)
     var action = sigaction()
     unsafe action.__sigaction_handler.sa_sigaction = { number, information, _ in
-      // What `kill` and the like send has a code of zero or less.
+      // Signals from `kill` and similar calls have a code of zero or less.
       let isFromKernel = unsafe (information?.pointee.si_code ?? 0) > 0
       var byte =
         UInt8(truncatingIfNeeded: number) | (isFromKernel ? TerminationSignals.terminalMark : 0)
@@ -37,7 +36,7 @@ struct TerminationSignals: Sendable {
     for number in [SIGINT, SIGTERM] { _ = unsafe sigaction(number, &action, nil) }
   }
 
-  /// Returns when the next of the signals has come; to be called by one task at a time.
+  /// Waits for the next signal. Only one task may wait at a time.
   @discardableResult
   func wait() async -> Signal {
     let readEnd = readEnd

@@ -132,7 +132,7 @@ struct ArgumentTests {
       ),
       (
         ["get", "a", "--rev", "x"],
-        ["invalid argument \"x\" for \"--rev\" flag: a whole number is expected"]
+        ["invalid argument \"x\" for \"--rev\" flag: an integer is expected"]
       ),
     ])
   func parseErrors(arguments: [String], lines: [String]) throws {

@@ -73,7 +73,7 @@ struct ConcurrencyTests {
       #expect(InteropTests.keelsonctl(arguments, etcd) == theirs, "\(arguments)")
     }
     let nobody = InteropTests.keelsonctl(["move-leader", "zz"], etcd)
-    #expect(nobody.errors == "Error: bad member ID arg (zz is no number), expecting ID in Hex\n")
+    #expect(nobody.errors == "Error: bad member ID arg (zz is not a number), expecting ID in Hex\n")
     // As etcdctl 3.7 does; 3.5.1 prints its client's log alone.
     let moved = InteropTests.keelsonctl(["move-leader", "ffff"], etcd)
     #expect(moved.status == 1 && moved.errors == "Error: etcdserver: bad leader transferee\n")

@@ -117,7 +117,7 @@ struct KubeCommandTests {
         (["get", "cm", "-l", "a in b"], 128, "expected: '('"),
         (["get", "cm", "--field-selector", "data.a.b=c"], 128, "has no fields"),
         (["get", "deploy", "--field-selector", "spec.replics=2"], 128, "did you mean replicas"),
-        (["get", "cm", "one", "-l", "a=b"], 128, "either named or selected"),
+        (["get", "cm", "one", "-l", "a=b"], 128, "cannot be combined with selectors"),
         (["get", "cm,deploy", "-w"], 128, "one kind"),
         (["delete", "cm"], 128, "needs names, a selector, or --all"),
         (["delete", "cm", "none"], 1, "configmaps \"none\" not found"),

@@ -93,8 +93,8 @@ struct StoredFormTests {
       ),
       (
         "apiVersion: v1\nkind: Pod\nspec: {image: x}\n", "",
-        "-: spec.image: the type PodSpec has no such field\nError: fields without a place are not "
-          + "written; --drop-unknown leaves them out, -o json keeps them\n", 3
+        "-: spec.image: the type PodSpec has no such field\nError: unknown fields cannot be "
+          + "encoded; --drop-unknown leaves them out, -o json keeps them\n", 3
       ),
       (
         "apiVersion: v1\nkind: Pod\nspec: {image: x}\n", "--drop-unknown",

@@ -2,11 +2,10 @@ internal import ArgumentParser
 internal import KeelsonClient
 internal import Primitives
 
-/// `keelsonctl check`
 struct CheckCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "check",
-    abstract: "Tests a cluster with many requests, and says whether it is fast enough.",
+    abstract: "Checks the performance of a cluster under load.",
     discussion: """
       Example:
         keelsonctl check perf --load m
@@ -14,12 +13,12 @@ struct CheckCommand: AsyncParsableCommand {
     subcommands: [CheckPerf.self, CheckDatascale.self])
 }
 
-/// What is to be tidied up behind a check.
+/// The cleanup options of a check.
 struct CheckCleaning: ParsableArguments {
-  @Flag(help: "Drop the history that the check has made.")
+  @Flag(help: "Compact the history after the check.")
   var autoCompact = false
 
-  @Flag(help: "Give the space in files back to the file system.")
+  @Flag(help: "Defragment the endpoints after the check.")
   var autoDefrag = false
 
   /// - Throws: `invalidInput` if there are keys below the prefix, which the check would delete.
@@ -36,7 +35,7 @@ struct CheckCleaning: ParsableArguments {
     )
   }
 
-  /// Deletes what the check has written, and does what else was asked for.
+  /// Deletes the keys that the check wrote, and compacts and defragments if requested.
   func cleanUp(_ prefix: Bytes, _ session: Session) async throws {
     let deleted = try await session.client.delete(.prefix(prefix), timeout: .unlimited)
     if autoCompact {

@@ -2,7 +2,6 @@ internal import ArgumentParser
 internal import KeelsonClient
 internal import Primitives
 
-/// `keelsonctl check datascale`
 struct CheckDatascale: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "datascale",
@@ -20,7 +19,7 @@ struct CheckDatascale: AsyncParsableCommand {
   @Option(help: ArgumentHelp("The size of the test: s, m, l or xl.", valueName: "size"))
   var load = "s"
 
-  @Option(help: ArgumentHelp("Where the keys are written.", valueName: "prefix"))
+  @Option(help: ArgumentHelp("The prefix of the test keys.", valueName: "prefix"))
   var prefix = "/keelsonctl-check-datascale/"
 
   @OptionGroup var cleaning: CheckCleaning
@@ -75,7 +74,7 @@ struct CheckDatascale: AsyncParsableCommand {
     }
     throw Failure(
       .error,
-      "\(name) is not on the page /metrics of \(client.configuration.endpoints[0]): does it serve"
+      "\(name) is not in /metrics of \(client.configuration.endpoints[0]): does it serve"
         + " metrics there?"
     )
   }

@@ -3,16 +3,16 @@ internal import KeelsonClient
 internal import Primitives
 internal import Synchronization
 
-/// Puts of 1 KiB from many clients, each with a connection of its own, as etcdctl's checks send them.
+/// The load of etcdctl's checks: puts of 1 KiB from many clients, each with its own connection.
 final class CheckLoad: Sendable {
-  /// What the puts took.
+  /// The latency statistics of the puts, in seconds.
   struct Outcome {
     var seconds = 0.0
     var count = 0
     var slowest = 0.0
     var sum = 0.0
     var sumOfSquares = 0.0
-    /// Errors and how often each was met.
+    /// The number of occurrences of each error message.
     var errors: [String: Int] = [:]
 
     var perSecond: Double { seconds > 0 ? Double(count) / seconds : 0 }
@@ -50,10 +50,8 @@ final class CheckLoad: Sendable {
   private let sent = Atomic<Int>(0)
   private let isOnTerminal = isatty(STDERR_FILENO) == 1
 
-  /// - Parameters:
-  ///   - total: puts in all.
-  ///   - perSecond: puts a second of all clients together; nil: as many as they can.
-  ///   - limit: when no further put is sent, whatever is missing.
+  /// - Parameter perSecond: the combined rate of all clients; nil for no rate limit.
+  /// - Parameter limit: the time after which no more puts are sent, even if `total` is not reached.
   init(prefix: Bytes, total: Int, perSecond: Double? = nil, limit: Duration? = nil) {
     self.prefix = prefix
     self.total = total
@@ -61,7 +59,7 @@ final class CheckLoad: Sendable {
     self.limit = limit
   }
 
-  /// Sends the puts, and shows on a terminal how far it is.
+  /// Sends the puts, and shows the progress on a terminal.
   func run(_ clients: [StoreClient]) async -> Outcome {
     let meter = Task { await showProgress() }
     var outcome = await withTaskGroup(of: Outcome.self) { group in

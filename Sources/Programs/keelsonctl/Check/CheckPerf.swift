@@ -2,11 +2,10 @@ internal import ArgumentParser
 internal import KeelsonClient
 internal import Primitives
 
-/// `keelsonctl check perf`
 struct CheckPerf: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "perf",
-    abstract: "Says whether a cluster can keep up with a steady number of puts.",
+    abstract: "Checks whether a cluster can sustain a steady rate of puts.",
     usage: "keelsonctl check perf [options]",
     discussion: """
       The command puts keys of 1 KiB for a minute: 150 a second from 50 clients (s), 1000 from \
@@ -22,10 +21,10 @@ struct CheckPerf: AsyncParsableCommand {
   @Option(help: ArgumentHelp("The size of the test: s, m, l or xl.", valueName: "size"))
   var load = "s"
 
-  @Option(help: ArgumentHelp("Where the keys are written.", valueName: "prefix"))
+  @Option(help: ArgumentHelp("The prefix of the test keys.", valueName: "prefix"))
   var prefix = "/keelsonctl-check-perf/"
 
-  @Option(help: ArgumentHelp("How long the puts go on.", valueName: "duration"))
+  @Option(help: ArgumentHelp("The duration of the test.", valueName: "duration"))
   var duration = "1m"
 
   @OptionGroup var cleaning: CheckCleaning
@@ -69,7 +68,7 @@ struct CheckPerf: AsyncParsableCommand {
     guard report(outcome, model) else { throw Failure(.error, "") }
   }
 
-  /// Prints what was found, and tells whether all of it is good enough.
+  /// Prints the results, and returns whether the check passed.
   private func report(_ outcome: CheckLoad.Outcome, _ model: Model) -> Bool {
     var passes = true
     func say(_ isGood: Bool, good: String, bad: String) {
@@ -97,9 +96,9 @@ struct CheckPerf: AsyncParsableCommand {
   }
 }
 
-/// What both checks need for their sizes and figures.
+/// Size names and number formatting for both checks.
 enum CheckSize {
-  /// The short name of a size, as etcdctl knows them.
+  /// Maps etcdctl's long size names to the short ones.
   static func short(_ name: String) -> String {
     switch name {
     case "small": "s"
@@ -110,7 +109,7 @@ enum CheckSize {
     }
   }
 
-  /// A number that is not negative, with so many digits behind the point.
+  /// Formats a non-negative number with a fixed number of decimal places.
   static func fixed(_ number: Double, digits: Int) -> String {
     let scale = (0..<digits).reduce(1) { scale, _ in scale * 10 }
     let scaled = Int((number * Double(scale)).rounded())

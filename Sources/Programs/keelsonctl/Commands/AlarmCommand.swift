@@ -1,11 +1,10 @@
 internal import ArgumentParser
 internal import KeelsonClient
 
-/// `keelsonctl alarm`
 struct AlarmCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "alarm",
-    abstract: "Lists and ends alarms.",
+    abstract: "Lists and disarms alarms.",
     discussion: """
       Example:
         keelsonctl alarm list
@@ -13,7 +12,6 @@ struct AlarmCommand: AsyncParsableCommand {
     subcommands: [AlarmDisarm.self, AlarmList.self])
 }
 
-/// `keelsonctl alarm list`
 struct AlarmList: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "list",
@@ -38,11 +36,10 @@ struct AlarmList: AsyncParsableCommand {
   }
 }
 
-/// `keelsonctl alarm disarm`
 struct AlarmDisarm: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "disarm",
-    abstract: "Ends all alarms.",
+    abstract: "Disarms all alarms.",
     usage: "keelsonctl alarm disarm",
     discussion: """
       Example:

@@ -1,11 +1,10 @@
 internal import ArgumentParser
 internal import KeelsonClient
 
-/// `keelsonctl auth`
 struct AuthCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "auth",
-    abstract: "Switches authentication on or off.",
+    abstract: "Enables or disables authentication.",
     discussion: """
       Example:
         keelsonctl user add root
@@ -14,14 +13,13 @@ struct AuthCommand: AsyncParsableCommand {
     subcommands: [AuthEnable.self, AuthDisable.self, AuthStatus.self])
 }
 
-/// `keelsonctl auth enable`
 struct AuthEnable: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "enable",
-    abstract: "Switches authentication on. From then on users need permissions.",
+    abstract: "Enables authentication and permission checks.",
     usage: "keelsonctl auth enable",
     discussion: """
-      There must be a user with the name root. It gets the role root, which may do everything.
+      The user root must exist. It is granted the role root, which has all permissions.
 
       Example:
         keelsonctl auth enable
@@ -53,11 +51,10 @@ struct AuthEnable: AsyncParsableCommand {
   }
 }
 
-/// `keelsonctl auth disable`
 struct AuthDisable: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "disable",
-    abstract: "Switches authentication off. Then everybody may do everything.",
+    abstract: "Disables authentication, which gives every client full access.",
     usage: "keelsonctl auth disable",
     discussion: """
       Example:
@@ -78,11 +75,10 @@ struct AuthDisable: AsyncParsableCommand {
   }
 }
 
-/// `keelsonctl auth status`
 struct AuthStatus: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "status",
-    abstract: "Says whether authentication is on.",
+    abstract: "Shows whether authentication is enabled.",
     usage: "keelsonctl auth status",
     discussion: """
       Example:

@@ -2,7 +2,6 @@ internal import ArgumentParser
 internal import KeelsonClient
 internal import Primitives
 
-/// `keelsonctl barrier`
 struct BarrierCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "barrier",
@@ -16,7 +15,6 @@ struct BarrierCommand: AsyncParsableCommand {
     subcommands: [BarrierHolding.self, BarrierRelease.self, BarrierWait.self, BarrierEnter.self])
 }
 
-/// `keelsonctl barrier hold`
 struct BarrierHolding: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "hold",
@@ -24,7 +22,7 @@ struct BarrierHolding: AsyncParsableCommand {
     usage: "keelsonctl barrier hold [options] <name> [--] [exec-command arg1 arg2 ...]",
     discussion: """
       Without a command, the barrier is held until 'barrier release'. With a command, it is held \
-      while the command runs, and ends with its lease if this program dies.
+      while the command runs, and expires with its lease if this program dies.
 
       Example:
         keelsonctl barrier hold /barriers/migration -- ./migrate-the-database
@@ -33,7 +31,7 @@ struct BarrierHolding: AsyncParsableCommand {
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "With a command: how long the barrier stays if this program dies.", valueName: "seconds"))
+      "With a command: the TTL of the barrier's lease.", valueName: "seconds"))
   var ttl: Int64 = 10
 
   @Argument(
@@ -63,7 +61,6 @@ struct BarrierHolding: AsyncParsableCommand {
   }
 }
 
-/// `keelsonctl barrier release`
 struct BarrierRelease: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "release",
@@ -89,11 +86,10 @@ struct BarrierRelease: AsyncParsableCommand {
   }
 }
 
-/// `keelsonctl barrier wait`
 struct BarrierWait: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "wait",
-    abstract: "Waits until nobody holds a barrier.",
+    abstract: "Waits until a barrier is released.",
     usage: "keelsonctl barrier wait <name>",
     discussion: """
       Example:
@@ -112,18 +108,17 @@ struct BarrierWait: AsyncParsableCommand {
   }
 }
 
-/// `keelsonctl barrier enter`
 struct BarrierEnter: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "enter",
-    abstract: "Runs a command together with others: they begin and end at the same time.",
+    abstract: "Runs a command in a double barrier: all participants enter and leave together.",
     usage:
       "keelsonctl barrier enter --participants <n> [options] <name> -- <exec-command> [arg1 ...]",
     discussion: """
       The command starts when enough participants have entered. It finds the number of this round \
       in KEELSON_BARRIER_REV. All participants get the same number, and each later round has a \
-      higher one. After the command, the program waits until all others have ended too. The exit \
-      code is that of the command.
+      higher one. After the command, the program waits until all others have finished too. The \
+      exit code is that of the command.
 
       Example:
         keelsonctl barrier enter --participants 3 /barriers/load -- ./load-one-third
@@ -131,13 +126,13 @@ struct BarrierEnter: AsyncParsableCommand {
 
   @Option(
     parsing: .unconditional,
-    help: ArgumentHelp("How many begin together.", valueName: "n"))
+    help: ArgumentHelp("The number of participants.", valueName: "n"))
   var participants: Int = 0
 
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "How long this participant stays if this program dies.", valueName: "seconds"))
+      "The TTL of this participant's lease.", valueName: "seconds"))
   var ttl: Int64 = 10
 
   @Argument(

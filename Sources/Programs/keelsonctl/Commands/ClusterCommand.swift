@@ -1,10 +1,9 @@
 internal import ArgumentParser
 
-/// `keelsonctl cluster`
 struct ClusterCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "cluster",
-    abstract: "Makes the settings and certificates for a cluster.",
+    abstract: "Generates the configuration and certificates for a cluster.",
     discussion: """
       Example:
         keelsonctl cluster bootstrap m1=10.0.0.1 m2=10.0.0.2 m3=10.0.0.3
@@ -13,24 +12,22 @@ struct ClusterCommand: AsyncParsableCommand {
     subcommands: [ClusterBootstrap.self, ClusterRenew.self])
 }
 
-/// `keelsonctl cluster bootstrap`
 struct ClusterBootstrap: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "bootstrap",
-    abstract: "Makes the settings and certificates for the members of a new cluster.",
+    abstract: "Generates the configuration and certificates for the members of a new cluster.",
     usage:
       "keelsonctl cluster bootstrap <name=host[,client-port,peer-port[,kube-port]]>... [options]",
     discussion: """
       For each member there is a folder <dir>/<name>. It contains the member's certificates, its \
       settings (keelson.env, also for systemd), and a script that starts it (start). Copy this \
-      folder to the member's machine, to the place that --install names, and run the script \
-      there.
+      folder to the member's machine, to the path given by --install, and run the script there.
 
       <dir>/client contains a certificate for the user root. <dir>/pki contains the keys of two \
       new certificate authorities, one for clients and one for members. Existing files are never \
       overwritten.
 
-      Each member also serves the Kubernetes API on port 6443, with certificates that it makes \
+      Each member also serves the Kubernetes API on port 6443, with certificates that it generates \
       itself.
 
       Example:
@@ -60,7 +57,7 @@ struct ClusterBootstrap: AsyncParsableCommand {
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "A name that no other cluster has (default: random).",
+      "A unique token for the cluster (default: random).",
       valueName: "text"))
   var initialClusterToken: String?
 
@@ -78,15 +75,13 @@ struct ClusterBootstrap: AsyncParsableCommand {
   }
 }
 
-/// `keelsonctl cluster renew`
 struct ClusterRenew: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "renew",
     abstract: "Renews the certificates that cluster bootstrap made.",
     discussion: """
-      Members and the user root get new certificates and keys, from the same authorities. They \
-      replace the old files in <dir>. Copy them to the members' machines. Running members need no \
-      restart.
+      Members and the user root get new certificates and keys, from the same CAs. They replace the \
+      old files in <dir>. Copy them to the members' machines. Running members need no restart.
 
       Example:
         keelsonctl cluster renew --dir new

@@ -3,9 +3,8 @@ internal import Descriptors
 internal import Glibc
 internal import Primitives
 
-/// The members of a cluster that is about to begin, and the files that they are started with.
+/// The members of a new cluster, and the files that they need to start.
 struct ClusterPlan {
-  /// A member to be.
   struct Member: Equatable {
     var name: String
     var host: String
@@ -15,11 +14,10 @@ struct ClusterPlan {
 
     var ports: [Int] { [clientPort, peerPort, kubePort] }
 
-    /// The host as it stands in a URL.
+    /// The host in URL syntax, with brackets around an IPv6 address.
     private var urlHost: String { host.contains(":") ? "[\(host)]" : host }
     var clientURL: String { "https://\(urlHost):\(clientPort)" }
     var peerURL: String { "https://\(urlHost):\(peerPort)" }
-    /// Of the Kubernetes API.
     var kubeURL: String { "https://\(urlHost):\(kubePort)" }
   }
 
@@ -109,7 +107,7 @@ struct ClusterPlan {
 
   // MARK: Files
 
-  /// Writes everything; returns what to do next.
+  /// Writes all files, and returns instructions for the operator.
   func write() throws -> String {
     guard unsafe mkdir(folder, 0o700) == 0 else {
       throw Failure(
@@ -153,17 +151,17 @@ struct ClusterPlan {
       by: authority)
   }
 
-  /// The member's folder on its machine.
+  /// Returns the member's configuration directory on its machine.
   private func place(of member: Member) -> String { install ?? "\(folder)/\(member.name)" }
 
-  /// The member's data on its machine: not among settings, which nobody expects to grow.
+  /// Returns the member's data directory on its machine. Data does not belong in /etc.
   func data(of member: Member) -> String {
-    // Members that stay where they are written may share a machine.
+    // Without --install, members may share a machine, so each needs its own data directory.
     let isService = install?.hasPrefix("/etc/") ?? false
     return dataDirectory ?? (isService ? Self.serviceData : "\(place(of: member))/data")
   }
 
-  /// Where the service of deploy/systemd has its settings and its data.
+  /// The configuration and data directories of the unit in deploy/systemd.
   private static let serviceSettings = "/etc/keelson"
   private static let serviceData = "/var/lib/keelson"
 
@@ -180,7 +178,7 @@ struct ClusterPlan {
       ("TRUSTED_CA_FILE", "\(place)/ca.crt"), ("CLIENT_CERT_AUTH", "true"),
       ("PEER_CERT_FILE", "\(place)/peer.crt"), ("PEER_KEY_FILE", "\(place)/peer.key"),
       ("PEER_TRUSTED_CA_FILE", "\(place)/peer-ca.crt"), ("PEER_CLIENT_CERT_AUTH", "true"),
-      // A kube-apiserver that uses the store needs them.
+      // A kube-apiserver that uses this store needs frequent progress notifications.
       ("WATCH_PROGRESS_NOTIFY_INTERVAL", "5s"),
     ]
     return pairs.map { "KEELSON_\($0)=\"\($1)\"\n" }.joined()
@@ -199,7 +197,7 @@ struct ClusterPlan {
 
     """
 
-  /// Makes a file that is not there yet, and has it on the disk.
+  /// Creates a new file and fsyncs it.
   private func write(_ bytes: Bytes, to file: String, _ mode: mode_t) throws(Failure) {
     let path = folder + "/" + file
     func failure() -> Failure {
@@ -234,8 +232,7 @@ struct ClusterPlan {
       "On \(members[0].host), you can also use kubectl:",
       "  kubectl --kubeconfig \(data(of: members[0]))/kube/admin.kubeconfig get namespaces",
       "",
-      "Keep \(folder)/pki in a safe place, and not on a member's machine: its keys can make"
-        + " certificates.",
+      "Keep \(folder)/pki in a safe place, and not on a member's machine: its keys can sign certificates.",
     ]
     return lines.joined(separator: "\n") + "\n"
   }

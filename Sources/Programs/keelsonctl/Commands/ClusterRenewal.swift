@@ -2,14 +2,14 @@ internal import Certificates
 internal import Glibc
 internal import Primitives
 
-/// Makes the certificates of a folder anew that `cluster bootstrap` wrote: for the same names, by the same authorities.
+/// Renews the certificates that `cluster bootstrap` wrote, with the same names and the same CAs.
 struct ClusterRenewal {
   private let folder: String
   private let validSeconds: Int64
   private let clients: CertifiedKey
   private let peers: CertifiedKey
 
-  /// Of their authorities' last hour none is made: it would end at once.
+  /// No certificate is issued in a CA's last hour, because it would expire almost at once.
   private static let leastSecondsLeft: Int64 = 3_600
 
   init(_ options: ClusterRenew) throws {
@@ -25,14 +25,14 @@ struct ClusterRenewal {
     guard left >= Self.leastSecondsLeft else {
       throw Failure(
         .error,
-        "the authorities in \(folder)/pki have ended, or are about to: make others with keelsonctl pki ca, and let"
+        "the CAs in \(folder)/pki have expired, or are about to: create new ones with keelsonctl pki ca, and let"
           + " members and clients trust both for as long as certificates of the old ones are in use"
       )
     }
     validSeconds = min(Int64(options.days) * 86_400, left - 60)
   }
 
-  /// Writes all of them; returns what to do next.
+  /// Writes all certificates, and returns instructions for the operator.
   func write() throws -> String {
     var lines: [String] = []
     for member in try members() {
@@ -53,7 +53,7 @@ struct ClusterRenewal {
     return lines.joined(separator: "\n") + "\n"
   }
 
-  /// The folders that hold a member's settings, by name.
+  /// Returns the sorted names of the members' directories.
   private func members() throws(Failure) -> [String] {
     guard let stream = unsafe opendir(folder) else { throw .ofSystem(folder) }
     defer { unsafe _ = closedir(stream) }
@@ -82,7 +82,7 @@ struct ClusterRenewal {
     try CertificateFolder(folder).exchange(made, "\(name).crt", "\(name).key")
   }
 
-  /// Where a member has its files on its machine; nil if that is where they are written.
+  /// Returns the member's configuration directory on its machine; nil if that is `path` itself.
   private func place(of path: String) -> String? {
     let label = "KEELSON_CERT_FILE=\""
     let settings = try? CertificateFolder(path).read("keelson.env", "keelson.env").certificate
@@ -95,7 +95,7 @@ struct ClusterRenewal {
     return isSame(place, path) ? nil : place
   }
 
-  /// Whether two paths lead to one folder of this machine.
+  /// Returns whether two paths refer to the same directory.
   private func isSame(_ one: String, _ other: String) -> Bool {
     var (first, second) = (stat(), stat())
     return unsafe stat(one, &first) == 0 && stat(other, &second) == 0

@@ -2,10 +2,9 @@ internal import ArgumentParser
 internal import KeelsonClient
 internal import Primitives
 
-/// `keelsonctl compaction`
 struct Compaction: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Deletes the history before a revision.",
+    abstract: "Compacts the history before a revision.",
     usage: "keelsonctl compaction [options] <revision>",
     discussion: """
       Example:

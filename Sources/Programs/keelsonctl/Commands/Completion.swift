@@ -1,6 +1,5 @@
 internal import ArgumentParser
 
-/// `keelsonctl completion`
 struct Completion: ParsableCommand {
   static let configuration = CommandConfiguration(
     abstract: "Prints a script that completes commands and flags in a shell.",

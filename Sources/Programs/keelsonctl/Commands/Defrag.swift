@@ -2,10 +2,9 @@ internal import ArgumentParser
 internal import KeelsonClient
 internal import Member
 
-/// `keelsonctl defrag`
 struct Defrag: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Frees disk space that deleted data still uses.",
+    abstract: "Defragments members, to free the disk space of deleted data.",
     usage: "keelsonctl defrag [options]",
     discussion: """
       Keelson also does this by itself, but later. With --data-dir, the command works on the \
@@ -32,7 +31,7 @@ struct Defrag: AsyncParsableCommand {
     if let dataDir {
       if cluster.cluster {
         throw Failure.badArguments(
-          "--data-dir is of a member that does not run, --cluster asks servers")
+          "--data-dir is for a stopped member, and cannot be combined with --cluster")
       }
       return try rewrite(dataDir)
     }

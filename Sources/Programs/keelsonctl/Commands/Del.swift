@@ -29,7 +29,6 @@ struct DelArguments: ParsableArguments {
   }
 }
 
-/// `keelsonctl del`
 struct Del: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     abstract: "Deletes a key, or the keys of a range.",

@@ -2,7 +2,6 @@ internal import ArgumentParser
 internal import EtcdProtocol
 internal import KeelsonClient
 
-/// `keelsonctl downgrade`
 struct Downgrade: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "downgrade",
@@ -16,7 +15,7 @@ struct Downgrade: AsyncParsableCommand {
     subcommands: [DowngradeValidate.self, DowngradeEnable.self, DowngradeCancel.self])
 }
 
-/// The argument of two of the commands.
+/// The argument of `downgrade validate` and `downgrade enable`.
 struct TargetVersion: ParsableArguments {
   @Argument(help: ArgumentHelp("The older version: 3.6.", valueName: "TARGET_VERSION"))
   var words: [String] = []
@@ -28,11 +27,10 @@ struct TargetVersion: ParsableArguments {
   }
 }
 
-/// `keelsonctl downgrade validate`
 struct DowngradeValidate: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "validate",
-    abstract: "Asks whether the cluster could go back to a version.",
+    abstract: "Checks whether the cluster can be downgraded to a version.",
     usage: "keelsonctl downgrade validate <TARGET_VERSION>",
     discussion: """
       Example:
@@ -50,11 +48,10 @@ struct DowngradeValidate: AsyncParsableCommand {
   }
 }
 
-/// `keelsonctl downgrade enable`
 struct DowngradeEnable: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "enable",
-    abstract: "Begins to go back to a version.",
+    abstract: "Starts a downgrade to a version.",
     usage: "keelsonctl downgrade enable <TARGET_VERSION>",
     discussion: """
       Example:
@@ -72,11 +69,10 @@ struct DowngradeEnable: AsyncParsableCommand {
   }
 }
 
-/// `keelsonctl downgrade cancel`
 struct DowngradeCancel: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "cancel",
-    abstract: "Stays with the present version after all.",
+    abstract: "Cancels a downgrade.",
     usage: "keelsonctl downgrade cancel",
     discussion: """
       Example:

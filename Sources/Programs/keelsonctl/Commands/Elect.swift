@@ -4,10 +4,9 @@ internal import KeelsonClient
 internal import Primitives
 internal import SwiftProtobuf
 
-/// `keelsonctl elect`
 struct Elect: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Takes part in an election, or watches it.",
+    abstract: "Campaigns in a leader election, or observes it.",
     usage: "keelsonctl elect [options] <election-name> [proposal]",
     discussion: """
       With a proposal, the command waits until it is elected, and prints the key of the leader. \
@@ -31,7 +30,7 @@ struct Elect: AsyncParsableCommand {
 
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
-  /// The time to live of a campaign's lease, as etcdctl has it.
+  /// The TTL of a campaign's lease, as in etcdctl.
   private static let seconds: Int64 = 60
 
   func run() async throws {
@@ -72,7 +71,7 @@ struct Elect: AsyncParsableCommand {
     {}
   }
 
-  /// Prints what one leader says until it leads no longer, or waits for one to come.
+  /// Prints the current leader's proposals until it steps down. Without a leader, waits for one and returns.
   private func followLeader(of name: Bytes, _ session: Session) async throws {
     let first = try await session.client.firstInLine(name)
     let next = Revision(first.header.revision.rawValue + 1)

@@ -3,13 +3,12 @@ internal import EtcdProtocol
 internal import KeelsonClient
 internal import Primitives
 
-/// The flag of the commands that may concern every member.
+/// The `--cluster` flag of the commands that can address every member.
 struct ClusterArguments: ParsableArguments {
   @Flag(help: "Use all members of the cluster, not only the endpoints.")
   var cluster = false
 }
 
-/// `keelsonctl endpoint`
 struct Endpoint: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "endpoint",
@@ -21,11 +20,10 @@ struct Endpoint: AsyncParsableCommand {
     subcommands: [EndpointHashKV.self, EndpointHealth.self, EndpointStatus.self])
 }
 
-/// `keelsonctl endpoint health`
 struct EndpointHealth: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "health",
-    abstract: "Says whether each endpoint works, and how long an answer takes.",
+    abstract: "Checks the health of each endpoint, and shows its response time.",
     usage: "keelsonctl endpoint health [options]",
     discussion: """
       Example:
@@ -68,11 +66,10 @@ struct EndpointHealth: AsyncParsableCommand {
   }
 }
 
-/// `keelsonctl endpoint status`
 struct EndpointStatus: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "status",
-    abstract: "Shows the version, size, leader and log position of each endpoint.",
+    abstract: "Shows the version, size, leader and Raft index of each endpoint.",
     usage: "keelsonctl endpoint status [options]",
     discussion: """
       Example:
@@ -97,7 +94,6 @@ struct EndpointStatus: AsyncParsableCommand {
   }
 }
 
-/// `keelsonctl endpoint hashkv`
 struct EndpointHashKV: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "hashkv",
@@ -133,9 +129,9 @@ struct EndpointHashKV: AsyncParsableCommand {
   }
 }
 
-/// Asks one endpoint after the other.
+/// Sends a request to each endpoint in turn.
 enum EachEndpoint {
-  /// What was answered, and the last failure; each failure is told on standard error at once.
+  /// Returns the responses and the last failure. Each failure is printed to standard error immediately.
   static func ask<Content: Sendable>(
     _ endpoints: [String], _ settings: Settings, failing: String,
     _ body: (StoreClient) async throws(KeelsonError) -> Content

@@ -117,7 +117,6 @@ struct GetArguments: ParsableArguments {
   }
 }
 
-/// `keelsonctl get`
 struct Get: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     abstract: "Reads a key, or the keys of a range.",
@@ -134,7 +133,7 @@ struct Get: AsyncParsableCommand {
   @Flag(help: "Print only the values. Needs --write-out simple.")
   var printValueOnly = false
 
-  @Flag(help: "Get the answer in parts. Needs a server with version 3.7.")
+  @Flag(help: "Stream the response in chunks. Needs a server with version 3.7.")
   var stream = false
 
   @OptionGroup(title: "Global options") var global: GlobalOptions
@@ -154,8 +153,8 @@ struct Get: AsyncParsableCommand {
       try session.print(.range(try await session.client.range(request).message, style))
       return
     }
-    // Records one under the other can be printed as they come; every other format is one document.
-    // Chunks are made so that protobuf's merging puts them together.
+    // The simple format can print chunks as they arrive. Every other format is one document, so the chunks are merged
+    // as protobuf messages.
     var whole = Etcdserverpb_RangeResponse()
     for try await chunk in session.client.rangeStream(request, timeout: .standard) {
       if format == .simple {
@@ -168,9 +167,9 @@ struct Get: AsyncParsableCommand {
   }
 }
 
-/// Keys and ranges as arguments.
+/// Parses keys and ranges from arguments.
 enum KeyArguments {
-  /// One word is a key, a prefix or a beginning; two are a range.
+  /// One argument is a key, a prefix or the start of an open range. Two arguments are a range.
   static func selection(
     _ words: [String], prefix: Bool, fromKey: Bool, command: String
   ) throws(Failure) -> KeySelection {

@@ -2,7 +2,6 @@ internal import ArgumentParser
 internal import Primitives
 internal import SnapshotFile
 
-/// `keelsonctl hashkv`
 struct HashKV: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "hashkv",

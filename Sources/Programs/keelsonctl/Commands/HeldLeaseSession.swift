@@ -3,19 +3,19 @@ internal import KeelsonClient
 internal import Primitives
 internal import Synchronization
 
-/// A lease that is kept alive while a command holds something, and what ends the holding.
+/// A lease that is kept alive while a command holds a lock, barrier, leadership or registration.
 struct HeldLeaseSession: Sendable {
-  /// Why a command holds no longer.
+  /// The reason why holding stopped.
   enum End: Sendable {
     case interrupted
-    /// The lease is gone.
+    /// The lease expired, or the held key was deleted.
     case expired
   }
 
   let client: StoreClient
   let lease: LeaseID
   private let interruption: TerminationSignals
-  /// The first signal.
+  /// Completes with the first termination signal.
   private let interrupted: Task<TerminationSignals.Signal, Never>
   private let expired: Task<Void, Never>
 
@@ -27,19 +27,19 @@ struct HeldLeaseSession: Sendable {
     self.lease = lease
     interrupted = Task { await interruption.wait() }
     expired = Task {
-      // Ends with the lease, or with an error, which is the same here.
+      // An error is treated like the expiry of the lease.
       do { for try await _ in client.keepAlive(lease) {} } catch {}
     }
   }
 
-  /// Stands in line; a signal gives the place up.
+  /// Waits in the queue of a lock or an election. A signal leaves the queue.
   func waitForTurn(_ name: Bytes, value: Bytes = []) async throws -> QueuePlace {
     try await unlessInterrupted { () async throws(KeelsonError) in
       try await client.waitForTurn(name, value: value, lease: lease)
     }
   }
 
-  /// Waits for something; a signal ends the wait and gives back what hangs on the lease.
+  /// Runs `body`. A signal cancels it and revokes the lease.
   func unlessInterrupted<Result: Sendable>(
     _ body: @escaping @Sendable () async throws(KeelsonError) -> Result
   ) async throws -> Result {
@@ -56,7 +56,7 @@ struct HeldLeaseSession: Sendable {
     }
   }
 
-  /// Returns when a signal has come, or the lease is gone, or the place in a line that is held with it.
+  /// Waits until a signal arrives, the lease expires, or the key of `place` is deleted.
   func hold(_ place: QueuePlace? = nil) async -> End {
     await withCheckedContinuation { continuation in
       let once = Once(continuation)
@@ -71,7 +71,7 @@ struct HeldLeaseSession: Sendable {
     }
   }
 
-  /// Returns what is lost, as soon as the lease is gone, or the key of a place in a line that is held with it.
+  /// Waits until the lease expires or the key of `place` is deleted, and returns a message that says which.
   private func loss(of place: QueuePlace?) async -> String {
     let (losses, news) = AsyncStream<String>.makeStream()
     Task {
@@ -85,10 +85,10 @@ struct HeldLeaseSession: Sendable {
     return ""
   }
 
-  /// Runs a command, waits for its end, and does what is to be done then; its exit status becomes the program's.
+  /// Runs a subprocess to completion, and then calls `andThen`. The subprocess's exit status becomes the program's.
   ///
-  /// Signals reach the command, too. When the lease is lost, or the place in a line, it is sent SIGTERM, and whatever its
-  /// exit status, the program's is `interrupted`.
+  /// Signals are forwarded. If the lease or `place` is lost, the subprocess is sent SIGTERM, and the program exits with
+  /// `interrupted` regardless of its status.
   func run(
     _ command: [String], adding variables: [String: String] = [:], holding place: QueuePlace? = nil,
     andThen: () async throws -> Void
@@ -105,7 +105,7 @@ struct HeldLeaseSession: Sendable {
     let forwarding = Task {
       var signal = await interrupted.value
       while !Task.isCancelled {
-        // One from the terminal has reached the command as well.
+        // A signal from the terminal has already reached the subprocess.
         if !signal.isForAll { running.signal(signal.number) }
         signal = await interruption.wait()
       }
@@ -126,17 +126,17 @@ struct HeldLeaseSession: Sendable {
     switch outcome {
     case .exited(0): return
     case .exited(let status): throw ChildFailure(status: status, reason: "exit status \(status)")
-    // As etcdctl has it: Go's status of a process that a signal ended is -1.
+    // As in etcdctl: Go reports the status -1 for a process that was killed by a signal.
     case .signalled(let signal): throw ChildFailure(status: 255, reason: "signal: \(signal)")
     case .failed(let reason): throw Failure(.error, reason)
     }
   }
 
-  /// Gives everything back that hangs on the lease.
+  /// Revokes the lease, which deletes all keys attached to it.
   func close() async { _ = try? await client.revokeLease(lease) }
 }
 
-/// Something that has happened, or not yet.
+/// An atomic boolean that is only ever set.
 private final class Flag: Sendable {
   private let value = Atomic<Bool>(false)
 

@@ -3,11 +3,11 @@ internal import KeelsonClient
 internal import Primitives
 internal import Synchronization
 
-/// Watches that are begun by lines of standard input.
+/// Starts watches from lines on standard input.
 struct InteractiveWatch {
   let session: Session
 
-  /// Ends when standard input does, as a failure: watches do not end by themselves.
+  /// Runs until the end of standard input, and then throws, because watches never finish by themselves.
   func run() async throws {
     let watches = Mutex<[KeelsonClient.Watch]>([])
     await withThrowingTaskGroup(of: Void.self) { group in
@@ -36,7 +36,7 @@ struct InteractiveWatch {
     throw Failure(.invalidInput, "error reading watch request line: EOF")
   }
 
-  /// Standard input line by line, read on a thread of its own so that watches go on meanwhile.
+  /// Reads standard input on a separate thread, so that the watches keep running.
   private static func lines() -> AsyncStream<Result<Bytes, Failure>> {
     AsyncStream { continuation in
       detachThread {
@@ -56,7 +56,7 @@ struct InteractiveWatch {
   }
 
   private static func reason(_ message: String) -> String {
-    // No word of such a line names a command.
+    // An interactive line has no subcommands, so an extra word is not an unknown command.
     if message.contains("nexpected argument") { return WatchArguments.usage }
     return ParseFailure.lines(for: message, arguments: []).joined(separator: " ")
   }

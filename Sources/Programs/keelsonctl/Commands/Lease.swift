@@ -1,9 +1,8 @@
 internal import ArgumentParser
 
-/// `keelsonctl lease`
 struct Lease: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Grants, renews, lists and ends leases.",
+    abstract: "Grants, renews, lists and revokes leases.",
     discussion: """
       Example:
         keelsonctl lease grant 60

@@ -1,7 +1,6 @@
 internal import ArgumentParser
 internal import KeelsonClient
 
-/// `keelsonctl lease grant`
 struct LeaseGrant: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "grant",
@@ -12,7 +11,7 @@ struct LeaseGrant: AsyncParsableCommand {
         keelsonctl lease grant 60
       """)
 
-  @Argument(help: ArgumentHelp("Seconds that the lease lives without a renewal.", valueName: "ttl"))
+  @Argument(help: ArgumentHelp("The time to live, in seconds.", valueName: "ttl"))
   var words: [String] = []
 
   @OptionGroup(title: "Global options") var global: GlobalOptions

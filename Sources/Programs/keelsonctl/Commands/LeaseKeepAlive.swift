@@ -1,7 +1,6 @@
 internal import ArgumentParser
 internal import KeelsonClient
 
-/// `keelsonctl lease keep-alive`
 struct LeaseKeepAlive: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "keep-alive",
@@ -16,7 +15,7 @@ struct LeaseKeepAlive: AsyncParsableCommand {
   @Flag(help: "Renew once only.")
   var once = false
 
-  @Argument(help: ArgumentHelp("The lease, in hexadecimal.", valueName: "leaseID"))
+  @Argument(help: ArgumentHelp("The lease ID, in hexadecimal.", valueName: "leaseID"))
   var words: [String] = []
 
   @OptionGroup(title: "Global options") var global: GlobalOptions
@@ -44,7 +43,7 @@ struct LeaseKeepAlive: AsyncParsableCommand {
     } catch let error as KeelsonError where error.code != .leaseNotFound {
       throw error
     } catch is KeelsonError {
-      // The lease is gone: said below, like the end of the renewals.
+      // The lease is gone, which is reported below, like the end of the stream.
     }
     Output.write("lease \(lease) expired or revoked.\n")
   }

@@ -1,7 +1,6 @@
 internal import ArgumentParser
 internal import KeelsonClient
 
-/// `keelsonctl lease list`
 struct LeaseList: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "list",

@@ -1,18 +1,17 @@
 internal import ArgumentParser
 internal import KeelsonClient
 
-/// `keelsonctl lease revoke`
 struct LeaseRevoke: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "revoke",
-    abstract: "Ends a lease and deletes its keys.",
+    abstract: "Revokes a lease and deletes its keys.",
     usage: "keelsonctl lease revoke <leaseID>",
     discussion: """
       Example:
         keelsonctl lease revoke 61afa20343935720
       """)
 
-  @Argument(help: ArgumentHelp("The lease, in hexadecimal.", valueName: "leaseID"))
+  @Argument(help: ArgumentHelp("The lease ID, in hexadecimal.", valueName: "leaseID"))
   var words: [String] = []
 
   @OptionGroup(title: "Global options") var global: GlobalOptions

@@ -1,21 +1,20 @@
 internal import ArgumentParser
 internal import KeelsonClient
 
-/// `keelsonctl lease timetolive`
 struct LeaseTimeToLive: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "timetolive",
-    abstract: "Shows how long a lease still lives.",
+    abstract: "Shows the remaining TTL of a lease.",
     usage: "keelsonctl lease timetolive <leaseID> [options]",
     discussion: """
       Example:
         keelsonctl lease timetolive 61afa20343935720 --keys
       """)
 
-  @Flag(help: "Print the keys of the lease.")
+  @Flag(help: "Print the keys attached to the lease.")
   var keys = false
 
-  @Argument(help: ArgumentHelp("The lease, in hexadecimal.", valueName: "leaseID"))
+  @Argument(help: ArgumentHelp("The lease ID, in hexadecimal.", valueName: "leaseID"))
   var words: [String] = []
 
   @OptionGroup(title: "Global options") var global: GlobalOptions

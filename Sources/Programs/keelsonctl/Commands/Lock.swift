@@ -2,10 +2,9 @@ internal import ArgumentParser
 internal import KeelsonClient
 internal import Primitives
 
-/// `keelsonctl lock`
 struct Lock: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Gets a lock, and holds it while a command runs, or until you press Ctrl-C.",
+    abstract: "Acquires a lock, and holds it while a command runs, or until you press Ctrl-C.",
     usage: "keelsonctl lock [options] <lockname> [--] [exec-command arg1 arg2 ...]",
     discussion: """
       With a command, the lock is held while the command runs. The command finds the key of the \
@@ -23,7 +22,7 @@ struct Lock: AsyncParsableCommand {
 
   @Option(
     parsing: .unconditional,
-    help: ArgumentHelp("How long the lock stays if this program dies.", valueName: "seconds"))
+    help: ArgumentHelp("The TTL of the lock's lease.", valueName: "seconds"))
   var ttl: Int64 = 10
 
   @Argument(
@@ -70,7 +69,7 @@ struct Lock: AsyncParsableCommand {
   }
 }
 
-/// A command that was run for the user ended badly: its status becomes the program's.
+/// A subprocess failed. Its exit status becomes the program's.
 struct ChildFailure: Error {
   var status: Int32
   var reason: String

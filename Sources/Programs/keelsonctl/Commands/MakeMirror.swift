@@ -4,11 +4,10 @@ internal import KeelsonClient
 internal import Primitives
 internal import Synchronization
 
-/// `keelsonctl make-mirror`
 struct MakeMirror: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "make-mirror",
-    abstract: "Copies keys to another store, and then every new change.",
+    abstract: "Mirrors keys to another store.",
     usage: "keelsonctl make-mirror [options] <destination>",
     discussion: """
       The command first copies all keys. Then it copies every change, until you interrupt it. If \
@@ -30,10 +29,10 @@ struct MakeMirror: AsyncParsableCommand {
 
   @Option(
     parsing: .unconditional,
-    help: ArgumentHelp("The prefix in the other store.", valueName: "prefix"))
+    help: ArgumentHelp("The prefix in the destination.", valueName: "prefix"))
   var destPrefix = ""
 
-  @Flag(help: "No prefix in the other store.")
+  @Flag(help: "Remove the prefix in the destination.")
   var noDestPrefix = false
 
   @Option(
@@ -56,7 +55,7 @@ struct MakeMirror: AsyncParsableCommand {
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "Authorities that the destination's certificate must come from.", valueName: "file"))
+      "CA bundle for verifying the destination's certificate.", valueName: "file"))
   var destCacert: String?
 
   @Option(
@@ -82,7 +81,7 @@ struct MakeMirror: AsyncParsableCommand {
   @Flag(help: "Connect to the destination without TLS; this is the default without certificates.")
   var destInsecureTransport = false
 
-  @Argument(help: ArgumentHelp("The other store.", valueName: "destination"))
+  @Argument(help: ArgumentHelp("The destination's endpoints.", valueName: "destination"))
   var words: [String] = []
 
   @OptionGroup(title: "Global options") var global: GlobalOptions
@@ -104,7 +103,7 @@ struct MakeMirror: AsyncParsableCommand {
       destCacert, destCert, destKey
     )
     (there.connection.user, there.connection.password) = (destUser, destPassword)
-    // What the environment says is about the source.
+    // The environment variables configure the source, not the destination.
     let destination = try Settings(there, environment: [:]).client()
     let source = ArgumentText.bytes(prefix)
     let target =
@@ -126,7 +125,7 @@ struct MakeMirror: AsyncParsableCommand {
     let watcher = Task {
       let signal = await interruption.wait()
       if let next = mirror.nextRevision { Output.writeError("go on with --rev \(next)\n") }
-      // Ends as it would have without the line above.
+      // Re-raise the signal, so that the process terminates with the usual status.
       _ = Glibc.signal(signal.number, SIG_DFL)
       _ = kill(getpid(), signal.number)
     }

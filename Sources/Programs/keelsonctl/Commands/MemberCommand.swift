@@ -2,7 +2,6 @@ internal import ArgumentParser
 internal import KeelsonClient
 internal import Primitives
 
-/// `keelsonctl member`
 struct MemberCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "member",
@@ -16,14 +15,13 @@ struct MemberCommand: AsyncParsableCommand {
     ])
 }
 
-/// `keelsonctl member list`
 struct MemberList: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "list",
     abstract: "Lists the members of the cluster.",
     usage: "keelsonctl member list [options]",
     discussion: """
-      In the simple format: identifier, status, name, peer addresses, client addresses, is learner.
+      In the simple format: ID, status, name, peer addresses, client addresses, is learner.
 
       Example:
         keelsonctl member list -w table
@@ -50,11 +48,10 @@ struct MemberList: AsyncParsableCommand {
   }
 }
 
-/// `keelsonctl member update`
 struct MemberUpdate: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "update",
-    abstract: "Changes the URLs at which other members reach a member.",
+    abstract: "Updates the peer URLs of a member.",
     usage: "keelsonctl member update <memberID> --peer-urls <URL>,...",
     discussion: """
       Example:
@@ -64,7 +61,7 @@ struct MemberUpdate: AsyncParsableCommand {
   @Option(help: ArgumentHelp("The new URLs, separated by commas.", valueName: "URLs"))
   var peerUrls = ""
 
-  @Argument(help: ArgumentHelp("The member, in hexadecimal.", valueName: "memberID"))
+  @Argument(help: ArgumentHelp("The member ID, in hexadecimal.", valueName: "memberID"))
   var words: [String] = []
 
   @OptionGroup(title: "Global options") var global: GlobalOptions

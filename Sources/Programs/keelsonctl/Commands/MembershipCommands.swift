@@ -3,19 +3,17 @@ internal import KeelsonClient
 internal import Member
 internal import Primitives
 
-/// What the commands about one member take.
+/// Parses the arguments of the `member` subcommands.
 enum MemberArguments {
-  /// The member that the only word names.
   static func member(_ words: [String]) throws(Failure) -> MemberID {
     guard words.count == 1 else { throw Failure.badArguments("member ID is not provided") }
     guard let number = UInt64(words[0], radix: 16) else {
       throw Failure.badArguments(
-        "bad member ID arg (\(words[0]) is no number), expecting ID in Hex")
+        "bad member ID arg (\(words[0]) is not a number), expecting ID in Hex")
     }
     return MemberID(number)
   }
 
-  /// The peer URLs of a flag.
   static func peerURLs(_ text: String) throws(Failure) -> [String] {
     let urls = text.split(separator: ",").map(String.init)
     guard !urls.isEmpty else { throw Failure.badArguments("member peer urls not provided") }
@@ -27,7 +25,6 @@ enum MemberArguments {
   }
 }
 
-/// `keelsonctl member add`
 struct MemberAdd: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "add",
@@ -35,9 +32,9 @@ struct MemberAdd: AsyncParsableCommand {
     usage:
       "keelsonctl member add <memberName> --peer-urls <URL>,... [--learner [--promote-when-ready]]",
     discussion: """
-      With --learner, the new member gets the data first, and its vote later. So the cluster does \
-      not need it for a majority while it is still empty. With --promote-when-ready, it gets its \
-      vote as soon as it has caught up.
+      With --learner, the new member joins as a non-voting learner, so it does not count towards \
+      the quorum while it catches up. With --promote-when-ready, it is promoted as soon as it has \
+      caught up.
 
       Example:
         keelsonctl member add m4 --peer-urls http://10.0.0.4:2380 --learner
@@ -45,13 +42,13 @@ struct MemberAdd: AsyncParsableCommand {
 
   @Option(
     help: ArgumentHelp(
-      "The URLs at which other members reach it, separated by commas.", valueName: "URLs"))
+      "The member's peer URLs, separated by commas.", valueName: "URLs"))
   var peerUrls = ""
 
-  @Flag(help: "Add the member without a vote.")
+  @Flag(help: "Add the member as a non-voting learner.")
   var learner = false
 
-  @Flag(help: "Give the learner its vote as soon as it has caught up.")
+  @Flag(help: "Promote the learner as soon as it has caught up.")
   var promoteWhenReady = false
 
   @Argument(help: ArgumentHelp("The member's name.", valueName: "memberName"))
@@ -69,7 +66,7 @@ struct MemberAdd: AsyncParsableCommand {
     let urls = try MemberArguments.peerURLs(peerUrls)
     if promoteWhenReady, !learner {
       throw Failure.badArguments(
-        "--promote-when-ready needs --learner: others have their vote at once")
+        "--promote-when-ready needs --learner: other members can vote immediately")
     }
     let session = try Session(global)
     let answer = try await session.client.addMember(
@@ -78,18 +75,17 @@ struct MemberAdd: AsyncParsableCommand {
   }
 }
 
-/// `keelsonctl member remove`
 struct MemberRemove: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "remove",
-    abstract: "Removes a member from the cluster for good.",
+    abstract: "Removes a member from the cluster permanently.",
     usage: "keelsonctl member remove <memberID>",
     discussion: """
       Example:
         keelsonctl member remove 8211f1d0f64f3269
       """)
 
-  @Argument(help: ArgumentHelp("The member, in hexadecimal.", valueName: "memberID"))
+  @Argument(help: ArgumentHelp("The member ID, in hexadecimal.", valueName: "memberID"))
   var words: [String] = []
 
   @OptionGroup(title: "Global options") var global: GlobalOptions
@@ -102,18 +98,17 @@ struct MemberRemove: AsyncParsableCommand {
   }
 }
 
-/// `keelsonctl member promote`
 struct MemberPromote: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "promote",
-    abstract: "Gives a learner its vote, if it has caught up.",
+    abstract: "Promotes a learner to a voting member, if it has caught up.",
     usage: "keelsonctl member promote <memberID>",
     discussion: """
       Example:
         keelsonctl member promote 9bf1b35fc7761a23
       """)
 
-  @Argument(help: ArgumentHelp("The member, in hexadecimal.", valueName: "memberID"))
+  @Argument(help: ArgumentHelp("The member ID, in hexadecimal.", valueName: "memberID"))
   var words: [String] = []
 
   @OptionGroup(title: "Global options") var global: GlobalOptions

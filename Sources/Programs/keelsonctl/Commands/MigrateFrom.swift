@@ -1,24 +1,23 @@
 internal import ArgumentParser
 internal import KeelsonClient
 
-/// `keelsonctl migrate-from`
 struct MigrateFrom: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "migrate-from",
     abstract:
-      "Moves everything from a running store to this one: keys, leases, users and roles.",
+      "Migrates everything from a running store to this one: keys, leases, users and roles.",
     usage: "keelsonctl migrate-from [options] <source endpoints>",
     discussion: """
       The old store continues to work. The command copies all its keys, and then every new \
       change. Changes of one transaction are copied in one transaction.
 
-      With --cut-over, the command waits until nobody has written to the old store for some time \
-      (--quiet). Then it copies the leases, each with its full time to live, compares both stores \
-      key by key, and ends. The exit code is 0 if the stores are equal, and 1 otherwise. Without \
-      --cut-over, the command runs until you interrupt it.
+      With --cut-over, the command waits until there have been no writes to the old store for some \
+      time (--quiet). Then it copies the leases, each with its full time to live, compares both \
+      stores key by key, and exits. The exit code is 0 if the stores are equal, and 1 otherwise. \
+      Without --cut-over, the command runs until you interrupt it.
 
-      Stop all clients of the old store before the command ends. It cannot see whether clients are \
-      still connected, and it does not copy what they write later.
+      Stop all clients of the old store before the command exits. It cannot see whether clients \
+      are still connected, and it does not copy what they write later.
 
       The new store has its own revisions. Passwords cannot be copied: set each one with \
       'keelsonctl user passwd'.
@@ -35,7 +34,7 @@ struct MigrateFrom: AsyncParsableCommand {
         keelsonctl --endpoints NEW migrate-from --overwrite --cut-over OLD
       """)
 
-  @Flag(help: "After some time without writes to the old store, compare both stores, and end.")
+  @Flag(help: "After some time without writes to the old store, compare both stores, and exit.")
   var cutOver = false
 
   @Flag(
@@ -46,7 +45,7 @@ struct MigrateFrom: AsyncParsableCommand {
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "With --cut-over: the time without writes after which the command ends.",
+      "With --cut-over: the time without writes after which the command exits.",
       valueName: "duration"))
   var quiet = "5s"
 
@@ -69,7 +68,7 @@ struct MigrateFrom: AsyncParsableCommand {
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "Authorities that the source's certificate must come from.", valueName: "file"))
+      "CA bundle for verifying the source's certificate.", valueName: "file"))
   var sourceCacert: String?
 
   @Option(
@@ -110,7 +109,7 @@ struct MigrateFrom: AsyncParsableCommand {
       sourceCacert, sourceCert, sourceKey
     )
     (there.connection.user, there.connection.password) = (sourceUser, sourcePassword)
-    // What the environment says is about the destination.
+    // The environment variables configure the destination, not the source.
     let sourceSettings = try Settings(there, environment: [:])
     guard Set(sourceSettings.endpoints).isDisjoint(with: session.settings.endpoints) else {
       throw Failure.badArguments(
@@ -139,7 +138,7 @@ struct MigrateFrom: AsyncParsableCommand {
 
   private func duration(_ name: String, _ text: String) throws(Failure) -> Duration {
     guard let duration = GoSyntax.duration(text), duration >= .zero else {
-      throw .badArguments("--\(name): \(text) is no duration such as 5s or 1m30s")
+      throw .badArguments("--\(name): \(text) is not a duration such as 5s or 1m30s")
     }
     return duration
   }

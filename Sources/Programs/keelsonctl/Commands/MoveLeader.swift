@@ -2,20 +2,19 @@ internal import ArgumentParser
 internal import KeelsonClient
 internal import Primitives
 
-/// `keelsonctl move-leader`
 struct MoveLeader: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "move-leader",
-    abstract: "Makes another member the leader.",
+    abstract: "Transfers leadership to another member.",
     usage: "keelsonctl move-leader <transferee-member-id>",
     discussion: """
-      One of the endpoints must be the present leader.
+      One of the endpoints must be the current leader.
 
       Example:
         keelsonctl --endpoints 10.0.0.1:2379 move-leader 8211f1d0f64f3269
       """)
 
-  @Argument(help: ArgumentHelp("The member, in hexadecimal.", valueName: "transferee-member-id"))
+  @Argument(help: ArgumentHelp("The member ID, in hexadecimal.", valueName: "transferee-member-id"))
   var words: [String] = []
 
   @OptionGroup(title: "Global options") var global: GlobalOptions
@@ -26,7 +25,7 @@ struct MoveLeader: AsyncParsableCommand {
     }
     guard let target = UInt64(words[0], radix: 16) else {
       throw Failure.badArguments(
-        "bad member ID arg (\(words[0]) is no number), expecting ID in Hex")
+        "bad member ID arg (\(words[0]) is not a number), expecting ID in Hex")
     }
     let session = try Session(global)
     for endpoint in session.settings.endpoints {

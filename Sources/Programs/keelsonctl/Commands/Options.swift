@@ -1,9 +1,8 @@
 internal import ArgumentParser
 
-/// `keelsonctl options`
 struct Options: ParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Lists the flags that every command has.",
+    abstract: "Lists the global flags.",
     usage: "keelsonctl options",
     discussion: """
       Example:

@@ -2,11 +2,10 @@ internal import ArgumentParser
 internal import Certificates
 internal import Primitives
 
-/// `keelsonctl pki`
 struct PKICommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "pki",
-    abstract: "Makes a certificate authority, and certificates for TLS.",
+    abstract: "Creates a certificate authority (CA), and issues certificates for TLS.",
     discussion: """
       The files are <dir>/<name>.crt and <dir>/<name>.key. Only their owner can read the keys. \
       Existing files are never overwritten.
@@ -19,7 +18,7 @@ struct PKICommand: AsyncParsableCommand {
     subcommands: [PKIAuthority.self, PKIServer.self, PKIPeer.self, PKIClient.self])
 }
 
-/// What all of these commands take.
+/// The options of all `pki` commands.
 struct PKIOptions: ParsableArguments {
   @Option(
     parsing: .unconditional, help: ArgumentHelp("The folder for the files.", valueName: "dir"))
@@ -43,9 +42,9 @@ struct PKIOptions: ParsableArguments {
   var organization = ""
 }
 
-/// How long new certificates are valid.
+/// The validity period of new certificates.
 enum CertificateDays {
-  /// So many days in seconds.
+  /// Validates `--days`, and converts it to seconds.
   static func seconds(_ days: Int) throws(Failure) -> Int64 {
     guard (1...36_500).contains(days) else {
       throw .badArguments("--days is \(days); a number from 1 to 36500 is expected")
@@ -53,17 +52,16 @@ enum CertificateDays {
     return Int64(days) * 86_400
   }
 
-  /// Seconds for who does not ask for a time: a year, or what is left of the authority, since nothing outlives that.
-  /// - Parameter authority: its certificate, PEM.
+  /// Returns the default validity: a year, or the CA's remaining validity if that is shorter.
+  /// - Parameter authority: the CA's certificate, PEM.
   static func usualSeconds(by authority: Bytes) throws(CertificateError) -> Int64 {
     min(365 * 86_400, try CertificateIssuer.secondsLeft(of: authority))
   }
 }
 
-/// `keelsonctl pki ca`
 struct PKIAuthority: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "ca", abstract: "Makes an authority: ca.crt and ca.key.",
+    commandName: "ca", abstract: "Creates a CA: ca.crt and ca.key.",
     discussion: """
       Example:
         keelsonctl pki ca --dir /etc/keelson/pki --common-name "store CA"
@@ -72,13 +70,13 @@ struct PKIAuthority: AsyncParsableCommand {
   @OptionGroup var options: PKIOptions
 
   @Option(
-    parsing: .unconditional, help: ArgumentHelp("The authority's common name.", valueName: "name"))
+    parsing: .unconditional, help: ArgumentHelp("The CA's common name.", valueName: "name"))
   var commonName = "keelson CA"
 
   func run() async throws {
     let name = options.out ?? "ca"
     guard CertificateFiles.isName(name) else {
-      throw Failure.badArguments("\"\(name)\" is no name of a file")
+      throw Failure.badArguments("\"\(name)\" is not a valid file name")
     }
     let made = try CertificateIssuer.makeAuthority(
       commonName: commonName, organization: options.organization,
@@ -87,11 +85,10 @@ struct PKIAuthority: AsyncParsableCommand {
   }
 }
 
-/// `keelsonctl pki server`
 struct PKIServer: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "server",
-    abstract: "Makes a certificate for a member's client port.",
+    abstract: "Issues a serving certificate for a member's client port.",
     usage: "keelsonctl pki server <host>... [options]",
     discussion: """
       Example:
@@ -106,16 +103,15 @@ struct PKIServer: AsyncParsableCommand {
 
   func run() async throws {
     if hosts.isEmpty { throw Failure.badArguments("pki server command requires a host") }
-    // The gateway of an etcd, and whoever dials itself, shows a server's certificate as a client.
+    // etcd's gateway connects to its own server, and presents the server certificate as a client certificate.
     try issue.make("server", hosts[0], hosts, [.server, .client], options)
   }
 }
 
-/// `keelsonctl pki peer`
 struct PKIPeer: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "peer",
-    abstract: "Makes a certificate for traffic between members.",
+    abstract: "Issues a peer certificate, for traffic between members.",
     usage: "keelsonctl pki peer <host>... [options]",
     discussion: """
       Example:
@@ -134,11 +130,10 @@ struct PKIPeer: AsyncParsableCommand {
   }
 }
 
-/// `keelsonctl pki client`
 struct PKIClient: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "client",
-    abstract: "Makes a certificate for a user: its common name is the user's.",
+    abstract: "Issues a client certificate with the user name as its common name.",
     usage: "keelsonctl pki client <user> [options]",
     discussion: """
       Example:
@@ -159,11 +154,11 @@ struct PKIClient: AsyncParsableCommand {
   }
 }
 
-/// What the commands take that make certificates under an authority.
+/// The options of the commands that issue certificates from a CA.
 struct PKIIssueOptions: ParsableArguments {
   @Option(
     parsing: .unconditional,
-    help: ArgumentHelp("The name of the authority's files.", valueName: "name"))
+    help: ArgumentHelp("The name of the CA's files.", valueName: "name"))
   var ca = "ca"
 
   @Option(
@@ -174,7 +169,8 @@ struct PKIIssueOptions: ParsableArguments {
 
   @Option(
     name: .customLong("san"), parsing: .unconditionalSingleValue,
-    help: ArgumentHelp("A further host name or address; may be repeated.", valueName: "host"))
+    help: ArgumentHelp(
+      "An additional subject alternative name; may be repeated.", valueName: "host"))
   var names: [String] = []
 
   func make(
@@ -183,7 +179,7 @@ struct PKIIssueOptions: ParsableArguments {
   ) throws {
     let name = options.out ?? file
     guard CertificateFiles.isName(name) else {
-      throw Failure.badArguments("\"\(name)\" is no name of a file")
+      throw Failure.badArguments("\"\(name)\" is not a valid file name")
     }
     let files = CertificateFiles(directory: options.dir, name: name)
     let authority = try CertificateFiles(directory: options.dir, name: ca).read()
@@ -198,7 +194,7 @@ struct PKIIssueOptions: ParsableArguments {
   }
 }
 
-/// A certificate and its key, in files of one name.
+/// The files `NAME.crt` and `NAME.key` in a directory.
 struct CertificateFiles {
   var directory: String
   var name: String
@@ -206,12 +202,12 @@ struct CertificateFiles {
   private var certificatePath: String { "\(directory)/\(name).crt" }
   private var keyPath: String { "\(directory)/\(name).key" }
 
-  /// Whether a name makes files in the directory and nowhere else.
+  /// Returns whether a name is a plain file name, which cannot escape the directory.
   static func isName(_ name: String) -> Bool {
     !name.isEmpty && !name.contains("/") && !name.contains("\0") && name != "." && name != ".."
   }
 
-  /// Writes both and tells where; neither may be there.
+  /// Writes both files and prints their paths. Neither may exist yet.
   func write(_ made: CertifiedKey) throws(Failure) {
     do throws(CertificateError) {
       try CertificateFolder(directory).write(made, "\(name).crt", "\(name).key")

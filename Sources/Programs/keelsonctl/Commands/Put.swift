@@ -7,16 +7,17 @@ struct PutArguments: ParsableArguments {
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "The lease of the key, in hexadecimal. When it ends, the key is deleted.", valueName: "id"))
+      "The lease of the key, in hexadecimal. When it expires, the key is deleted.", valueName: "id")
+  )
   var lease = "0"
 
-  @Flag(help: "Also print the old record.")
+  @Flag(help: "Also print the previous key-value pair.")
   var prevKv = false
 
-  @Flag(help: "Keep the old value.")
+  @Flag(help: "Keep the key's current value.")
   var ignoreValue = false
 
-  @Flag(help: "Keep the old lease.")
+  @Flag(help: "Keep the key's current lease.")
   var ignoreLease = false
 
   @Argument(
@@ -27,7 +28,7 @@ struct PutArguments: ParsableArguments {
 
   static let usage = "put command needs 1 argument and input from stdin or 2 arguments"
 
-  /// The request; `readValue` is called for a value that is not among the arguments.
+  /// Builds the request. `readValue` is called if the arguments contain no value.
   func request(readValue: () throws(Failure) -> Bytes) throws(Failure) -> PutRequest {
     guard let key = words.first, words.count <= 2 else { throw .badArguments(Self.usage) }
     let value: Bytes
@@ -48,7 +49,6 @@ struct PutArguments: ParsableArguments {
   }
 }
 
-/// `keelsonctl put`
 struct Put: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     abstract: "Writes a key.",
@@ -76,10 +76,9 @@ struct Put: AsyncParsableCommand {
   }
 }
 
-/// Leases as arguments.
 enum LeaseArgument {
-  /// Reads a lease in hexadecimal.
-  /// - Parameter message: what to say if it is none; `%` stands for the reason.
+  /// Parses a hexadecimal lease ID.
+  /// - Parameter message: the error message, in which `%` is replaced with the reason.
   static func lease(_ text: String, _ message: String) throws(Failure) -> LeaseID {
     do throws(Failure) {
       return LeaseID(try GoSyntax.integer(text, radix: 16))

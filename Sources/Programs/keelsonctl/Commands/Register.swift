@@ -2,14 +2,13 @@ internal import ArgumentParser
 internal import KeelsonClient
 internal import Primitives
 
-/// `keelsonctl register`
 struct Register: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     abstract: "Registers an instance of a service, while a command runs, or until you press"
       + " Ctrl-C.",
     usage: "keelsonctl register [options] <service> <address> [--] [exec-command arg1 arg2 ...]",
     discussion: """
-      The key SERVICE/INSTANCE contains the address. It is deleted when this program ends, or \
+      The key SERVICE/INSTANCE contains the address. It is deleted when this program exits, or \
       after --ttl seconds if the program dies.
 
       Without a command, the key is printed, and SIGINT or SIGTERM ends the registration.
@@ -27,7 +26,7 @@ struct Register: AsyncParsableCommand {
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "How long the registration stays if this program dies.", valueName: "seconds"))
+      "The TTL of the registration's lease.", valueName: "seconds"))
   var ttl: Int64 = 10
 
   @Flag(help: "Replace an instance with the same name.")
@@ -69,20 +68,19 @@ struct Register: AsyncParsableCommand {
   }
 }
 
-/// `keelsonctl discover`
 struct Discover: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     abstract: "Prints the instances of a service, with their addresses.",
     usage: "keelsonctl discover [options] <service>",
     discussion: """
       With --watch, the command also prints each new instance, with + at the beginning of the \
-      line, and each one that ends, with -.
+      line, and each removed one, with -.
 
       Example:
         keelsonctl discover /services/web --watch
       """)
 
-  @Flag(help: "Continue, and print new and ended instances.")
+  @Flag(help: "Keep watching, and print added and removed instances.")
   var watch = false
 
   @Argument(help: ArgumentHelp("The service.", valueName: "service"))

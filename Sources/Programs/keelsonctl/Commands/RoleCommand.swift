@@ -1,7 +1,6 @@
 internal import ArgumentParser
 internal import KeelsonClient
 
-/// `keelsonctl role`
 struct RoleCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "role",
@@ -17,11 +16,10 @@ struct RoleCommand: AsyncParsableCommand {
     ])
 }
 
-/// `keelsonctl role add`
 struct RoleAdd: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "add",
-    abstract: "Adds a role that allows nothing yet.",
+    abstract: "Adds a role without permissions.",
     usage: "keelsonctl role add <role>",
     discussion: """
       Example:
@@ -44,11 +42,10 @@ struct RoleAdd: AsyncParsableCommand {
   }
 }
 
-/// `keelsonctl role delete`
 struct RoleDelete: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "delete",
-    abstract: "Deletes a role, and takes it from all users.",
+    abstract: "Deletes a role, and revokes it from all users.",
     usage: "keelsonctl role delete <role>",
     discussion: """
       Example:
@@ -71,11 +68,10 @@ struct RoleDelete: AsyncParsableCommand {
   }
 }
 
-/// `keelsonctl role get`
 struct RoleGet: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "get",
-    abstract: "Shows what a role allows.",
+    abstract: "Shows the permissions of a role.",
     usage: "keelsonctl role get <role>",
     discussion: """
       Example:
@@ -97,7 +93,6 @@ struct RoleGet: AsyncParsableCommand {
   }
 }
 
-/// `keelsonctl role list`
 struct RoleList: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "list",
@@ -123,11 +118,10 @@ struct RoleList: AsyncParsableCommand {
   }
 }
 
-/// `keelsonctl role grant-permission`
 struct RoleGrantPermission: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "grant-permission",
-    abstract: "Allows a role to read or write keys.",
+    abstract: "Grants a role permission to read or write keys.",
     usage:
       "keelsonctl role grant-permission [options] <role> <read|write|readwrite> <key> [endkey]",
     discussion: """
@@ -143,7 +137,7 @@ struct RoleGrantPermission: AsyncParsableCommand {
 
   @Argument(
     help: ArgumentHelp(
-      "The role, what is allowed, and the keys.",
+      "The role, the permission type, and the keys.",
       valueName: "role> <read|write|readwrite> <key> [<endkey]"))
   var words: [String] = []
 
@@ -168,11 +162,10 @@ struct RoleGrantPermission: AsyncParsableCommand {
   }
 }
 
-/// `keelsonctl role revoke-permission`
 struct RoleRevokePermission: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "revoke-permission",
-    abstract: "Takes a permission from a role.",
+    abstract: "Revokes a permission from a role.",
     usage: "keelsonctl role revoke-permission [options] <role> <key> [endkey]",
     discussion: """
       Example:
@@ -206,7 +199,7 @@ struct RoleRevokePermission: AsyncParsableCommand {
   }
 }
 
-/// The keys of a permission: etcdctl's own rules, which differ from those of get and del.
+/// The key range of a permission. It follows etcdctl's rules, which differ from those of get and del.
 struct PermissionRange: ParsableArguments {
   @Flag(help: "All keys that begin with the key.")
   var prefix = false
@@ -220,7 +213,7 @@ struct PermissionRange: ParsableArguments {
       throw .badArguments("--from-key and --prefix flags are mutually exclusive")
     }
     if words[0].isEmpty {
-      // There is no key before this one.
+      // The smallest possible key is a single zero byte.
       return prefix || fromKey ? .all : KeySelection(key: [0], rangeEnd: [])
     }
     guard words.count > 1 else {

@@ -2,7 +2,6 @@ internal import ArgumentParser
 internal import KeelsonClient
 internal import Primitives
 
-/// `keelsonctl sequence`
 struct SequenceCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "sequence",

@@ -1,6 +1,5 @@
 internal import ArgumentParser
 
-/// `keelsonctl snapshot`
 struct Snapshot: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     abstract: "Saves the store to a file, and restores it.",

@@ -4,12 +4,11 @@ internal import Member
 internal import Primitives
 internal import SnapshotFile
 
-/// `keelsonctl snapshot restore`
 struct SnapshotRestore: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "restore",
     abstract:
-      "Makes a data directory from a snapshot of Keelson or etcd, or from etcd's own data"
+      "Creates a data directory from a snapshot of Keelson or etcd, or from etcd's own data"
       + " directory.",
     usage: "keelsonctl snapshot restore <filename|etcd-dir> --data-dir <dir> [options]",
     discussion: """
@@ -43,7 +42,7 @@ struct SnapshotRestore: AsyncParsableCommand {
 
   @Option(
     parsing: .unconditional,
-    help: ArgumentHelp("The directory to make (default: <name>.etcd).", valueName: "dir"))
+    help: ArgumentHelp("The directory to create (default: <name>.etcd).", valueName: "dir"))
   var dataDir: String?
 
   @Option(
@@ -63,7 +62,7 @@ struct SnapshotRestore: AsyncParsableCommand {
 
   @Option(
     parsing: .unconditional,
-    help: ArgumentHelp("The URLs at which other members will reach it.", valueName: "urls"))
+    help: ArgumentHelp("The member's peer URLs.", valueName: "urls"))
   var initialAdvertisePeerUrls = "http://localhost:2380"
 
   @Option(
@@ -75,7 +74,7 @@ struct SnapshotRestore: AsyncParsableCommand {
 
   @Option(
     parsing: .unconditional,
-    help: ArgumentHelp("A name that no other cluster has.", valueName: "token"))
+    help: ArgumentHelp("A unique token for the cluster.", valueName: "token"))
   var initialClusterToken = "etcd-cluster"
 
   @Flag(help: "Accept a file without a hash, such as a copy from a data directory.")
@@ -105,7 +104,7 @@ struct SnapshotRestore: AsyncParsableCommand {
     } catch let error as SnapshotError {
       var hint = ""
       if case .badHash = error {
-        hint = "; a file that was copied from a data directory is taken with --skip-hash-check"
+        hint = "; a file that was copied from a data directory needs --skip-hash-check"
       }
       throw Failure(.error, "\(words[0]): \(error)\(hint)")
     }
@@ -131,7 +130,7 @@ struct SnapshotRestore: AsyncParsableCommand {
 
     """
 
-  /// What is restored from.
+  /// Opens the snapshot file or etcd data directory.
   private func source() throws -> RestoreSource {
     guard EtcdDirectory.isOne(words[0]) else {
       if sourceWalDir != nil {

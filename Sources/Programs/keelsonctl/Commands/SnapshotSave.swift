@@ -4,7 +4,6 @@ internal import Jobs
 internal import KeelsonClient
 internal import Primitives
 
-/// `keelsonctl snapshot save`
 struct SnapshotSave: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "save",
@@ -120,7 +119,7 @@ struct SnapshotSave: AsyncParsableCommand {
   }
 }
 
-/// Shows on a terminal how far a snapshot is; elsewhere nothing.
+/// Shows the progress of a snapshot download, on a terminal only.
 private final class ProgressMeter {
   private let isOnTerminal = isatty(STDERR_FILENO) == 1
   private var nextUpdate = ContinuousClock.now + .milliseconds(500)

@@ -2,7 +2,6 @@ internal import ArgumentParser
 internal import Primitives
 internal import SnapshotFile
 
-/// `keelsonctl snapshot status`
 struct SnapshotStatusCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "status",
@@ -27,7 +26,7 @@ struct SnapshotStatusCommand: AsyncParsableCommand {
     do {
       status = try SnapshotStatus(of: BoltReader(FileAccess(path: words[0])))
     } catch SnapshotError.failed(let detail) {
-      // It names the file.
+      // This error already contains the file name.
       throw Failure(.error, detail)
     } catch {
       throw Failure(.error, "\(words[0]): \(error)")

@@ -2,7 +2,6 @@ internal import ArgumentParser
 internal import KeelsonClient
 internal import Primitives
 
-/// `keelsonctl txn`
 struct Txn: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     abstract: "Runs several operations as one transaction, if its conditions are true.",
@@ -25,7 +24,7 @@ struct Txn: AsyncParsableCommand {
         END
       """)
 
-  @Flag(name: .shortAndLong, help: "Ask for each part.")
+  @Flag(name: .shortAndLong, help: "Prompt for each part.")
   var interactive = false
 
   @Argument(help: .hidden)

@@ -1,7 +1,6 @@
 internal import ArgumentParser
 internal import KeelsonClient
 
-/// `keelsonctl user`
 struct UserCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "user",
@@ -17,7 +16,6 @@ struct UserCommand: AsyncParsableCommand {
     ])
 }
 
-/// `keelsonctl user add`
 struct UserAdd: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "add",
@@ -30,7 +28,7 @@ struct UserAdd: AsyncParsableCommand {
 
   @Flag(
     inversion: .prefixedNo,
-    help: "Ask for the password. With --no-interactive, read it from standard input.")
+    help: "Prompt for the password. With --no-interactive, read it from standard input.")
   var interactive = true
 
   @Flag(help: "Add a user who can log in only with a certificate.")
@@ -55,7 +53,7 @@ struct UserAdd: AsyncParsableCommand {
     try session.print(.authChange(answer.message, "User \(name) created"))
   }
 
-  /// A password on the command line can be seen by others on the machine; the prompt cannot.
+  /// Prompts for the password unless it was given. A password on the command line is visible to other local users.
   private func nameAndPassword(_ word: String) throws(Failure) -> (String, String?) {
     if noPassword { return (word, nil) }
     if let newUserPassword, !newUserPassword.isEmpty { return (word, newUserPassword) }
@@ -68,7 +66,6 @@ struct UserAdd: AsyncParsableCommand {
   }
 }
 
-/// `keelsonctl user delete`
 struct UserDelete: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "delete",
@@ -95,7 +92,6 @@ struct UserDelete: AsyncParsableCommand {
   }
 }
 
-/// `keelsonctl user get`
 struct UserGet: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "get",
@@ -106,7 +102,7 @@ struct UserGet: AsyncParsableCommand {
         keelsonctl user get ann --detail
       """)
 
-  @Flag(help: "Show what the roles allow.")
+  @Flag(help: "Show the permissions of the roles.")
   var detail = false
 
   @Argument(help: ArgumentHelp("The user.", valueName: "user"))
@@ -130,7 +126,6 @@ struct UserGet: AsyncParsableCommand {
   }
 }
 
-/// `keelsonctl user list`
 struct UserList: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "list",
@@ -156,7 +151,6 @@ struct UserList: AsyncParsableCommand {
   }
 }
 
-/// `keelsonctl user passwd`
 struct UserPassword: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "passwd",
@@ -169,7 +163,7 @@ struct UserPassword: AsyncParsableCommand {
 
   @Flag(
     inversion: .prefixedNo,
-    help: "Ask for the password. With --no-interactive, read it from standard input.")
+    help: "Prompt for the password. With --no-interactive, read it from standard input.")
   var interactive = true
 
   @Argument(help: ArgumentHelp("The user.", valueName: "user"))
@@ -189,11 +183,10 @@ struct UserPassword: AsyncParsableCommand {
   }
 }
 
-/// `keelsonctl user grant-role`
 struct UserGrantRole: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "grant-role",
-    abstract: "Gives a user a role.",
+    abstract: "Grants a role to a user.",
     usage: "keelsonctl user grant-role <user> <role>",
     discussion: """
       Example:
@@ -217,11 +210,10 @@ struct UserGrantRole: AsyncParsableCommand {
   }
 }
 
-/// `keelsonctl user revoke-role`
 struct UserRevokeRole: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "revoke-role",
-    abstract: "Takes a role from a user.",
+    abstract: "Revokes a role from a user.",
     usage: "keelsonctl user revoke-role <user> <role>",
     discussion: """
       Example:

@@ -1,7 +1,6 @@
 internal import ArgumentParser
 internal import Primitives
 
-/// `keelsonctl version`
 struct VersionCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "version",

@@ -12,13 +12,13 @@ struct WatchArguments: ParsableArguments {
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "Begin with the changes of this revision. 0 means now.", valueName: "revision"))
+      "Start watching at this revision. 0 means now.", valueName: "revision"))
   var rev: Int64 = 0
 
-  @Flag(help: "Also print the old record.")
+  @Flag(help: "Also print the previous key-value pair.")
   var prevKv = false
 
-  @Flag(help: "Regularly print how far the watch is.")
+  @Flag(help: "Print periodic progress notifications.")
   var progressNotify = false
 
   @Argument(help: "The key or prefix.")
@@ -27,7 +27,7 @@ struct WatchArguments: ParsableArguments {
   @Argument(help: "The first key after the range.")
   var rangeEnd: String?
 
-  /// There to be refused: the parser takes no list in front of `command`.
+  /// Catches a surplus argument in order to reject it: the parser allows no array argument before `command`.
   @Argument(help: .hidden)
   var excess: String?
 
@@ -40,7 +40,7 @@ struct WatchArguments: ParsableArguments {
 
   private var words: [String] { [key, rangeEnd].compactMap { $0 } }
 
-  /// - Parameter environment: where the key may come from if no argument names one.
+  /// - Parameter environment: supplies the key if no argument does.
   func request(environment: [String: String] = [:]) throws(Failure) -> WatchRequest {
     var words = words
     if excess != nil { throw .badArguments(Self.usage) }
@@ -71,7 +71,6 @@ struct WatchArguments: ParsableArguments {
   }
 }
 
-/// `keelsonctl watch`
 struct Watch: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     abstract: "Prints changes as they happen.",
@@ -87,8 +86,8 @@ struct Watch: AsyncParsableCommand {
 
       You can also set the key with ETCDCTL_WATCH_KEY and ETCDCTL_WATCH_RANGE_END.
 
-      With --interactive, write one line for each watch: 'watch' with its flags and arguments. \
-      The line 'progress' asks how far the watches are.
+      With --interactive, write one line for each watch: 'watch' with its flags and arguments. The \
+      line 'progress' requests a progress notification.
 
       Example:
         keelsonctl watch --prefix /config/ --rev 17
@@ -121,7 +120,7 @@ struct WatchPrinter: Sendable {
   let session: Session
   let command: [String]
 
-  /// Returns when the server has ended the watch, which it has told on standard error.
+  /// Prints responses until the server cancels the watch. The reason is printed to standard error.
   func follow(_ watch: KeelsonClient.Watch) async throws {
     do {
       for try await response in watch {
@@ -169,7 +168,7 @@ struct WatchPrinter: Sendable {
     throw Failure(.error, "")
   }
 
-  /// Writes bytes to a file of their own, for this user alone.
+  /// Writes bytes to a new temporary file that only this user can read.
   private static func file(of bytes: Bytes) throws(Failure) -> String {
     let folder = Session.environment["TMPDIR"].flatMap { $0.isEmpty ? nil : $0 } ?? "/tmp"
     guard let file = AtomicFile(stem: folder + "/keelsonctl-watch") else {

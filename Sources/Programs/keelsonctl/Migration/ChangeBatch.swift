@@ -3,7 +3,7 @@ internal import Primitives
 
 /// Revisions of the source that become one transaction of the destination.
 struct ChangeBatch {
-  /// What one transaction of the source changed.
+  /// The changes of one revision of the source.
   struct Change {
     var revision: Revision
     var operations: [Operation] = []
@@ -23,7 +23,7 @@ struct ChangeBatch {
     self.bytesMax = bytesMax
   }
 
-  /// A response's events by their revisions, in order. A transaction changes no key twice.
+  /// Groups a response's events by revision, in order. No key changes twice in one revision.
   static func revisions(of response: WatchResponse) -> [Change] {
     var changes: [Change] = []
     for event in response.events {
@@ -42,7 +42,7 @@ struct ChangeBatch {
     return changes
   }
 
-  /// Whether a change may join: the order of writes to a key, and what a server takes at once, are kept.
+  /// Returns whether a change fits: the batch must stay within the server's limits, and must not write a key twice.
   func takes(_ change: Change) -> Bool {
     operations.isEmpty
       || operations.count + change.operations.count <= operationsMax
@@ -61,15 +61,14 @@ struct ChangeBatch {
   }
 }
 
-/// Hands a watch's responses from the task that receives them to the one that writes, which may wait for a time.
-/// It holds one response: a source that is faster than the destination waits.
+/// Passes watch responses from the receiving task to the writing task, which can wait with a timeout. The queue holds
+/// one response, so a slow destination applies backpressure.
 actor ResponseQueue {
-  /// What there is to take.
   enum Item {
     case response(WatchResponse)
-    /// Nothing came in time.
+    /// The timeout expired.
     case nothing
-    /// The watch ended because its task did.
+    /// The watch's task has finished.
     case end
   }
 

@@ -1,15 +1,15 @@
 internal import KeelsonClient
 internal import Primitives
 
-/// What a comparison of two stores found.
+/// The result of comparing two stores.
 struct MigrationVerdict {
-  /// One of the stores, as it was read.
+  /// The summary of one store.
   struct Side {
     var revision = Revision.zero
     var keys = 0
     var hash: UInt32 = 0
 
-    /// Takes a record in: the lengths keep keys and values apart.
+    /// Adds a record to the hash. Length prefixes keep the boundary of key and value unambiguous.
     mutating func add(_ record: KeyValue) {
       keys += 1
       var writer = ByteWriter()
@@ -24,7 +24,7 @@ struct MigrationVerdict {
     var text: String { "revision \(revision), \(keys) keys, hash \(String(hash, radix: 16))" }
   }
 
-  /// How many differences are named.
+  /// The maximum number of differences to report.
   private static let differencesMax = 10
 
   var source = Side()
@@ -47,7 +47,7 @@ struct MigrationVerdict {
     var lines = ["source:      \(source.text)", "destination: \(destination.text)"]
     lines += differences.map { "different: \($0)" }
     if isEqual {
-      // No store tells who is connected to it: an idle client may write at any time.
+      // A store does not report its connected clients, and an idle one may write at any time.
       lines += [
         "equal: all keys, values and leases are the same",
         "Before you move clients, make sure that nobody writes to the source any more: later writes are not copied.",
@@ -63,7 +63,8 @@ struct MigrationVerdict {
 }
 
 extension Migration {
-  /// Follows until the source has been quiet for a time, finishes, and compares both.
+  /// Replicates changes until the source has had no writes for `quiet`, then copies users and leases, and compares the
+  /// stores.
   func cutOver(quiet: Duration, limit: Duration?, copiesUsers: Bool) async throws
     -> MigrationVerdict
   {
@@ -73,7 +74,7 @@ extension Migration {
       if copiesUsers { try await copyUsers() }
       try await copyLeases()
       let verdict = try await compare()
-      // Only what nobody wrote to meanwhile has been compared.
+      // The comparison is only valid if the source did not change in the meantime.
       if try await sourceRevision() == position { return verdict }
       meter.say("the source was written to while it was compared: waiting again")
     }
@@ -103,8 +104,8 @@ extension Migration {
     }
   }
 
-  /// Gives the source's leases to the destination, each with its whole time to live, which its owner's renewals count on,
-  /// and hangs their keys on them. Before this moment none could end there although it was renewed at the source.
+  /// Grants the source's leases in the destination with their full TTL, and attaches their keys. This happens last,
+  /// because a lease copied earlier could expire in the destination while its owner renews it at the source.
   private func copyLeases() async throws {
     var (granted, hung) = (0, 0)
     for lease in try await source.leases().leases {
@@ -112,7 +113,8 @@ extension Migration {
       guard there.remainingSeconds > 0 else { continue }
       let here = try await destination.timeToLive(of: lease, includingKeys: true)
       if here.exists {
-        // From an earlier round: its time is not the present one. Its keys are taken off it, or they would go too.
+        // The lease is from an earlier attempt, so its TTL is stale. Detach its keys first, or revoking it would delete
+        // them.
         try await hang(here.keys, on: .none)
         try await destination.revokeLease(lease)
       }
@@ -139,7 +141,7 @@ extension Migration {
     try await write(changes)
   }
 
-  /// Reads both stores side by side.
+  /// Compares both stores key by key.
   private func compare() async throws -> MigrationVerdict {
     var verdict = MigrationVerdict()
     var there = RecordIterator(source, skipping: reserved)
@@ -173,7 +175,7 @@ extension Migration {
     return verdict
   }
 
-  /// Whether owners find the leases that they renew, as long as they know them.
+  /// Checks that each lease of the source exists in the destination with the same TTL.
   private func compareLeases(_ verdict: inout MigrationVerdict) async throws {
     for lease in try await source.leases().leases {
       let there = try await source.timeToLive(of: lease, includingKeys: false)
@@ -190,7 +192,7 @@ extension Migration {
   }
 }
 
-/// A store's records one by one, as of one revision.
+/// Iterates over a store's records at one revision.
 private struct RecordIterator {
   private var pages: StorePages
   private var records: [KeyValue] = []

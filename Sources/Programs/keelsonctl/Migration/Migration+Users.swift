@@ -2,10 +2,10 @@ internal import KeelsonClient
 internal import Primitives
 
 extension Migration {
-  /// Makes roles with their permissions and users with their roles as the source has them; what the destination
-  /// has beyond that stays. Whether permissions count is left to whoever runs it.
+  /// Copies roles with their permissions, and users with their roles. Removes nothing from the destination, and does
+  /// not enable authentication.
   ///
-  /// Without the right to see them, or where the source has none, nothing is done.
+  /// Does nothing if the source has no users or roles, or denies listing them.
   func copyUsers() async throws {
     let (roles, users): ([String], [String])
     do throws(KeelsonError) {
@@ -15,7 +15,7 @@ extension Migration {
       guard [.permissionDenied, .unauthenticated, .authenticationFailed].contains(error.code) else {
         throw error
       }
-      meter.say("users and roles stay behind: the source does not show them (\(error.message))")
+      meter.say("users and roles are not copied: the source denies listing them (\(error.message))")
       return
     }
     if roles.isEmpty, users.isEmpty { return }
@@ -42,11 +42,11 @@ extension Migration {
     }
     if added.isEmpty { return }
     meter.say(
-      "made \(added.count) users, whose passwords nobody knows: set each with 'keelsonctl user passwd', "
-        + "then switch permissions on with 'keelsonctl auth enable'")
+      "made \(added.count) users, with random passwords: set each with 'keelsonctl user passwd', "
+        + "then enable authentication with 'keelsonctl auth enable'")
   }
 
-  /// 128 random bits: until somebody sets a password, nobody can log in as the user with one.
+  /// Returns 128 random bits, so that password login is impossible until an operator sets a password.
   private static func unknownPassword() -> String {
     var generator = SystemRandomNumberGenerator()
     return hexadecimal(generator.next()) + hexadecimal(generator.next())

@@ -1,26 +1,26 @@
 internal import KeelsonClient
 internal import Primitives
 
-/// Moves what one store holds into another one, while the first goes on.
+/// Migrates the contents of a running store to another store.
 ///
-/// One task uses it. What has been moved is known only by comparing the two: so it can begin again at any time.
+/// Used from one task. Progress is derived by comparing the stores, so a migration can be restarted at any time.
 final class Migration {
-  /// Bytes that a page of either store is meant to have.
+  /// The target size of a page read from either store.
   private static let pageBytes = 2 << 20
-  /// Bytes of one transaction there, about; below every server's largest request.
+  /// The approximate size of a transaction on the destination, below any server's request limit.
   static let transactionBytes = 1 << 20
-  /// How long a destination that does not answer is asked again.
+  /// How long to retry while the destination is unavailable.
   private static let patience = Duration.seconds(60)
-  /// How often the source's history may be compacted away under the copy before it is given up.
+  /// The maximum number of attempts if the source keeps compacting the revision being copied.
   private static let attemptsMax = 20
 
   let source: StoreClient
   let destination: StoreClient
   let operationsMax: Int
   let meter = MigrationMeter()
-  /// The source's revision up to which its changes are in the destination.
+  /// The last revision of the source that has been applied to the destination.
   private(set) var position = Revision.zero
-  /// Whether the destination may hold keys, so that it has to be looked at.
+  /// Whether the destination may already have keys, which must then be compared.
   private var reconciles = false
   private(set) var reserved = ReservedKeys()
 
@@ -30,7 +30,7 @@ final class Migration {
     self.operationsMax = operationsMax
   }
 
-  /// Refuses a destination that is not what it is taken for.
+  /// Checks both stores, and rejects a non-empty destination unless `overwrites` is set.
   func prepare(overwrites: Bool) async throws {
     let (there, here) = (try await count(source), try await count(destination))
     let held = here.count - (try await count(destination, .prefix(ReservedKeys.prefix)).count)
@@ -38,7 +38,7 @@ final class Migration {
       throw Failure(
         .error,
         "the destination holds \(held) keys: give --overwrite to make it the same as the source, "
-          + "which deletes what the source has not")
+          + "which deletes keys that the source does not have")
     }
     reconciles = overwrites
     meter.say(
@@ -63,15 +63,14 @@ final class Migration {
     return try await store.range(request)
   }
 
-  /// The source's present revision.
   func sourceRevision() async throws(KeelsonError) -> Revision {
     try await count(source).header.revision
   }
 
   // MARK: The copy
 
-  /// Makes the destination what the source is at one revision. Where the source compacts that revision away
-  /// meanwhile, it begins again with a later one, and writes only what differs.
+  /// Makes the destination equal to the source at one revision. If the source compacts that revision during the copy,
+  /// restarts at a later one and writes only the differences.
   func bringUp() async throws {
     for _ in 0..<Self.attemptsMax {
       do {
@@ -103,12 +102,12 @@ final class Migration {
       meter.copied(keys: page.records.count, bytes: page.byteCount)
     }
     position = pages.revision
-    // From now on the destination holds something, and has to be looked at if this begins again.
+    // The destination now has keys, so a restarted copy must compare them.
     reconciles = true
     meter.endCopy(at: position)
   }
 
-  /// What makes the destination's part of a page's keys the same as the page.
+  /// Returns the operations that make the destination equal to a page within the page's key range.
   private func differences(_ page: StorePage) async throws -> [Operation] {
     var wanted: [Bytes: Bytes] = [:]
     for record in page.records { wanted[record.key] = record.value }
@@ -129,8 +128,7 @@ final class Migration {
     return changes
   }
 
-  /// Writes changes of distinct keys whose order does not matter, in transactions as large as they may be. Skips
-  /// reserved keys.
+  /// Writes unordered changes of distinct keys, in transactions of the maximum size. Skips reserved keys.
   func write(_ changes: [Operation]) async throws {
     var transaction = Transaction()
     var bytes = 0
@@ -148,7 +146,7 @@ final class Migration {
     if !transaction.success.isEmpty { try await commit(transaction) }
   }
 
-  /// Commits what may as well be committed twice: puts and deletions without conditions.
+  /// Commits with retries. The transaction must be idempotent: unconditional puts and deletions.
   func commit(_ transaction: Transaction) async throws {
     let deadline = ContinuousClock.now + Self.patience
     while true {
@@ -160,8 +158,8 @@ final class Migration {
         guard mayPass.contains(error.code), ContinuousClock.now < deadline else {
           throw Failure(
             .error,
-            "the destination refuses what came from the source: \(error.message); when it is well "
-              + "again, run the command with --overwrite, and it goes on")
+            "the destination rejected a write: \(error.message); when it has recovered, run the"
+              + " command with --overwrite to resume")
         }
         try await Task.sleep(for: .milliseconds(500))
       }
@@ -170,10 +168,10 @@ final class Migration {
 
   // MARK: The changes after the copy
 
-  /// Brings the source's changes over until `isDone` holds, which is asked after each response of the watch, and
-  /// twice a second, with the position reached.
+  /// Replicates the source's changes until `isDone` returns true. It is called with the current position after each
+  /// watch response, and twice a second when idle.
   ///
-  /// Where the source has compacted away what comes next, both stores are compared anew.
+  /// If the source has compacted the next revision, the stores are compared again.
   func follow(until isDone: (Revision) async throws -> Bool) async throws {
     while true {
       do {
@@ -188,7 +186,7 @@ final class Migration {
   }
 
   private func followOnce(until isDone: (Revision) async throws -> Bool) async throws {
-    // The watch runs in a task of its own, so that time passes here although nothing is written there.
+    // The watch runs in its own task, so that this loop can time out while the source is idle.
     let queue = ResponseQueue()
     let request = WatchRequest(.all, startRevision: Revision(position.rawValue + 1))
     let responses = source.watch(request)
@@ -212,8 +210,7 @@ final class Migration {
     }
   }
 
-  /// Writes a response's changes: each revision's together, and several revisions' in one transaction as long as
-  /// no key comes twice.
+  /// Writes a response's changes. Consecutive revisions share a transaction as long as no key repeats.
   private func apply(_ response: WatchResponse) async throws {
     var batch = ChangeBatch(operationsMax: operationsMax, bytesMax: Self.transactionBytes)
     for change in ChangeBatch.revisions(of: response) {
@@ -235,7 +232,7 @@ final class Migration {
 }
 
 extension Operation {
-  /// Bytes that it adds to a request, about.
+  /// The approximate encoded size of the operation.
   var byteCount: Int {
     switch self {
     case .put(let put): put.key.count + put.value.count + 32

@@ -2,7 +2,7 @@ internal import Glibc
 internal import KeelsonClient
 internal import Primitives
 
-/// Tells on standard error how far a migration is: on a terminal in one line, elsewhere every ten seconds.
+/// Reports a migration's progress on standard error: as one updating line on a terminal, otherwise every ten seconds.
 final class MigrationMeter {
   private let isOnTerminal = isatty(STDERR_FILENO) == 1
   private var interval: Duration { isOnTerminal ? .milliseconds(500) : .seconds(10) }
@@ -14,7 +14,7 @@ final class MigrationMeter {
   private var bytes = 0
   private var events = 0
 
-  /// Says something that stays.
+  /// Prints a permanent line.
   func say(_ line: String) {
     if isShown { Output.writeError("\r\u{1B}[K") }
     isShown = false

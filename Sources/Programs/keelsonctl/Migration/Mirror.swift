@@ -3,7 +3,8 @@ internal import Primitives
 internal import Registry
 internal import Synchronization
 
-/// Copies keys from one store to another, and every change of them from then on. While the destination is away it waits.
+/// Copies keys from one store to another, and then replicates their changes. Waits while the destination is
+/// unavailable.
 final class Mirror: Sendable {
   private let source: StoreClient
   private let destination: StoreClient
@@ -11,17 +12,17 @@ final class Mirror: Sendable {
   private let newPrefix: Bytes
   private let operationsMax: Int
   private let reserved: ReservedKeys
-  /// Keys that were put there.
+  /// The number of keys written to the destination.
   let written = Atomic<Int>(0)
   private struct State {
-    /// Whether the destination has ever answered; before, a failure is more likely a wrong address.
+    /// Whether the destination has ever responded.
     var hasAnswered = false
     var isAway = false
     var nextRevision: Revision?
   }
   private let state = Mutex(State())
 
-  /// Bytes that are read at once, about.
+  /// The approximate size of a page read from the source.
   private static let pageBytes = 1_048_576
   private static let pause = Duration.milliseconds(500)
 
@@ -44,8 +45,8 @@ final class Mirror: Sendable {
   /// The first revision whose changes are not at the destination; nil while the first copy is not complete.
   var nextRevision: Revision? { state.withLock { $0.nextRevision } }
 
-  /// Copies what there is; returns the revision that it was copied at.
-  /// - Parameter prunes: deletes what the destination has beyond that.
+  /// Copies all existing keys, and returns the revision of the copy.
+  /// - Parameter prunes: whether to delete destination keys that the source does not have.
   func copyAll(prunes: Bool) async throws(KeelsonError) -> Revision {
     var pages = StorePages(source, bytes: Self.pageBytes, keys: .prefix(prefix))
     while let page = try await pages.next() {
@@ -59,7 +60,7 @@ final class Mirror: Sendable {
     return pages.revision
   }
 
-  /// Deletes at the destination what lies between a page's keys and is not among them.
+  /// Deletes the destination's keys that are in a page's range but not in the page.
   private func prune(_ page: StorePage) async throws(KeelsonError) {
     let here = KeySelection.prefix(prefix)
     let isLast = page.keys.rangeEnd == here.rangeEnd
@@ -84,7 +85,7 @@ final class Mirror: Sendable {
     }
   }
 
-  /// Writes there what changes here, for as long as the watch goes on.
+  /// Replicates the source's changes until the watch ends.
   func follow(after revision: Revision) async throws(KeelsonError) {
     state.withLock { $0.nextRevision = revision.next }
     var request = WatchRequest(.prefix(prefix), startRevision: revision.next)
@@ -116,14 +117,15 @@ final class Mirror: Sendable {
     }
   }
 
-  /// Writes what may as well be written twice: puts and deletions without conditions.
+  /// Commits with retries. The transaction must be idempotent: unconditional puts and deletions.
   private func write(_ transaction: Transaction) async throws(KeelsonError) {
     _ = try await patiently { () async throws(KeelsonError) in
       try await self.destination.commit(transaction)
     }
   }
 
-  /// Asks the destination until it answers, if it ever has: before, a failure is more likely a wrong address.
+  /// Retries transient errors indefinitely once the destination has responded. Before that, an error more likely means
+  /// a wrong address.
   private func patiently<Answer>(
     _ call: () async throws(KeelsonError) -> Answer
   ) async throws(KeelsonError) -> Answer {

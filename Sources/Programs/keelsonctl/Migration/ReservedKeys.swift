@@ -54,11 +54,11 @@ struct ReservedKeys: Sendable {
   }
 }
 
-/// What a store has under `ReservedKeys.credentials`.
+/// The CA, revocations and token signing keys of a store.
 private struct Credentials {
   let certificate: Bytes?
   private let revocations: StoredRevocations
-  /// The newest first.
+  /// Newest first.
   private let tokenKeys: [Bytes]
 
   /// Nil if the store has no CA.
@@ -71,7 +71,7 @@ private struct Credentials {
     tokenKeys = keys.flatMap { StoredTokenKeys($0.value) }?.privateKeys ?? []
   }
 
-  /// Whether these have every revocation of `other`, and its current signing key.
+  /// Returns whether these credentials have every revocation of `other`, and its current signing key.
   func include(_ other: Credentials) -> Bool {
     revocations.include(other.revocations)
       && other.tokenKeys.prefix(1).allSatisfy(tokenKeys.contains)

@@ -1,11 +1,11 @@
 internal import KeelsonClient
 internal import Primitives
 
-/// One page of a store: records, and the keys that it speaks for.
+/// One page of a store's records.
 struct StorePage {
-  /// The records, in the order of their keys.
+  /// Sorted by key.
   var records: [KeyValue]
-  /// The range that holds these records and no others.
+  /// The key range that the page covers completely.
   var keys: KeySelection
 
   /// Bytes of keys and values.
@@ -22,10 +22,10 @@ struct StorePages {
   private let end: Bytes
   private var next: Bytes?
   private var limit = Self.firstLimit
-  /// The revision that is read at; zero before the first page.
+  /// The revision being read; zero before the first page.
   private(set) var revision = Revision.zero
 
-  /// - Parameter bytes: how much a page shall have, about.
+  /// - Parameter bytes: the target size of a page.
   init(_ store: StoreClient, bytes: Int, keys: KeySelection = .all) {
     self.store = store
     self.bytes = bytes
@@ -33,7 +33,7 @@ struct StorePages {
     end = keys.rangeEnd
   }
 
-  /// The next page; nil behind the last. An empty store has one page, without records.
+  /// Returns the next page; nil after the last. An empty store has one page, without records.
   mutating func next() async throws(KeelsonError) -> StorePage? {
     guard let first = next else { return nil }
     var request = RangeRequest(KeySelection(key: first, rangeEnd: end), revision: revision)
@@ -42,7 +42,7 @@ struct StorePages {
     if revision == .zero { revision = answer.header.revision }
     var page = StorePage(records: answer.records, keys: request.keys)
     if answer.hasMore, let last = page.records.last {
-      // The first key behind the last one.
+      // Continue at the successor of the last key.
       next = last.key + [0]
       page.keys.rangeEnd = last.key + [0]
     } else {

@@ -3,13 +3,12 @@ internal import Glibc
 internal import ObjectClient
 internal import Registry
 
-/// `keelsonctl apply`
 struct Apply: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Puts the objects of Kubernetes manifests into the store.",
+    abstract: "Applies Kubernetes manifests directly to the store.",
     usage: "keelsonctl apply [options] -f <file|folder|->",
     discussion: """
-      The objects are checked and completed with the same code as in the Kubernetes API, but no \
+      The objects are validated and defaulted with the same code as in the Kubernetes API, but no \
       API server is needed. Namespaces and CustomResourceDefinitions are written first, wherever \
       they are in the files. If some objects have errors, the others are written, and the exit \
       code is 1.
@@ -51,7 +50,7 @@ struct Apply: AsyncParsableCommand {
       valueName: "name"))
   var namespace: String?
 
-  @Flag(help: "Only say what would happen.")
+  @Flag(help: "Only print what would happen.")
   var dryRun = false
 
   @Flag(help: "Show what changes in each object.")
@@ -62,7 +61,8 @@ struct Apply: AsyncParsableCommand {
 
   @Option(
     name: [.customShort("l"), .long], parsing: .unconditional,
-    help: ArgumentHelp("The labels of objects that --prune may delete.", valueName: "selector"))
+    help: ArgumentHelp(
+      "A label selector for the objects that --prune may delete.", valueName: "selector"))
   var selector: String?
 
   @Option(
@@ -107,7 +107,7 @@ struct Apply: AsyncParsableCommand {
     }
   }
 
-  /// What the flags say.
+  /// Validates the flags.
   private func options() throws(Failure) -> ManifestImport<KeelsonStore>.Options {
     var options = ManifestImport<KeelsonStore>.Options()
     guard words.isEmpty else {
@@ -144,14 +144,12 @@ struct Apply: AsyncParsableCommand {
   }
 }
 
-/// The time of day.
 enum WallClock {
-  /// Seconds since 1970.
+  /// The current Unix time.
   static var seconds: Int64 { Int64(time(nil)) }
 }
 
 extension SystemRandomNumberGenerator {
-  /// A random number.
   static var number: UInt64 {
     var generator = SystemRandomNumberGenerator()
     return generator.next()

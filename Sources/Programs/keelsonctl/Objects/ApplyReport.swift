@@ -2,10 +2,10 @@ internal import Glibc
 internal import ObjectClient
 internal import Registry
 
-/// Tells on standard output what became of each object, and on a terminal how far a long import has come.
+/// Prints the result for each object, and shows the progress of a long import on a terminal.
 final class ApplyReport {
   private let suffix: String
-  /// Bytes that will be read; nil if that is not known.
+  /// The total bytes to read, if known.
   private let totalBytes: Int?
   private let isOutputTerminal = isatty(STDOUT_FILENO) == 1
   private let showsProgress = isatty(STDERR_FILENO) == 1
@@ -16,9 +16,9 @@ final class ApplyReport {
   private var bytesDone = 0
   private var lines: [UInt8] = []
 
-  /// Lines are written together, but for people, who see each at once.
+  /// The size of the output buffer. Output to a terminal is not buffered.
   private static let bufferBytes = 32 * 1024
-  /// Seconds after which a terminal shows how far the import has come.
+  /// Seconds before the progress bar appears.
   private static let patience: Int64 = 2
 
   init(suffix: String, files: [any ManifestFile]) {
@@ -31,7 +31,6 @@ final class ApplyReport {
     totalBytes = total
   }
 
-  /// Takes in what happened.
   func take(_ event: ManifestImport<KeelsonStore>.Event) {
     switch event {
     case .imported(let manifest, let action, let difference):
@@ -60,7 +59,7 @@ final class ApplyReport {
     }
   }
 
-  /// Writes what has been held back.
+  /// Flushes the buffered output.
   func finish() {
     hideProgress()
     flush()

@@ -4,7 +4,7 @@ internal import Objects
 internal import Primitives
 internal import Registry
 
-/// The store behind a client, as the registry sees it.
+/// Adapts a `StoreClient` to the object store protocols.
 struct KeelsonStore: WritableObjectStore {
   let client: StoreClient
 
@@ -27,7 +27,7 @@ struct KeelsonStore: WritableObjectStore {
       let answer = try await client.range(request)
       return RecordPage(
         records: answer.records.map(StoredRecord.init), hasMore: answer.hasMore,
-        // Later pages answer with the newest revision, but go on at the one of the first.
+        // The header of a later page has the newest revision, but paging must stay at the first page's.
         revision: revision == .zero ? answer.header.revision : revision)
     } catch {
       throw StoreFailure(error)
@@ -48,7 +48,7 @@ struct KeelsonStore: WritableObjectStore {
         if error.code == .permissionDenied {
           let names = part.map { String(decoding: $0, as: UTF8.self) }
           failure.message +=
-            "; what decides about objects has to be readable: \(names.joined(separator: " "))"
+            "; admission needs read access to: \(names.joined(separator: " "))"
         }
         throw failure
       }
@@ -59,7 +59,7 @@ struct KeelsonStore: WritableObjectStore {
     return records
   }
 
-  /// Reads that a server takes in one transaction, whatever its limit is set to.
+  /// The number of reads per transaction, below the default of `--max-txn-ops`.
   private static let readsMax = 100
 
   func commit(_ changes: RecordTransaction) async throws(StoreFailure) -> WriteOutcome {
@@ -82,14 +82,14 @@ struct KeelsonStore: WritableObjectStore {
     }
     if answer.succeeded { return .written(answer.header.revision) }
     guard case .range(let found)? = answer.results.first else {
-      throw StoreFailure("the server's answer to a transaction lacks a part", isFinal: true)
+      throw StoreFailure("the server's transaction response is incomplete", isFinal: true)
     }
     return .conflict(found.records.first.map(StoredRecord.init))
   }
 }
 
 extension KeelsonStore {
-  /// What lies at a key, read as what it has to be, and its revision; nil if there is nothing.
+  /// Reads and decodes the value of a key, and returns it with its mod revision; nil if the key does not exist.
   func content<Content>(
     at key: Bytes, _ read: (Bytes) -> Content?
   ) async throws(Failure) -> (value: Content, revision: Revision)? {
@@ -113,7 +113,7 @@ extension StoredRecord {
 }
 
 extension StoreFailure {
-  /// A request that the server refuses concerns one object; every other failure would meet the next one too.
+  /// A rejected request only affects one object. Any other failure is final, because the next request would fail too.
   init(_ error: KeelsonError) {
     let isRefusal = [.invalidArgument, .resourceExhausted, .unknown].contains(error.code)
     self.init(error.message, isFinal: !isRefusal)

@@ -1,7 +1,6 @@
 internal import ArgumentParser
 internal import Registry
 
-/// `keelsonctl kube`
 struct Kube: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     abstract: "Reads and deletes Kubernetes objects in the store.",
@@ -18,7 +17,7 @@ struct Kube: AsyncParsableCommand {
     ])
 }
 
-/// Turns what the store reports into what the program reports.
+/// Runs `body`, and converts a `StoreFailure` to a `Failure`.
 func reaching<Result>(
   _ body: () async throws(StoreFailure) -> Result
 ) async throws(Failure) -> Result {

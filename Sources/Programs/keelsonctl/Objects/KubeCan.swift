@@ -3,16 +3,15 @@ internal import Objects
 internal import Primitives
 internal import Registry
 
-/// `keelsonctl kube can`
 struct KubeCan: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "can",
-    abstract: "Says whether a user of the Kubernetes API may do something, and why.",
+    abstract: "Checks whether a user of the Kubernetes API is authorized for an action, and why.",
     usage: "keelsonctl kube can [options] <user> <verb> <resource>[/<name>] | <path>",
     discussion: """
-      The roles and bindings in the store decide, as in the Kubernetes API. A kubelet may also use \
-      what its node needs. The command shows what allows the request, or says what is missing. The \
-      exit code is 0 for yes and 1 for no, as in 'kubectl auth can-i'.
+      The command evaluates RBAC and the Node authorizer, as the Kubernetes API does. The command \
+      shows what allows the request, or says what is missing. The exit code is 0 for yes and 1 for \
+      no, as in 'kubectl auth can-i'.
 
       Example:
         keelsonctl kube can ann create deployments -n shop
@@ -31,7 +30,7 @@ struct KubeCan: AsyncParsableCommand {
 
   @Option(
     parsing: .unconditional,
-    help: ArgumentHelp("The part of the object, such as log or scale.", valueName: "part"))
+    help: ArgumentHelp("The subresource, such as log or scale.", valueName: "part"))
   var subresource: String?
 
   @Argument(help: "A user, a verb, and a resource or a path.")
@@ -61,7 +60,7 @@ struct KubeCan: AsyncParsableCommand {
     if !explanation.isAllowed { throw Failure(.error, "") }
   }
 
-  /// The user with the groups that the API would put him into.
+  /// Returns the user with the groups that the API server would add.
   private func requester(_ name: String) -> WriteOptions.Requester {
     let parts = name.split(separator: ":", omittingEmptySubsequences: false)
     let isAccount = parts.count == 4 && parts[0] == "system" && parts[1] == "serviceaccount"
@@ -97,7 +96,7 @@ struct KubeCan: AsyncParsableCommand {
       namespace: scope.allNamespaces ? "" : scope.namespace ?? "default")
   }
 
-  /// The kind that a word means; definitions in the store are read only if Kubernetes itself has none.
+  /// Resolves a resource name. CRDs are only read if no built-in resource matches.
   private func type(
     _ word: String, _ store: KeelsonStore
   ) async throws(Failure) -> ResourceType? {
@@ -109,7 +108,7 @@ struct KubeCan: AsyncParsableCommand {
     return table.type(named: word)
   }
 
-  /// What decides, such as all roles and bindings, as it is at one revision.
+  /// Builds an authorization index, such as that of RBAC, from the store at one revision.
   private static func index<Index: ObjectIndex>(
     _: Index.Type, of store: KeelsonStore
   ) async throws(StoreFailure) -> Index {

@@ -2,7 +2,6 @@ internal import ArgumentParser
 internal import Primitives
 internal import Registry
 
-/// `keelsonctl kube decode`
 struct KubeDecode: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "decode",
@@ -26,7 +25,6 @@ struct KubeDecode: AsyncParsableCommand {
         etcdctl get KEY --print-value-only | keelsonctl kube decode
       """)
 
-  /// What objects are printed as.
   enum Format: String {
     case yaml, json
   }

@@ -3,7 +3,6 @@ internal import ObjectClient
 internal import Primitives
 internal import Registry
 
-/// `keelsonctl kube delete`
 struct KubeDelete: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "delete",
@@ -41,7 +40,7 @@ struct KubeDelete: AsyncParsableCommand {
   @Flag(name: [.customShort("R"), .long], help: "Also read subfolders.")
   var recursive = false
 
-  @Flag(help: "Only say what would happen.")
+  @Flag(help: "Only print what would happen.")
   var dryRun = false
 
   @Flag(help: "A missing object is not an error.")
@@ -55,7 +54,6 @@ struct KubeDelete: AsyncParsableCommand {
 
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
-  /// One object that is to be deleted.
   private struct Target {
     var type: ResourceType
     var namespace: String?
@@ -112,10 +110,10 @@ struct KubeDelete: AsyncParsableCommand {
   private func check(_ query: KubeQuery, _ filter: ObjectFilter) throws(Failure) {
     if query.hasNames {
       if all || !filter.isEmpty {
-        throw .badArguments("an object is either named or selected, not both")
+        throw .badArguments("names cannot be combined with selectors")
       }
       if scope.allNamespaces {
-        throw .badArguments("an object is named in one namespace, not in all")
+        throw .badArguments("names cannot be combined with --all-namespaces")
       }
     } else if !all, filter.isEmpty {
       throw .badArguments("kube delete command needs names, a selector, or --all")
@@ -156,8 +154,8 @@ struct KubeDelete: AsyncParsableCommand {
     }
   }
 
-  /// The objects that manifests name, with namespaces last, so that what is in them goes first. Those of a kind that is
-  /// not known are told, and the others deleted.
+  /// Returns the objects in the manifests, with namespaces last so that their contents are deleted first. Unknown kinds
+  /// are added to `failures`.
   private func targets(
     ofFiles catalogue: ObjectReader<KeelsonStore>, _ failures: inout [String]
   ) async throws(Failure) -> [Target] {
@@ -189,16 +187,16 @@ struct KubeDelete: AsyncParsableCommand {
   }
 }
 
-/// What a manifest says an object is called.
+/// The type and name of an object in a manifest.
 struct ManifestIdentity {
   var apiVersion: String
   var kind: String
   var namespace: String?
   var name: String
-  /// Where it stands, for messages.
+  /// The file and position, for error messages.
   var place: String
 
-  /// The identities of all objects in files; those of lists one by one.
+  /// Returns the identities of all objects in the files, with lists expanded.
   static func all(
     in names: [String], isRecursive: Bool
   ) throws(Failure) -> [ManifestIdentity] {

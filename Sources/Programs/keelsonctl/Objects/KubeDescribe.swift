@@ -1,7 +1,6 @@
 internal import ArgumentParser
 internal import Registry
 
-/// `keelsonctl kube describe`
 struct KubeDescribe: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "describe",
@@ -34,10 +33,10 @@ struct KubeDescribe: AsyncParsableCommand {
     let catalogue = ObjectReader(KeelsonStore(client: session.client))
     let query = try await KubeQuery(words, command: "describe", in: catalogue)
     if !filter.isEmpty, query.hasNames {
-      throw Failure.badArguments("an object is either named or selected, not both")
+      throw Failure.badArguments("names cannot be combined with selectors")
     }
     if scope.allNamespaces, query.hasNames {
-      throw Failure.badArguments("an object is named in one namespace, not in all")
+      throw Failure.badArguments("names cannot be combined with --all-namespaces")
     }
     var count = 0
     var missing: [String] = []

@@ -4,7 +4,6 @@ internal import ObjectClient
 internal import Primitives
 internal import Registry
 
-/// `keelsonctl kube encode`
 struct KubeEncode: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "encode",
@@ -59,7 +58,7 @@ struct KubeEncode: AsyncParsableCommand {
     guard encoded.issues.isEmpty || dropUnknown else {
       throw Failure(
         .invalidInput,
-        "fields without a place are not written; --drop-unknown leaves them out, -o json keeps them"
+        "unknown fields cannot be encoded; --drop-unknown leaves them out, -o json keeps them"
       )
     }
     guard encoded.form == .json || isatty(STDOUT_FILENO) == 0 else {
@@ -80,7 +79,7 @@ struct KubeEncode: AsyncParsableCommand {
     return try ObjectCodec.encodeForStorage(object, type)
   }
 
-  /// The one object that the file holds.
+  /// Reads the file, which must contain exactly one object.
   private func readObject() throws(Failure) -> Value {
     guard let file = try ManifestFiles.find([filename], isRecursive: false).first else {
       throw .badArguments("kube encode command needs one file")

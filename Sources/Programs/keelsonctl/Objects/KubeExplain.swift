@@ -1,7 +1,6 @@
 internal import ArgumentParser
 internal import Registry
 
-/// `keelsonctl kube explain`
 struct KubeExplain: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "explain",
@@ -56,7 +55,7 @@ struct KubeExplain: AsyncParsableCommand {
     }
   }
 
-  /// The longest beginning that names a kind, and the fields behind it: groups have dots too.
+  /// Splits a word into the longest prefix that is a resource name, and a field path. Group names contain dots too.
   private static func split(
     _ word: String, _ table: ResourceTable
   ) -> (ResourceType, [String])? {

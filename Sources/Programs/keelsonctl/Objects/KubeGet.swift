@@ -2,7 +2,6 @@ internal import ArgumentParser
 internal import Primitives
 internal import Registry
 
-/// `keelsonctl kube get`
 struct KubeGet: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "get",
@@ -44,7 +43,7 @@ struct KubeGet: AsyncParsableCommand {
   @Flag(help: "Show only new changes.")
   var watchOnly = false
 
-  @Flag(help: "In a watch: say whether an object was added, modified or deleted.")
+  @Flag(help: "In a watch: show whether an object was added, modified or deleted.")
   var outputWatchEvents = false
 
   @Option(
@@ -61,10 +60,10 @@ struct KubeGet: AsyncParsableCommand {
 
   @Option(
     parsing: .unconditional,
-    help: ArgumentHelp("Order each kind by a field, such as .metadata.name.", valueName: "path"))
+    help: ArgumentHelp("Sort each kind by a field, such as .metadata.name.", valueName: "path"))
   var sortBy: String?
 
-  @Flag(help: "Leave out the titles.")
+  @Flag(help: "Do not print headers.")
   var noHeaders = false
 
   @Flag(help: "Show all labels in the last column.")
@@ -132,10 +131,10 @@ struct KubeGet: AsyncParsableCommand {
 
   private func check(_ query: KubeQuery, _ filter: ObjectFilter) throws(Failure) {
     if scope.allNamespaces, query.hasNames {
-      throw .badArguments("an object is named in one namespace, not in all")
+      throw .badArguments("names cannot be combined with --all-namespaces")
     }
     if !filter.isEmpty, query.hasNames {
-      throw .badArguments("an object is either named or selected, not both")
+      throw .badArguments("names cannot be combined with selectors")
     }
     for request in query.requests { try filter.check(request.type, query.table.schema) }
     guard isWatch else {
@@ -143,9 +142,9 @@ struct KubeGet: AsyncParsableCommand {
       return
     }
     guard query.requests.count == 1, query.requests[0].names.count <= 1 else {
-      throw .badArguments("a watch is about one kind, or about one object")
+      throw .badArguments("a watch supports only one kind or one object")
     }
-    if sortBy != nil { throw .badArguments("a watch has the order in which things happen") }
+    if sortBy != nil { throw .badArguments("--sort-by cannot be used with --watch") }
   }
 
   private func tableStyle(_ query: KubeQuery, _ output: OutputStyle) -> TableStyle {
@@ -165,7 +164,7 @@ struct KubeGet: AsyncParsableCommand {
     var printer = printer
     var missing: [String] = []
     var leftOut = 0
-    // All kinds are shown as they are at the revision at which the first was read.
+    // List all kinds at the revision of the first.
     var revision = revision
     for request in query.requests {
       let namespace = scope.namespace(of: request.type)
@@ -199,7 +198,7 @@ struct KubeGet: AsyncParsableCommand {
   private func report(_ printer: ObjectPrinter, missing: [String], leftOut: Int) throws(Failure) {
     if leftOut > 0 {
       Output.writeError(
-        "\(leftOut) object\(leftOut == 1 ? "" : "s") cannot be read, so that no selector fits\n")
+        "\(leftOut) object\(leftOut == 1 ? "" : "s") cannot be read, so no selector matches\n")
     }
     guard missing.isEmpty else { throw Failure(.error, missing.joined(separator: "\n")) }
     if printer.unreadable > 0 { throw Failure(.error, "") }

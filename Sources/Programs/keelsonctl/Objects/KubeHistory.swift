@@ -3,7 +3,6 @@ internal import KeelsonClient
 internal import Primitives
 internal import Registry
 
-/// `keelsonctl kube history`
 struct KubeHistory: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "history",
@@ -20,7 +19,6 @@ struct KubeHistory: AsyncParsableCommand {
         keelsonctl kube get deploy/web -o yaml --revision 1200
       """)
 
-  /// What versions are shown as.
   enum Style: String, ExpressibleByArgument, CaseIterable {
     case diff, table, yaml
   }
@@ -49,7 +47,7 @@ struct KubeHistory: AsyncParsableCommand {
     }
     try scope.check()
     if scope.allNamespaces {
-      throw Failure.badArguments("an object is named in one namespace, not in all")
+      throw Failure.badArguments("names cannot be combined with --all-namespaces")
     }
     let session = try Session(global)
     let catalogue = ObjectReader(KeelsonStore(client: session.client))
@@ -83,9 +81,8 @@ struct KubeHistory: AsyncParsableCommand {
 
 /// One version of an object.
 struct ObjectVersion {
-  /// How it came to be.
   enum Change: String {
-    /// It is older than what is left of the history.
+    /// The version was written before the last compaction.
     case existing
     case created, modified, deleted
   }
@@ -94,16 +91,16 @@ struct ObjectVersion {
   var revision: Revision
   /// The number of writes since the object was created; 0 for a deletion.
   var number: Int64
-  /// What was stored; empty for a deletion.
+  /// The stored record; its value is empty for a deletion.
   var record: StoredRecord
 }
 
-/// Reads the versions of a key: the one at the last compaction, and what a watch from there tells.
+/// Reads the versions of a key: the one at the last compaction, and then the later ones through a watch.
 struct ObjectHistory {
   let client: StoreClient
   let key: Bytes
 
-  /// Hands the versions out, oldest first, up to the one that is the newest at the beginning.
+  /// Calls `body` with each version, oldest first, up to the one that is current when the call starts.
   /// - Returns: the revision up to which history is compacted; nil if nothing is missing.
   func each(_ body: (ObjectVersion) async throws -> Void) async throws -> Revision? {
     let now = try await client.range(RangeRequest(.key(key)))
@@ -125,7 +122,7 @@ struct ObjectHistory {
     }
   }
 
-  /// When a revision was written, in Unix time; nil if the store does not know.
+  /// Returns the Unix time at which a revision was written; nil if the store has no record of it.
   func seconds(of revision: Revision) async throws(KeelsonError) -> Int64? {
     do throws(KeelsonError) { return try await client.time(of: revision)?.components.seconds } catch
     {
@@ -143,7 +140,7 @@ struct ObjectHistory {
     request.announcesCreation = true
     let watch = client.watch(request)
     for try await response in watch {
-      // For an object that is gone, only the server can tell that nothing more comes.
+      // For a deleted object, only a progress notification shows that no more events follow.
       if response.isCreation, current == nil { await watch.requestProgress() }
       if response.isProgress, response.header.revision >= last, current == nil { return }
       for event in response.events {
@@ -161,7 +158,7 @@ struct ObjectHistory {
   }
 }
 
-/// Prints versions one after the other.
+/// Prints an object's versions in order.
 private struct VersionPrinter {
   let style: KubeHistory.Style
   let type: ResourceType
@@ -220,7 +217,7 @@ private struct VersionPrinter {
       + (time.map { ", \(TerminalText.printable($0))" } ?? "")
   }
 
-  /// The object without its revision, which always changes.
+  /// Formats the object without its resourceVersion, which differs in every version.
   private func yaml(_ value: Value) -> String {
     var value = keepsManagedFields ? value : value.withoutManagedFields
     if case .object(var object) = value, case .object(var metadata)? = object["metadata"] {

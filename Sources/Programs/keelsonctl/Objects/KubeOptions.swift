@@ -1,7 +1,7 @@
 internal import ArgumentParser
 internal import Registry
 
-/// Which namespace a command is about.
+/// The flags that select a namespace.
 struct NamespaceOptions: ParsableArguments {
   @Option(
     name: [.customShort("n"), .long], parsing: .unconditional,
@@ -11,12 +11,12 @@ struct NamespaceOptions: ParsableArguments {
   @Flag(name: [.customShort("A"), .long], help: "All namespaces.")
   var allNamespaces = false
 
-  /// The namespace of a kind's objects; nil for all of them, and for kinds of the cluster.
+  /// Returns the namespace to use for a type; nil for all namespaces, and for cluster-scoped types.
   func namespace(of type: ResourceType) -> String? {
     type.isNamespaced && !allNamespaces ? namespace ?? "default" : nil
   }
 
-  /// Refuses what is no name of a namespace.
+  /// Rejects an invalid namespace name.
   func check() throws(Failure) {
     if let namespace, let complaint = NamespaceName.complaint(namespace) {
       throw .badArguments("--namespace \(complaint)")
@@ -24,12 +24,12 @@ struct NamespaceOptions: ParsableArguments {
   }
 }
 
-/// The one user whom a command is about.
+/// The user name argument of a command.
 struct KubeUserArgument: ParsableArguments {
   @Argument(help: ArgumentHelp("The user.", valueName: "name"))
   var words: [String] = []
 
-  /// - Parameter command: the command's own name, for who names nobody, or several.
+  /// - Parameter command: the command's name, for the error message.
   func name(for command: String) throws(Failure) -> String {
     guard words.count == 1, let name = words.first, !name.isEmpty else {
       throw .badArguments("kube \(command) command requires one user")
@@ -38,19 +38,19 @@ struct KubeUserArgument: ParsableArguments {
   }
 }
 
-/// Which objects of a kind a command is about.
+/// The label and field selector flags.
 struct SelectorOptions: ParsableArguments {
   @Option(
     name: [.customShort("l"), .long], parsing: .unconditional,
     help: ArgumentHelp(
-      "Objects with these labels: a=b, c!=d, e in (x,y), f notin (z), g, !h; with commas between.",
+      "Label selector: a=b, c!=d, e in (x,y), f notin (z), g, !h; separated by commas.",
       valueName: "labels"))
   var selector: String?
 
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "Objects with these fields: status.phase=Running, spec.nodeName!=n1; any field may be named.",
+      "Field selector: status.phase=Running, spec.nodeName!=n1; any field is supported.",
       valueName: "fields"))
   var fieldSelector: String?
 
@@ -67,7 +67,7 @@ struct SelectorOptions: ParsableArguments {
   }
 }
 
-/// What is asked of objects.
+/// The parsed label and field selectors.
 struct ObjectFilter {
   var labels: LabelSelector?
   var fields: FieldSelector?
@@ -78,12 +78,12 @@ struct ObjectFilter {
     labels?.matches(object) ?? true && fields?.matches(object) ?? true
   }
 
-  /// The objects that are meant; what cannot be read has no labels and fields, and is left out.
+  /// Returns the matching objects. An undecodable object matches no selector.
   func matching(_ objects: [StoredObject]) -> [StoredObject] {
     isEmpty ? objects : objects.filter { $0.stored.object.map(matches) ?? false }
   }
 
-  /// Refuses fields that no object of a kind can have.
+  /// Rejects field paths that are not in the type's schema.
   func check(_ type: ResourceType, _ schema: Schema) throws(Failure) {
     for path in fields?.paths ?? [] {
       guard let problem = SchemaPath.complaint(path, type: type, schema: schema) else { continue }
@@ -92,27 +92,26 @@ struct ObjectFilter {
   }
 }
 
-/// What the words behind a command mean: kinds, and names of objects.
+/// The resource types and object names in a command's arguments.
 struct KubeQuery {
-  /// A kind, and the names that are asked for; all objects if there are none.
+  /// A type and the requested names. No names means all objects.
   struct Request {
     var type: ResourceType
     var names: [String]
   }
 
   var requests: [Request]
-  /// The kinds that are known.
+  /// The known resource types.
   var table: ResourceTable
 
-  /// Whether exactly one object is named, so that it is shown without a list around it.
+  /// Whether exactly one object is named, which is then printed without an enclosing list.
   var isOne: Bool { requests.count == 1 && requests[0].names.count == 1 }
 
-  /// Whether objects are named at all.
   var hasNames: Bool { requests.contains { !$0.names.isEmpty } }
 
-  /// Finds the kinds of the words `KIND[,KIND] [NAME ...]`, `KIND/NAME ...`, or a category such as `all`.
+  /// Parses `KIND[,KIND] [NAME ...]`, `KIND/NAME ...`, or a category such as `all`.
   ///
-  /// Definitions in the store are read only if Kubernetes itself has no such kind.
+  /// CRDs are only read if some kind is not built in.
   init(
     _ words: [String], command: String, in catalogue: ObjectReader<KeelsonStore>
   ) async throws(Failure) {
@@ -164,7 +163,7 @@ struct KubeQuery {
 }
 
 extension KubeQuery {
-  /// What a shell offers for the first word.
+  /// Shell completions for the first argument.
   static let kindCompletion = CompletionKind.custom { _, _, _ in
     ResourceTable.kubernetes.types.flatMap { [$0.plural] + $0.shortNames } + ["all"]
   }

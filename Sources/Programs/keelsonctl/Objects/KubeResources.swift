@@ -1,11 +1,10 @@
 internal import ArgumentParser
 internal import Registry
 
-/// `keelsonctl kube api-resources`
 struct KubeResources: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "api-resources",
-    abstract: "Lists the kinds, with those of custom resources.",
+    abstract: "Lists the resource types, including custom resources.",
     usage: "keelsonctl kube api-resources [options]",
     discussion: """
       Kinds that are never stored, such as TokenReview, are left out.
@@ -22,7 +21,7 @@ struct KubeResources: AsyncParsableCommand {
   var output = "table"
 
   @Flag(
-    inversion: .prefixedNo, help: "Only kinds in namespaces, or only kinds of the cluster.")
+    inversion: .prefixedNo, help: "Only namespaced kinds, or only cluster-scoped kinds.")
   var namespaced: Bool?
 
   @Option(
@@ -47,7 +46,7 @@ struct KubeResources: AsyncParsableCommand {
     completion: .list(["name", "kind"]))
   var sortBy: String?
 
-  @Flag(help: "Leave out the titles.")
+  @Flag(help: "Do not print headers.")
   var noHeaders = false
 
   @Argument(help: .hidden)

@@ -5,20 +5,19 @@ internal import Objects
 internal import Primitives
 internal import Registry
 
-/// `keelsonctl kube revoke`
 struct KubeRevoke: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "revoke",
-    abstract: "Revokes the certificates that a user of the Kubernetes API has.",
+    abstract: "Revokes the certificates of a user of the Kubernetes API.",
     usage: "keelsonctl kube revoke <name> [options]",
     discussion: """
-      All members refuse these certificates at once, also on open connections, and end the user's \
-      watches. Certificates that are made later are valid. For \(StoredAuthority.administrator) the \
-      token is revoked, too, and each member writes a new admin.kubeconfig. If authentication is \
-      enabled, only root can run this command.
+      All members reject these certificates at once, also on open connections, and close the \
+      user's watches. Certificates that are issued later are valid. For \
+      \(StoredAuthority.administrator) the token is revoked, too, and each member writes a new \
+      admin.kubeconfig. If authentication is enabled, only root can run this command.
 
       The time of the revocation comes from the clock of this machine. If this clock is more than \
-      five minutes slow, certificates that were made just before stay valid. If it is fast, new \
+      five minutes slow, certificates that were issued just before stay valid. If it is fast, new \
       ones are valid only when the other clocks have caught up.
 
       Example:
@@ -38,7 +37,7 @@ struct KubeRevoke: AsyncParsableCommand {
       let outcome = try await reaching { () async throws(StoreFailure) in
         try await store.commit(transaction)
       }
-      // Else somebody else has changed the same at the same time.
+      // Retry after a conflict with a concurrent write.
       if case .written = outcome { break }
     }
     Output.write(
@@ -48,7 +47,7 @@ struct KubeRevoke: AsyncParsableCommand {
         : "The certificates of \(name) are revoked.\n")
   }
 
-  /// What has to be written.
+  /// Builds the transaction that records the revocation.
   private func change(
     for name: String, in store: KeelsonStore
   ) async throws -> RecordTransaction {

@@ -5,19 +5,18 @@ internal import Objects
 internal import Primitives
 internal import Registry
 
-/// `keelsonctl kube rotate-token-key`
 struct KubeRotateTokenKey: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "rotate-token-key",
-    abstract: "Makes a new key for the tokens of service accounts.",
+    abstract: "Rotates the signing key for service account tokens.",
     usage: "keelsonctl kube rotate-token-key [options]",
     discussion: """
       All members use the new key at once. Tokens that were signed with older keys stay valid \
-      until they expire, or until their key is deleted. --keep says how many older keys to keep.
+      until they expire, or until their key is deleted. --keep sets how many older keys to keep.
 
       Example:
         keelsonctl kube rotate-token-key
-        keelsonctl kube rotate-token-key --keep 0    # ends all older tokens
+        keelsonctl kube rotate-token-key --keep 0    # revokes all older tokens
       """)
 
   @Option(
@@ -49,7 +48,7 @@ struct KubeRotateTokenKey: AsyncParsableCommand {
       let outcome = try await reaching { () async throws(StoreFailure) in
         try await store.commit(change)
       }
-      // Else somebody else has changed the same at the same time.
+      // Retry after a conflict with a concurrent write.
       guard case .written = outcome else { continue }
       let count = all.privateKeys.count - 1
       let older =
@@ -60,13 +59,13 @@ struct KubeRotateTokenKey: AsyncParsableCommand {
     }
   }
 
-  /// The new key in front of those that stay.
+  /// Returns the new key, followed by the retained older keys.
   private func keys(with new: Bytes, _ stored: [Bytes]) throws(Failure) -> StoredTokenKeys {
     let former = Array(stored.prefix(keep ?? .max))
     guard former.count < StoredTokenKeys.countMax else {
       throw Failure(
         .error,
-        "there are \(former.count) keys, and no more can be kept: say with --keep how many stay")
+        "there are \(former.count) keys, and no more can be kept: use --keep to delete some")
     }
     return StoredTokenKeys([new] + former)
   }

@@ -5,16 +5,15 @@ internal import Glibc
 internal import Primitives
 internal import Registry
 
-/// `keelsonctl kube user`
 struct KubeUser: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "user",
     abstract: "Writes a kubeconfig for a user of the Kubernetes API, with a new certificate.",
     usage: "keelsonctl kube user <name> [options]",
     discussion: """
-      The certificate contains the name and the groups of the user. Roles and bindings decide \
-      what this user may do. 'keelsonctl kube revoke' revokes the certificate before it expires. \
-      If authentication is enabled, only root can run this command.
+      The certificate contains the name and the groups of the user. RBAC determines the user's \
+      permissions. 'keelsonctl kube revoke' revokes the certificate before it expires. If \
+      authentication is enabled, only root can run this command.
 
       Example:
         keelsonctl kube user ann --group devs --days 30
@@ -53,7 +52,7 @@ struct KubeUser: AsyncParsableCommand {
     let asked = try days.map(CertificateDays.seconds)
     let path = out ?? "\(name).kubeconfig"
     if out == nil, !CertificateFiles.isName(path) {
-      throw Failure.badArguments("\"\(name)\" is no name of a file: give one with --out")
+      throw Failure.badArguments("\"\(name)\" is not a valid file name: give one with --out")
     }
     let session = try Session(global)
     let store = KeelsonStore(client: session.client)
@@ -61,7 +60,7 @@ struct KubeUser: AsyncParsableCommand {
       let authority = try await store.content(at: StoredAuthority.key, StoredAuthority.init)?.value
     else {
       throw Failure(
-        .error, "the cluster has no authority for users: no member serves the Kubernetes API yet")
+        .error, "the cluster has no CA for users: no member serves the Kubernetes API yet")
     }
     let revocations = try await store.content(at: StoredRevocations.key, StoredRevocations.init)
     let pair = try issue(
@@ -74,7 +73,7 @@ struct KubeUser: AsyncParsableCommand {
     Output.write(path + "\n")
   }
 
-  /// - Parameter seconds: how long the certificate is to last, if somebody has said that.
+  /// - Parameter seconds: the requested validity; nil for the default.
   private func issue(
     _ name: String, by authority: StoredAuthority, _ seconds: Int64?, beginning earliest: Int64
   ) throws(Failure) -> CertifiedKey {
@@ -90,7 +89,7 @@ struct KubeUser: AsyncParsableCommand {
     } catch { throw Failure(.badArguments, "\(error)") }
   }
 
-  /// Where a member that etcd's clients reach at an endpoint serves the Kubernetes API, unless it was told otherwise.
+  /// Returns the default URL of the Kubernetes API on the host of an etcd endpoint.
   static func address(of endpoint: String) -> String {
     var host = endpoint[...]
     if let scheme = host.firstRange(of: "://") { host = host[scheme.upperBound...] }
@@ -99,7 +98,7 @@ struct KubeUser: AsyncParsableCommand {
     return "https://\(host):6443"
   }
 
-  /// Makes a file for its owner alone.
+  /// Creates a file that only its owner can read.
   private static func write(_ text: String, to path: String) throws(Failure) {
     let descriptor = unsafe open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
     guard descriptor >= 0 else { throw Failure.ofSystem(path) }

@@ -1,4 +1,4 @@
-/// What to do instead of commands and flags that kubectl has, and that need an API server.
+/// Suggests alternatives for kubectl commands and flags that keelsonctl does not have.
 enum KubectlHint {
   private static let change =
     "save the object with 'keelsonctl kube get KIND NAME -o yaml', change the file, and put it back with "
@@ -13,7 +13,7 @@ enum KubectlHint {
     "wait": "use 'keelsonctl kube get KIND NAME --watch'",
   ]
 
-  /// What a normalized command line should say instead; nil if it asks for nothing that is missing.
+  /// Returns the hint for a normalized command line; nil if it uses no such command or flag.
   static func text(for arguments: [String]) -> String? {
     let words = arguments.prefix { $0 != "--" }.filter { !$0.hasPrefix("-") }
     if words.first == "kube", words.count > 1, let hint = commands[words[1]] {

@@ -1,15 +1,15 @@
 internal import Primitives
 internal import Registry
 
-/// Prints objects as JSON or YAML while they come in: one alone, a `List` of them, or one document after the other.
+/// Prints objects as JSON or YAML as they arrive: a single object, a `List`, or a stream of documents.
 struct ListPrinter {
-  /// What is around the objects.
+  /// How the objects are wrapped.
   enum Form {
-    /// Nothing: there is one.
+    /// A single object, unwrapped.
     case one
     /// An object of the kind `List`.
     case list
-    /// Nothing: more may follow at any time.
+    /// An open-ended sequence of documents.
     case stream
   }
 
@@ -22,7 +22,6 @@ struct ListPrinter {
     self.form = form
   }
 
-  /// The next object.
   mutating func add(_ object: Value) {
     count += 1
     switch form {
@@ -34,12 +33,12 @@ struct ListPrinter {
       let head = "{\n    \"apiVersion\": \"v1\",\n    \"items\": [\n"
       Output.write(Bytes((count == 1 ? head : ",\n").utf8) + object.indentedJSON(depth: 2))
     case .list:
-      // The element of a list stands behind its dash as it does in a list of its own.
+      // An item has the same indentation as in a top-level YAML sequence.
       Output.write((count == 1 ? "apiVersion: v1\nitems:\n" : "") + Value.array([object]).yaml)
     }
   }
 
-  /// The end of the list.
+  /// Closes the list.
   func finish() {
     guard case .list = form else { return }
     if count == 0 {
@@ -59,7 +58,7 @@ struct ListPrinter {
 
   private static let emptyList = list(of: [])
 
-  /// A `List` that holds these objects.
+  /// Wraps objects in a `List`.
   static func list(of objects: [Value]) -> Value {
     .object([
       "apiVersion": "v1", "kind": "List", "items": .array(objects),

@@ -6,12 +6,12 @@ internal import Registry
 
 /// Finds the files that `-f` names.
 enum ManifestFiles {
-  /// Folders inside one another. Beyond: an error.
+  /// The maximum depth of nested directories.
   private static let depthMax = 64
   private static let endings = [".yaml", ".yml", ".json"]
 
   /// - Parameter names: files, folders, or `-` for standard input.
-  /// - Parameter isRecursive: whether folders inside folders are meant too.
+  /// - Parameter isRecursive: whether to descend into subdirectories.
   static func find(
     _ names: [String], isRecursive: Bool
   ) throws(Failure) -> [any ManifestFile] {
@@ -22,7 +22,7 @@ enum ManifestFiles {
         continue
       }
       if name.hasPrefix("http://") || name.hasPrefix("https://") {
-        throw Failure(.error, "\(name): addresses cannot be read; download the file first")
+        throw Failure(.error, "\(name): URLs cannot be read; download the file first")
       }
       switch try kind(of: name) {
       case S_IFDIR:
@@ -48,7 +48,7 @@ enum ManifestFiles {
     _ folder: String, isRecursive: Bool, depth: Int
   ) throws(Failure) -> [PathFile] {
     guard depth <= depthMax else {
-      throw Failure(.inputOutput, "\(folder): folders lie deeper than \(depthMax) levels")
+      throw Failure(.inputOutput, "\(folder): folders are nested deeper than \(depthMax) levels")
     }
     guard let stream = unsafe opendir(folder) else { throw failure(folder) }
     defer { unsafe closedir(stream) }
@@ -106,9 +106,9 @@ struct PathFile: ManifestFile {
   }
 }
 
-/// What can be read only once, copied to a file without a name that vanishes with the program.
+/// Input that can be read only once, spooled to an unlinked temporary file.
 final class SpooledFile: ManifestFile {
-  /// What a copy may have. Beyond: an error.
+  /// The maximum size of the input.
   private static let bytesMax = 1024 * 1024 * 1024
 
   let name: String
@@ -134,7 +134,7 @@ final class SpooledFile: ManifestFile {
         if bytes.isEmpty { return }
         total += bytes.count
         guard total <= Self.bytesMax else {
-          throw SourceError("the text is longer than \(Self.bytesMax) bytes")
+          throw SourceError("the input is longer than \(Self.bytesMax) bytes")
         }
         try write(bytes)
       }
@@ -160,12 +160,12 @@ final class SpooledFile: ManifestFile {
   }
 }
 
-/// Reads an open file from where it stands.
+/// Reads an open file from its current offset.
 final class DescriptorSource: DocumentSource {
   private let descriptor: Int32
   private let isOwned: Bool
 
-  /// - Parameter isOwned: whether the file is closed with this.
+  /// - Parameter isOwned: whether to close the descriptor on deinit.
   init(_ descriptor: Int32, isOwned: Bool) {
     self.descriptor = descriptor
     self.isOwned = isOwned
@@ -187,7 +187,7 @@ final class DescriptorSource: DocumentSource {
 }
 
 extension SourceError {
-  /// The system's words for what just failed.
+  /// The error for the current `errno`.
   static var lastError: SourceError {
     SourceError(unsafe String(cString: strerror(errno)).lowercased())
   }

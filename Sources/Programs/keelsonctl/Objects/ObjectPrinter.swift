@@ -1,26 +1,24 @@
 internal import Primitives
 internal import Registry
 
-/// Prints objects in the format that was asked for, as they come in from the store.
+/// Prints objects in the requested format as they arrive from the store.
 ///
-/// What needs all objects at once (a template over the list, an order of its own) is refused beyond
-/// `heldBytesMax`.
+/// JSONPath templates and sorting need all objects in memory, and fail beyond `heldBytesMax`.
 struct ObjectPrinter {
-  /// How objects are printed.
   struct Options {
     var style: OutputStyle
     var table: TableStyle
     var showsTitles = true
-    /// What is around objects in JSON and YAML.
+    /// How objects are wrapped in JSON and YAML.
     var form = ListPrinter.Form.list
     var keepsManagedFields = false
-    /// What the objects of a kind are ordered by.
+    /// The sort order within a kind.
     var order: ObjectOrder?
-    /// Whether the first column says what happened, in a watch.
+    /// Whether the first column shows the watch event type.
     var showsEvents = false
   }
 
-  /// Bytes of stored values that may be held at once.
+  /// The maximum total size of the buffered values.
   private static let heldBytesMax = 64 << 20
 
   private let options: Options
@@ -28,9 +26,9 @@ struct ObjectPrinter {
   private var list: ListPrinter
   private var held: [StoredObject] = []
   private var heldBytes = 0
-  /// Objects that were printed.
+  /// The number of objects printed.
   private(set) var count = 0
-  /// Objects that could not be shown.
+  /// The number of objects that could not be decoded.
   private(set) var unreadable = 0
 
   init(_ options: Options) {
@@ -45,14 +43,14 @@ struct ObjectPrinter {
     list = ListPrinter(isJSON: isJSON, form: options.form)
   }
 
-  /// Objects of one type, in the order of their keys, perhaps a part of them.
+  /// Adds the next objects of the current type, in key order.
   mutating func add(_ objects: [StoredObject]) throws(Failure) {
     for object in objects {
       if options.order != nil || needsAll { try hold(object) } else { try write(object) }
     }
   }
 
-  /// The objects of a type are complete.
+  /// Marks the end of the current type's objects, and sorts them if requested.
   mutating func endType() throws(Failure) {
     guard let order = options.order else { return }
     let sorted: [StoredObject]
@@ -71,7 +69,7 @@ struct ObjectPrinter {
 
   private var ordered: [StoredObject] = []
 
-  /// All objects are complete.
+  /// Prints the remaining output after the last object.
   mutating func finish() throws(Failure) {
     switch options.style {
     case .table, .columns: table.finish()
@@ -87,7 +85,7 @@ struct ObjectPrinter {
     }
   }
 
-  /// One object by itself: what a watch prints.
+  /// Prints the object of one watch event.
   mutating func add(_ object: StoredObject, event: String) throws(Failure) {
     if needsAll {
       if let value = shown(object) { try evaluate(value) }
@@ -96,10 +94,10 @@ struct ObjectPrinter {
     }
   }
 
-  /// Prints rows that wait for others to be laid out with.
+  /// Prints the table rows that are buffered for column alignment.
   mutating func flush() { table.flush() }
 
-  /// Whether it prints tables for people, who are told when there is nothing.
+  /// Whether the output is a table, for which an empty result is reported on standard error.
   var isTable: Bool { options.style.isTable }
 
   /// Whether all objects are needed before any can be printed.
@@ -115,8 +113,9 @@ struct ObjectPrinter {
     guard heldBytes <= Self.heldBytesMax else {
       throw Failure(
         .error,
-        "the objects are more than the \(Self.heldBytesMax >> 20) MiB that can be held for a template or "
-          + "an order: name a namespace or a selector, or print them one by one with -o json")
+        "the objects are more than the \(Self.heldBytesMax >> 20) MiB that can be held for a"
+          + " template or for sorting: name a namespace or a selector, or print them one by one with -o json"
+      )
     }
     held.append(object)
   }
@@ -153,7 +152,7 @@ struct ObjectPrinter {
     }
   }
 
-  /// The object as it is printed; nil, and a message, if it cannot be read.
+  /// Returns the value to print. If the object cannot be decoded, prints an error and returns nil.
   private mutating func shown(_ object: StoredObject) -> Value? {
     guard let value = object.stored.object else {
       unreadable += 1

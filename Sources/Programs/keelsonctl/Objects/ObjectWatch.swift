@@ -11,8 +11,8 @@ struct ObjectWatch {
   let namespace: String?
   var printer: ObjectPrinter
 
-  /// - Parameter revision: which state to begin with; zero for the newest.
-  /// - Parameter listsFirst: whether the objects are shown that are there already.
+  /// - Parameter revision: the revision to start from; zero for the latest.
+  /// - Parameter listsFirst: whether to print the existing objects first.
   mutating func run(from revision: Revision, listsFirst: Bool) async throws {
     var next: Revision
     if listsFirst {
@@ -26,7 +26,7 @@ struct ObjectWatch {
       do {
         try await follow(from: next)
       } catch let error as KeelsonError where error.code == .compacted {
-        // What happened meanwhile is gone, what it led to is not.
+        // The missed events were compacted, so list the current state again.
         Output.writeError(
           "changes were compacted before they were read: here is what there is now\n")
         next = try await list(at: .zero).next
@@ -34,7 +34,7 @@ struct ObjectWatch {
     }
   }
 
-  /// Shows what is there; returns the revision that was read.
+  /// Prints the existing objects, and returns the revision of the list.
   private mutating func list(at revision: Revision) async throws -> Revision {
     var pages = catalogue.pages(request.type, namespace: namespace, revision: revision)
     while let page = try await reaching({ () async throws(StoreFailure) in try await pages.next() })
@@ -65,7 +65,7 @@ struct ObjectWatch {
     throw Failure(.interrupted, "watch is canceled by the server")
   }
 
-  /// An object that no longer fits the selectors is gone for this watch, one that begins to fit has come.
+  /// Prints an event. An object that stops matching the selectors is DELETED, and one that starts matching is ADDED.
   private mutating func show(_ event: WatchEvent) throws(Failure) {
     let before = event.previous.flatMap { StoredObject(StoredRecord($0), type: request.type) }
     let wasThere = before.map { !filter.matching([$0]).isEmpty } ?? false

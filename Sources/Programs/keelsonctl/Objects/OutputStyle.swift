@@ -1,12 +1,12 @@
 internal import Primitives
 internal import Registry
 
-/// What `-o` asks for.
+/// The output format of `-o`.
 enum OutputStyle {
   case table(isWide: Bool)
   case name, json, yaml
   case jsonPath(JSONPath)
-  /// What a path finds, as JSON.
+  /// The results of a JSONPath, as JSON.
   case jsonPathAsJSON(JSONPath)
   case columns(CustomColumns)
 
@@ -15,7 +15,7 @@ enum OutputStyle {
     "jsonpath-file=FILE", "custom-columns=TITLE:PATH,...", "custom-columns-file=FILE",
   ]
 
-  /// What a shell offers.
+  /// Shell completions for `-o`.
   static let completions = [
     "table", "wide", "name", "json", "yaml", "jsonpath=", "jsonpath-as-json=", "jsonpath-file=",
     "custom-columns=", "custom-columns-file=",
@@ -68,7 +68,7 @@ enum OutputStyle {
     }
   }
 
-  /// Whether it is for people, who are told when there is nothing.
+  /// Whether the output is a table, for which an empty result is reported on standard error.
   var isTable: Bool {
     if case .table = self { true } else { false }
   }

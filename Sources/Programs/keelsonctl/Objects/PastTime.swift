@@ -6,10 +6,10 @@ internal import Registry
 /// The value of `--at`: a duration before now, or an RFC 3339 time.
 struct PastTime {
   private let text: String
-  /// The time since the start of 1970.
+  /// The time since the Unix epoch.
   let time: Duration
 
-  /// - Parameter now: the time since the start of 1970.
+  /// - Parameter now: the time since the Unix epoch.
   init(_ text: String, now: Duration = PastTime.now) throws(Failure) {
     self.text = text
     if let age = GoSyntax.duration(text), age >= .zero {

@@ -4,16 +4,15 @@ internal import Registry
 internal import SnapshotFile
 internal import SwiftProtobuf
 
-/// A key and what lies there.
+/// A key and its stored value.
 struct StoredPair {
-  /// Empty for a value that came alone.
+  /// Empty for a value from standard input.
   var key: Bytes
   var value: Bytes
 
-  /// The key as text.
   var name: String { String(decoding: key, as: UTF8.self) }
 
-  /// The key for messages, with `end` behind it; empty if there is none.
+  /// Returns the key followed by `end`, as a prefix for messages; empty without a key.
   func title(_ end: String) -> String {
     key.isEmpty ? "" : TerminalText.printable(name) + end
   }
@@ -23,13 +22,13 @@ struct StoredPair {
     self.value = value
   }
 
-  /// A value as programs print it: there may be a line with the key in front, and a line feed behind.
+  /// Parses a value as etcdctl prints it, with an optional key line before it and a newline after it.
   init(input: Bytes) {
     var value = input[...]
     if value.first == UInt8(ascii: "/"), let end = value.firstIndex(of: 0x0a) {
       value = value[(end + 1)...]
     }
-    // A line feed cannot be the last byte of what kube-apiserver writes: it would begin another field.
+    // A value that kube-apiserver wrote never ends with 0x0a, which in protobuf would start another field.
     if value.last == 0x0a { value = value.dropLast() }
     self.init(key: [], value: Bytes(value))
   }
@@ -56,7 +55,7 @@ struct StoredPair {
     }
   }
 
-  /// The records of a snapshot file at one revision, in the order of their keys. Memory: what is found.
+  /// Returns the records of a snapshot file at one revision, in key order. Only the matches are held in memory.
   static func find(
     _ key: Bytes, isPrefix: Bool, revision: Revision, inSnapshot path: String,
     skipsHashCheck: Bool

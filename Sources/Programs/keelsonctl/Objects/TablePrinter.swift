@@ -1,10 +1,9 @@
 internal import Registry
 
-/// Prints objects as lines of tables: one table for each kind, or columns of the user's own for all of them.
+/// Prints objects as tables: one per kind, or a single one with custom columns.
 ///
-/// Rows are laid out together up to `rowsMax`; beyond, in parts, whose columns only grow wider.
+/// Rows are aligned in batches of up to `rowsMax`. Columns only grow wider from one batch to the next.
 struct TablePrinter {
-  /// Rows that are laid out together.
   private static let rowsMax = 10_000
 
   private let style: TableStyle
@@ -20,8 +19,8 @@ struct TablePrinter {
   private var isNewTable = false
   private var hasPrinted = false
 
-  /// - Parameter columns: the user's own; nil for those of each kind.
-  /// - Parameter showsEvents: whether the first column says what happened, in a watch.
+  /// - Parameter columns: custom columns; nil for each kind's default columns.
+  /// - Parameter showsEvents: whether the first column shows the watch event type.
   init(_ style: TableStyle, columns: CustomColumns?, showsTitles: Bool, showsEvents: Bool = false) {
     self.style = style
     self.columns = columns
@@ -29,7 +28,7 @@ struct TablePrinter {
     self.showsEvents = showsEvents
   }
 
-  /// A row for an object, below those of the same kind.
+  /// Adds a row, and starts a new table if the kind has changed.
   mutating func add(
     _ object: StoredObject, _ value: Value?, event: String = ""
   ) throws(SelectionError) {
@@ -42,7 +41,7 @@ struct TablePrinter {
     if rows.count >= Self.rowsMax { flush() }
   }
 
-  /// Prints the rows that have come together.
+  /// Prints the buffered rows.
   mutating func flush() {
     if rows.isEmpty { return }
     if isNewTable, hasPrinted { Output.write("\n") }
@@ -53,7 +52,7 @@ struct TablePrinter {
     rows = []
   }
 
-  /// Prints what is left; the user's own columns have titles even above nothing.
+  /// Prints the remaining rows. Custom columns get a header even without rows.
   mutating func finish() {
     flush()
     if let columns, !hasPrinted, showsTitles {

@@ -1,8 +1,8 @@
-/// Puts arguments as etcdctl takes them into the order and spelling that the argument parser takes.
+/// Rewrites etcdctl-style arguments into the order and spelling that ArgumentParser accepts.
 ///
-/// Flags may stand anywhere, also before the command or its subcommand; switches may have a value
-/// (`--hex=false`); one-letter flags may have theirs attached (`-wjson`), and several switches may be joined
-/// (`-Aw`). What stands behind `--` is left alone, and so is every flag that is not known: the parser reports it.
+/// Flags may appear anywhere, even before the command. Boolean flags may have a value (`--hex=false`). Short flags may
+/// have an attached value (`-wjson`) or be combined (`-Aw`). Arguments after `--` are unchanged, and so are unknown
+/// flags, which the parser reports.
 enum ArgumentNormalizer {
   static func normalized(_ arguments: [String]) throws(Failure) -> [String] {
     var own: [String] = []
@@ -17,7 +17,7 @@ enum ArgumentNormalizer {
       let argument = arguments[position]
       position += 1
       if argument == "--", position == arguments.count, command == "watch" {
-        // The parser does not tell this from no separator at all.
+        // The parser cannot distinguish a trailing separator from none.
         throw .badArguments("bad number of arguments (found separator --, but no commands)")
       }
       if argument == "--" {
@@ -52,7 +52,7 @@ enum ArgumentNormalizer {
       } else if FlagTable.invertedSwitches.contains(flag.name) {
         own.append((try flag.truth() ? "--" : "--no-") + flag.name)
       } else if flag.name == "interactive", command == "user" {
-        // Off by default with other commands, and on with this one's.
+        // `--interactive` defaults to true for `user`, and to false for other commands.
         own.append(try flag.truth() ? "--interactive" : "--no-interactive")
       } else if FlagTable.switches.contains(flag.name), !isOption(flag, of: command) {
         if try flag.truth() { own.append("--" + flag.name) }
@@ -83,11 +83,11 @@ enum ArgumentNormalizer {
   private struct Flag {
     /// The long name.
     var name: String
-    /// What stands behind `=`, or is attached to a one-letter name.
+    /// The value after `=`, or attached to a short flag.
     var value: String?
-    /// How messages name it.
+    /// The flag's spelling in error messages.
     var spelling: String
-    /// What stands behind a letter without `=`: its value, or more letters if it takes none.
+    /// The characters after a short flag without `=`: its value, or more short flags if it takes none.
     var joined: String?
 
     init?(_ argument: String, behind command: String?) {
@@ -112,7 +112,7 @@ enum ArgumentNormalizer {
 
     func truth() throws(Failure) -> Bool {
       guard let value else { return true }
-      // kubectl's flag says who does not write; here nobody does.
+      // kubectl distinguishes client-side from server-side dry runs. Here they are the same.
       if name == "dry-run", let truth = ["client": true, "server": true, "none": false][value] {
         return truth
       }

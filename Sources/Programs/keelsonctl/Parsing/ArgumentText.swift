@@ -1,16 +1,15 @@
 internal import KeelsonClient
 internal import Primitives
 
-/// Arguments as text from which their bytes can be had again.
+/// A lossless encoding of arbitrary argument bytes as a `String`.
 ///
-/// Keys and values may hold any bytes, but a `String` holds only valid UTF-8. Bytes that are not valid
-/// travel as the last 128 scalars of Unicode's second private plane; an argument that holds those scalars
-/// itself travels with the bytes of each of them escaped, so nothing is ambiguous.
+/// Keys and values may contain any bytes, but a `String` must be valid UTF-8. Invalid bytes are escaped as the last 128
+/// scalars of Unicode's second private use plane. If an argument contains those scalars itself, each of their bytes is
+/// escaped, so the encoding is unambiguous.
 enum ArgumentText {
   private static let escapeBase: UInt32 = 0x10_FF00
   private static let escapes: ClosedRange<UInt32> = 0x10_FF80...0x10_FFFF
 
-  /// The text for some bytes.
   static func text(_ bytes: Bytes) -> String {
     var text = String.UnicodeScalarView()
     var position = 0
@@ -30,7 +29,7 @@ enum ArgumentText {
     return String(text)
   }
 
-  /// The bytes of a text that `text(_:)` made, or of any other text as UTF-8.
+  /// Reverses `text(_:)`. Any other string yields its UTF-8.
   static func bytes(_ text: String) -> Bytes {
     var bytes: Bytes = []
     bytes.reserveCapacity(text.utf8.count)

@@ -1,18 +1,18 @@
 internal import ArgumentParser
 internal import Primitives
 
-/// The commands as a tree, to find what words name none before the parser answers with its parent's help.
+/// Walks the command tree to detect unknown subcommands, for which the parser would only print the parent's help.
 enum CommandTree {
-  /// A word that names no subcommand where one is expected.
+  /// An unknown subcommand.
   struct Stranger: Equatable {
     var word: String
-    /// The command behind which it stands: `keelsonctl lease`.
+    /// The parent command, such as `keelsonctl lease`.
     var parent: String
-    /// Subcommands that are spelt nearly like it, the nearest first.
+    /// Subcommands with a similar spelling, closest first.
     var similar: [String]
   }
 
-  /// The first word that names none, if help is asked for: else the parser tells.
+  /// Returns the first unknown subcommand if help was requested. Otherwise the parser reports it.
   static func stranger(in arguments: [String]) -> Stranger? {
     let words = arguments.prefix { $0 != "--" }
     let asksByFlag = words.contains("--help") || words.contains("-h")
@@ -25,7 +25,7 @@ enum CommandTree {
     return stranger(among: rest)
   }
 
-  /// The first word that names no command, from the root on.
+  /// Returns the first unknown subcommand, starting at the root.
   static func stranger(among words: some Sequence<String>) -> Stranger? {
     let end = walk(words)
     return end.stranger.map { word in
@@ -34,9 +34,8 @@ enum CommandTree {
     }
   }
 
-  /// Normalized arguments as the parser is to see them: without the flags of all commands where they name no command
-  /// that runs. A group of commands has no such flags, and the parser would complain of them instead of the word that
-  /// is wrong, or of nothing.
+  /// Removes the global flags if the normalized arguments do not name a leaf command. A command group has no such
+  /// flags, so the parser would complain about them instead of the wrong or missing subcommand.
   static func parsable(_ arguments: [String]) -> [String] {
     let end = walk(arguments.prefix { $0 != "--" }.filter { !$0.hasPrefix("-") })
     return end.command.configuration.subcommands.isEmpty
@@ -52,7 +51,7 @@ enum CommandTree {
     return (names + arguments.indices.filter { !names.contains($0) }).map { arguments[$0] }
   }
 
-  /// Follows words from the root to the command that they name, or to the group in which one of them names none.
+  /// Follows words from the root to a command, stopping at the first unknown subcommand.
   private static func walk(
     _ words: some Sequence<String>
   ) -> (command: any ParsableCommand.Type, path: String, stranger: String?) {

@@ -1,14 +1,13 @@
 internal import ServiceRecords
 
-/// The servers of a cluster as DNS names them: `--discovery-srv` and `--discovery-srv-name`.
+/// Discovers endpoints through DNS SRV records: `--discovery-srv` and `--discovery-srv-name`.
 struct EndpointRecords {
-  /// The domain that has the records.
   var domain: String
-  /// What the names of the services end with, behind a hyphen.
+  /// Appended to the service names after a hyphen.
   var suffix: String?
-  /// Whether servers without encryption are accepted.
+  /// Whether endpoints without TLS are accepted.
   var acceptsPlain: Bool
-  /// Asks for the records of a service.
+  /// Looks up the SRV records of a service.
   var records: (_ service: String) throws(ServiceLookupError) -> [ServiceRecord]
 
   init(domain: String, suffix: String?, acceptsPlain: Bool) {
@@ -20,7 +19,7 @@ struct EndpointRecords {
     }
   }
 
-  /// The URLs that the records name, encrypted ones first, and those that are left out.
+  /// Returns the discovered URLs, https first, and the insecure ones that are ignored.
   func endpoints() throws(Failure) -> (used: [String], ignored: [String]) {
     let ending = suffix.map { $0.isEmpty ? "" : "-" + $0 } ?? ""
     var used: [String] = []

@@ -1,19 +1,19 @@
-/// Which flags take a value, and which of them every command has: what must be known before the arguments
-/// can be put into the order that the parser wants. A test holds it equal to the commands.
+/// Lists which flags take a value and which are global, as `ArgumentNormalizer` needs before parsing. A test checks the
+/// table against the commands.
 enum FlagTable {
-  /// Flags of all commands that take a value.
+  /// Global flags that take a value.
   static let globalOptions: Set<String> = [
     "endpoints", "write-out", "dial-timeout", "command-timeout", "keepalive-time",
     "keepalive-timeout", "cacert", "cert", "key", "discovery-srv", "discovery-srv-name", "user",
     "password", "max-request-bytes", "max-recv-bytes",
   ]
 
-  /// Flags of all commands that are on or off.
+  /// Global boolean flags.
   static let globalSwitches: Set<String> = [
     "hex", "insecure-transport", "insecure-skip-tls-verify", "insecure-discovery", "debug",
   ]
 
-  /// Flags of single commands that are on or off.
+  /// Command-specific boolean flags.
   static let switches: Set<String> = [
     "help", "version", "prefix", "from-key", "range", "prev-kv", "ignore-value", "ignore-lease",
     "keys-only", "count-only", "print-value-only", "stream", "interactive", "progress-notify",
@@ -26,15 +26,15 @@ enum FlagTable {
     "auto-defrag",
   ]
 
-  /// Flags of single commands that are on unless they are switched off.
+  /// Command-specific boolean flags that have a `--no-` form.
   static let invertedSwitches: Set<String> = ["mark-compacted", "namespaced", "show-events"]
 
-  /// Whether a flag is on or off, and takes no value that is not joined with `=`.
+  /// Returns whether a flag is boolean, and so only takes a value after `=`.
   static func isSwitch(_ name: String) -> Bool {
     switches.contains(name) || globalSwitches.contains(name) || invertedSwitches.contains(name)
   }
 
-  /// Whether a normalized argument is a flag of all commands.
+  /// Returns whether a normalized argument is a global flag.
   static func isGlobal(_ argument: String) -> Bool {
     guard argument.hasPrefix("--") else { return false }
     let name = String(argument.dropFirst(2).prefix { $0 != "=" })
@@ -42,7 +42,7 @@ enum FlagTable {
     return name.hasPrefix("no-") && globalSwitches.contains(String(name.dropFirst(3)))
   }
 
-  /// Flags of single commands that take a value.
+  /// Command-specific flags that take a value.
   static let options: Set<String> = [
     "lease", "rev", "limit", "order", "sort-by", "consistency", "min-mod-rev", "max-mod-rev",
     "min-create-rev", "max-create-rev", "filename", "namespace", "output", "snapshot", "selector",
@@ -59,13 +59,13 @@ enum FlagTable {
     "load", "duration", "keep", "at", "backup-dir", "backup-retention",
   ]
 
-  /// Flags that take a value in one command and are switches in others.
+  /// Flags that take a value in one command and are boolean in others.
   static let optionsOfCommands: [String: Set<String>] = [
     "make-mirror": ["prefix"], "check": ["prefix"],
   ]
 
-  /// What a one-letter name stands for behind a command: `-w` is `--write-out` everywhere, but `--watch` behind
-  /// `kube`, whose commands have kubectl's flags; `-l` selects by labels, but listens to an election.
+  /// Returns the long name of a short flag, which depends on the command: `-w` is `--watch` for `kube`, as in kubectl,
+  /// and otherwise `--write-out`. `-l` is `--listen` for `elect`, and otherwise `--selector`.
   static func longName(_ letter: Character, behind command: String?) -> String? {
     switch (command, letter) {
     case ("kube", "w"): "watch"

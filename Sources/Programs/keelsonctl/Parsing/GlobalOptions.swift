@@ -17,54 +17,55 @@ struct GlobalOptions: ParsableArguments {
   var hex: Bool?
 }
 
-/// The flags that say which servers are meant and how they are reached: all that the commands of `kube` have of
-/// the global ones, because `-w` means something else there.
+/// The global flags that configure the connection. The `kube` commands take only these, because `-w` means `--watch`
+/// there.
 struct ConnectionOptions: ParsableArguments {
   @Option(
     parsing: .unconditional,
-    help: ArgumentHelp("Servers, separated by commas (default: 127.0.0.1:2379).", valueName: "urls")
+    help: ArgumentHelp(
+      "Endpoints, separated by commas (default: 127.0.0.1:2379).", valueName: "urls")
   )
   var endpoints: String?
 
   @Option(
     parsing: .unconditional,
-    help: ArgumentHelp("Maximum time to connect (default: 2s).", valueName: "duration"))
+    help: ArgumentHelp("Timeout for connecting (default: 2s).", valueName: "duration"))
   var dialTimeout: String?
 
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "Maximum time for a command that ends by itself (default: 5s).", valueName: "duration"))
+      "Timeout for short-running commands (default: 5s).", valueName: "duration"))
   var commandTimeout: String?
 
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "Time without traffic before a ping (default: 2s).", valueName: "duration"))
+      "Idle time before a keepalive ping (default: 2s).", valueName: "duration"))
   var keepaliveTime: String?
 
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "Maximum time for the answer to a ping (default: 6s).", valueName: "duration"))
+      "Timeout for a keepalive ping (default: 6s).", valueName: "duration"))
   var keepaliveTimeout: String?
 
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "File with the authorities that may sign the server's certificate.", valueName: "file"))
+      "CA bundle for verifying the server's certificate.", valueName: "file"))
   var cacert: String?
 
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "File with the client's certificate.", valueName: "file"))
+      "Client certificate for TLS.", valueName: "file"))
   var cert: String?
 
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "File with the private key for --cert.", valueName: "file")
+      "Private key for --cert.", valueName: "file")
   )
   var key: String?
 
@@ -75,7 +76,9 @@ struct ConnectionOptions: ParsableArguments {
   )
   var insecureTransport: Bool?
 
-  @Flag(inversion: .prefixedNo, help: "Accept any server certificate. Only for tests.")
+  @Flag(
+    inversion: .prefixedNo, help: "Skip verification of the server's certificate. For testing only."
+  )
   var insecureSkipTlsVerify: Bool?
 
   @Flag(
@@ -97,7 +100,7 @@ struct ConnectionOptions: ParsableArguments {
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "The user to log in as. If you give no password, the command asks for it.",
+      "The user to log in as. If you give no password, the command prompts for it.",
       valueName: "name[:password]"))
   var user: String?
 
@@ -114,9 +117,9 @@ struct ConnectionOptions: ParsableArguments {
 
   @Option(
     parsing: .unconditional,
-    help: ArgumentHelp("Maximum size of an answer (default: 2147483647).", valueName: "bytes"))
+    help: ArgumentHelp("Maximum size of a response (default: 2147483647).", valueName: "bytes"))
   var maxRecvBytes: String?
 
-  @Flag(inversion: .prefixedNo, help: "Show on standard error what the client does.")
+  @Flag(inversion: .prefixedNo, help: "Print debug information to standard error.")
   var debug: Bool?
 }

@@ -1,20 +1,18 @@
 internal import Primitives
 
-/// Numbers, durations and quoted text as programs written in Go read and print them: etcdctl's users, and
-/// scripts that read its output, rely on the spelling.
+/// Parses and formats numbers, durations and quoted strings as Go does. Users of etcdctl, and scripts that read its
+/// output, rely on that syntax.
 enum GoSyntax {
-  /// Reads a whole number.
-  /// - Throws: why it is none.
   static func integer(_ text: String, radix: Int = 10) throws(Failure) -> Int64 {
     if let number = Int64(text, radix: radix) { return number }
     let digits = text.drop { $0 == "-" || $0 == "+" }
     let isNumber =
       !digits.isEmpty && digits.allSatisfy { $0.hexDigitValue.map { $0 < radix } ?? false }
     throw .badArguments(
-      "\(quoted(Bytes(text.utf8))) is \(isNumber ? "too large a number" : "no whole number")")
+      "\(quoted(Bytes(text.utf8))) is \(isNumber ? "too large a number" : "not an integer")")
   }
 
-  /// Reads what Go accepts as a truth value; nil for anything else.
+  /// Parses a boolean in Go's syntax; nil for anything else.
   static func boolean(_ text: String) -> Bool? {
     switch text {
     case "1", "t", "T", "true", "TRUE", "True": true
@@ -124,7 +122,7 @@ enum GoSyntax {
     }
   }
 
-  /// The scalar whose UTF-8 begins at `position`, and its length; nil if there is none.
+  /// Decodes the UTF-8 scalar at `position`, and returns it with its length; nil if the bytes are invalid.
   static func scalar(_ bytes: Bytes, at position: Int) -> (Unicode.Scalar?, length: Int) {
     let length =
       switch bytes[position] {

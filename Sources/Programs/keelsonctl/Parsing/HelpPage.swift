@@ -1,9 +1,9 @@
-/// The help of a command, without the flags that all commands have: they would hide its own.
+/// Removes the global flags from a command's help, where they would bury the command's own flags.
 enum HelpPage {
   private static let heading = "GLOBAL OPTIONS:\n"
 
-  /// Replaces the section of these flags by a hint at the end; `keelsonctl options` is there to show it.
-  /// - Parameter page: what the parser has put together.
+  /// Replaces the section of global flags with a reference to `keelsonctl options`.
+  /// - Parameter page: the help that the parser generated.
   static func text(_ page: String) -> String {
     guard !page.contains("\nUSAGE: keelsonctl options\n"),
       let start = page.firstRange(of: heading)?.lowerBound

@@ -1,8 +1,8 @@
 internal import ArgumentParser
 
-/// Says in etcdctl's words, on one line, why arguments cannot be parsed.
+/// Rewrites ArgumentParser's errors as one line in etcdctl's wording.
 ///
-/// The parser hands its reasons out only as text; a test holds the phrases that are looked for.
+/// The parser only exposes its errors as strings. A test pins the phrases that are matched here.
 enum ParseFailure {
   /// - Parameter message: the parser's message, without usage.
   static func lines(for message: String, arguments: [String]) -> [String] {
@@ -27,14 +27,14 @@ enum ParseFailure {
       let name = flag.split(separator: " ").first.map(String.init) ?? flag
       return [
         "invalid argument \"\(value)\" for \"\(name)\" flag: "
-          + "a whole number is expected"
+          + "an integer is expected"
       ]
     }
     let firstLine = message.split(separator: "\n").first.map(String.init) ?? message
     return [firstLine]
   }
 
-  /// What is said of a word that names no command, with those that may have been meant.
+  /// Returns the message for an unknown command, with suggestions.
   static func lines(for stranger: CommandTree.Stranger) -> [String] {
     var lines = ["unknown command \"\(stranger.word)\" for \"\(stranger.parent)\""]
     if !stranger.similar.isEmpty {
@@ -56,7 +56,7 @@ enum ParseFailure {
       for: CommandTree.Stranger(word: word, parent: path.joined(separator: " "), similar: []))
   }
 
-  /// What stands in single quotes behind `marker`.
+  /// Returns the single-quoted string that follows `marker`.
   private static func quoted(in message: String, after marker: String) -> String? {
     guard let range = message.firstRange(of: marker + "'") else { return nil }
     let rest = message[range.upperBound...]

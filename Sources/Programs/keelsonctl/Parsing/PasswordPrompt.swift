@@ -1,9 +1,9 @@
 internal import Glibc
 internal import Primitives
 
-/// Asks for passwords on the terminal, without showing them.
+/// Prompts for passwords on the terminal, with echo off.
 enum PasswordPrompt {
-  /// Asks once. Where standard input is no terminal the answer is its first line.
+  /// Prompts once. If standard input is not a terminal, reads its first line.
   static func ask(_ prompt: String) throws(Failure) -> String {
     Output.writeError(prompt)
     var old = termios()
@@ -22,7 +22,7 @@ enum PasswordPrompt {
     return try firstLine()
   }
 
-  /// A new password for a user: asked for twice, or the first line of standard input.
+  /// Reads a new password: by prompting twice, or from the first line of standard input.
   static func newPassword(for user: String, interactive: Bool) throws(Failure) -> String {
     guard interactive else { return try firstLine() }
     let password = try ask("Password of \(user): ")
@@ -34,7 +34,7 @@ enum PasswordPrompt {
     return password
   }
 
-  /// Byte by byte, so that what follows the line stays for the next question.
+  /// Reads byte by byte, so that the input after the line remains for the next prompt.
   private static func firstLine() throws(Failure) -> String {
     var line: Bytes = []
     while line.count <= 4_096 {

@@ -1,6 +1,6 @@
 internal import Primitives
 
-/// Quoted text in lines of transactions and interactive commands. Takes any input without failing hard.
+/// Parses quoted strings in transactions and interactive commands. Never traps on malformed input.
 enum QuotedText {
   /// Splits a line into words: bare, in double quotes with Go's escapes, or in single quotes as they are.
   static func words(_ line: Bytes) throws(Failure) -> [Bytes] {
@@ -22,7 +22,7 @@ enum QuotedText {
     return words
   }
 
-  /// Reads quoted text; `position` stands on the opening quote, and after it behind the closing one.
+  /// Parses a quoted string. `position` must be at the opening quote, and is advanced past the closing one.
   static func quoted(_ line: Bytes, at position: inout Int) throws(Failure) -> Bytes {
     let quote = line[position]
     position += 1

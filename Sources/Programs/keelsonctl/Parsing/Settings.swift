@@ -1,11 +1,10 @@
 internal import KeelsonClient
 
-/// The output formats.
 enum OutputFormat: String, CaseIterable {
   case simple, json, fields, table, protobuf
 }
 
-/// What the flags and the environment say together.
+/// The effective settings from the flags and the environment.
 struct Settings {
   var endpoints: [String]
   var format: OutputFormat
@@ -20,7 +19,7 @@ struct Settings {
       options.connection, writeOut: options.writeOut, hex: options.hex, environment: environment)
   }
 
-  /// The same for commands without flags about the output.
+  /// Creates the settings for commands without the global output flags.
   init(
     _ options: ConnectionOptions, writeOut: String? = nil, hex: Bool? = nil,
     environment: [String: String]
@@ -39,7 +38,7 @@ struct Settings {
     endpoints = try Self.endpoints(options, sources, records)
 
     var tls = try Self.tls(options, sources)
-    // Records may be forged: who does not trust them wants certificates for the domain, as etcdctl does.
+    // SRV records can be forged, so secure discovery requires a certificate for the domain, as in etcdctl.
     if let records, !records.acceptsPlain { tls.serverName = records.domain }
     let isPlain = try sources.truth("insecure-transport", options.insecureTransport) ?? true
     configuration = Configuration(tls: tls)
@@ -62,20 +61,20 @@ struct Settings {
     }
   }
 
-  /// Where DNS is to name the servers; nil: nowhere.
+  /// Returns the DNS discovery settings; nil if discovery is off.
   private static func records(
     _ options: ConnectionOptions, _ sources: Sources
   ) throws(Failure) -> EndpointRecords? {
     let acceptsPlain = try sources.truth("insecure-discovery", options.insecureDiscovery) ?? true
     let suffix = sources.text("discovery-srv-name", options.discoverySrvName)
-    // Who names the servers does not want those that a variable leads to.
+    // An explicit --endpoints overrides a discovery domain from the environment.
     if options.endpoints != nil, options.discoverySrv == nil { return nil }
     guard let domain = sources.text("discovery-srv", options.discoverySrv), !domain.isEmpty
     else { return nil }
     return EndpointRecords(domain: domain, suffix: suffix, acceptsPlain: acceptsPlain)
   }
 
-  /// Like etcdctl: those that DNS names, and those of the flag where it names none.
+  /// As in etcdctl, discovered endpoints take precedence, and `--endpoints` is the fallback.
   private static func endpoints(
     _ options: ConnectionOptions, _ sources: Sources, _ records: EndpointRecords?
   ) throws(Failure) -> [String] {
@@ -93,8 +92,7 @@ struct Settings {
     return endpoints
   }
 
-  /// A client of some of the endpoints; by default of all.
-  /// - Parameter observer: who hears of its calls.
+  /// Creates a client for the given endpoints, or for all of them.
   func client(
     of endpoints: [String]? = nil, observer: (any ClientObserver)? = nil
   ) throws(Failure) -> StoreClient {
@@ -104,7 +102,7 @@ struct Settings {
     return try Self.client(configuration)
   }
 
-  /// A client that asks one endpoint for what needs no login.
+  /// Creates a client without credentials for one endpoint.
   func probe(of endpoint: String) throws(Failure) -> StoreClient {
     var configuration = configuration
     configuration.endpoints = [endpoint]
@@ -120,12 +118,12 @@ struct Settings {
     }
   }
 
-  /// The user is `--user NAME:PASSWORD`, or NAME alone, with the password in `--password` or asked for. Like
-  /// etcdctl: an empty password means no login.
+  /// Parses `--user NAME:PASSWORD`, or `--user NAME` with the password from `--password` or a prompt. As in etcdctl, an
+  /// empty password means no authentication.
   private static func credentials(
     _ options: ConnectionOptions, _ sources: Sources
   ) throws(Failure) -> Configuration.Credentials? {
-    // A password behind the name on the command line counts, whatever a variable says.
+    // A password in --user on the command line overrides the password variable.
     let isNamed = options.password == nil && options.user?.contains(":") == true
     let password = isNamed ? nil : sources.text("password", options.password)
     guard let user = sources.text("user", options.user), !user.isEmpty else { return nil }
@@ -159,8 +157,8 @@ struct Settings {
   }
 }
 
-/// Looks a flag up: on the command line, in `KEELSONCTL_*`, in `ETCDCTL_*`. The first that has it counts; etcdctl refuses
-/// a flag beside its variable.
+/// Looks up a flag on the command line, then in `KEELSONCTL_*`, then in `ETCDCTL_*`. The first match wins, whereas
+/// etcdctl rejects a flag whose variable is also set.
 private struct Sources {
   var environment: [String: String]
 
@@ -190,7 +188,7 @@ private struct Sources {
   func count(_ name: String, _ flag: String?) throws(Failure) -> Int? {
     guard let text = text(name, flag) else { return nil }
     guard let count = Int(text), count >= 0 else {
-      throw invalid(text, name, "a whole number is expected")
+      throw invalid(text, name, "a non-negative integer is expected")
     }
     return count
   }
@@ -201,7 +199,7 @@ private struct Sources {
 }
 
 extension Substring {
-  /// Without spaces at either end.
+  /// The string without leading and trailing spaces.
   fileprivate var trimmed: String {
     var text = drop { $0 == " " }
     while text.last == " " { text.removeLast() }

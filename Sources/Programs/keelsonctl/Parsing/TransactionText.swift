@@ -2,8 +2,8 @@ internal import ArgumentParser
 internal import KeelsonClient
 internal import Primitives
 
-/// Transactions as text: lines of conditions, of operations, and of operations for the other case, each
-/// part ended by an empty line. Takes any input; what is not right ends in a `Failure`.
+/// Parses the input of `txn`: conditions, success operations and failure operations, each section terminated by an
+/// empty line. Malformed input throws a `Failure`.
 ///
 /// ```
 /// value("/lock") = "free"
@@ -43,7 +43,7 @@ enum TransactionText {
       throw malformed("the value must be in quotes")
     }
     skipSpaces(line, &position)
-    guard position == line.count else { throw malformed("something stands behind the value") }
+    guard position == line.count else { throw malformed("unexpected input after the value") }
 
     func number(radix: Int = 10) throws(Failure) -> Int64 {
       let text = String(decoding: value, as: UTF8.self)
@@ -93,7 +93,7 @@ enum TransactionText {
   }
 
   /// Reads a whole transaction from lines.
-  /// - Parameter announce: called with the name of each part before its lines are asked for.
+  /// - Parameter announce: called with the prompt for each section before it is read.
   static func transaction(
     announce: (String) -> Void, nextLine: () throws(Failure) -> Bytes?
   ) throws(Failure) -> Transaction {
@@ -107,7 +107,7 @@ enum TransactionText {
     return transaction
   }
 
-  /// The lines up to an empty one. Input that ends before is refused: what is missing could matter.
+  /// Reads lines up to an empty one. Truncated input is rejected, because the missing lines could change the meaning.
   private static func part(_ nextLine: () throws(Failure) -> Bytes?) throws(Failure) -> [Bytes] {
     var lines: [Bytes] = []
     while let line = try nextLine() {
@@ -130,7 +130,7 @@ enum TransactionText {
     }
   }
 
-  /// Quoted text at `position`; nil if there is no quote.
+  /// Parses a quoted string at `position`; nil if there is no quote.
   private static func text(_ line: Bytes, _ position: inout Int) throws(Failure) -> Bytes? {
     skipSpaces(line, &position)
     guard position < line.count, [UInt8(ascii: "\""), UInt8(ascii: "`")].contains(line[position])
@@ -163,7 +163,7 @@ enum TransactionText {
   }
 }
 
-/// Reads any bytes as the lines of a transaction; the outcome does not matter, only that there is one.
+/// The fuzzing entry point: parses arbitrary bytes as a transaction, which must not crash.
 func fuzzTransactionText(_ bytes: Bytes) {
   var lines = bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
     .makeIterator()

@@ -1,23 +1,24 @@
 internal import KeelsonClient
 internal import Primitives
 
-/// What members say of their leader, asked while a call waits for its answer.
+/// The leader as each member sees it, probed while a call is waiting for its response.
 struct ClusterOutlook: Equatable {
-  /// A member, or an endpoint behind which none is known.
+  /// The probe result of a member, or of an endpoint whose member is unknown.
   struct Voice: Equatable {
     var name: String
     var member: MemberID?
     var answers: Bool
-    /// Whom it takes for the leader; nil if it did not say.
+    /// The leader that the member reports; nil if it did not respond.
     var leader: MemberID?
   }
 
-  /// The members with a vote, or the endpoints where nobody has named the members.
+  /// The voting members, or the endpoints if the member list is unavailable.
   var voices: [Voice]
-  /// Whether these are members, and not endpoints.
+  /// Whether the results are for members rather than endpoints.
   var knowsMembers = true
 
-  /// Why an answer does not come; nil if the leader is not the reason, or nobody answers: then the call itself says why.
+  /// Explains that the cluster has no leader. Nil if it has one, or if no member responds, because the call's own error
+  /// then gives the reason.
   var reason: String? {
     let silent = voices.filter { !$0.answers }.map(\.name)
     if silent.count == voices.count { return nil }
@@ -31,11 +32,11 @@ struct ClusterOutlook: Equatable {
     return nil
   }
 
-  /// As many are asked. Beyond: the first.
+  /// The maximum number of endpoints or members to probe.
   private static let voicesMax = 9
 
-  /// Asks the endpoints, and then members that none of them stands for.
-  /// - Parameter patience: the time for one question; there are two at most, one after the other.
+  /// Probes the endpoints, and then the members that are not among them.
+  /// - Parameter patience: the timeout of one probe. There are at most two rounds.
   static func ask(_ settings: Settings, patience: Duration) async -> ClusterOutlook {
     let timeout = Timeout.after(patience)
     let given = Array(settings.endpoints.prefix(voicesMax))

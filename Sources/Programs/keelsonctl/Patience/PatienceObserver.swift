@@ -1,26 +1,26 @@
 internal import KeelsonClient
 internal import Synchronization
 
-/// Says on standard error why an answer does not come, if it is for want of a leader, and says so in the call's error.
+/// Detects calls that hang because the cluster has no leader, and reports this on standard error and in the call's
+/// error.
 final class PatienceObserver: ClientObserver {
-  /// What is known of all calls.
   private struct Calls {
-    /// How many wait for their answers.
+    /// The number of calls in flight.
     var waiting = 0
-    /// How many have had theirs.
+    /// The number of completed calls.
     var ended: UInt64 = 0
-    /// Whether somebody looks at them.
+    /// Whether the monitoring task is running.
     var isWatched = false
-    /// Why there are no answers, if that is known.
+    /// The diagnosis of why calls hang, if any.
     var reason: String?
   }
 
   private let settings: Settings
   private let calls = Mutex(Calls())
 
-  /// How long an answer may take before members are asked, and how long theirs may take at first.
+  /// The initial delay before probing the members, and the initial probe timeout.
   private static let patience = Duration.milliseconds(400)
-  /// The most that either becomes.
+  /// The upper bound of both the delay and the probe timeout.
   private static let longestPatience = Duration.seconds(10)
 
   init(_ settings: Settings) { self.settings = settings }
@@ -34,7 +34,7 @@ final class PatienceObserver: ClientObserver {
       defer { calls.isWatched = true }
       return calls.isWatched
     }
-    // One for all calls: thousands are answered before it looks for the first time.
+    // One task monitors all calls, because thousands may complete before its first check.
     if !isWatched { Task { await self.watch() } }
     do throws(KeelsonError) {
       let value = try await perform([])
@@ -67,7 +67,7 @@ final class PatienceObserver: ClientObserver {
     .deadlineExceeded, .unavailable, .connectionFailed,
   ]
 
-  /// Looks now and then whether answers come, until nobody waits for any.
+  /// Monitors progress until no call is in flight.
   private func watch() async {
     var ended = calls.withLock { $0.ended }
     while true {
@@ -76,9 +76,8 @@ final class PatienceObserver: ClientObserver {
     }
   }
 
-  /// Asks members why no answer comes, again and again until there is something to say, and more and more seldom while there
-  /// is not: a store that is only slow must not get slower by this.
-  /// - Returns: false if nobody waits for an answer any more; true when one has come.
+  /// Probes the members until there is a diagnosis, with backoff so that a slow store is not slowed down further.
+  /// - Returns: true when a call has completed; false if no call is in flight any more.
   private func hasSilence(since ended: UInt64) async -> Bool {
     var triesLeft = 3
     var (pause, patience) = (Self.patience, Self.patience)
@@ -90,16 +89,16 @@ final class PatienceObserver: ClientObserver {
       }
       if isOver { return false }
       if hasMoved { return true }
-      // It has been said.
+      // The diagnosis has already been printed.
       if triesLeft == 0 { continue }
       let outlook = await ClusterOutlook.ask(settings, patience: patience)
-      // The machine may be busy.
+      // Allow more time for the next probe, because the machine may be busy.
       patience = min(patience * 2, Self.longestPatience)
       guard let found = outlook.reason, calls.withLock({ $0.ended == ended }) else {
         pause = min(pause * 3 / 2, Self.longestPatience)
         continue
       }
-      // Who is missing says more than that somebody is.
+      // Retry for the member list, so that the message can name the missing members.
       triesLeft -= 1
       if !outlook.knowsMembers, triesLeft > 0 { continue }
       triesLeft = 0

@@ -3,18 +3,18 @@ internal import KeelsonClient
 internal import Primitives
 internal import SwiftProtobuf
 
-/// What a command has to say, before it is known in which format.
+/// The result of a command, independent of the output format.
 enum Answer {
-  /// What one endpoint answered.
+  /// The response of one endpoint.
   struct Of<Content: Sendable>: Sendable {
     var endpoint: String
     var content: Content
   }
 
-  /// Whether an endpoint can serve.
+  /// The result of a health check.
   struct Health: Sendable {
     var took: Duration
-    /// Why it cannot; nil if it can.
+    /// Nil if the endpoint is healthy.
     var error: String?
   }
 
@@ -23,7 +23,7 @@ enum Answer {
     case keysAndValues, valuesOnly
   }
 
-  /// What is known of a snapshot file.
+  /// The status of a snapshot file.
   struct Snapshot {
     var hash: UInt32
     var revision: Int64
@@ -36,7 +36,7 @@ enum Answer {
   struct FileHash {
     var hash: UInt32
     var revision: Int64
-    /// -1 if nothing was compacted, as servers tell it.
+    /// -1 if nothing was compacted, as servers report it.
     var compactRevision: Int64
   }
 
@@ -51,15 +51,15 @@ enum Answer {
   case leaseTimeToLive(Etcdserverpb_LeaseTimeToLiveResponse, withKeys: Bool)
   case leases(Etcdserverpb_LeaseLeasesResponse)
   case members(Etcdserverpb_MemberListResponse)
-  /// A member's change, and what is said of it.
+  /// A membership change. `done` is the verb phrase to print.
   case memberChange(Etcdserverpb_MemberListResponse, member: MemberID, done: String)
-  /// The new member, and what it is to be called.
+  /// The added member, and its name.
   case memberAdd(Etcdserverpb_MemberAddResponse, name: String)
   case movedLeader(Etcdserverpb_MoveLeaderResponse, from: MemberID, to: MemberID)
-  /// The answer, and which of the three requests it answers.
+  /// The response, and the action: validate, enable or cancel.
   case downgrade(Etcdserverpb_DowngradeResponse, String)
   case alarms(Etcdserverpb_AlarmResponse)
-  /// A change of users, roles or of whether they count, and what is said of it.
+  /// A change to users, roles or the authentication status, with the message to print.
   case authChange(Etcdserverpb_AuthEnableResponse, String)
   case authStatus(Etcdserverpb_AuthStatusResponse)
   case user(Etcdserverpb_AuthUserGetResponse, name: String)
@@ -74,10 +74,10 @@ enum Answer {
 }
 
 extension OutputFormat {
-  /// Refuses a format that a command does not have, before anything is sent.
+  /// Rejects a format that a command does not support, before any request is sent.
   /// - Parameter tables: whether the command can print a table.
   /// - Parameter messages: whether there is one message that can be printed as protobuf.
-  /// - Parameter fields: whether the command's answer can be printed as fields.
+  /// - Parameter fields: whether the command's result can be printed as fields.
   func require(
     tables: Bool = false, messages: Bool = true, fields: Bool = true
   ) throws(Failure) {
@@ -91,10 +91,9 @@ extension OutputFormat {
     if !isSupported { throw unsupported }
   }
 
-  /// What is said of a format that a command does not have.
+  /// The error for a format that a command does not support.
   var unsupported: Failure { Failure(.badFeature, "\(rawValue) not supported as output format") }
 
-  /// The bytes that are printed.
   func render(_ answer: Answer, isHexadecimal: Bool) throws(Failure) -> [UInt8] {
     switch self {
     case .simple: return SimplePrinter(isHexadecimal: isHexadecimal).render(answer)
@@ -112,7 +111,7 @@ extension OutputFormat {
       do {
         return try message.serializedBytes()
       } catch {
-        throw Failure(.error, "the answer cannot be encoded: \(error)")
+        throw Failure(.error, "the response cannot be encoded: \(error)")
       }
     }
   }

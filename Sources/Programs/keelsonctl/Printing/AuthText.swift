@@ -3,7 +3,7 @@ internal import FoundationEssentials
 internal import KeelsonClient
 internal import Primitives
 
-/// Answers about users and roles, for people.
+/// Formats the responses about users and roles in the simple format.
 enum AuthText {
   static func lines(_ answer: Answer) -> [String] {
     switch answer {
@@ -37,7 +37,7 @@ enum AuthText {
     return text
   }
 
-  /// What a permission is called in etcd's messages.
+  /// Returns etcd's name for a permission type.
   static func name(_ kind: Authpb_Permission.TypeEnum) -> String {
     switch kind {
     case .read: "READ"
@@ -49,7 +49,7 @@ enum AuthText {
 }
 
 extension JSONPrinter {
-  /// Answers about users and roles.
+  /// Formats the responses about users and roles as JSON.
   static func authText(_ answer: Answer) -> String {
     var json = JSONObject()
     switch answer {

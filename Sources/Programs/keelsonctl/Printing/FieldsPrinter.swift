@@ -3,7 +3,7 @@ internal import FoundationEssentials
 internal import KeelsonClient
 internal import Primitives
 
-/// Answers as lines of `"Name" : value`, for programs without a JSON reader.
+/// Formats results as lines of `"Name" : value`, for scripts without a JSON parser.
 struct FieldsPrinter {
   private var out = ""
 
@@ -80,7 +80,7 @@ struct FieldsPrinter {
     case .role(let role, name: _):
       header(role.header)
       for permission in role.perm {
-        // Two spaces, as etcdctl has it.
+        // etcdctl prints two spaces here.
         field("PermType", " \(AuthText.name(permission.permType))")
         quoted("Key", permission.key)
         quoted("RangeEnd", permission.rangeEnd)
@@ -89,12 +89,12 @@ struct FieldsPrinter {
       header(roles.header)
       let names = roles.roles.map { GoSyntax.quoted(Bytes($0.utf8)) }
       field("Roles", names.joined(separator: " "))
-    // Commands with other answers refuse the format.
+    // The other auth commands reject this format.
     default: break
     }
   }
 
-  /// What is told of servers and of files.
+  /// Appends the status, health or hash of endpoints or snapshot files.
   private mutating func appendReport(_ answer: Answer) {
     switch answer {
     case .statuses(let statuses): for status in statuses { append(status) }
@@ -187,7 +187,7 @@ struct FieldsPrinter {
     out += "\n"
   }
 
-  /// The revision is left out where the server does not tell it.
+  /// Omits the revision if the server did not set it.
   private mutating func header(_ header: Etcdserverpb_ResponseHeader) {
     field("ClusterID", header.clusterID)
     field("MemberID", header.memberID)

@@ -18,17 +18,17 @@ struct JSONObject {
     if always || value != 0 { raw(name, String(value)) }
   }
 
-  /// Adds a truth value; `false` is left out unless `always`.
+  /// Adds a boolean; `false` is left out unless `always`.
   mutating func flag(_ name: String, _ value: Bool, always: Bool = false) {
     if always || value { raw(name, value ? "true" : "false") }
   }
 
-  /// Adds a text; an empty one is left out unless `always`.
+  /// Adds a string; an empty one is left out unless `always`.
   mutating func string(_ name: String, _ value: String, always: Bool = false) {
     if always || !value.isEmpty { raw(name, Self.quoted(value)) }
   }
 
-  /// Adds bytes as base64; none are left out.
+  /// Adds bytes as base64; empty bytes are left out.
   mutating func bytes(_ name: String, _ value: Data) {
     if !value.isEmpty { raw(name, "\"" + value.base64EncodedString() + "\"") }
   }
@@ -41,7 +41,7 @@ struct JSONObject {
   /// Adds all fields of another object.
   mutating func merge(_ other: JSONObject) { fields += other.fields }
 
-  /// Text in quotes; `<`, `>` and `&` are escaped as Go does.
+  /// Quotes a string, and escapes `<`, `>` and `&` as Go does.
   static func quoted(_ text: String) -> String {
     JSONText.quoted(text, escapesMarkup: true)
   }

@@ -102,7 +102,7 @@ extension JSONPrinter {
     return json
   }
 
-  /// A list of members with its numbers in hexadecimal and the names of fields that etcdctl has there.
+  /// Formats a member list with hexadecimal IDs, and the field names that etcdctl uses for `--hex`.
   static func hexadecimal(_ members: Etcdserverpb_MemberListResponse) -> String {
     func number(_ value: UInt64) -> String { "\"" + String(value, radix: 16) + "\"" }
     func list(_ values: [String]) -> String {

@@ -1,7 +1,7 @@
 internal import EtcdProtocol
 internal import KeelsonClient
 
-/// Answers as JSON on one line, with etcdctl's field names; keys and values are base64.
+/// Formats results as one line of JSON with etcdctl's field names. Keys and values are base64.
 enum JSONPrinter {
   static func text(_ answer: Answer) -> String {
     switch answer {
@@ -65,7 +65,7 @@ enum JSONPrinter {
     }
   }
 
-  /// What is told of servers and of files.
+  /// Formats the status, health or hash of endpoints or snapshot files.
   private static func report(_ answer: Answer) -> String {
     switch answer {
     case .statuses(let statuses):
@@ -87,7 +87,7 @@ enum JSONPrinter {
       json.number("hashRevision", hash.revision, always: true)
       json.number("compactRevision", hash.compactRevision, always: true)
       return json.text
-    default: fatalError("an answer that is no report")
+    default: fatalError("the result is not a report")
     }
   }
 

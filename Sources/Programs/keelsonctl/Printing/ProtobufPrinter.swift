@@ -1,9 +1,9 @@
 internal import EtcdProtocol
 internal import SwiftProtobuf
 
-/// Answers as the message that the server sent.
+/// Prints results as the protobuf message that the server sent.
 enum ProtobufPrinter {
-  /// The message; nil for answers that are not one message.
+  /// Returns nil for results that are not a single message.
   static func message(_ answer: Answer) -> (any Message)? {
     switch answer {
     case .put(let message): message

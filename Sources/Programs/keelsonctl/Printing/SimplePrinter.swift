@@ -3,7 +3,7 @@ internal import FoundationEssentials
 internal import KeelsonClient
 internal import Primitives
 
-/// Answers for people and pipes: keys and values as they are.
+/// The default output format, with raw keys and values.
 struct SimplePrinter {
   /// Whether keys and values are shown as `\x` escapes.
   var isHexadecimal: Bool
@@ -37,7 +37,7 @@ struct SimplePrinter {
     case .authChange, .authStatus, .user, .users, .role, .roles:
       for text in AuthText.lines(answer) { line(text, to: &out) }
     case .healths(let healths):
-      // What cannot serve is told on standard error.
+      // Unhealthy endpoints are reported on standard error.
       for health in healths where health.content.error == nil {
         line(
           "\(health.endpoint) is healthy: successfully committed proposal: took = "
@@ -62,7 +62,7 @@ struct SimplePrinter {
     }
   }
 
-  /// What the new member is to be started with.
+  /// Returns the environment variables for starting the new member.
   private static func variables(
     of answer: Etcdserverpb_MemberAddResponse, _ name: String
   ) -> [String] {

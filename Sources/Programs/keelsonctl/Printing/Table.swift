@@ -2,7 +2,7 @@ internal import EtcdProtocol
 internal import KeelsonClient
 internal import Primitives
 
-/// Answers about members, as a table with a frame.
+/// Formats results about members and snapshots as a framed table.
 struct Table {
   var columns: [String]
   var rows: [[String]]
@@ -12,7 +12,7 @@ struct Table {
     self.rows = rows
   }
 
-  /// The table of an answer; nil for answers that have none.
+  /// Returns nil for results that have no table format.
   init?(_ answer: Answer) {
     switch answer {
     case .statuses(let statuses): self = Self.statuses(statuses)
@@ -79,7 +79,7 @@ struct Table {
     return 100 - Int64(Double(status.dbSizeInUse) * 100 / Double(status.dbSize))
   }
 
-  /// Heads in the middle, cells at the right.
+  /// The rendered table, with centered headers and right-aligned cells.
   var text: String {
     let widths = columns.indices.map { column in
       max(columns[column].count, rows.map { $0[column].count }.max() ?? 0)

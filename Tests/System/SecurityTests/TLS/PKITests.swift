@@ -37,7 +37,7 @@ struct PKITests {
       ("server", "requires a host"), ("client", "requires one user"),
       ("server a,DNS:b --out x", "neither a host's name nor an address"),
       ("client x --days 60", "make it shorter"), ("client x --days 0", "from 1 to 36500"),
-      ("client x --out ../x", "is no name of a file"), ("client x --ca none", "cannot read"),
+      ("client x --out ../x", "is not a valid file name"), ("client x --ca none", "cannot read"),
     ] {
       let refused = try await make(line)
       #expect(refused.code != 0 && refused.errors.contains(reason), "\(line): \(refused)")
