@@ -1,4 +1,4 @@
-/// How a client reaches its servers.
+/// The configuration of a client.
 ///
 /// ```swift
 /// var configuration = Configuration(endpoints: ["https://10.0.0.1:2379", "https://10.0.0.2:2379"])
@@ -6,20 +6,20 @@
 /// let client = try StoreClient(configuration)
 /// ```
 public struct Configuration: Sendable {
-  /// Files in PEM for encrypted connections, read when a connection is made.
+  /// TLS settings. The files are PEM, and are read for each new connection.
   public struct TLS: Sendable, Hashable {
-    /// The authorities that the server's certificate must come from; nil means the system's.
+    /// The CA bundle for verifying the server's certificate; nil means the system's root CAs.
     public var authorityFile: String?
     /// The client's own certificate.
     public var certificateFile: String?
     /// The private key of `certificateFile`.
     public var keyFile: String?
-    /// The name expected in the server's certificate, where it is not the host of the endpoint.
+    /// The name to verify in the server's certificate, if it differs from the endpoint's host.
     public var serverName: String?
-    /// Accepts every server. For tests.
+    /// Skips verification of the server's certificate. For testing only.
     public var skipsVerification: Bool
 
-    /// Describes encrypted connections.
+    /// Creates TLS settings.
     public init(
       authorityFile: String? = nil, certificateFile: String? = nil, keyFile: String? = nil,
       serverName: String? = nil, skipsVerification: Bool = false
@@ -32,14 +32,14 @@ public struct Configuration: Sendable {
     }
   }
 
-  /// Who a client is, to servers that want to know.
+  /// The user name and password for authentication.
   public struct Credentials: Sendable, Hashable {
     /// The user's name.
     public var user: String
     /// The user's password.
     public var password: String
 
-    /// Names a user.
+    /// Creates credentials.
     public init(user: String, password: String) {
       self.user = user
       self.password = password
@@ -50,33 +50,33 @@ public struct Configuration: Sendable {
   ///
   /// An endpoint without a scheme is encrypted if `tls` is set and `encryptsWithoutScheme` is not switched off.
   public var endpoints: [String]
-  /// TLS for the endpoints with `https` or without a scheme; nil means the system's authorities for
-  /// `https`, and plain text otherwise.
+  /// TLS for endpoints with `https` or without a scheme. If nil, `https` uses the system's root CAs, and other
+  /// endpoints use plaintext.
   public var tls: TLS?
   /// Whether `tls` applies to endpoints without a scheme, too.
   public var encryptsWithoutScheme = true
-  /// The user to log in as with the first call; nil means none. The client logs in again when its token ends.
+  /// The user to authenticate as on the first call, if any. The client authenticates again when its token expires.
   public var credentials: Credentials?
-  /// The time for one connection to be made.
+  /// The timeout for establishing one connection.
   public var dialTimeout: Duration = .seconds(2)
-  /// The time for a call for which none is given, connecting and repetitions included; nil means no limit.
+  /// The default timeout of a call, including connecting and retries; nil means no limit.
   public var requestTimeout: Duration? = .seconds(5)
-  /// Whether calls keep trying to connect until their time is up; otherwise each endpoint is tried once.
+  /// Whether calls keep trying to connect until their deadline. Otherwise each endpoint is tried once.
   public var waitsForConnection = true
-  /// The silence after which a connection with open calls is probed; nil means that no probe is ever sent, not even by
-  /// a call that waits in vain, so that it can't leave a server that hangs within its time.
+  /// The idle time after which a connection with open calls is pinged. Nil disables all pings, so a call cannot fail
+  /// over from a hung server before its deadline.
   public var keepaliveInterval: Duration? = .seconds(10)
-  /// A connection whose probe is not answered for so long is given up.
+  /// The time to wait for a ping's acknowledgement before closing the connection.
   public var keepaliveTimeout: Duration = .seconds(6)
-  /// The largest request. Beyond: `invalidArgument`, and nothing is sent.
+  /// The maximum request size. A larger request fails with `invalidArgument` without being sent.
   public var maxRequestBytes = 2 * 1024 * 1024
-  /// The largest answer. Beyond: `resourceExhausted`.
+  /// The maximum response size. A larger response fails with `resourceExhausted`.
   public var maxResponseBytes = Int(Int32.max)
 
-  /// Who hears of calls and connections, for logs, metrics and traces; nil means nobody.
+  /// An observer of calls and connections, for logs, metrics and traces.
   public var observer: (any ClientObserver)?
 
-  /// Describes a client of these endpoints, with etcd's defaults for the rest.
+  /// Creates a configuration for these endpoints, with etcd's defaults for the rest.
   public init(endpoints: [String] = ["127.0.0.1:2379"], tls: TLS? = nil) {
     self.endpoints = endpoints
     self.tls = tls

@@ -1,5 +1,5 @@
-// Revisions, leases and members have types of their own, which whoever uses the client needs. The others stay because
-// programs may use them; `DecodingError` is left out, which would hide that of the standard library.
+// Users of the client need the types for revisions, leases and members. The rest are exported for source compatibility.
+// `DecodingError` is omitted, because it would shadow the standard library's.
 @_exported public import typealias Primitives.Bytes
 @_exported public import struct Primitives.ByteReader
 @_exported public import protocol Primitives.ByteSink

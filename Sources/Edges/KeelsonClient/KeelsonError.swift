@@ -1,6 +1,6 @@
 public import Primitives
 
-/// Why a call did not succeed.
+/// The error of a failed call.
 ///
 /// The code is open: newer servers may report errors that this version has no name for, so switch over
 /// it with a `default`.
@@ -13,35 +13,35 @@ public import Primitives
 /// }
 /// ```
 public struct KeelsonError: Error, Sendable, Hashable, CustomStringConvertible {
-  /// What kind of failure it is, as a word.
+  /// The kind of failure.
   public struct Code: RawRepresentable, Sendable, Hashable, CustomStringConvertible {
-    /// The word.
+    /// The name of the code.
     public var rawValue: String
 
-    /// Wraps a word.
+    /// Creates a code from its name.
     public init(rawValue: String) { self.rawValue = rawValue }
 
-    /// The word.
+    /// The name of the code.
     public var description: String { rawValue }
   }
 
-  /// What is known of the effects of a call that failed.
+  /// Whether a failed call took effect.
   public enum Outcome: Sendable, Hashable {
-    /// Nothing was changed: the call can be made again.
+    /// Nothing was changed, so the call can be retried.
     case notApplied
-    /// It may have been carried out, or may still be.
+    /// The call may have been applied, or may still be.
     case unknown
   }
 
-  /// What kind of failure it is.
+  /// The kind of failure.
   public var code: Code
-  /// What a person can act on; for errors of the server, its exact text.
+  /// A human-readable message. For a server error, this is the server's exact message.
   public var message: String
-  /// The number of the gRPC status that the server sent; nil if the failure is on this side.
+  /// The gRPC status code that the server sent; nil for a client-side failure.
   public var serverStatus: Int?
   /// For `.compacted` on a watch: the oldest revision that can still be watched, 0 if it is not known.
   public var compactRevision: Revision
-  /// Whether what was to be written may have been written. Two errors that differ in this alone are equal.
+  /// Whether a write may have taken effect. Equality ignores this property.
   ///
   /// ```swift
   /// do {
@@ -52,7 +52,7 @@ public struct KeelsonError: Error, Sendable, Hashable, CustomStringConvertible {
   /// ```
   public var outcome: Outcome
 
-  /// Describes a failure, whose outcome is what the code alone tells.
+  /// Creates an error whose outcome is derived from its code.
   public init(
     _ code: Code, _ message: String, serverStatus: Int? = nil, compactRevision: Revision = .zero
   ) {
@@ -61,7 +61,7 @@ public struct KeelsonError: Error, Sendable, Hashable, CustomStringConvertible {
       outcome: Self.openCodes.contains(code) ? .unknown : .notApplied)
   }
 
-  /// Describes a failure with what is known of its effects.
+  /// Creates an error with an explicit outcome.
   public init(
     _ code: Code, _ message: String, serverStatus: Int? = nil, compactRevision: Revision = .zero,
     outcome: Outcome
@@ -73,18 +73,18 @@ public struct KeelsonError: Error, Sendable, Hashable, CustomStringConvertible {
     self.outcome = outcome
   }
 
-  /// What leaves open whether a write took effect. All other codes are refusals.
+  /// The codes after which a write's outcome is unknown. All other codes mean that it was rejected.
   private static let openCodes: Set<Code> = [
     .deadlineExceeded, .unavailable, .cancelled, .protocolViolation, .dataLoss, .unknown,
   ]
 
-  /// Whether the two tell of the same failure.
+  /// Compares all properties except `outcome`.
   public static func == (one: Self, other: Self) -> Bool {
     one.code == other.code && one.message == other.message
       && one.serverStatus == other.serverStatus && one.compactRevision == other.compactRevision
   }
 
-  /// Hashes what equality compares.
+  /// Hashes all properties except `outcome`.
   public func hash(into hasher: inout Hasher) {
     hasher.combine(code)
     hasher.combine(message)
@@ -101,9 +101,9 @@ extension KeelsonError.Code {
   public static let invalidConfiguration = Self(rawValue: "invalidConfiguration")
   /// No endpoint could be reached; nothing was sent.
   public static let connectionFailed = Self(rawValue: "connectionFailed")
-  /// The call's time ran out; `outcome` says whether a write may have taken effect.
+  /// The call timed out; `outcome` says whether a write may have taken effect.
   public static let deadlineExceeded = Self(rawValue: "deadlineExceeded")
-  /// The server, or the way to it, went away during the call, or it has no leader; see `outcome`.
+  /// The server or the connection failed during the call, or the server has no leader; see `outcome`.
   public static let unavailable = Self(rawValue: "unavailable")
   /// The task was cancelled, or the client was shut down; `outcome` says whether a write may have taken effect.
   public static let cancelled = Self(rawValue: "cancelled")
@@ -113,9 +113,9 @@ extension KeelsonError.Code {
   public static let compacted = Self(rawValue: "compacted")
   /// The revision does not exist yet.
   public static let futureRevision = Self(rawValue: "futureRevision")
-  /// There is no such lease, or no more.
+  /// The lease does not exist, or has expired.
   public static let leaseNotFound = Self(rawValue: "leaseNotFound")
-  /// There is a lease of this identifier.
+  /// A lease with this ID already exists.
   public static let leaseExists = Self(rawValue: "leaseExists")
   /// There is no such member.
   public static let notFound = Self(rawValue: "notFound")
@@ -125,22 +125,22 @@ extension KeelsonError.Code {
   public static let resourceExhausted = Self(rawValue: "resourceExhausted")
   /// The state of the cluster does not allow this.
   public static let failedPrecondition = Self(rawValue: "failedPrecondition")
-  /// The user may not do this.
+  /// The user lacks the required permission.
   public static let permissionDenied = Self(rawValue: "permissionDenied")
   /// The user's name or password is wrong.
   public static let authenticationFailed = Self(rawValue: "authenticationFailed")
-  /// The server wants to know who calls.
+  /// The request has no valid credentials.
   public static let unauthenticated = Self(rawValue: "unauthenticated")
-  /// The server ended the watch.
+  /// The server canceled the watch.
   public static let watchCancelled = Self(rawValue: "watchCancelled")
   /// The server does not have this method.
   public static let unimplemented = Self(rawValue: "unimplemented")
   /// Data was lost or damaged.
   public static let dataLoss = Self(rawValue: "dataLoss")
-  /// The server sent what the protocol does not allow.
+  /// The server's response violates the protocol.
   public static let protocolViolation = Self(rawValue: "protocolViolation")
   /// A file could not be written.
   public static let file = Self(rawValue: "file")
-  /// An error without a name here.
+  /// Any other error.
   public static let unknown = Self(rawValue: "unknown")
 }

@@ -14,7 +14,7 @@ extension StoreClient {
     try await range(RangeRequest(.key(key), revision: revision), timeout: timeout).records.first
   }
 
-  /// The records of a range of keys, in one answer.
+  /// Reads a range of keys in one response.
   public func range(
     _ request: RangeRequest, timeout: Timeout = .standard
   ) async throws(KeelsonError) -> RangeResponse {
@@ -63,7 +63,7 @@ extension StoreClient {
         timeout: timeout))
   }
 
-  /// Carries out a transaction; one that only reads is repeated like other reads.
+  /// Commits a transaction. A read-only transaction is retried like other reads.
   @discardableResult
   public func commit(
     _ transaction: Transaction, timeout: Timeout = .standard
@@ -72,7 +72,7 @@ extension StoreClient {
       transaction, repeating: transaction.isReadOnly ? .always : .unsent, timeout: timeout)
   }
 
-  /// The same for a transaction whose maker knows that it may be carried out twice.
+  /// Commits a transaction with an explicit retry policy, for callers that know it is idempotent.
   func commit(
     _ transaction: Transaction, repeating repetition: Repetition, timeout: Timeout = .standard
   ) async throws(KeelsonError) -> TransactionResponse {
@@ -82,9 +82,9 @@ extension StoreClient {
         needsLeader: repetition != .always, timeout: timeout))
   }
 
-  /// Drops the history before `revision`; it cannot be read or watched after.
-  /// - Parameter waitsUntilDone: answers only when the history is gone from the engine too.
-  /// - Throws: `compacted` if that has happened before, `futureRevision`.
+  /// Compacts the history before `revision`, which can then no longer be read or watched.
+  /// - Parameter waitsUntilDone: whether to wait until the history is also removed from the storage engine.
+  /// - Throws: `compacted` if the revision is already compacted, or `futureRevision`.
   @discardableResult
   public func compact(
     before revision: Revision, waitsUntilDone: Bool = false, timeout: Timeout = .standard

@@ -3,12 +3,12 @@ internal import HTTPTransport
 internal import Primitives
 internal import SwiftProtobuf
 
-/// A client of one store: a member, or several that serve the same data.
+/// A client of a Keelson or etcd cluster.
 ///
-/// It connects with the first call, stays with one endpoint while that works, and moves to the next when it does not: when
-/// the connection breaks, when the server has no leader, and when it is silent and answers no ping in half of a call's
-/// time. Reads are repeated then; writes only if they certainly were not carried out, and else `KeelsonError.outcome` says
-/// so. All calls may be made from any task, and many at once; they share one connection.
+/// It connects on the first call, and sticks to one endpoint. It fails over when the connection breaks, when the server
+/// has no leader, or when a silent server does not acknowledge a ping within half of a call's timeout. Reads are then
+/// retried. Writes are only retried if they were certainly not applied; see `KeelsonError.outcome`. Calls are safe from
+/// any task, and concurrent calls share one connection.
 ///
 /// ```swift
 /// let client = try StoreClient(Configuration(endpoints: ["http://127.0.0.1:2379"]))
@@ -17,14 +17,14 @@ internal import SwiftProtobuf
 /// await client.shutdown()
 /// ```
 public final class StoreClient: Sendable {
-  /// What the client was made with.
+  /// The client's configuration.
   public let configuration: Configuration
   let pool: EndpointPool
   let tokens: TokenCache
   let renewals: LeaseRenewer
 
-  /// Makes a client; nothing is sent before the first call.
-  /// - Throws: `invalidConfiguration` if an endpoint cannot be read.
+  /// Creates a client. Nothing is sent before the first call.
+  /// - Throws: `invalidConfiguration` if an endpoint cannot be parsed.
   public init(_ configuration: Configuration = Configuration()) throws(KeelsonError) {
     self.configuration = configuration
     pool = try EndpointPool(configuration)
@@ -32,24 +32,24 @@ public final class StoreClient: Sendable {
     renewals = LeaseRenewer(configuration, pool: pool, tokens: tokens)
   }
 
-  /// Ends all calls, watches and renewals, and closes the connections.
+  /// Cancels all calls, watches and renewals, and closes the connections.
   public func shutdown() async {
     renewals.stop()
     await pool.close()
   }
 
-  /// When a call that failed may be made again.
+  /// The retry policy of a call.
   enum Repetition {
-    /// It changes nothing: whenever the failure may be transient.
+    /// A read, which is retried after any transient failure.
     case always
-    /// It changes something, but twice is the same as once.
+    /// An idempotent write, which is retried after any transient failure.
     case idempotent
-    /// Only if it was certainly not carried out.
+    /// A write that is only retried if it was certainly not applied.
     case unsent
   }
 
-  /// Calls a method with one message in both directions; `metadata` travels beside it.
-  /// - Parameter needsLeader: has a member refuse that has no leader, so that another is asked.
+  /// Makes a unary call.
+  /// - Parameter needsLeader: makes a member without a leader reject the call, so that the client fails over.
   func call<Request: Message, Response: Message>(
     _ path: String, _ request: Request, returning: Response.Type = Response.self,
     repeating repetition: Repetition, needsLeader: Bool = false, timeout: Timeout,
@@ -65,7 +65,8 @@ public final class StoreClient: Sendable {
     }
   }
 
-  /// Makes a call and reads its answer. All else is in `exchange`, which exists once and not for each type of answer.
+  /// Makes a call and decodes the response. The rest is in `exchange`, which is not generic and so is compiled only
+  /// once.
   private func attempt<Response: Message>(
     _ path: String, _ message: Bytes, _ repetition: Repetition, _ needsLeader: Bool,
     _ timeout: Timeout, _ metadata: [(String, String)]
@@ -82,8 +83,8 @@ public final class StoreClient: Sendable {
     }
   }
 
-  /// Makes a call until it succeeds, its time is up, or it must not be repeated.
-  /// - Returns: the answer's bytes, and which endpoint they are from.
+  /// Retries a call until it succeeds, times out, or must not be retried.
+  /// - Returns: the response bytes, and the endpoint that sent them.
   private func exchange(
     _ path: String, _ message: Bytes, _ repetition: Repetition, _ needsLeader: Bool,
     _ timeout: Timeout, _ metadata: [(String, String)]
@@ -93,9 +94,9 @@ public final class StoreClient: Sendable {
       return try await exchange(path, message, repetition, needsLeader, timeout, metadata, &past)
     } catch {
       var failure = error
-      // The last attempt may not have been sent, and an earlier one have been carried out.
+      // An earlier attempt may have been applied, even if the last one was never sent.
       if past.mayBeApplied { failure.outcome = .unknown }
-      // That the time is up tells less than why it was needed.
+      // The reason for the retries is more useful than the timeout alone.
       if failure.code == .deadlineExceeded, let refusal = past.refusal {
         failure.message += "; the last answer was \"\(refusal)\""
       }
@@ -103,15 +104,15 @@ public final class StoreClient: Sendable {
     }
   }
 
-  /// What is known of attempts that failed.
+  /// A summary of the failed attempts of a call.
   private struct PastAttempts {
-    /// Whether there was one whose effects are not known.
+    /// Whether any attempt had an unknown outcome.
     var mayBeApplied = false
-    /// What a server answered last that could not serve the call at the time.
+    /// The last transient error message from a server.
     var refusal: String?
   }
 
-  /// - Parameter past: takes note of attempts that fail.
+  /// - Parameter past: records the failed attempts.
   private func exchange(
     _ path: String, _ message: Bytes, _ repetition: Repetition, _ needsLeader: Bool,
     _ timeout: Timeout, _ metadata: [(String, String)], _ past: inout PastAttempts
@@ -144,7 +145,7 @@ public final class StoreClient: Sendable {
           await tokens.discard(headers)
           continue
         }
-        // Who lets the time pass is not asked first the next time.
+        // An endpoint that timed out is not tried first next time.
         if failure.isTransient || failure.code == .deadlineExceeded {
           pool.reportFailure(of: slot)
         }
@@ -157,9 +158,9 @@ public final class StoreClient: Sendable {
     }
   }
 
-  /// The header by which a call is refused, or ended, at a member that has no leader.
+  /// The header that makes a member without a leader reject or cancel a call.
   static let leaderRequired = ("hasleader", "true")
-  /// Calls without a time limit are made so often before their failure is reported.
+  /// The maximum number of attempts for a call without a deadline.
   private static let attemptsMax = 20
 
   /// Opens a streaming call and sends its first message.
@@ -179,7 +180,7 @@ public final class StoreClient: Sendable {
         if closing { stream.halfClose() }
         return (stream, slot)
       } catch {
-        // Many may have come for the last place at once.
+        // Concurrent callers may have taken the connection's last stream slot.
         if !connection.hasRoom { continue }
         let failure = KeelsonError(error, endpoint: slot.address.text)
         if failure.isTransient { pool.reportFailure(of: slot) }
@@ -204,23 +205,23 @@ public final class StoreClient: Sendable {
     return bytes
   }
 
-  /// - Throws: a status, like a call that failed.
+  /// - Throws: a status, so that a decoding error is handled like a failed call.
   static func decoded<Response: Message>(_ bytes: Bytes) throws(CallStatus) -> Response {
     do {
       return try Response(serializedBytes: bytes)
     } catch {
-      throw CallStatus(.internalError, "the answer cannot be decoded: \(error)")
+      throw CallStatus(.internalError, "the response cannot be decoded: \(error)")
     }
   }
 }
 
 /// How long a call may take.
 public enum Timeout: Sendable, Hashable {
-  /// As the client's configuration says.
+  /// The configuration's `requestTimeout`.
   case standard
-  /// As long as the server needs.
+  /// No timeout.
   case unlimited
-  /// So long, connecting and repetitions included.
+  /// A timeout that includes connecting and retries.
   case after(Duration)
 
   func limit(_ standard: Duration?) -> Duration? {

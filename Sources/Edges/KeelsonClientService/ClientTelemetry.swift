@@ -5,7 +5,7 @@ public import Logging
 internal import Synchronization
 internal import Tracing
 
-/// Tells swift-log, swift-metrics and swift-distributed-tracing what a client does.
+/// Reports a client's activity to swift-log, swift-metrics and swift-distributed-tracing.
 ///
 /// ```swift
 /// var configuration = Configuration(endpoints: endpoints)
@@ -14,9 +14,9 @@ internal import Tracing
 /// - Logs: connections (debug), endpoints that can't be reached (warning), lost leases (error).
 /// - Metrics: the timer `keelson_client_call_duration` with `method` and `outcome` (`ok`, or the error's code), and the
 ///   counter `keelson_client_connection_failures` with `endpoint`.
-/// - Traces: a span of the kind client for each call, named after the method, whose context travels with the call.
+/// - Traces: a client span for each call, named after the method. Its context is propagated in the call's metadata.
 ///
-/// It uses the systems that the program has bootstrapped; those that it has not cost next to nothing.
+/// It uses the backends that the program has bootstrapped. The others cost almost nothing.
 public final class ClientTelemetry: ClientObserver {
   private struct Outcome: Hashable {
     var method: String
@@ -24,10 +24,10 @@ public final class ClientTelemetry: ClientObserver {
   }
 
   private let logger: Logger?
-  /// Making one for each call would cost more than the call.
+  /// Cached timers, because creating one per call would cost more than the call.
   private let timers = Mutex<[Outcome: Timer]>([:])
 
-  /// - Parameter logger: nil leaves logs out.
+  /// - Parameter logger: nil disables logging.
   public init(logger: Logger? = nil) { self.logger = logger }
 
   /// Measures a call, and traces it.
@@ -85,12 +85,12 @@ public final class ClientTelemetry: ClientObserver {
   }
 }
 
-/// Puts a trace's context into the fields of a call.
+/// Injects a trace context into a call's metadata.
 private struct FieldInjector: Injector {
   func inject(
     _ value: String, forKey key: String, into carrier: inout [(name: String, value: String)]
   ) {
-    // Names of HTTP/2 fields are in lower case.
+    // HTTP/2 header names must be lowercase.
     carrier.append((key.lowercased(), value))
   }
 }

@@ -1,8 +1,8 @@
 public import KeelsonClient
 public import ServiceLifecycle
 
-/// A client among the services of a program: the group shuts it down after those that stand behind it in the list, which
-/// may still need it then.
+/// Runs the client in a `ServiceGroup`. The group shuts it down after the services listed after it, which may still
+/// need it.
 ///
 /// ```swift
 /// let store = try StoreClient(configuration)
@@ -14,7 +14,7 @@ extension StoreClient: Service {
   /// Returns when the group shuts down gracefully or the task is cancelled, with all connections closed. Calls can be made
   /// before it runs.
   public func run() async throws {
-    // Throws when the task is cancelled, which asks for the same.
+    // This throws on cancellation, which also means shutdown.
     try? await gracefulShutdown()
     await shutdown()
   }

@@ -131,7 +131,7 @@ struct InteropTests {
       theirs.errors = theirs.errors.split(separator: "\n").first.map { $0 + "\n" } ?? ""
       // What Go's libraries say of a number is said in words.
       theirs.errors.replace(/strconv\.ParseInt: parsing ("[^"]*"): invalid syntax/) {
-        "\($0.1) is no whole number"
+        "\($0.1) is not an integer"
       }
       #expect(Self.keelsonctl(arguments, etcd) == theirs, "\(arguments.joined(separator: " "))")
     }

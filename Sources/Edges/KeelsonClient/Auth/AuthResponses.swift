@@ -1,17 +1,17 @@
 package import EtcdProtocol
 internal import Primitives
 
-/// Whether users and permissions count.
+/// The authentication status of the cluster.
 public struct AuthStatusResponse: Sendable, Hashable {
   package var message: Etcdserverpb_AuthStatusResponse
 
   package init(_ message: Etcdserverpb_AuthStatusResponse) { self.message = message }
 
-  /// Who answered, and at which revision.
+  /// The response header.
   public var header: ResponseHeader { ResponseHeader(message.header) }
-  /// Whether they count.
+  /// Whether authentication is enabled.
   public var isEnabled: Bool { message.enabled }
-  /// Rises with each change of users and roles.
+  /// The revision of the auth store, which increases with each change to users or roles.
   public var authRevision: UInt64 { message.authRevision }
 }
 
@@ -21,7 +21,7 @@ public struct UserResponse: Sendable, Hashable {
 
   package init(_ message: Etcdserverpb_AuthUserGetResponse) { self.message = message }
 
-  /// Who answered, and at which revision.
+  /// The response header.
   public var header: ResponseHeader { ResponseHeader(message.header) }
   /// The names of the roles, in order.
   public var roles: [String] { message.roles }
@@ -33,36 +33,36 @@ public struct UsersResponse: Sendable, Hashable {
 
   package init(_ message: Etcdserverpb_AuthUserListResponse) { self.message = message }
 
-  /// Who answered, and at which revision.
+  /// The response header.
   public var header: ResponseHeader { ResponseHeader(message.header) }
   /// The names, in order.
   public var names: [String] { message.users }
 }
 
-/// What a role allows with some keys.
+/// A role's access to a range of keys.
 public struct Permission: Sendable, Hashable {
-  /// What is allowed.
+  /// The type of access.
   public enum Kind: Sendable, Hashable { case read, write, readWrite }
 
-  /// What is allowed.
+  /// The type of access.
   public var kind: Kind
-  /// The keys.
+  /// The keys that the permission covers.
   public var keys: KeySelection
 
-  /// Describes a permission.
+  /// Creates a permission.
   public init(_ kind: Kind, _ keys: KeySelection) {
     self.kind = kind
     self.keys = keys
   }
 }
 
-/// What a role allows.
+/// The permissions of a role.
 public struct RoleResponse: Sendable, Hashable {
   package var message: Etcdserverpb_AuthRoleGetResponse
 
   package init(_ message: Etcdserverpb_AuthRoleGetResponse) { self.message = message }
 
-  /// Who answered, and at which revision.
+  /// The response header.
   public var header: ResponseHeader { ResponseHeader(message.header) }
   /// The permissions, in order of their keys.
   public var permissions: [Permission] {
@@ -85,19 +85,19 @@ public struct RolesResponse: Sendable, Hashable {
 
   package init(_ message: Etcdserverpb_AuthRoleListResponse) { self.message = message }
 
-  /// Who answered, and at which revision.
+  /// The response header.
   public var header: ResponseHeader { ResponseHeader(message.header) }
   /// The names, in order.
   public var names: [String] { message.roles }
 }
 
-/// That a change of users, roles or of whether they count was made.
+/// The response to a change of users, roles or the authentication status.
 public struct AuthChangeResponse: Sendable, Hashable {
   package var message: Etcdserverpb_AuthEnableResponse
 
-  /// Every change is answered with a header alone, in field 1.
+  /// All such responses have only a header, in field 1, so one message type decodes them all.
   package init(_ message: Etcdserverpb_AuthEnableResponse) { self.message = message }
 
-  /// Who answered, and at which revision.
+  /// The response header.
   public var header: ResponseHeader { ResponseHeader(message.header) }
 }

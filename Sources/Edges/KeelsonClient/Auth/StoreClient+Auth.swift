@@ -3,7 +3,7 @@ internal import FoundationEssentials
 internal import Primitives
 internal import SwiftProtobuf
 
-/// Users, roles, and whether they count. Changes are for root once they do.
+/// Manages users, roles and authentication. Once authentication is enabled, changes require the root role.
 ///
 /// ```swift
 /// try await client.addRole("reader")
@@ -12,7 +12,7 @@ internal import SwiftProtobuf
 /// try await client.grantRole("reader", to: "ann")
 /// ```
 extension StoreClient {
-  /// Whether users and permissions count; needs no login.
+  /// Returns whether authentication is enabled. Needs no credentials.
   public func authStatus(
     timeout: Timeout = .standard
   ) async throws(KeelsonError) -> AuthStatusResponse {
@@ -21,7 +21,7 @@ extension StoreClient {
         Method.authStatus, Etcdserverpb_AuthStatusRequest(), repeating: .always, timeout: timeout))
   }
 
-  /// Lets permissions count from now on. There must be a user root that has the role root.
+  /// Enables authentication. The user root must exist and have the role root.
   @discardableResult
   public func enableAuth(
     timeout: Timeout = .standard
@@ -29,7 +29,7 @@ extension StoreClient {
     try await change(Method.authEnable, Etcdserverpb_AuthEnableRequest(), timeout)
   }
 
-  /// Lets everybody do everything again.
+  /// Disables authentication, which gives every client full access.
   @discardableResult
   public func disableAuth(
     timeout: Timeout = .standard
@@ -39,7 +39,7 @@ extension StoreClient {
 
   // MARK: Users
 
-  /// Adds a user; without a password one that is known by certificate alone.
+  /// Adds a user. A user without a password can only authenticate with a certificate.
   @discardableResult
   public func addUser(
     _ name: String, password: String?, timeout: Timeout = .standard
@@ -61,8 +61,7 @@ extension StoreClient {
     return try await change(Method.userDelete, request, timeout)
   }
 
-  /// Gives a user another password. Tokens given out before become void: signed ones as well, since they carry the
-  /// revision of the rules.
+  /// Changes a user's password. This invalidates existing tokens, including JWTs, which carry the auth revision.
   @discardableResult
   public func changePassword(
     of name: String, to password: String, timeout: Timeout = .standard
@@ -73,7 +72,7 @@ extension StoreClient {
     return try await change(Method.userChangePassword, request, timeout)
   }
 
-  /// A user's roles.
+  /// Returns a user's roles.
   public func user(
     _ name: String, timeout: Timeout = .standard
   ) async throws(KeelsonError) -> UserResponse {
@@ -83,14 +82,14 @@ extension StoreClient {
       try await call(Method.userGet, request, repeating: .always, timeout: timeout))
   }
 
-  /// The names of all users.
+  /// Returns the names of all users.
   public func users(timeout: Timeout = .standard) async throws(KeelsonError) -> UsersResponse {
     UsersResponse(
       try await call(
         Method.userList, Etcdserverpb_AuthUserListRequest(), repeating: .always, timeout: timeout))
   }
 
-  /// Gives a user a role.
+  /// Grants a role to a user.
   @discardableResult
   public func grantRole(
     _ role: String, to user: String, timeout: Timeout = .standard
@@ -101,7 +100,7 @@ extension StoreClient {
     return try await change(Method.userGrantRole, request, timeout)
   }
 
-  /// Takes a role from a user.
+  /// Revokes a role from a user.
   @discardableResult
   public func revokeRole(
     _ role: String, from user: String, timeout: Timeout = .standard
@@ -114,7 +113,7 @@ extension StoreClient {
 
   // MARK: Roles
 
-  /// Adds a role that allows nothing yet.
+  /// Adds a role without permissions.
   @discardableResult
   public func addRole(
     _ name: String, timeout: Timeout = .standard
@@ -124,7 +123,7 @@ extension StoreClient {
     return try await change(Method.roleAdd, request, timeout)
   }
 
-  /// Deletes a role, and takes it from all users.
+  /// Deletes a role, and revokes it from all users.
   @discardableResult
   public func deleteRole(
     _ name: String, timeout: Timeout = .standard
@@ -134,7 +133,7 @@ extension StoreClient {
     return try await change(Method.roleDelete, request, timeout)
   }
 
-  /// What a role allows.
+  /// Returns the permissions of a role.
   public func role(
     _ name: String, timeout: Timeout = .standard
   ) async throws(KeelsonError) -> RoleResponse {
@@ -144,14 +143,14 @@ extension StoreClient {
       try await call(Method.roleGet, request, repeating: .always, timeout: timeout))
   }
 
-  /// The names of all roles.
+  /// Returns the names of all roles.
   public func roles(timeout: Timeout = .standard) async throws(KeelsonError) -> RolesResponse {
     RolesResponse(
       try await call(
         Method.roleList, Etcdserverpb_AuthRoleListRequest(), repeating: .always, timeout: timeout))
   }
 
-  /// Allows a role something; what it was allowed with exactly these keys is replaced.
+  /// Grants a permission to a role, replacing any permission for exactly the same keys.
   @discardableResult
   public func grant(
     _ permission: Permission, to role: String, timeout: Timeout = .standard
@@ -169,7 +168,7 @@ extension StoreClient {
     return try await change(Method.roleGrantPermission, request, timeout)
   }
 
-  /// Takes back what a role is allowed with exactly these keys.
+  /// Revokes a role's permission for exactly these keys.
   @discardableResult
   public func revokePermission(
     on keys: KeySelection, from role: String, timeout: Timeout = .standard

@@ -1,30 +1,30 @@
 public import Primitives
 
-/// Hears what a client does, for logs, metrics and traces: `Configuration.observer`.
+/// Observes a client's calls and connections, for logs, metrics and traces. Set it as `Configuration.observer`.
 ///
 /// The module `KeelsonClientService` has one for swift-log, swift-metrics and swift-distributed-tracing.
 public protocol ClientObserver: Sendable {
-  /// Carries out a call, which may take several attempts; `perform` must be called once, and its outcome returned.
+  /// Wraps a call, which may take several attempts. It must call `perform` exactly once, and return its result.
   ///
   /// Streams (watches, renewals, snapshots) are not calls in this sense.
   /// - Parameters:
   ///   - method: the path of the gRPC method, such as `/etcdserverpb.KV/Put`.
-  ///   - perform: takes fields that travel with the call, such as the identifier of a trace.
+  ///  - perform: executes the call with additional gRPC metadata, such as a trace ID.
   func observe<Value: Sendable>(
     _ method: String,
     _ perform: ([(name: String, value: String)]) async throws(KeelsonError) -> Value
   ) async throws(KeelsonError) -> Value
 
-  /// Takes note of something that happened beside calls; must return at once.
+  /// Receives an event that is not part of a call. Must not block.
   func note(_ event: ClientEvent)
 }
 
-/// What happens to a client beside its calls.
+/// A connection or lease event of a client.
 public enum ClientEvent: Sendable {
   /// There is a new connection to an endpoint.
   case connected(endpoint: String)
   /// An endpoint could not be reached; the next is tried.
   case failed(endpoint: String, reason: String)
-  /// A lease that something was held with is lost.
+  /// The lease of `withLease`, a lock or a leadership was lost.
   case leaseLost(LeaseID, reason: KeelsonError)
 }

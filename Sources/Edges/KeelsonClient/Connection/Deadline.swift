@@ -1,6 +1,6 @@
 internal import NIOCore
 
-/// When a call's time is up; nil inside means never.
+/// The deadline of a call. A nil `instant` means no deadline.
 struct Deadline: Sendable {
   let instant: ContinuousClock.Instant?
 
@@ -15,20 +15,19 @@ struct Deadline: Sendable {
 
   var hasPassed: Bool { remaining.map { $0 <= .zero } ?? false }
 
-  /// The same moment on the transport's clock.
+  /// The deadline on the transport's clock.
   var forTransport: NIODeadline? {
     remaining.map { .now() + .nanoseconds(max(0, $0.nanoseconds)) }
   }
 
-  /// A deadline of one of `count` steps that are still to be made before this one, `longest` at most: so that the others
-  /// have time as well.
+  /// Returns the deadline for the first of `count` remaining steps: a share of the remaining time, at most `longest`.
   func share(of count: Int, longest: Duration) -> Deadline {
     let share = remaining.map { max(.zero, $0 / (count + 1)) } ?? longest
     return Deadline(ContinuousClock.now + min(share, longest))
   }
 
   /// Sleeps, but not past the deadline.
-  /// - Throws: `cancelled` if the task is.
+  /// - Throws: `cancelled` if the task is cancelled.
   func sleep(_ duration: Duration) async throws(KeelsonError) {
     do {
       try await Task.sleep(for: min(duration, max(.zero, remaining ?? duration)))
@@ -37,9 +36,8 @@ struct Deadline: Sendable {
     }
   }
 
-  /// The outcome of work that several may wait for; but neither after this deadline nor past the caller's cancellation.
-  /// The work itself goes on.
-  /// - Parameter late: what is thrown when the deadline passes.
+  /// Waits for a shared task until the deadline passes or the caller is cancelled. The task itself keeps running.
+  /// - Parameter late: the error to throw when the deadline passes.
   func outcome<Value: Sendable>(
     of work: Task<Result<Value, KeelsonError>, Never>, late: KeelsonError
   ) async throws(KeelsonError) -> Value {
@@ -64,14 +62,13 @@ struct Deadline: Sendable {
 }
 
 extension Duration {
-  /// As whole nanoseconds, saturated at about 146 years.
+  /// The duration in nanoseconds, saturated at about 146 years.
   var nanoseconds: Int64 {
     let (seconds, attoseconds) = components
     let limit = Int64.max / 2_000_000_000
     return max(-limit, min(limit, seconds)) * 1_000_000_000 + attoseconds / 1_000_000_000
   }
 
-  /// As seconds with a fraction.
   var inSeconds: Double { Double(nanoseconds) / 1e9 }
 }
 
@@ -79,7 +76,7 @@ extension KeelsonError {
   /// The task was cancelled before anything was sent.
   static let taskCancelled = KeelsonError(
     .cancelled, "the call was cancelled", outcome: .notApplied)
-  /// The task was cancelled while the server had the call, or before.
+  /// Returns the error for a cancelled call that may already have been sent.
   static func cancelled(outcome: Outcome) -> KeelsonError {
     if outcome == .notApplied { return taskCancelled }
     return KeelsonError(

@@ -1,7 +1,7 @@
 internal import HTTPTransport
 internal import Synchronization
 
-/// The endpoints of a client: stays with one while it works, and goes round when it does not.
+/// The endpoints of a client. It sticks to one while that works, and fails over round-robin.
 final class EndpointPool: Sendable {
   private struct State {
     var preferred = 0
@@ -30,7 +30,7 @@ final class EndpointPool: Sendable {
     dialTimeout = configuration.dialTimeout
   }
 
-  /// The endpoint that the configuration names first.
+  /// The first endpoint in the configuration.
   var first: EndpointSlot { slots[0] }
 
   private static func settings(
@@ -48,18 +48,18 @@ final class EndpointPool: Sendable {
     settings.maxMessageBytes = configuration.maxResponseBytes
     settings.keepaliveIntervalSeconds = configuration.keepaliveInterval?.inSeconds
     settings.keepaliveTimeoutSeconds = configuration.keepaliveTimeout.inSeconds
-    // Who wants no pings gets none.
+    // Disabling keepalive also disables the pings that probe a silent server.
     settings.probesSilentServers = configuration.keepaliveInterval != nil
     settings.userAgent = "keelson-client"
     return settings
   }
 
-  /// An open connection and the endpoint that it belongs to.
+  /// Returns an open connection and its endpoint.
   ///
-  /// Without one, endpoints that have not failed lately are tried first, from the preferred one on, and each has a part
-  /// of the time: one that accepts connections and hangs does not take the others'. If all fail, the round is repeated
-  /// until the deadline, or the failure is thrown if waiting is switched off.
-  /// - Throws: `connectionFailed`, `deadlineExceeded`, `cancelled`; nothing was sent.
+  /// If there is none, tries the endpoints starting at the preferred one, with those in backoff last. Each gets a share
+  /// of the time, so a hung endpoint cannot use it all. If all fail, repeats until the deadline, unless
+  /// `waitsForConnection` is off.
+  /// - Throws: `connectionFailed`, `deadlineExceeded` or `cancelled`. No request was sent.
   func connection(
     within deadline: Deadline
   ) async throws(KeelsonError) -> (connection: ClientConnection, slot: EndpointSlot) {
@@ -83,7 +83,7 @@ final class EndpointPool: Sendable {
         } catch {
           switch error.code {
           case .connectionFailed: failures[index] = error
-          // It is being connected to all the same, and looked at again in the next round.
+          // The dial continues in the background, and is checked again in the next round.
           case .deadlineExceeded: late = error
           default: throw error
           }
@@ -99,7 +99,7 @@ final class EndpointPool: Sendable {
     }
   }
 
-  /// Moves on from an endpoint that failed a call.
+  /// Fails over from an endpoint on which a call failed.
   func reportFailure(of slot: EndpointSlot) {
     slot.reportFailure()
     state.withLock { state in
@@ -112,7 +112,7 @@ final class EndpointPool: Sendable {
     for slot in slots { await slot.close() }
   }
 
-  /// All endpoints in the order in which to try them: those that rest come last, the soonest back first.
+  /// Returns the endpoints in the order to try them. Those in backoff come last, ordered by the end of their backoff.
   private func candidates(from preferred: Int) -> [Int] {
     let now = ContinuousClock.now
     let ring = slots.indices.map { (preferred + $0) % slots.count }

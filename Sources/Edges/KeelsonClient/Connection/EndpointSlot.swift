@@ -1,9 +1,9 @@
 internal import HTTPTransport
 internal import Synchronization
 
-/// One endpoint with a connection to it that takes calls; all callers share the attempt to make it.
+/// One endpoint and its current connection. Concurrent callers share one dial attempt.
 final class EndpointSlot: Sendable {
-  /// A connection that takes no more calls, and lives for as long as those that are on it.
+  /// A draining connection: it accepts no new calls, and lives until its open calls finish.
   private struct Former {
     weak var connection: ClientConnection?
   }
@@ -30,16 +30,16 @@ final class EndpointSlot: Sendable {
     self.observer = observer
   }
 
-  /// The connection that takes calls, if there is one.
+  /// The connection that accepts new calls, if there is one.
   var openConnection: ClientConnection? {
     state.withLock { $0.connection }.flatMap { $0.isOpen && $0.hasRoom ? $0 : nil }
   }
 
-  /// When it makes sense to try this endpoint again; nil means now.
+  /// The end of this endpoint's backoff; nil if it has none.
   var restsUntil: ContinuousClock.Instant? { state.withLock { $0.restsUntil } }
 
-  /// The open connection, or a new one.
-  /// - Throws: `connectionFailed` if there is none; `deadlineExceeded` while it is being made.
+  /// Returns the open connection, or dials a new one.
+  /// - Throws: `connectionFailed` if dialing fails; `deadlineExceeded` if it is still in progress at the deadline.
   func connect(within deadline: Deadline) async throws(KeelsonError) -> ClientConnection {
     if let connection = openConnection { return connection }
     let attempt = state.withLock { state -> Task<Result<ClientConnection, KeelsonError>, Never> in
@@ -55,12 +55,12 @@ final class EndpointSlot: Sendable {
         outcome: .notApplied))
   }
 
-  /// Notes that a call on `connection` failed in a way that speaks against this endpoint.
+  /// Records a failure that is attributable to this endpoint, and starts or extends its backoff.
   func reportFailure() {
     state.withLock { Self.noteFailure(&$0) }
   }
 
-  /// Notes that a call was answered.
+  /// Records a successful call, which resets the backoff.
   func reportSuccess() {
     state.withLock {
       $0.failures = 0
@@ -111,8 +111,7 @@ final class EndpointSlot: Sendable {
     return outcome
   }
 
-  /// Rests 50 ms after the first failure, twice as long after each further one, 3 s at most; a random
-  /// part keeps many clients from returning at once.
+  /// Backs off exponentially from 50 ms to 3 s, with jitter so that clients do not all reconnect at once.
   private static func noteFailure(_ state: inout State) {
     state.failures += 1
     let milliseconds = min(3_000, 50 << min(state.failures - 1, 6))

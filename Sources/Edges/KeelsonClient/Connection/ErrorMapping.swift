@@ -1,9 +1,9 @@
 internal import HTTPTransport
 internal import Primitives
 
-/// The one place where statuses of the transport become errors of the client.
+/// Maps the transport's statuses and errors to `KeelsonError`.
 extension KeelsonError {
-  /// Texts of the server whose meaning is finer than their status code.
+  /// Server messages that are more specific than their status code.
   private static let codesByText: [String: Code] = [
     "etcdserver: mvcc: required revision has been compacted": .compacted,
     "etcdserver: mvcc: required revision is a future revision": .futureRevision,
@@ -39,24 +39,25 @@ extension KeelsonError {
     self.init(code, message, serverStatus: status.code.rawValue)
   }
 
-  /// The error for a call that failed on the connection to `endpoint`, with what is known of its effects.
-  /// - Parameter changes: whether the call is one that writes.
+  /// Creates the error for a failed call, with its `outcome`.
+  /// - Parameter changes: whether the call is a write.
   init(_ failure: CallFailure, endpoint: String, changes: Bool) {
     self.init(failure.status, endpoint: endpoint)
     if !changes || !failure.isSent || Self.refusals.contains(failure.status.message) {
       outcome = .notApplied
     } else if code == .resourceExhausted, !failure.status.message.hasPrefix("etcdserver:") {
-      // Not the server's refusal, but a limit of either transport: the answer to what was done may be too long for it.
+      // This is a message size limit of either transport, so the write may have succeeded with a response that is too
+      // large.
       outcome = .unknown
     }
   }
 
-  /// What members answer that turn a request away at the door, though another may take it.
+  /// Errors with which a member rejects a request before executing it, so that it can be retried on another member.
   private static let refusals: Set<String> = [
     "etcdserver: no leader", "etcdserver: rpc not supported for learner",
   ]
 
-  /// The error for text that the server put into a watch's or lease's answer.
+  /// Creates the error for a message that the server put into a watch or lease response.
   init(serverText text: String, otherwise code: Code, compactRevision: Revision = .zero) {
     self.init(Self.codesByText[text] ?? code, text, compactRevision: compactRevision)
   }
@@ -70,6 +71,6 @@ extension KeelsonError {
     }
   }
 
-  /// Whether another attempt, perhaps elsewhere, may end differently.
+  /// Whether a retry, possibly on another endpoint, may succeed.
   var isTransient: Bool { code == .unavailable || code == .connectionFailed }
 }

@@ -1,10 +1,10 @@
 internal import HTTPTransport
 internal import SwiftProtobuf
 
-/// The messages that a server streams in answer to one request; the call is made when iteration begins.
+/// The responses of a server-streaming call. The call starts when iteration begins.
 ///
-/// Not repeated by itself: after an error the caller decides where to begin again. The server is held
-/// back while nobody asks for the next message.
+/// It is not retried: after an error, the caller decides where to resume. A consumer that stops reading applies
+/// backpressure to the server.
 public struct MessageStream<Element: Sendable>: AsyncSequence, Sendable {
   private let start: @Sendable () async throws(KeelsonError) -> Source
 
@@ -22,10 +22,10 @@ public struct MessageStream<Element: Sendable>: AsyncSequence, Sendable {
     }
   }
 
-  /// Makes the call with the first `next`.
+  /// Returns an iterator, whose first `next` starts the call.
   public func makeAsyncIterator() -> Iterator { Iterator(start: start) }
 
-  /// Takes messages from the call.
+  /// An iterator over the responses.
   public struct Iterator: AsyncIteratorProtocol {
     let start: @Sendable () async throws(KeelsonError) -> Source
     var source: Source?
@@ -33,7 +33,7 @@ public struct MessageStream<Element: Sendable>: AsyncSequence, Sendable {
 
     init(start: @escaping @Sendable () async throws(KeelsonError) -> Source) { self.start = start }
 
-    /// The next message; nil when the server has sent all.
+    /// Returns the next message; nil at the end of the stream.
     public mutating func next() async throws(KeelsonError) -> Element? {
       if isDone { return nil }
       do throws(KeelsonError) {
@@ -47,13 +47,13 @@ public struct MessageStream<Element: Sendable>: AsyncSequence, Sendable {
       }
     }
 
-    /// The next message; nil when the server has sent all.
+    /// Returns the next message; nil at the end of the stream.
     public mutating func next(
       isolation actor: isolated (any Actor)?
     ) async throws(KeelsonError) -> Element? { try await next() }
   }
 
-  /// A call under way; dropping it cancels the call.
+  /// A call in progress, which is cancelled on deinit.
   final class Source: Sendable {
     let stream: ClientStream
     let endpoint: String

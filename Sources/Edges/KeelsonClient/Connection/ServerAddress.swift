@@ -1,11 +1,11 @@
 internal import HTTPTransport
 
-/// One endpoint of a client, read from its text.
+/// A parsed endpoint.
 struct ServerAddress: Sendable, Hashable {
-  /// As the user wrote it.
+  /// The endpoint as configured.
   let text: String
   let endpoint: Endpoint
-  /// Nil if the text does not say.
+  /// Nil if the endpoint has no scheme.
   let isEncrypted: Bool?
 
   /// Reads `host:port`, `http://host:port`, `https://…`, `unix:path`, `unix:///path`, `unixs:…`.

@@ -2,9 +2,9 @@ internal import HTTPTransport
 public import Primitives
 
 extension StoreClient {
-  /// A page that the server has beside gRPC, such as `/metrics` or `/version`, whole: 8 MiB at most.
+  /// Fetches an HTTP path of the server, such as `/metrics` or `/version`. The body is limited to 8 MiB.
   ///
-  /// It is fetched on a connection of its own from the first endpoint.
+  /// The request uses a separate connection to the first endpoint.
   /// - Throws: `connectionFailed`; `unavailable` for any status but 200.
   public func page(_ path: String) async throws(KeelsonError) -> Bytes {
     try await pool.first.page(path)
@@ -21,7 +21,7 @@ extension EndpointSlot {
     }
     guard answer.status == 200 else {
       throw KeelsonError(
-        .unavailable, "\(address.text) answers \(answer.status) to a request for \(path)")
+        .unavailable, "\(address.text) returned status \(answer.status) for \(path)")
     }
     return answer.body
   }

@@ -2,16 +2,15 @@ internal import EtcdProtocol
 internal import HTTPTransport
 internal import SwiftProtobuf
 
-/// Logs in with the configuration's name and password when the first call needs it, and again when the server no
-/// longer takes the token.
+/// Caches the auth token. Authenticates when the first call needs a token, and again when the server rejects it.
 actor TokenCache {
   private let credentials: Configuration.Credentials?
   private let pool: EndpointPool
-  /// How long servers are tried for a login, whatever the calls that wait for it may take.
+  /// The timeout of a login, independent of the deadlines of the calls that wait for it.
   private let timeout: Duration
   private let waitsForConnection: Bool
   private var headers: Headers?
-  /// A login under way, which all that need a token wait for.
+  /// The login in progress, shared by all calls that need a token.
   private var login: Task<Result<Headers, KeelsonError>, Never>?
 
   init(_ configuration: Configuration, pool: EndpointPool) {
@@ -21,23 +20,23 @@ actor TokenCache {
     self.pool = pool
   }
 
-  /// What a call's headers must carry; nothing without credentials, or while the server wants none.
-  /// - Throws: `authenticationFailed`, and whatever a call can fail with.
+  /// Returns the auth headers for a call. They are empty without credentials, or if authentication is disabled.
+  /// - Throws: `authenticationFailed`, or any error of a call.
   nonisolated func current(within deadline: Deadline) async throws(KeelsonError) -> Headers {
     credentials == nil ? [] : try await token(within: deadline)
   }
 
-  /// Whether a refused call may succeed after another login.
+  /// Returns whether a rejected call may succeed after another login.
   nonisolated func mayRetry(after error: KeelsonError) -> Bool {
     credentials != nil && error.isStaleLogin
   }
 
-  /// Forgets what the server refused, unless it has been replaced meanwhile.
+  /// Discards a rejected token, unless it has already been replaced.
   func discard(_ refused: Headers) {
     if headers == refused { headers = nil }
   }
 
-  /// Forgets what a stream was opened with, whatever it was.
+  /// Discards the token unconditionally, after a stream was rejected.
   func discard() { headers = nil }
 
   private func token(within deadline: Deadline) async throws(KeelsonError) -> Headers {
@@ -54,7 +53,7 @@ actor TokenCache {
             .deadlineExceeded, "the deadline passed while logging in as \(credentials.user)",
             outcome: .notApplied))
       } catch {
-        // Nobody answered this login, but the call has more time than it had.
+        // The login timed out or failed transiently. Retry if this call still has time.
         guard error.isTransient || error.code == .deadlineExceeded, waitsForConnection,
           deadline.instant != nil, !deadline.hasPassed
         else { throw error.code == .deadlineExceeded ? reason ?? error : error }
@@ -64,7 +63,7 @@ actor TokenCache {
     }
   }
 
-  /// Logs in for all that wait; goes on when one of them waits no longer.
+  /// Logs in on behalf of all waiting calls, even if some of them stop waiting.
   private func logIn(
     _ credentials: Configuration.Credentials
   ) async -> Result<Headers, KeelsonError> {
@@ -79,7 +78,7 @@ actor TokenCache {
     return result
   }
 
-  /// Asks one endpoint after the other until one has an answer.
+  /// Sends Authenticate to one endpoint after another until one responds.
   private nonisolated func authenticate(
     _ credentials: Configuration.Credentials, within deadline: Deadline
   ) async throws(KeelsonError) -> Headers {
@@ -95,13 +94,13 @@ actor TokenCache {
           deadline: deadline.forTransport, isRepeatable: true)
         guard let answer = try? Etcdserverpb_AuthenticateResponse(serializedBytes: bytes) else {
           throw CallFailure(
-            status: CallStatus(.internalError, "the answer to the login cannot be decoded"),
+            status: CallStatus(.internalError, "the Authenticate response cannot be decoded"),
             isSent: true)
         }
         return [("token", answer.token)]
       } catch {
         var failure = KeelsonError(error, endpoint: slot.address.text, changes: false)
-        // A server without users takes everybody as they are.
+        // With authentication disabled, calls need no token.
         if failure.message == "etcdserver: authentication is not enabled" { return [] }
         if failure.isTransient || failure.code == .deadlineExceeded {
           pool.reportFailure(of: slot)
@@ -120,7 +119,7 @@ actor TokenCache {
 }
 
 extension KeelsonError {
-  /// Whether the server refused a call for its token alone: nothing was done then.
+  /// Whether the server rejected a call only because of its token, in which case the call had no effect.
   var isStaleLogin: Bool {
     code == .unauthenticated || message.hasSuffix("etcdserver: invalid auth token")
       || message.hasSuffix("etcdserver: revision of auth store is old")

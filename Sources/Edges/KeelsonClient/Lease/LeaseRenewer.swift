@@ -4,12 +4,12 @@ internal import Primitives
 internal import SwiftProtobuf
 internal import Synchronization
 
-/// Renews leases over one stream, makes the stream again, elsewhere, when it breaks or stays silent, and tells whoever
-/// follows a lease when its time has passed.
+/// Renews leases over one keep-alive stream, and notifies subscribers when a lease expires. A stream that breaks or
+/// stalls is reopened on another endpoint.
 final class LeaseRenewer: Sendable {
   typealias Instant = ContinuousClock.Instant
 
-  /// Keeps one lease alive while it lives.
+  /// Keeps one lease alive for the lifetime of this object.
   final class Subscription: Sendable {
     let mailbox = RenewalMailbox()
     private let lease: LeaseID
@@ -33,7 +33,7 @@ final class LeaseRenewer: Sendable {
     var isStopped = false
   }
 
-  /// How often due renewals are looked for; a lease lives at least a second.
+  /// The polling interval for due renewals. A lease's TTL is at least a second.
   private static let tick = Duration.milliseconds(100)
 
   private let pool: EndpointPool
@@ -57,7 +57,7 @@ final class LeaseRenewer: Sendable {
     for mailbox in mailboxes { mailbox.end() }
   }
 
-  /// Remembers how long a lease lives that has just been granted or renewed.
+  /// Records the TTL of a lease that was just granted or renewed.
   func note(_ lease: LeaseID, seconds: Int64, from instant: Instant) {
     state.withLock { $0.book.note(lease, seconds: seconds, from: instant) }
   }
@@ -84,7 +84,7 @@ final class LeaseRenewer: Sendable {
     for worker in workers { worker.cancel() }
   }
 
-  /// Tells of leases whose time has passed, to the moment, whatever the renewals wait for.
+  /// Reports expired leases on time, even while renewals are blocked.
   private func watchTheClock() async {
     while !Task.isCancelled {
       let (ended, next) = state.withLock { state in
@@ -96,7 +96,7 @@ final class LeaseRenewer: Sendable {
     }
   }
 
-  /// Serves one stream after the other until there is no lease left.
+  /// Runs one keep-alive stream after another until no lease is left.
   private func renew() async {
     while !Task.isCancelled {
       let patience = state.withLock { $0.book.patience }
@@ -111,15 +111,15 @@ final class LeaseRenewer: Sendable {
         } catch {}
         if !Task.isCancelled { pool.reportFailure(of: slot) }
       } catch {
-        // The next round may find a server; the end of this client cancels the task.
+        // Retry in the next iteration. Shutting down the client cancels this task.
       }
       state.withLock { $0.book.forgetUnanswered(at: .now) }
       try? await Task.sleep(for: Self.tick / 2)
     }
   }
 
-  /// Sends due renewals and takes the answers until either side of the stream fails.
-  /// - Returns: whether an answer is overdue.
+  /// Sends due renewals and receives responses until either direction of the stream fails.
+  /// - Returns: whether a response is overdue.
   private func serve(_ stream: ClientStream, _ slot: EndpointSlot) async -> Bool {
     await withTaskGroup(of: Bool.self) { group in
       group.addTask {
@@ -151,7 +151,7 @@ final class LeaseRenewer: Sendable {
     }
   }
 
-  /// Returns true when an answer is overdue, false when the task is cancelled.
+  /// Returns true when a response is overdue, and false when the task is cancelled.
   private func waitForDelay() async -> Bool {
     while !state.withLock({ $0.book.isOverdue(at: .now) }) {
       guard (try? await Task.sleep(for: Self.tick)) != nil else { return false }
@@ -169,7 +169,7 @@ final class LeaseRenewer: Sendable {
         accept(LeaseRenewal(answer))
       }
     } catch {
-      // The next stream begins with a new token.
+      // Get a new token for the next stream.
       if tokens.mayRetry(after: KeelsonError(error, endpoint: "")) { await tokens.discard() }
     }
   }

@@ -7,11 +7,11 @@ public struct LeaseGrantResponse: Sendable, Hashable {
 
   package init(_ message: Etcdserverpb_LeaseGrantResponse) { self.message = message }
 
-  /// Who answered, and at which revision.
+  /// The response header.
   public var header: ResponseHeader { ResponseHeader(message.header) }
-  /// The lease.
+  /// The lease ID.
   public var lease: LeaseID { LeaseID(message.id) }
-  /// Seconds that the lease lives without a renewal; may be more than was asked for.
+  /// The granted TTL in seconds, which may be longer than requested.
   public var ttlSeconds: Int64 { message.ttl }
 }
 
@@ -21,7 +21,7 @@ public struct LeaseRevokeResponse: Sendable, Hashable {
 
   package init(_ message: Etcdserverpb_LeaseRevokeResponse) { self.message = message }
 
-  /// Who answered; its revision is that of the deletion of the lease's keys.
+  /// The response header. Its revision is that of the deletion of the lease's keys.
   public var header: ResponseHeader { ResponseHeader(message.header) }
 }
 
@@ -31,31 +31,31 @@ public struct LeaseRenewal: Sendable, Hashable {
 
   package init(_ message: Etcdserverpb_LeaseKeepAliveResponse) { self.message = message }
 
-  /// Who answered, and at which revision.
+  /// The response header.
   public var header: ResponseHeader { ResponseHeader(message.header) }
-  /// The lease.
+  /// The lease ID.
   public var lease: LeaseID { LeaseID(message.id) }
-  /// Seconds that the lease lives from now on.
+  /// The new TTL in seconds.
   public var ttlSeconds: Int64 { message.ttl }
 }
 
-/// How long a lease has still to live.
+/// The remaining TTL of a lease.
 public struct LeaseTimeToLiveResponse: Sendable, Hashable {
   package var message: Etcdserverpb_LeaseTimeToLiveResponse
 
   package init(_ message: Etcdserverpb_LeaseTimeToLiveResponse) { self.message = message }
 
-  /// Who answered, and at which revision.
+  /// The response header.
   public var header: ResponseHeader { ResponseHeader(message.header) }
-  /// The lease.
+  /// The lease ID.
   public var lease: LeaseID { LeaseID(message.id) }
-  /// Seconds that are left; negative if there is no such lease.
+  /// The remaining TTL in seconds; negative if the lease does not exist.
   public var remainingSeconds: Int64 { message.ttl }
-  /// Seconds that a renewal gives.
+  /// The TTL in seconds that a renewal resets the lease to.
   public var grantedSeconds: Int64 { message.grantedTtl }
-  /// Whether the lease lives.
+  /// Whether the lease exists.
   public var exists: Bool { message.ttl > 0 || message.grantedTtl > 0 }
-  /// The keys of the lease, if they were asked for.
+  /// The keys attached to the lease, if requested.
   public var keys: [Bytes] { message.keys.map { Bytes($0) } }
 }
 
@@ -65,8 +65,8 @@ public struct LeasesResponse: Sendable, Hashable {
 
   package init(_ message: Etcdserverpb_LeaseLeasesResponse) { self.message = message }
 
-  /// Who answered, and at which revision.
+  /// The response header.
   public var header: ResponseHeader { ResponseHeader(message.header) }
-  /// The leases.
+  /// The lease IDs.
   public var leases: [LeaseID] { message.leases.map { LeaseID($0.id) } }
 }

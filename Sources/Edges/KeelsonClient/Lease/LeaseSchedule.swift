@@ -1,23 +1,23 @@
 internal import Primitives
 
-/// The leases that a client keeps alive: when each is to be renewed, when an answer is overdue, and when it is over.
+/// Tracks the leases that a client keeps alive: when to renew each, when a response is overdue, and when it expires.
 ///
-/// Its times err on the safe side: a lease counts as over from the moment at which the last answered renewal was sent and
-/// its time to live, which is before any server ends it.
+/// Expiry is conservative: the TTL counts from when the last acknowledged renewal was sent, so the client sees a lease
+/// expire before any server does.
 struct LeaseSchedule {
   typealias Instant = ContinuousClock.Instant
 
   private struct Entry {
     var mailboxes: [RenewalMailbox] = []
-    /// The time to live: as a server told it, or assumed.
+    /// The TTL, as reported by a server or assumed.
     var time: Duration
     var isTimeKnown: Bool
     var expiry: Instant
     var nextRenewal: Instant
-    /// When the renewal was sent to which there is no answer yet.
+    /// When the outstanding renewal was sent, if there is one.
     var sentAt: Instant?
 
-    /// How long a renewal may stay without an answer: so short that others can be asked before the lease is over.
+    /// The timeout of a renewal, short enough to try other endpoints before the lease expires.
     var patience: Duration { min(max(time / 6, .milliseconds(250)), .seconds(5)) }
   }
 
@@ -26,28 +26,28 @@ struct LeaseSchedule {
     var expiry: Instant
   }
 
-  /// What a lease is taken to live while nobody has told.
+  /// The TTL to assume until a server reports one.
   private let assumedTime: Duration
   private var entries: [LeaseID: Entry] = [:]
-  /// Leases that nobody follows yet. They are forgotten when they are over.
+  /// Leases that have no subscriber yet. They are dropped after they expire.
   private var grants: [LeaseID: Grant] = [:]
   private var grantsMax = Self.fewestGrants
 
   private static let fewestGrants = 1_024
-  /// Of more, all are forgotten: their time is then assumed.
+  /// Beyond this number all grants are dropped, and their TTL is assumed.
   private static let mostGrants = 1_048_576
 
   init(assumedTime: Duration = .seconds(5)) { self.assumedTime = assumedTime }
 
   var isEmpty: Bool { entries.isEmpty }
 
-  /// The shortest patience of all leases.
+  /// The shortest renewal timeout of all leases.
   var patience: Duration { entries.values.map(\.patience).min() ?? .seconds(5) }
 
-  /// When the next lease is over unless an answer comes.
+  /// When the next lease expires unless it is renewed.
   var nextExpiry: Instant? { entries.values.map(\.expiry).min() }
 
-  /// Remembers a lease that was granted, or renewed, by a call that began at `instant`.
+  /// Records a lease that was granted or renewed by a call that started at `instant`.
   mutating func note(_ lease: LeaseID, seconds: Int64, from instant: Instant) {
     let time = Self.duration(seconds)
     let expiry = instant + time
@@ -67,7 +67,7 @@ struct LeaseSchedule {
     if entries[lease] == nil {
       let grant = grants.removeValue(forKey: lease)
       let time = grant?.time ?? assumedTime
-      // One that should be over may have been renewed by somebody else: a server will tell.
+      // A lease that seems expired may have been renewed by another client, so let the server decide.
       let expiry = grant.flatMap { $0.expiry > now ? $0.expiry : nil } ?? now + time
       entries[lease] = Entry(
         time: time, isTimeKnown: grant != nil, expiry: expiry, nextRenewal: now)
@@ -91,12 +91,12 @@ struct LeaseSchedule {
     return entries.values.flatMap(\.mailboxes)
   }
 
-  /// Takes a lease out that is gone; returns who is to be told.
+  /// Removes a lease that no longer exists, and returns the subscribers to notify.
   mutating func remove(_ lease: LeaseID) -> [RenewalMailbox] {
     entries.removeValue(forKey: lease)?.mailboxes ?? []
   }
 
-  /// Takes those out whose time has passed; returns whom to tell what.
+  /// Removes expired leases, and returns their subscribers with the error for each.
   mutating func removeExpired(at now: Instant) -> [(RenewalMailbox, KeelsonError)] {
     var ended: [(RenewalMailbox, KeelsonError)] = []
     for (lease, entry) in entries where entry.expiry <= now {
@@ -112,19 +112,19 @@ struct LeaseSchedule {
     return ended
   }
 
-  /// The leases whose renewal is due, which are taken to be sent now.
+  /// Returns the leases whose renewal is due, and marks them as sent.
   mutating func takeDue(at now: Instant) -> [LeaseID] {
     let due = entries.filter { $0.value.sentAt == nil && $0.value.nextRenewal <= now }.map(\.key)
     for lease in due { entries[lease]?.sentAt = now }
     return due
   }
 
-  /// Whether any renewal has waited too long for its answer.
+  /// Returns whether any renewal has timed out.
   func isOverdue(at now: Instant) -> Bool {
     entries.values.contains { entry in entry.sentAt.map { $0 + entry.patience <= now } ?? false }
   }
 
-  /// Has what was not answered sent again: the stream is gone.
+  /// Schedules outstanding renewals to be sent again, after the stream has failed.
   mutating func forgetUnanswered(at now: Instant) {
     for (lease, entry) in entries where entry.sentAt != nil {
       entries[lease]?.sentAt = nil
@@ -132,9 +132,9 @@ struct LeaseSchedule {
     }
   }
 
-  /// Takes note of an answer; returns who is to be told.
+  /// Records a renewal response, and returns the subscribers to notify.
   mutating func renew(_ lease: LeaseID, seconds: Int64) -> [RenewalMailbox] {
-    // What was not asked on this stream is not believed: the answer could be to anything.
+    // Ignore a response without an outstanding request, because its send time is unknown.
     guard var entry = entries[lease], let sentAt = entry.sentAt else { return [] }
     entry.time = Self.duration(seconds)
     entry.isTimeKnown = true

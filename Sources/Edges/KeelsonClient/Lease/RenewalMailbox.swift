@@ -1,12 +1,12 @@
 internal import Synchronization
 
-/// Hands the renewals of one lease to whoever asks for them: the newest 16 to who is late, then the end.
+/// Delivers the renewals of one lease to its readers. It buffers the latest 16, followed by the end of the sequence.
 final class RenewalMailbox: Sendable {
   private typealias Reader = CheckedContinuation<Result<LeaseRenewal?, KeelsonError>, Never>
 
   private struct State {
     var renewals: [LeaseRenewal] = []
-    /// How it ended: quietly with nil inside.
+    /// The terminal result; `.success(nil)` for a normal end.
     var end: Result<LeaseRenewal?, KeelsonError>?
     var readers: [Int: Reader] = [:]
     var lastReader = 0
@@ -27,7 +27,7 @@ final class RenewalMailbox: Sendable {
     reader?.resume(returning: .success(renewal))
   }
 
-  /// Ends the renewals, with an error or quietly; the first end counts.
+  /// Finishes the sequence, optionally with an error. Later calls are ignored.
   func end(_ error: KeelsonError? = nil) {
     let end: Result<LeaseRenewal?, KeelsonError> = error.map { .failure($0) } ?? .success(nil)
     let readers = state.withLock { state -> [Reader] in
@@ -39,7 +39,7 @@ final class RenewalMailbox: Sendable {
     for reader in readers { reader.resume(returning: end) }
   }
 
-  /// The next renewal; nil after a quiet end, or when the task is cancelled.
+  /// Returns the next renewal; nil after a normal end, or when the task is cancelled.
   func next() async throws(KeelsonError) -> LeaseRenewal? {
     let number = state.withLock { state in
       state.lastReader += 1
@@ -50,7 +50,7 @@ final class RenewalMailbox: Sendable {
         let ready = state.withLock { state -> Result<LeaseRenewal?, KeelsonError>? in
           if !state.renewals.isEmpty { return .success(state.renewals.removeFirst()) }
           if let end = state.end { return end }
-          // The handler below may have run before; after, it finds the reader.
+          // The cancellation handler may already have run. If it runs later, it finds the registered reader.
           if Task.isCancelled { return .success(nil) }
           state.readers[number] = reader
           return nil

@@ -4,8 +4,8 @@ public import Primitives
 
 extension StoreClient {
   /// Grants a lease.
-  /// - Parameter lease: the identifier that it shall have; none lets the server choose.
-  /// - Throws: `leaseExists`, `invalidArgument` for too long a time.
+  /// - Parameter lease: the ID to use; `.none` lets the server choose.
+  /// - Throws: `leaseExists`, or `invalidArgument` if the TTL is too large.
   public func grantLease(
     seconds: Int64, lease: LeaseID = .none, timeout: Timeout = .standard
   ) async throws(KeelsonError) -> LeaseGrantResponse {
@@ -22,7 +22,7 @@ extension StoreClient {
     return LeaseGrantResponse(answer)
   }
 
-  /// Ends a lease and deletes its keys.
+  /// Revokes a lease, which deletes its keys.
   /// - Throws: `leaseNotFound`.
   @discardableResult
   public func revokeLease(
@@ -35,7 +35,7 @@ extension StoreClient {
         Method.leaseRevoke, request, repeating: .unsent, needsLeader: true, timeout: timeout))
   }
 
-  /// Ends a lease, or finds that it has ended; whoever calls is done with it either way.
+  /// Revokes a lease on a best-effort basis, even if the task is cancelled.
   func endLease(_ lease: LeaseID) async {
     var request = Etcdserverpb_LeaseRevokeRequest()
     request.id = lease.rawValue
@@ -46,7 +46,7 @@ extension StoreClient {
     }
   }
 
-  /// How long a lease has still to live, and if wanted its keys.
+  /// Returns a lease's remaining TTL, and optionally its keys.
   public func timeToLive(
     of lease: LeaseID, includingKeys: Bool = false, timeout: Timeout = .standard
   ) async throws(KeelsonError) -> LeaseTimeToLiveResponse {
@@ -57,7 +57,7 @@ extension StoreClient {
       try await call(Method.leaseTimeToLive, request, repeating: .always, timeout: timeout))
   }
 
-  /// All leases.
+  /// Lists all leases.
   public func leases(timeout: Timeout = .standard) async throws(KeelsonError) -> LeasesResponse {
     LeasesResponse(
       try await call(
@@ -72,7 +72,7 @@ extension StoreClient {
     var request = Etcdserverpb_LeaseKeepAliveRequest()
     request.id = lease.rawValue
     let begin = ContinuousClock.now
-    // A stream of one request looks like a call with one answer.
+    // A stream with one request and one response looks like a unary call on the wire.
     let renewal = LeaseRenewal(
       try await call(
         Method.leaseKeepAlive, request, repeating: .idempotent, needsLeader: true,
@@ -82,18 +82,18 @@ extension StoreClient {
     return renewal
   }
 
-  /// Renews a lease in the background, three times in its time to live, until the result is dropped.
+  /// Renews a lease in the background, three times per TTL, until the result is released.
   ///
-  /// All leases of a client share one stream. A member that does not answer a renewal in a sixth of the lease's time is
-  /// left for another. The sequence ends with `leaseNotFound` when the lease is gone, or when its time has passed without
-  /// an answer, counted from when the last answered renewal was sent: so before a server ends it. A lease that this client
-  /// has not granted, and of which no server tells anything, ends with `unavailable` after the time of a call.
+  /// All leases of a client share one stream. The client fails over if a member does not respond within a sixth of the
+  /// TTL. The sequence throws `leaseNotFound` when the lease is gone, or when its TTL has elapsed since the last
+  /// acknowledged renewal was sent, which is before a server expires it. If this client did not grant the lease and no
+  /// server responds, it throws `unavailable` after the request timeout.
   ///
   /// ```swift
   /// let grant = try await client.grantLease(seconds: 10)
   /// for try await renewal in client.keepAlive(grant.lease) { print(renewal.ttlSeconds) }
   /// ```
-  /// Whoever holds something with the lease is better served by `withLease`, which tells when it is lost.
+  /// Prefer `withLease` for work that depends on the lease: it cancels the work when the lease is lost.
   public func keepAlive(_ lease: LeaseID) -> LeaseRenewals {
     LeaseRenewals(lease: lease, renewer: renewals)
   }
@@ -104,7 +104,7 @@ extension KeelsonError {
     .leaseNotFound, "etcdserver: requested lease not found")
 }
 
-/// The renewals of one lease; renewing goes on while this value, a copy or an iterator of it lives.
+/// The renewals of one lease. Renewal continues while this value, a copy or an iterator of it exists.
 public struct LeaseRenewals: AsyncSequence, Sendable {
   private let subscription: LeaseRenewer.Subscription
 
@@ -112,10 +112,10 @@ public struct LeaseRenewals: AsyncSequence, Sendable {
     subscription = LeaseRenewer.Subscription(lease: lease, renewer: renewer)
   }
 
-  /// A reader that is late finds the newest 16 renewals; several readers share them.
+  /// Returns an iterator. A slow reader gets the latest 16 renewals, and several readers share them.
   public func makeAsyncIterator() -> Iterator { Iterator(subscription: subscription) }
 
-  /// Takes renewals.
+  /// An iterator over the renewals.
   public struct Iterator: AsyncIteratorProtocol {
     private let subscription: LeaseRenewer.Subscription
 

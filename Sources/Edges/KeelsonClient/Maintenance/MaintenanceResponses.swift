@@ -1,35 +1,35 @@
 package import EtcdProtocol
 public import Primitives
 
-/// The state of one member.
+/// The status of one member.
 public struct StatusResponse: Sendable, Hashable {
   package var message: Etcdserverpb_StatusResponse
 
   package init(_ message: Etcdserverpb_StatusResponse) { self.message = message }
 
-  /// Who answered, and at which revision.
+  /// The response header.
   public var header: ResponseHeader { ResponseHeader(message.header) }
   /// The version of the server.
   public var version: String { message.version }
-  /// The version of what it stores.
+  /// The version of the storage format.
   public var storageVersion: String { message.storageVersion }
-  /// Bytes of the files.
+  /// The size of the database files, in bytes.
   public var databaseBytes: Int64 { message.dbSize }
   /// Bytes that count towards the quota.
   public var databaseBytesInUse: Int64 { message.dbSizeInUse }
-  /// The quota.
+  /// The storage quota, in bytes.
   public var quotaBytes: Int64 { message.dbSizeQuota }
-  /// The member that leads; none if that is not known.
+  /// The current leader; `.none` if it is unknown.
   public var leader: MemberID { MemberID(message.leader) }
-  /// Whether the member has no vote.
+  /// Whether the member is a non-voting learner.
   public var isLearner: Bool { message.isLearner }
-  /// The last entry of the member's log that is known to be committed.
+  /// The member's commit index.
   public var raftIndex: LogIndex { LogIndex(message.raftIndex) }
-  /// The last entry that the member has applied.
+  /// The member's applied index.
   public var raftAppliedIndex: LogIndex { LogIndex(message.raftAppliedIndex) }
   /// The Raft term.
   public var raftTerm: Term { Term(message.raftTerm) }
-  /// What is wrong, alarms included.
+  /// The member's errors, including alarms.
   public var errors: [String] { message.errors }
 }
 
@@ -39,13 +39,13 @@ public struct HashKVResponse: Sendable, Hashable {
 
   package init(_ message: Etcdserverpb_HashKVResponse) { self.message = message }
 
-  /// Who answered, and at which revision.
+  /// The response header.
   public var header: ResponseHeader { ResponseHeader(message.header) }
   /// The hash.
   public var hash: UInt32 { message.hash }
   /// The revision up to which history had been compacted; negative if never.
   public var compactRevision: Revision { Revision(message.compactRevision) }
-  /// The revision up to which the hash goes.
+  /// The last revision that the hash covers.
   public var hashRevision: Revision { Revision(message.hashRevision) }
 }
 
@@ -55,7 +55,7 @@ public struct HashResponse: Sendable, Hashable {
 
   package init(_ message: Etcdserverpb_HashResponse) { self.message = message }
 
-  /// Who answered, and at which revision.
+  /// The response header.
   public var header: ResponseHeader { ResponseHeader(message.header) }
   /// The hash.
   public var hash: UInt32 { message.hash }
@@ -63,11 +63,11 @@ public struct HashResponse: Sendable, Hashable {
 
 /// An alarm that a member raised.
 public struct Alarm: Sendable, Hashable {
-  /// What is wrong.
+  /// The type of an alarm.
   public enum Kind: Sendable, Hashable {
     /// The quota is reached.
     case outOfSpace
-    /// The data of members differ.
+    /// The members' data is inconsistent.
     case corrupt
     /// An alarm that this version does not know.
     case unknown(Int)
@@ -77,9 +77,9 @@ public struct Alarm: Sendable, Hashable {
 
   package init(_ message: Etcdserverpb_AlarmMember) { self.message = message }
 
-  /// Whose alarm it is.
+  /// The member that raised the alarm.
   public var member: MemberID { MemberID(message.memberID) }
-  /// What is wrong.
+  /// The type of the alarm.
   public var kind: Kind {
     switch message.alarm {
     case .nospace: .outOfSpace
@@ -89,13 +89,13 @@ public struct Alarm: Sendable, Hashable {
   }
 }
 
-/// The alarms that stand, or that were put out.
+/// The alarms that are active, or that were disarmed.
 public struct AlarmResponse: Sendable, Hashable {
   package var message: Etcdserverpb_AlarmResponse
 
   package init(_ message: Etcdserverpb_AlarmResponse) { self.message = message }
 
-  /// Who answered, and at which revision.
+  /// The response header.
   public var header: ResponseHeader { ResponseHeader(message.header) }
   /// The alarms.
   public var alarms: [Alarm] { message.alarms.map(Alarm.init) }
@@ -107,7 +107,7 @@ public struct DefragmentResponse: Sendable, Hashable {
 
   package init(_ message: Etcdserverpb_DefragmentResponse) { self.message = message }
 
-  /// Who answered, and at which revision.
+  /// The response header.
   public var header: ResponseHeader { ResponseHeader(message.header) }
 }
 
@@ -117,15 +117,15 @@ public struct Member: Sendable, Hashable {
 
   package init(_ message: Etcdserverpb_Member) { self.message = message }
 
-  /// Its identifier.
+  /// The member ID.
   public var member: MemberID { MemberID(message.id) }
-  /// Its name; empty if it has not started yet.
+  /// The member's name; empty if it has not started yet.
   public var name: String { message.name }
-  /// Where other members reach it.
+  /// The URLs for peer traffic.
   public var peerURLs: [String] { message.peerUrls }
-  /// Where clients reach it; none if it has not started yet.
+  /// The URLs for client traffic; empty if the member has not started yet.
   public var clientURLs: [String] { message.clientUrls }
-  /// Whether it has no vote.
+  /// Whether the member is a non-voting learner.
   public var isLearner: Bool { message.isLearner }
 }
 
@@ -141,19 +141,19 @@ public struct MembersResponse: Sendable, Hashable {
     message.members = members
   }
 
-  /// Who answered.
+  /// The response header.
   public var header: ResponseHeader { ResponseHeader(message.header) }
   /// The members.
   public var members: [Member] { message.members.map(Member.init) }
 }
 
-/// A member that was added, and the cluster that it belongs to now.
+/// The added member, and the resulting membership.
 public struct MemberAddedResponse: Sendable, Hashable {
   package var message: Etcdserverpb_MemberAddResponse
 
   package init(_ message: Etcdserverpb_MemberAddResponse) { self.message = message }
 
-  /// Who answered.
+  /// The response header.
   public var header: ResponseHeader { ResponseHeader(message.header) }
   /// The new member.
   public var member: Member { Member(message.member) }
@@ -161,34 +161,34 @@ public struct MemberAddedResponse: Sendable, Hashable {
   public var members: [Member] { message.members.map(Member.init) }
 }
 
-/// What to do about a downgrade.
+/// The action of a downgrade request.
 public enum DowngradeStep: Sendable, Hashable {
-  /// Only ask whether it is possible.
+  /// Checks whether the downgrade is possible.
   case validate
-  /// Begin.
+  /// Starts the downgrade.
   case enable
-  /// Stay with the present version.
+  /// Cancels the downgrade.
   case cancel
 }
 
-/// The outcome of a request about a downgrade.
+/// The response to a downgrade request.
 public struct DowngradeResponse: Sendable, Hashable {
   package var message: Etcdserverpb_DowngradeResponse
 
   package init(_ message: Etcdserverpb_DowngradeResponse) { self.message = message }
 
-  /// Who answered, and at which revision.
+  /// The response header.
   public var header: ResponseHeader { ResponseHeader(message.header) }
   /// The cluster's version.
   public var version: String { message.version }
 }
 
-/// The outcome of a change of the leader.
+/// The response to a leadership transfer.
 public struct MoveLeaderResponse: Sendable, Hashable {
   package var message: Etcdserverpb_MoveLeaderResponse
 
   package init(_ message: Etcdserverpb_MoveLeaderResponse) { self.message = message }
 
-  /// Who answered, and at which revision.
+  /// The response header.
   public var header: ResponseHeader { ResponseHeader(message.header) }
 }

@@ -2,7 +2,7 @@ internal import Descriptors
 internal import Glibc
 internal import Primitives
 
-/// A file that appears under its name only when it is complete and durable; dropped before, it is removed.
+/// A file that gets its final name only when it is complete and durable. An uncommitted file is removed on deinit.
 final class PartialFile {
   private let path: String
   private let partPath: String
@@ -24,7 +24,7 @@ final class PartialFile {
     guard Descriptor.write(bytes, to: descriptor) else { throw Self.failure("write", partPath) }
   }
 
-  /// Syncs, renames and syncs the folder.
+  /// Syncs the file, renames it, and syncs its directory.
   func commit() throws(KeelsonError) {
     guard fsync(descriptor) == 0 else { throw Self.failure("sync", partPath) }
     let closed = close(descriptor)

@@ -2,9 +2,10 @@ internal import EtcdProtocol
 package import Primitives
 
 extension StoreClient {
-  /// Which member the one behind the endpoint takes for the leader, and which it is itself.
+  /// Returns the ID of the endpoint's member, and of the leader that it knows.
   ///
-  /// Who wants a login is asked whether it has any leader; nil for its own number then, as for that of a leader it has.
+  /// If Status requires authentication, only the absence of a leader can be detected: the member is nil, and the leader
+  /// is `MemberID.none` or nil.
   package func leader(
     timeout: Timeout
   ) async throws(KeelsonError) -> (member: MemberID?, leader: MemberID?) {

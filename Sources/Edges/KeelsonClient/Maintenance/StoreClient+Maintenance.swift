@@ -1,11 +1,11 @@
 internal import EtcdProtocol
 public import Primitives
 
-/// Calls about a member rather than about data. They go to the endpoint that the client uses at the
-/// moment: for a certain member, make a client with its endpoint alone.
+/// Cluster and maintenance calls. They go to the client's current endpoint. To address a specific member, create a
+/// client with only its endpoint.
 extension StoreClient {
-  /// The members of the cluster.
-  /// - Parameter isSerializable: whether the member may answer from what it knows.
+  /// Lists the members of the cluster.
+  /// - Parameter isSerializable: whether the member may respond from its local state, which can be stale.
   public func members(
     isSerializable: Bool = false, timeout: Timeout = .standard
   ) async throws(KeelsonError) -> MembersResponse {
@@ -15,12 +15,11 @@ extension StoreClient {
       try await call(Method.memberList, request, repeating: .always, timeout: timeout))
   }
 
-  /// Has a member join, which is then to be started. Answers with it and with all members.
+  /// Adds a member, which must then be started. Returns the new member and the full membership.
   ///
-  /// - Parameters:
-  ///   - isLearner: whether it only receives the data, without a vote, until it is promoted.
-  ///   - promotesWhenReady: whether a learner gets its vote as soon as it has caught up; servers other than
-  ///     Keelson's leave that to `promoteMember`.
+  /// - Parameter isLearner: whether it joins as a non-voting learner.
+  /// - Parameter promotesWhenReady: whether the learner is promoted as soon as it has caught up. Only Keelson supports
+  ///   this; other servers need `promoteMember`.
   public func addMember(
     peerURLs: [String], isLearner: Bool = false, promotesWhenReady: Bool = false,
     timeout: Timeout = .standard
@@ -34,7 +33,7 @@ extension StoreClient {
         metadata: promotesWhenReady ? [("keelson-promote-when-ready", "true")] : []))
   }
 
-  /// Has a member leave for good. Answers with those who stay.
+  /// Removes a member permanently, and returns the remaining members.
   public func removeMember(
     _ member: MemberID, timeout: Timeout = .standard
   ) async throws(KeelsonError) -> MembersResponse {
@@ -45,7 +44,7 @@ extension StoreClient {
     return MembersResponse(header: answer.header, answer.members)
   }
 
-  /// Gives a learner that has caught up its vote. Answers with all members.
+  /// Promotes a learner that has caught up to a voting member, and returns all members.
   public func promoteMember(
     _ member: MemberID, timeout: Timeout = .standard
   ) async throws(KeelsonError) -> MembersResponse {
@@ -56,28 +55,28 @@ extension StoreClient {
     return MembersResponse(header: answer.header, answer.members)
   }
 
-  /// Replaces the URLs at which other members reach a member. Answers with all members.
+  /// Replaces a member's peer URLs, and returns all members.
   public func updateMember(
     _ member: MemberID, peerURLs: [String], timeout: Timeout = .standard
   ) async throws(KeelsonError) -> MembersResponse {
     var request = Etcdserverpb_MemberUpdateRequest()
     request.id = member.rawValue
     request.peerUrls = peerURLs
-    // To say it twice changes nothing.
+    // The update is idempotent.
     let answer: Etcdserverpb_MemberUpdateResponse = try await call(
       Method.memberUpdate, request, repeating: .always, timeout: timeout)
     return MembersResponse(header: answer.header, answer.members)
   }
 
-  /// The state of the member.
+  /// Returns the status of the member.
   public func status(timeout: Timeout = .standard) async throws(KeelsonError) -> StatusResponse {
     StatusResponse(
       try await call(
         Method.status, Etcdserverpb_StatusRequest(), repeating: .always, timeout: timeout))
   }
 
-  /// Has another member lead; the leader itself must be asked.
-  /// - Throws: `failedPrecondition` if that member can't.
+  /// Transfers leadership to another member. The request must be sent to the current leader.
+  /// - Throws: `failedPrecondition` if the target cannot become leader.
   @discardableResult
   public func moveLeader(
     to member: MemberID, timeout: Timeout = .standard
@@ -88,8 +87,8 @@ extension StoreClient {
       try await call(Method.moveLeader, request, repeating: .unsent, timeout: timeout))
   }
 
-  /// Asks whether the cluster can go back to an older version, begins it, or ends it.
-  /// - Parameter version: `3.6`; not for `cancel`.
+  /// Validates, starts or cancels a downgrade of the cluster.
+  /// - Parameter version: the target version, such as `3.6`; unused for `cancel`.
   public func downgrade(
     _ step: DowngradeStep, to version: String = "", timeout: Timeout = .standard
   ) async throws(KeelsonError) -> DowngradeResponse {
@@ -121,14 +120,14 @@ extension StoreClient {
       try await call(Method.hash, Etcdserverpb_HashRequest(), repeating: .always, timeout: timeout))
   }
 
-  /// The alarms that stand.
+  /// Lists the active alarms.
   public func alarms(timeout: Timeout = .standard) async throws(KeelsonError) -> AlarmResponse {
     AlarmResponse(
       try await call(
         Method.alarm, Etcdserverpb_AlarmRequest(), repeating: .always, timeout: timeout))
   }
 
-  /// Puts an alarm out.
+  /// Disarms an alarm.
   @discardableResult
   public func disarm(
     _ alarm: Alarm, timeout: Timeout = .standard
@@ -141,7 +140,7 @@ extension StoreClient {
       try await call(Method.alarm, request, repeating: .idempotent, timeout: timeout))
   }
 
-  /// Puts all alarms out; returns those that stood.
+  /// Disarms all alarms, and returns them.
   @discardableResult
   public func disarmAll(
     timeout: Timeout = .standard
@@ -157,7 +156,7 @@ extension StoreClient {
     return answer
   }
 
-  /// Gives space in files back to the file system.
+  /// Defragments the member, which returns unused space to the file system.
   @discardableResult
   public func defragment(
     timeout: Timeout = .standard
@@ -167,7 +166,7 @@ extension StoreClient {
         Method.defragment, Etcdserverpb_DefragmentRequest(), repeating: .unsent, timeout: timeout))
   }
 
-  /// Whether the server says of a service that it serves; an empty name means the whole server.
+  /// Performs a gRPC health check of a service. An empty name means the whole server.
   public func isServing(
     _ service: String = "", timeout: Timeout = .standard
   ) async throws(KeelsonError) -> Bool {
@@ -178,16 +177,16 @@ extension StoreClient {
     return answer.status == .serving
   }
 
-  /// Whether the cluster can serve: a linearizable read succeeds, which needs a leader and a quorum.
-  /// - Returns: how long that took.
-  /// - Throws: why it cannot; `outOfSpace` or `dataLoss` while an alarm stands.
+  /// Checks the cluster's health with a linearizable read, which needs a leader and a quorum.
+  /// - Returns: the latency of the read.
+  /// - Throws: the read's error, or `outOfSpace` or `dataLoss` while an alarm is active.
   @discardableResult
   public func checkHealth(timeout: Timeout = .standard) async throws(KeelsonError) -> Duration {
     let begin = ContinuousClock.now
     do throws(KeelsonError) {
       _ = try await range(RangeRequest(.key("health")), timeout: timeout)
     } catch {
-      // The read was agreed upon before the permission was looked at.
+      // Permission is checked after the quorum has confirmed the read, so a denial still means healthy.
       guard error.code == .permissionDenied else { throw error }
     }
     let elapsed = ContinuousClock.now - begin

@@ -11,16 +11,17 @@ public struct SnapshotChunk: Sendable, Hashable {
   public var version: String
 }
 
-/// How far a snapshot is.
+/// The progress of a snapshot download.
 public struct SnapshotProgress: Sendable, Hashable {
   /// Bytes that were written.
   public var writtenBytes: UInt64
-  /// Bytes that are to come, as far as the server says.
+  /// The remaining bytes, as reported by the server.
   public var remainingBytes: UInt64
 }
 
 extension StoreClient {
-  /// The store as a file that `etcdutl snapshot restore` and `keelsonctl snapshot restore` take, in chunks.
+  /// Streams a snapshot in chunks, in the format that `etcdutl snapshot restore` and `keelsonctl snapshot restore`
+  /// accept.
   ///
   /// ```swift
   /// for try await chunk in client.snapshot() { upload(chunk.bytes) }
@@ -35,8 +36,8 @@ extension StoreClient {
     }
   }
 
-  /// Writes a snapshot to a file: first beside it, to a new one whose name begins with `path` and ends in `.part`, and
-  /// which takes its name when it is complete and durable. It is for its owner alone: password hashes are in it.
+  /// Saves a snapshot to a file. It is written to a temporary `.part` file next to `path`, and renamed when it is
+  /// complete and durable. Only the owner can read it, because it contains password hashes.
   ///
   /// - Parameter progress: called after each chunk.
   /// - Returns: the version of the storage format; empty from old servers.
@@ -56,7 +57,7 @@ extension StoreClient {
       if !chunk.version.isEmpty { version = chunk.version }
       progress(SnapshotProgress(writtenBytes: written, remainingBytes: chunk.remainingBytes))
     }
-    // A database is whole pages of 512 bytes at least; SHA-256 of it stands behind.
+    // The database size is a multiple of 512 bytes, and its 32-byte SHA-256 follows.
     guard written % 512 == 32 else {
       throw KeelsonError(.dataLoss, "sha256 checksum not found [bytes: \(written)]")
     }

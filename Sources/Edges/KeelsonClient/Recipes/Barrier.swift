@@ -1,23 +1,23 @@
 public import Primitives
 
-/// A barrier that is held: whoever waits for it goes on when it is released.
+/// A held barrier, which blocks its waiters until it is released.
 ///
 /// The layout is that of etcd's recipe: the barrier is held while its key exists.
 public struct BarrierHold: Sendable, Hashable {
-  /// The barrier: its key.
+  /// The barrier's key.
   public var name: Bytes
   /// The revision that created the key.
   public var revision: Revision
 }
 
 extension StoreClient {
-  /// Holds a barrier up; nobody passes until it is released, or until its lease ends, if it has one.
+  /// Holds a barrier, which blocks waiters until it is released or its optional lease expires.
   ///
   /// ```swift
   /// let hold = try await client.holdBarrier("/barriers/migration")
   /// try await client.releaseBarrier(hold)
   /// ```
-  /// - Parameter value: what others read there, such as a reason.
+  /// - Parameter value: the value of the barrier's key, such as a reason.
   /// - Throws: `failedPrecondition` if it is held already.
   public func holdBarrier(
     _ name: some BytesConvertible, value: Bytes = [], lease: LeaseID = .none
@@ -35,8 +35,8 @@ extension StoreClient {
     return BarrierHold(name: key, revision: taken.header.revision)
   }
 
-  /// Releases a barrier, if this hold still stands: not one that another has held since.
-  /// - Returns: whether it did.
+  /// Releases a barrier, unless it has since been released and held again.
+  /// - Returns: whether this call released it.
   @discardableResult
   public func releaseBarrier(_ hold: BarrierHold) async throws(KeelsonError) -> Bool {
     try await commit(
@@ -46,7 +46,7 @@ extension StoreClient {
     ).succeeded
   }
 
-  /// Releases a barrier, whoever holds it.
+  /// Releases a barrier, regardless of its holder.
   /// - Returns: whether it was held.
   @discardableResult
   public func releaseBarrier(
@@ -55,8 +55,8 @@ extension StoreClient {
     try await delete(.key(name)).deleted > 0
   }
 
-  /// Returns when a barrier is not held: at once, or when it is released.
-  /// - Returns: a revision at which it was not.
+  /// Waits until a barrier is not held.
+  /// - Returns: a revision at which the barrier was not held.
   @discardableResult
   public func waitForBarrier(
     _ name: some BytesConvertible

@@ -4,22 +4,22 @@ public import Primitives
 public struct ServiceView: Sendable, Hashable {
   /// One instance.
   public struct Instance: Sendable, Hashable {
-    /// What tells it from the others.
+    /// The instance's name, unique within the service.
     public var name: Bytes
-    /// Where it is, as it says.
+    /// The registered value, usually an address.
     public var value: Bytes
-    /// The lease that it lives with; none if it was written without.
+    /// The instance's lease; `.none` if it has none.
     public var lease: LeaseID
   }
 
-  /// In the order of their names.
+  /// The instances, sorted by name.
   public var instances: [Instance]
-  /// At which revision these were all.
+  /// The revision of this view.
   public var revision: Revision
 }
 
 extension StoreClient {
-  /// The instances of a service, now.
+  /// Returns the current instances of a service.
   public func instances(
     of service: some BytesConvertible
   ) async throws(KeelsonError) -> ServiceView {
@@ -33,7 +33,7 @@ extension StoreClient {
   /// ```swift
   /// for try await view in client.discover("/services/web") { balancer.use(view.instances) }
   /// ```
-  /// Nothing is missed across lost connections; what happened while nobody took views is in the next one.
+  /// No change is missed across reconnections.
   public func discover(_ service: some BytesConvertible) -> Discovery {
     Discovery(client: self, service: service.storedBytes)
   }
@@ -44,12 +44,12 @@ public struct Discovery: AsyncSequence, Sendable {
   let client: StoreClient
   let service: Bytes
 
-  /// Begins with the instances that are there.
+  /// Returns an iterator whose first view has the current instances.
   public func makeAsyncIterator() -> Iterator {
     Iterator(client: client, directory: ServiceDirectory(service))
   }
 
-  /// Takes views.
+  /// An iterator over the views.
   public struct Iterator: AsyncIteratorProtocol {
     private let client: StoreClient
     private var directory: ServiceDirectory
@@ -68,7 +68,7 @@ public struct Discovery: AsyncSequence, Sendable {
           guard let response = try await watch?.next() else { return nil }
           if directory.take(response) { return directory.view }
         } catch {
-          // What was missed is compacted away: the whole is read again.
+          // The missed events were compacted, so list the instances again.
           if error.code != .compacted { throw error }
           watch = nil
         }
@@ -89,7 +89,7 @@ public struct Discovery: AsyncSequence, Sendable {
   }
 }
 
-/// What is known of a service's instances.
+/// A local cache of a service's instances.
 private struct ServiceDirectory: Sendable {
   let prefix: Bytes
   private(set) var revision = Revision.zero

@@ -1,27 +1,27 @@
 public import Primitives
 
-/// A participant of a double barrier that has come in: a given number begins together, and ends together.
+/// A participant that has entered a double barrier, which a fixed number of participants enter and leave together.
 ///
 /// The layout is etcd's: `NAME/waiters/LEASE` for each participant, with its lease, and `NAME/ready` while a round is
 /// under way.
 public struct BarrierPass: Sendable, Hashable {
-  /// The barrier.
+  /// The barrier's name.
   public var name: Bytes
   /// The participant's key.
   public var key: Bytes
-  /// The revision that created it.
+  /// The revision that created the key.
   public var revision: Revision
   /// The revision at which the round began: the same for all of its participants, and higher in each later round.
   public var roundRevision: Revision
 }
 
 extension StoreClient {
-  /// Comes to a barrier, and returns when as many participants have come as it takes. To be called once per round
-  /// and lease; the lease must be kept alive meanwhile. While an earlier round is under way, waits for its end.
+  /// Enters a barrier, and waits until all participants have entered. Call it once per round and lease, and keep the
+  /// lease alive meanwhile. If an earlier round is in progress, waits for it to finish first.
   ///
-  /// When the task is cancelled the participant is gone again.
-  /// - Parameter participants: how many it takes; the same for all of them, and at least 1.
-  /// - Throws: `failedPrecondition` if that many are there already; `leaseNotFound` if the lease ended meanwhile.
+  /// Cancelling the task removes the participant.
+  /// - Parameter participants: the number of participants; the same for all of them, and at least 1.
+  /// - Throws: `failedPrecondition` if the barrier is already full; `leaseNotFound` if the lease expired meanwhile.
   public func enterBarrier(
     _ name: some BytesConvertible, participants: Int, lease: LeaseID
   ) async throws(KeelsonError) -> BarrierPass {
@@ -40,7 +40,7 @@ extension StoreClient {
     }
   }
 
-  /// Leaves a barrier, and returns when all others of the round have left, or are gone with their leases.
+  /// Leaves a barrier, and waits until all other participants have left or their leases have expired.
   public func leaveBarrier(_ pass: BarrierPass) async throws(KeelsonError) {
     let barrier = DoubleBarrier(pass.name)
     try await remove(pass)
@@ -60,7 +60,8 @@ extension StoreClient {
         .then(.delete(DeleteRequest(.key(pass.key)))))
   }
 
-  /// Puts the participant's key while no round is under way; so whoever is there when one begins belongs to it.
+  /// Puts the participant's key between rounds, so that every key that exists when a round starts belongs to that
+  /// round.
   private func come(
     to barrier: DoubleBarrier, as key: Bytes, _ lease: LeaseID
   ) async throws(KeelsonError) -> Revision {
@@ -77,7 +78,7 @@ extension StoreClient {
       }
       let state = try await look(at: barrier)
       if state.roundRevision == .zero { continue }
-      // A round whose participants are all gone is nobody else's to end.
+      // If all participants of the round are gone, no one else will finish it.
       if try await end(state, of: barrier) { continue }
       try await waitForChange(
         WatchRequest(.prefix(barrier.prefix), startRevision: state.revision.next))
@@ -98,7 +99,7 @@ extension StoreClient {
           .failedPrecondition, "the barrier has its \(participants) participants already")
       }
       if state.waiters.count == participants {
-        // Nobody may have come since: the round is of those that were counted.
+        // Start the round only if no participant has joined since they were counted.
         let begun = try await commit(
           Transaction()
             .when(
@@ -115,7 +116,7 @@ extension StoreClient {
     }
   }
 
-  /// Ends a round that nobody is in any more; false if somebody is.
+  /// Finishes a round that has no participants left, and returns whether it did.
   private func end(
     _ state: DoubleBarrier.State, of barrier: DoubleBarrier
   ) async throws(KeelsonError) -> Bool {
@@ -152,12 +153,12 @@ extension StoreClient {
 
 /// The keys of a double barrier.
 private struct DoubleBarrier {
-  /// What is there at one revision.
+  /// The state of the barrier at one revision.
   struct State {
     var revision: Revision
     /// Zero while no round is under way.
     var roundRevision = Revision.zero
-    /// In the order in which they came.
+    /// Sorted by creation revision.
     var waiters: [KeyValue] = []
   }
 

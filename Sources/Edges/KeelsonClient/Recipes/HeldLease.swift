@@ -2,22 +2,22 @@ public import Primitives
 
 /// A lease that `withLease` keeps alive.
 public struct HeldLease: Sendable, Hashable {
-  /// The lease: what is written with it goes when the body ends, or with this process.
+  /// The lease ID. Keys attached to it are deleted when the body returns or the process dies.
   public let lease: LeaseID
-  /// Seconds that the lease lives without a renewal.
+  /// The granted TTL in seconds.
   public let ttlSeconds: Int64
 }
 
 /// A lock or a leadership that is held.
 public struct HeldLock: Sendable, Hashable {
-  /// The place in the line, which is the first.
+  /// The holder's entry, which is first in the queue.
   public let place: QueuePlace
 
-  /// The fencing token: it rises with each holder. Whoever must not be fooled by a holder that was stopped for longer than
-  /// its lease lives is given it with each request, and refuses a lower one than it has seen.
+  /// The fencing token, which increases with each holder. To guard against a holder that was paused beyond its TTL,
+  /// send it with each request, and have the resource reject a lower token than it has seen.
   public var fencingToken: Revision { place.revision }
 
-  /// Holds as long as this lock is: with it among a transaction's conditions nothing is written after the lock is lost.
+  /// A condition that is true while this lock is held. A transaction with it writes nothing after the lock is lost.
   ///
   /// ```swift
   /// try await client.commit(Transaction().when(lock.isHeld).then(.put(PutRequest("/report", text))))
@@ -26,11 +26,11 @@ public struct HeldLock: Sendable, Hashable {
 }
 
 extension StoreClient {
-  /// Runs a body with a lease that is renewed meanwhile, and ends the lease with it.
+  /// Runs a body with a lease that is kept alive, and revokes the lease afterwards.
   ///
-  /// When the lease is lost, the body's task is cancelled, and the error says so, whatever the body makes of it. That is
-  /// known before another can have what went with the lease: a lease counts as lost when its time has passed since the
-  /// last answered renewal was sent.
+  /// If the lease is lost, the body's task is cancelled and this method throws, regardless of the body's result. The
+  /// loss is detected before a server expires the lease, because the TTL counts from when the last acknowledged renewal
+  /// was sent.
   ///
   /// ```swift
   /// try await client.withLease(seconds: 15) { held in
@@ -38,8 +38,8 @@ extension StoreClient {
   ///   try await work()
   /// }
   /// ```
-  /// - Parameter seconds: how long what is written with the lease outlives a process that is gone.
-  /// - Throws: `leaseNotFound` if the lease was lost; what the body throws.
+  /// - Parameter seconds: the TTL, which is how long the lease's keys outlive a crashed process.
+  /// - Throws: `leaseNotFound` if the lease was lost, or the body's error.
   public func withLease<Value: Sendable>(
     seconds: Int64 = 10, _ body: @escaping @Sendable (HeldLease) async throws -> Value
   ) async throws -> Value {
@@ -55,21 +55,19 @@ extension StoreClient {
     return try result.get()
   }
 
-  /// Waits for a lock, runs a body under it, and gives it back. At each moment at most one body runs under a name, as long
-  /// as it heeds cancellation: when the lock is lost its task is cancelled, as `withLease` describes, and also when somebody
-  /// deletes the lock's key.
+  /// Acquires a lock, runs a body, and releases the lock. At most one body runs per name, provided that it honors
+  /// cancellation: its task is cancelled when the lease is lost, as in `withLease`, or when the lock's key is deleted.
   ///
   /// ```swift
   /// try await client.withLock("/locks/backup") { lock in
   ///   try await backUp(fencingToken: lock.fencingToken)
   /// }
   /// ```
-  /// Others may stand in the same line by `keelsonctl lock`, `etcdctl lock` and the Lock service.
-  /// - Parameters:
-  ///   - seconds: how long the lock outlives a process that is gone.
-  ///   - waitingAtMost: how long to wait for one's turn; nil: as long as it takes.
-  /// - Throws: `deadlineExceeded` if it was not one's turn in time; `leaseNotFound` if the lock, or the place in the line,
-  ///   was lost; what the body throws.
+  /// The lock is compatible with `keelsonctl lock`, `etcdctl lock` and the Lock service.
+  /// - Parameter seconds: the TTL, which is how long the lock outlives a crashed process.
+  /// - Parameter waitingAtMost: the timeout for acquiring the lock; nil waits indefinitely.
+  /// - Throws: `deadlineExceeded` on timeout; `leaseNotFound` if the lock or the queue entry was lost; or the body's
+  ///   error.
   public func withLock<Value: Sendable>(
     _ name: some BytesConvertible, seconds: Int64 = 10, waitingAtMost limit: Duration? = nil,
     _ body: @escaping @Sendable (HeldLock) async throws -> Value
@@ -77,15 +75,15 @@ extension StoreClient {
     try await withTurn(name.storedBytes, value: [], seconds, limit, body)
   }
 
-  /// Waits to be elected, runs a body as the leader, and steps down: the same as `withLock`, with something that others
-  /// read of the leader, such as its address.
+  /// Campaigns in an election, runs a body as the leader, and resigns. This works like `withLock`, but also publishes a
+  /// value, such as the leader's address.
   ///
   /// ```swift
   /// try await client.withLeadership("/leaders/scheduler", as: "10.0.0.1:8080") { leadership in
   ///   try await schedule(term: leadership.fencingToken)
   /// }
   /// ```
-  /// `firstInLine` tells who leads.
+  /// `firstInLine` returns the current leader.
   public func withLeadership<Value: Sendable>(
     _ name: some BytesConvertible, as value: some BytesConvertible, seconds: Int64 = 10,
     waitingAtMost limit: Duration? = nil,
@@ -111,7 +109,8 @@ extension StoreClient {
     }
   }
 
-  /// Grants a lease; one that is granted after the task was cancelled is ended, since nobody would know of it.
+  /// Grants a lease. If the task is cancelled first, the lease is revoked when the grant arrives, so that it does not
+  /// leak.
   private func grantLeaseOrNone(
     seconds: Int64
   ) async throws(KeelsonError) -> LeaseGrantResponse {
@@ -141,7 +140,7 @@ extension StoreClient {
         return .failure(error)
       }
     }
-    // The lease's end takes the place away, if this wait does not.
+    // If cancellation does not remove the queue entry, revoking the lease will.
     defer { turn.cancel() }
     return try await Deadline(after: limit).outcome(
       of: turn,
@@ -151,7 +150,7 @@ extension StoreClient {
         outcome: .notApplied))
   }
 
-  /// Returns why a lease is lost, as soon as it is, or the task is cancelled.
+  /// Waits until the lease is lost or the task is cancelled, and returns the reason.
   private static func loss(of renewals: LeaseRenewals) async -> KeelsonError {
     var answers = renewals.makeAsyncIterator()
     do throws(KeelsonError) {
@@ -162,8 +161,8 @@ extension StoreClient {
     }
   }
 
-  /// Returns when a place in a line is gone, or the task is cancelled. A place goes with its lease, but somebody may also
-  /// delete its key, which gives the next in the line their turn.
+  /// Waits until a queue entry is deleted or the task is cancelled. The key disappears with its lease, but another
+  /// client can also delete it, which passes the lock to the next waiter.
   package func loss(of place: QueuePlace) async -> KeelsonError {
     var known = place.heldRevision
     while !Task.isCancelled {
@@ -178,15 +177,15 @@ extension StoreClient {
         }
         known = answer.header.revision
       } catch {
-        // Whoever can't watch the key still hears of the lease.
+        // Retry. A client that cannot watch the key still detects the loss of the lease.
         try? await Task.sleep(for: .seconds(1))
       }
     }
     return .taskCancelled
   }
 
-  /// Runs a body until it ends; cancels it when what it holds is lost before.
-  /// - Returns: what became of the body, and why what it held was lost, if it was.
+  /// Runs a body, and cancels it if `loss` returns first.
+  /// - Returns: the body's result, and the reason for the loss, if any.
   private func run<Held: Sendable, Value: Sendable>(
     _ body: @escaping @Sendable (Held) async throws -> Value, _ held: Held,
     until loss: @escaping @Sendable () async -> KeelsonError
@@ -203,7 +202,7 @@ extension StoreClient {
       for await event in group {
         switch event {
         case .ended(let outcome): result = outcome
-        // That wait also ends because the body has, or because this task is cancelled, which the body hears by itself.
+        // `loss` also returns when the body has finished or this task is cancelled. Neither is a loss.
         case .lost(let error): if result == nil, !Task.isCancelled { reason = error }
         }
         group.cancelAll()
@@ -213,10 +212,10 @@ extension StoreClient {
   }
 }
 
-/// What happens first while something is held.
+/// The events that race while a lease or lock is held.
 private enum HoldingEvent<Value: Sendable>: Sendable {
-  /// The body has ended.
+  /// The body finished.
   case ended(Result<Value, any Error>)
-  /// What was held is lost.
+  /// The lease or lock was lost.
   case lost(KeelsonError)
 }

@@ -1,33 +1,32 @@
 public import Primitives
 
-/// A place in the line for a name: what a lock and an election are made of.
+/// An entry in the wait queue for a name, which is the basis of locks and elections.
 ///
-/// The layout is etcd's: a key `NAME/LEASE` (the lease in hexadecimal) with the lease attached; the lowest creation
-/// revision is first. So everybody may stand in one line: this library, etcd's, `etcdctl lock` and `elect`, and the Lock
+/// The layout is etcd's: a key `NAME/LEASE`, with the lease ID in hexadecimal and the lease attached. The lowest
+/// creation revision is first. So a queue can be shared with etcd's client, `etcdctl lock` and `elect`, and the Lock
 /// and Election services.
 ///
-/// What it can't promise: a holder that was stopped for longer than its lease lives does not know that another has
-/// followed. Whoever must not be fooled is given `revision` with each request, and refuses a lower one than it has seen.
+/// A holder that was paused beyond its TTL does not know that it has been replaced. To guard against that, send
+/// `revision` with each request as a fencing token, and have the resource reject a lower one than it has seen.
 public struct QueuePlace: Sendable, Hashable {
-  /// What it is about.
+  /// The name of the lock or election.
   public var name: Bytes
-  /// The key that stands for the place; it goes with its lease.
+  /// The entry's key, which is attached to the lease.
   public var key: Bytes
-  /// Whose end gives the place up.
+  /// The lease whose expiry removes the entry.
   public var lease: LeaseID
-  /// The revision that created the key: it orders the line, and is the fencing token of the one whose turn it is.
+  /// The revision that created the key. It orders the queue, and is the holder's fencing token.
   public var revision: Revision
-  /// The revision at which it was known to be first.
+  /// The revision at which the entry was observed to be first.
   public var heldRevision: Revision
 }
 
 extension StoreClient {
-  /// Stands in line for a name, and returns when it is this lease's turn. To be called once per name and lease.
+  /// Joins the queue for a name, and waits until this lease is first. Call it once per name and lease.
   ///
-  /// This is what `withLock` and `withLeadership` are made of, which are what most programs want: here the caller keeps
-  /// the lease alive, and must notice when it is lost. When the task is cancelled the place is given up. End the lease with
-  /// the place: a server that hung may carry out a request late that was repeated elsewhere, and the key would stand in
-  /// line again until the lease ends.
+  /// Most programs should use `withLock` or `withLeadership`: here the caller must keep the lease alive and detect its
+  /// loss. Cancelling the task leaves the queue. Revoke the lease after leaving, because a hung server may still apply
+  /// a request that was retried elsewhere, which would recreate the key until the lease expires.
   ///
   /// ```swift
   /// try await client.withLease { held in
@@ -36,14 +35,14 @@ extension StoreClient {
   ///   try await client.giveUp(place)
   /// }
   /// ```
-  /// - Parameter value: what others read there, such as a leader's address.
-  /// - Throws: `leaseNotFound` as soon as the lease has ended.
+  /// - Parameter value: the value of the entry's key, such as a leader's address.
+  /// - Throws: `leaseNotFound` as soon as the lease has expired.
   public func waitForTurn(
     _ name: some BytesConvertible, value: Bytes = [], lease: LeaseID
   ) async throws(KeelsonError) -> QueuePlace {
     let prefix = name.storedBytes + [UInt8(ascii: "/")]
     let key = prefix + Bytes(String(UInt64(bitPattern: lease.rawValue), radix: 16).utf8)
-    // Twice is the same as once: the second time the key is there.
+    // The transaction is idempotent: a retry finds the key.
     let taken = try await commitToTheEnd(
       Transaction()
         .when(.created(key, .equal, .zero))
@@ -67,7 +66,7 @@ extension StoreClient {
     }
   }
 
-  /// Gives a place up: who comes next, has its turn.
+  /// Leaves the queue, which passes the lock to the next waiter.
   public func giveUp(_ place: QueuePlace) async throws(KeelsonError) {
     _ = try await commit(
       Transaction()
@@ -75,7 +74,7 @@ extension StoreClient {
         .then(.delete(DeleteRequest(.key(place.key)))), repeating: .idempotent)
   }
 
-  /// The record of who is first in the line for a name, or none, in a whole answer.
+  /// Returns a response with the first entry in the queue for a name, or with no record if the queue is empty.
   public func firstInLine(
     _ name: some BytesConvertible
   ) async throws(KeelsonError) -> RangeResponse {
@@ -86,8 +85,8 @@ extension StoreClient {
     return try await range(request)
   }
 
-  /// Waits until nobody stands before a place; returns the revision of that.
-  /// - Throws: `leaseNotFound` when the place itself is gone.
+  /// Waits until an entry is first in the queue, and returns the revision at which it is.
+  /// - Throws: `leaseNotFound` if the entry itself is deleted.
   private func waitUntilFirst(
     _ place: QueuePlace, _ prefix: Bytes
   ) async throws(KeelsonError) -> Revision {

@@ -1,19 +1,19 @@
 public import Primitives
 
-/// An instance of a service that made itself known: a key `SERVICE/INSTANCE` with a lease, whose value says where it is.
+/// A registered instance of a service: a key `SERVICE/INSTANCE` with a lease, whose value is usually its address.
 public struct Registration: Sendable, Hashable {
-  /// The service.
+  /// The service's name.
   public var service: Bytes
   /// The instance's key.
   public var key: Bytes
-  /// Whose end takes the instance away.
+  /// The lease whose expiry removes the instance.
   public var lease: LeaseID
   /// The revision of the registration.
   public var revision: Revision
 }
 
 extension StoreClient {
-  /// Makes an instance of a service known for as long as its lease lives, which the caller keeps alive.
+  /// Registers an instance of a service until its lease expires. The caller keeps the lease alive.
   ///
   /// ```swift
   /// try await client.withLease { held in
@@ -22,12 +22,11 @@ extension StoreClient {
   ///   try await server.run()
   /// }
   /// ```
-  /// - Parameters:
-  ///   - instance: what tells it from others of the service.
-  ///   - value: where it is, such as an address.
-  ///   - replacing: takes an instance's place that is there already, such as that of an earlier process whose lease has
-  ///     not ended yet.
-  /// - Throws: `failedPrecondition` if the instance is there already.
+  /// - Parameter instance: the instance's name, unique within the service.
+  /// - Parameter value: the value to publish, such as an address.
+  /// - Parameter replacing: whether to overwrite an existing instance, such as that of an earlier process whose lease
+  ///   has not expired yet.
+  /// - Throws: `failedPrecondition` if the instance is already registered.
   public func register(
     _ service: some BytesConvertible, instance: some BytesConvertible,
     value: some BytesConvertible, lease: LeaseID, replacing: Bool = false
@@ -47,8 +46,8 @@ extension StoreClient {
       service: service.storedBytes, key: key, lease: lease, revision: answer.header.revision)
   }
 
-  /// Takes an instance away, unless another has taken its place.
-  /// - Returns: whether it was there.
+  /// Unregisters an instance, unless it has been replaced.
+  /// - Returns: whether this call removed it.
   @discardableResult
   public func unregister(_ registration: Registration) async throws(KeelsonError) -> Bool {
     try await commit(

@@ -2,8 +2,7 @@ public import Primitives
 
 /// A key with the next number of a sequence: `PREFIX/0000000000000001`, and so on.
 ///
-/// The last number that was given stands in the key PREFIX itself, so that no number is given twice, whatever is
-/// deleted.
+/// The key PREFIX stores the last allocated number, so that no number is reused, even after its key is deleted.
 public struct SequentialKey: Sendable, Hashable {
   /// The key.
   public var key: Bytes
@@ -18,8 +17,8 @@ extension StoreClient {
   /// and no number is left out, unless its key was deleted.
   ///
   /// Cost: two round trips, and one more for each other client that was faster.
-  /// - Throws: `failedPrecondition` if PREFIX holds something that is no number, or its next key exists;
-  ///   `unavailable` and `deadlineExceeded` leave open whether a key was created.
+  /// - Throws: `failedPrecondition` if PREFIX does not hold a number, or the next key exists. After `unavailable` or
+  ///   `deadlineExceeded`, a key may have been created.
   public func createNext(
     in prefix: some BytesConvertible, value: some BytesConvertible = "", lease: LeaseID = .none
   ) async throws(KeelsonError) -> SequentialKey {
@@ -43,7 +42,7 @@ extension StoreClient {
       }
       guard case .range(let range)? = answer.results.first else { throw Self.occupied(key) }
       let present = range.records.first
-      // The counter is as it was: so it is the key that is there already.
+      // The counter is unchanged, so the transaction failed because the key exists.
       if present?.modRevision == last?.modRevision { throw Self.occupied(key) }
       last = present
       attempt += 1
@@ -52,7 +51,7 @@ extension StoreClient {
     }
   }
 
-  /// Digits of a number: keys are in its order up to ten thousand million millions.
+  /// Numbers are padded to this width, so that keys sort numerically up to 10^16.
   private static let digits = 16
 
   private static func number(
@@ -63,7 +62,7 @@ extension StoreClient {
     else {
       throw KeelsonError(
         .failedPrecondition,
-        "\(String(decoding: counter, as: UTF8.self)) is no sequence: its value is no number")
+        "\(String(decoding: counter, as: UTF8.self)) is not a sequence: its value is not a number")
     }
     return number + 1
   }

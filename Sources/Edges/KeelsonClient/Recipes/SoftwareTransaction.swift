@@ -1,7 +1,7 @@
 public import Primitives
 
-/// A transaction of any shape, written as if nobody else were there: what it reads is of one revision, what it writes
-/// is committed together, and only if nothing that it read has changed meanwhile; else it is run again.
+/// A software transaction (STM) with optimistic concurrency. All reads use one revision, and writes are buffered and
+/// committed together if nothing that was read has changed. Otherwise the transaction is retried.
 ///
 /// Isolation: serializable. A transaction that commits has happened as a whole at the revision of its commit; one that
 /// only reads, at the revision of its first read.
@@ -14,11 +14,11 @@ public struct SoftwareTransaction: Sendable {
   private let client: StoreClient
   /// The revision of all reads; zero before the first.
   private var snapshot = Revision.zero
-  /// What was read: the record, or that there is none.
+  /// The read set. A nil value records that the key was absent.
   private var reads: [Bytes: KeyValue?] = [:]
   private var ranges: [KeySelection: [KeyValue]] = [:]
   private var writes: [Bytes: Write] = [:]
-  /// Whether what it should read is compacted away: others went on too far.
+  /// Whether the snapshot revision was compacted during the transaction.
   private var isTooOld = false
 
   fileprivate init(_ client: StoreClient) { self.client = client }
@@ -39,7 +39,7 @@ public struct SoftwareTransaction: Sendable {
 
   /// The keys and values of a range in the order of the keys, with this transaction's own writes.
   ///
-  /// Each key that it finds counts among the conditions of the commit, of which a server takes 128 by default.
+  /// Each key found adds a condition to the commit, and a server allows 128 conditions by default.
   public mutating func range(
     _ keys: KeySelection
   ) async throws(KeelsonError) -> [(key: Bytes, value: Bytes)] {
@@ -79,7 +79,7 @@ public struct SoftwareTransaction: Sendable {
     }
   }
 
-  /// Whether what went wrong is that the transaction took too long.
+  /// Whether the transaction failed because its snapshot was compacted.
   fileprivate var mustBeRunAgain: Bool { isTooOld }
 
   /// Commits; false if something that was read has changed.
@@ -90,7 +90,7 @@ public struct SoftwareTransaction: Sendable {
       transaction.conditions.append(.modified(key, .equal, record?.modRevision ?? .zero))
     }
     for (keys, records) in ranges {
-      // Nothing new and nothing changed since, and nothing gone.
+      // Check that no key in the range was created, modified or deleted since the snapshot.
       transaction.conditions.append(.modified(of: keys, .less, snapshot.next))
       for record in records {
         transaction.conditions.append(.created(record.key, .equal, record.createRevision))
@@ -118,10 +118,10 @@ extension StoreClient {
   ///   transaction.put("/count", String((count ?? 0) + 1))
   /// }
   /// ```
-  /// The body runs once for each attempt, and must do nothing else that cannot be done again.
-  /// - Parameter attempts: how often it is run at most.
-  /// - Throws: what the body throws; `failedPrecondition` after too many attempts; `unavailable` and
-  ///   `deadlineExceeded` leave open whether the transaction was committed.
+  /// The body runs once per attempt, so its other side effects must be safe to repeat.
+  /// - Parameter attempts: the maximum number of attempts.
+  /// - Throws: the body's error, or `failedPrecondition` after too many attempts. After `unavailable` or
+  ///   `deadlineExceeded`, the transaction may have been committed.
   public func atomically<Result>(
     attempts: Int = 1_000, _ body: (inout SoftwareTransaction) async throws -> Result
   ) async throws -> Result {
@@ -142,7 +142,7 @@ extension StoreClient {
 }
 
 extension KeySelection {
-  /// Whether a key is among these.
+  /// Returns whether the selection includes a key.
   fileprivate func contains(_ other: Bytes) -> Bool {
     if rangeEnd.isEmpty { return other == key }
     if other.lexicographicallyPrecedes(key) { return false }

@@ -1,16 +1,16 @@
 internal import Primitives
 
-/// What several recipes are made of.
+/// Building blocks shared by the recipes.
 extension StoreClient {
-  /// Waits until a key is deleted, at `revision` or later; or until that revision is compacted, so that whether it is
-  /// still there must be looked up anew.
+  /// Waits until a key is deleted at `revision` or later. Also returns if that revision is compacted, so the caller
+  /// must read the key again.
   func waitForDeletion(of key: Bytes, from revision: Revision) async throws(KeelsonError) {
     var request = WatchRequest(.key(key), startRevision: revision)
     request.omitsPuts = true
     try await waitForChange(request)
   }
 
-  /// The same for the first of several keys that is deleted.
+  /// Waits until any of several keys is deleted, like `waitForDeletion(of:from:)`.
   func waitForDeletion(
     ofAnyOf keys: [Bytes], from revision: Revision
   ) async throws(KeelsonError) {
@@ -30,7 +30,7 @@ extension StoreClient {
     try first.get()
   }
 
-  /// Waits for the first event of a watch, or until it begins too far back.
+  /// Waits for the first event of a watch. Also returns if its start revision is compacted.
   func waitForChange(_ request: WatchRequest) async throws(KeelsonError) {
     var responses = watch(request).makeAsyncIterator()
     while true {
@@ -44,13 +44,13 @@ extension StoreClient {
     }
   }
 
-  /// Does what must be done even if the task has been cancelled: what was taken is given back.
+  /// Runs cleanup work, shielded from the task's cancellation.
   func evenIfCancelled(_ body: @escaping @Sendable () async -> Void) async {
     await Task.detached { await body() }.value
   }
 
-  /// Commits what takes something, and learns the outcome even if the task is cancelled meanwhile: what was taken
-  /// without being known could not be given back. The wait that follows notices the cancellation.
+  /// Commits a transaction, shielded from cancellation, because the caller must know what it acquired in order to
+  /// release it. The wait that follows handles the cancellation.
   func commitToTheEnd(
     _ transaction: Transaction, repeating repetition: Repetition = .unsent
   ) async throws(KeelsonError) -> TransactionResponse {
@@ -65,8 +65,7 @@ extension StoreClient {
     return try outcome.get()
   }
 
-  /// Waits a little, longer with each of several attempts in a row that others were faster in, and not as long as
-  /// they do.
+  /// Backs off exponentially with jitter after a conflict.
   func pause(afterAttempt attempt: Int) async throws(KeelsonError) {
     let longest = 2.0 * Double(1 << min(attempt, 7))
     do {
@@ -78,6 +77,6 @@ extension StoreClient {
 }
 
 extension LeaseID {
-  /// As keys name a lease.
+  /// The lease ID as it appears in the recipes' keys.
   var hexadecimal: String { String(UInt64(bitPattern: rawValue), radix: 16) }
 }

@@ -1,6 +1,6 @@
 public import Primitives
 
-/// What can stand for a key or a value: bytes, or text as UTF-8.
+/// A type that can be used as a key or a value: bytes, or a string as UTF-8.
 public protocol BytesConvertible: Sendable {
   /// The bytes that are stored.
   var storedBytes: Bytes { get }
@@ -17,11 +17,11 @@ extension ArraySlice<UInt8>: BytesConvertible {
 }
 
 extension String: BytesConvertible {
-  /// The text as UTF-8.
+  /// The string as UTF-8.
   public var storedBytes: Bytes { Bytes(utf8) }
 }
 
 extension Substring: BytesConvertible {
-  /// The text as UTF-8.
+  /// The string as UTF-8.
   public var storedBytes: Bytes { Bytes(utf8) }
 }

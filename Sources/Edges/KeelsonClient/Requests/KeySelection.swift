@@ -1,13 +1,13 @@
 public import Primitives
 
-/// The keys that a request is about: one, or all in a half-open interval.
+/// The keys of a request: a single key, or a half-open range.
 public struct KeySelection: Sendable, Hashable {
   /// The first key.
   public var key: Bytes
-  /// The first key that is not meant; empty: `key` alone; one zero byte: everything from `key` on.
+  /// The exclusive end of the range. Empty means only `key`, and a single zero byte means all keys from `key` on.
   public var rangeEnd: Bytes
 
-  /// As etcd's messages encode it.
+  /// Creates a selection in etcd's encoding.
   public init(key: Bytes, rangeEnd: Bytes) {
     self.key = key
     self.rangeEnd = rangeEnd

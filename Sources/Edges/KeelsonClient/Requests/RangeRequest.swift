@@ -2,7 +2,7 @@ package import EtcdProtocol
 internal import FoundationEssentials
 public import Primitives
 
-/// What to read.
+/// A request to read a range of keys.
 ///
 /// ```swift
 /// var request = RangeRequest(.prefix("/registry/pods/"))
@@ -10,7 +10,7 @@ public import Primitives
 /// let page = try await client.range(request)
 /// ```
 public struct RangeRequest: Sendable, Hashable {
-  /// What the records are ordered by.
+  /// The field to sort by.
   public enum SortTarget: Sendable, Hashable, CaseIterable {
     /// By key, bytewise.
     case key
@@ -24,9 +24,9 @@ public struct RangeRequest: Sendable, Hashable {
     case value
   }
 
-  /// In which direction the records are ordered.
+  /// The sort direction.
   public enum SortOrder: Sendable, Hashable {
-    /// As the server likes: ascending by key, or by the sort target if that is another.
+    /// The server's default, which is ascending.
     case none
     /// Smallest first.
     case ascending
@@ -34,29 +34,29 @@ public struct RangeRequest: Sendable, Hashable {
     case descending
   }
 
-  /// Which keys.
+  /// The keys to read.
   public var keys: KeySelection
-  /// The largest number of records; 0 means all.
+  /// The maximum number of records; 0 means no limit.
   public var limit: Int64 = 0
   /// The revision to read at; zero means the newest.
   public var revision: Revision
-  /// The direction of the order.
+  /// The sort direction.
   public var sortOrder = SortOrder.none
-  /// What the records are ordered by.
+  /// The field to sort by.
   public var sortTarget = SortTarget.key
-  /// Whether the member may answer from what it has, without asking the others: faster, perhaps stale.
+  /// Whether the member may respond from its local state, which is faster but can be stale.
   public var isSerializable = false
   /// Leaves the values out.
   public var keysOnly = false
-  /// Leaves the records out.
+  /// Returns only the count, without records.
   public var countOnly = false
-  /// Leaves records out that were last changed before; zero means none.
+  /// The lower bound on the mod revision of the records; zero means no bound.
   public var minModRevision = Revision.zero
-  /// Leaves records out that were last changed after; zero means none.
+  /// The upper bound on the mod revision of the records; zero means no bound.
   public var maxModRevision = Revision.zero
-  /// Leaves records out that were created before; zero means none.
+  /// The lower bound on the create revision of the records; zero means no bound.
   public var minCreateRevision = Revision.zero
-  /// Leaves records out that were created after; zero means none.
+  /// The upper bound on the create revision of the records; zero means no bound.
   public var maxCreateRevision = Revision.zero
 
   /// Reads these keys, at the newest or at the given revision.

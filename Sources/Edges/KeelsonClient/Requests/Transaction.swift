@@ -2,7 +2,7 @@ package import EtcdProtocol
 internal import FoundationEssentials
 public import Primitives
 
-/// Operations that happen together, at one revision, depending on conditions.
+/// An atomic if/then/else of operations, applied at one revision.
 ///
 /// ```swift
 /// let result = try await client.commit(
@@ -13,31 +13,31 @@ public import Primitives
 /// print(result.succeeded)
 /// ```
 public struct Transaction: Sendable, Hashable {
-  /// All must hold for `success` to be carried out.
+  /// The conditions, all of which must hold for `success` to run.
   public var conditions: [Condition] = []
-  /// What happens if all conditions hold.
+  /// The operations to run if all conditions hold.
   public var success: [StoreOperation] = []
-  /// What happens otherwise.
+  /// The operations to run otherwise.
   public var failure: [StoreOperation] = []
 
   /// A transaction without conditions and operations.
   public init() {}
 
-  /// The same with further conditions.
+  /// Returns a copy with additional conditions.
   public func when(_ conditions: Condition...) -> Self {
     var copy = self
     copy.conditions += conditions
     return copy
   }
 
-  /// The same with further operations for the case that all conditions hold.
+  /// Returns a copy with additional operations for the success branch.
   public func then(_ operations: StoreOperation...) -> Self {
     var copy = self
     copy.success += operations
     return copy
   }
 
-  /// The same with further operations for the other case.
+  /// Returns a copy with additional operations for the failure branch.
   public func otherwise(_ operations: StoreOperation...) -> Self {
     var copy = self
     copy.failure += operations
@@ -58,13 +58,13 @@ public struct Transaction: Sendable, Hashable {
 
 /// One step of a transaction.
 public indirect enum StoreOperation: Sendable, Hashable {
-  /// Reads.
+  /// Reads a range of keys.
   case range(RangeRequest)
   /// Writes one key.
   case put(PutRequest)
   /// Deletes keys.
   case delete(DeleteRequest)
-  /// A transaction inside.
+  /// A nested transaction.
   case transaction(Transaction)
 
   package var message: Etcdserverpb_RequestOp {
@@ -90,17 +90,17 @@ public indirect enum StoreOperation: Sendable, Hashable {
 /// The short name, for files that do not import Foundation, which has an `Operation` of its own.
 public typealias Operation = StoreOperation
 
-/// What a transaction asks of a key, or of all keys of a range.
+/// A comparison in a transaction, on one key or on all keys of a range.
 public struct Condition: Sendable, Hashable {
-  /// How what is stored relates to what is given.
+  /// How the stored value must relate to the given one.
   public enum Relation: Sendable, Hashable {
-    /// It is the same.
+    /// The stored value equals the given one.
     case equal
-    /// It is greater.
+    /// The stored value is greater.
     case greater
-    /// It is less.
+    /// The stored value is less.
     case less
-    /// It is not the same.
+    /// The stored value differs from the given one.
     case notEqual
   }
 

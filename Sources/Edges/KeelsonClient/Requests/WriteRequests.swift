@@ -8,13 +8,13 @@ public struct PutRequest: Sendable, Hashable {
   public var key: Bytes
   /// The value.
   public var value: Bytes
-  /// The lease whose end deletes the key.
+  /// The lease to attach the key to. The key is deleted when the lease expires.
   public var lease: LeaseID
-  /// Whether the answer brings the record that was there before.
+  /// Whether the response includes the previous record.
   public var returnsPrevious = false
-  /// Keeps the value that is there; `value` must be empty.
+  /// Keeps the key's current value; `value` must be empty.
   public var keepsValue = false
-  /// Keeps the lease that is there; `lease` must be none.
+  /// Keeps the key's current lease; `lease` must be `.none`.
   public var keepsLease = false
 
   /// Writes a key, by default without a lease.
@@ -40,9 +40,9 @@ public struct PutRequest: Sendable, Hashable {
 
 /// Keys to delete.
 public struct DeleteRequest: Sendable, Hashable {
-  /// Which keys.
+  /// The keys to delete.
   public var keys: KeySelection
-  /// Whether the answer brings the records that were there before.
+  /// Whether the response includes the deleted records.
   public var returnsPrevious: Bool
 
   /// Deletes these keys.

@@ -1,7 +1,7 @@
 package import EtcdProtocol
 public import Primitives
 
-/// A record of the store: a key, its value, and the revisions that made it.
+/// A key-value pair with its revisions, version and lease.
 public struct KeyValue: Sendable, Hashable {
   package var message: Mvccpb_KeyValue
 
@@ -11,9 +11,9 @@ public struct KeyValue: Sendable, Hashable {
   public var key: Bytes { Bytes(message.key) }
   /// The value. Cost: a copy.
   public var value: Bytes { Bytes(message.value) }
-  /// The key as text; bytes that are not UTF-8 are replaced.
+  /// The key as a string; invalid UTF-8 is replaced.
   public var keyText: String { String(decoding: message.key, as: UTF8.self) }
-  /// The value as text; bytes that are not UTF-8 are replaced.
+  /// The value as a string; invalid UTF-8 is replaced.
   public var valueText: String { String(decoding: message.value, as: UTF8.self) }
   /// The revision that created the key.
   public var createRevision: Revision { Revision(message.createRevision) }
@@ -21,21 +21,21 @@ public struct KeyValue: Sendable, Hashable {
   public var modRevision: Revision { Revision(message.modRevision) }
   /// The number of writes since the key was created, from 1; 0 for a deletion.
   public var version: Int64 { message.version }
-  /// The lease whose end deletes the key.
+  /// The lease that the key is attached to; `.none` if it has none.
   public var lease: LeaseID { LeaseID(message.lease) }
 }
 
-/// Who answered, and at which revision.
+/// The cluster, member, revision and term of a response.
 public struct ResponseHeader: Sendable, Hashable {
   package var message: Etcdserverpb_ResponseHeader
 
   package init(_ message: Etcdserverpb_ResponseHeader) { self.message = message }
 
-  /// The cluster.
+  /// The cluster ID.
   public var cluster: ClusterID { ClusterID(rawValue: message.clusterID) }
-  /// The member that answered.
+  /// The member that sent the response.
   public var member: MemberID { MemberID(message.memberID) }
-  /// The revision of the store when the request was carried out.
+  /// The revision of the store when the request was applied.
   public var revision: Revision { Revision(message.revision) }
   /// The Raft term of the member.
   public var term: Term { Term(message.raftTerm) }

@@ -1,19 +1,19 @@
 package import EtcdProtocol
 internal import Primitives
 
-/// What was read.
+/// The response to a range request.
 public struct RangeResponse: Sendable, Hashable {
   package var message: Etcdserverpb_RangeResponse
 
   package init(_ message: Etcdserverpb_RangeResponse) { self.message = message }
 
-  /// Who answered, and at which revision.
+  /// The response header.
   public var header: ResponseHeader { ResponseHeader(message.header) }
   /// The records, at most as many as the limit. Cost: an array, sharing the contents.
   public var records: [KeyValue] { message.kvs.map(KeyValue.init) }
   /// Whether the limit left records out.
   public var hasMore: Bool { message.more }
-  /// The number of keys in the range, whatever the limit.
+  /// The number of keys in the range, regardless of the limit.
   public var count: Int64 { message.count }
 }
 
@@ -23,9 +23,9 @@ public struct PutResponse: Sendable, Hashable {
 
   package init(_ message: Etcdserverpb_PutResponse) { self.message = message }
 
-  /// Who answered; its revision is that of the write.
+  /// The response header. Its revision is that of the write.
   public var header: ResponseHeader { ResponseHeader(message.header) }
-  /// What was there before, if it was asked for and there was something.
+  /// The previous record, if it was requested and the key existed.
   public var previous: KeyValue? { message.hasPrevKv ? KeyValue(message.prevKv) : nil }
 }
 
@@ -35,11 +35,11 @@ public struct DeleteResponse: Sendable, Hashable {
 
   package init(_ message: Etcdserverpb_DeleteRangeResponse) { self.message = message }
 
-  /// Who answered; its revision is that of the deletion.
+  /// The response header. Its revision is that of the deletion.
   public var header: ResponseHeader { ResponseHeader(message.header) }
   /// The number of keys that were deleted.
   public var deleted: Int64 { message.deleted }
-  /// What was there before, if it was asked for.
+  /// The deleted records, if they were requested.
   public var previous: [KeyValue] { message.prevKvs.map(KeyValue.init) }
 }
 
@@ -47,15 +47,15 @@ public struct DeleteResponse: Sendable, Hashable {
 public struct TransactionResponse: Sendable, Hashable {
   /// The outcome of one operation.
   public indirect enum Result: Sendable, Hashable {
-    /// Of a read.
+    /// The response to a range request.
     case range(RangeResponse)
-    /// Of a put.
+    /// The response to a put.
     case put(PutResponse)
-    /// Of a deletion.
+    /// The response to a deletion.
     case delete(DeleteResponse)
-    /// Of a transaction inside.
+    /// The response to a nested transaction.
     case transaction(TransactionResponse)
-    /// Of an operation that this version does not know.
+    /// A response type that this version does not know.
     case unknown
   }
 
@@ -63,11 +63,11 @@ public struct TransactionResponse: Sendable, Hashable {
 
   package init(_ message: Etcdserverpb_TxnResponse) { self.message = message }
 
-  /// Who answered, and at which revision.
+  /// The response header.
   public var header: ResponseHeader { ResponseHeader(message.header) }
   /// Whether all conditions held.
   public var succeeded: Bool { message.succeeded }
-  /// The outcomes of the branch that was carried out, in its order.
+  /// The results of the executed branch, in order.
   public var results: [Result] {
     message.responses.map { response in
       switch response.response {
@@ -87,6 +87,6 @@ public struct CompactResponse: Sendable, Hashable {
 
   package init(_ message: Etcdserverpb_CompactionResponse) { self.message = message }
 
-  /// Who answered, and at which revision.
+  /// The response header.
   public var header: ResponseHeader { ResponseHeader(message.header) }
 }

@@ -3,8 +3,8 @@ public import Primitives
 extension StoreClient {
   /// Watches keys; the watch begins when the result is iterated.
   ///
-  /// After a lost connection the watch goes on, at another endpoint if need be, from the revision after the
-  /// last that was delivered: nothing is left out and nothing comes twice.
+  /// After a lost connection, the watch resumes from the revision after the last delivered one, on another endpoint if
+  /// necessary. No event is lost or duplicated.
   ///
   /// ```swift
   /// for try await response in client.watch(.prefix("/config/")) {
@@ -21,22 +21,23 @@ extension StoreClient {
   }
 }
 
-/// A watch: the responses as a sequence, to be iterated by one task, once.
+/// A sequence of watch responses, to be iterated once, by one task.
 ///
-/// A second task that asks for responses at the same time gets `failedPrecondition`. The watch ends with `compacted` (with the oldest revision that is left) when the next revision is no longer
-/// there, and with `watchCancelled` when the server ends it. Cancelling the task ends it too.
+/// A second task that iterates concurrently gets `failedPrecondition`. The watch throws `compacted`, with the oldest
+/// available revision, if its next revision has been compacted, and `watchCancelled` if the server cancels it.
+/// Cancelling the task ends the sequence.
 public struct Watch: AsyncSequence, Sendable {
   let session: WatchSession
 
-  /// Asks the server how far it is: a response without events answers, now or after the events before it.
+  /// Requests a progress notification, which arrives as a response without events after all earlier events.
   ///
-  /// Does nothing while the watch does not stand.
+  /// Does nothing while the watch is not established.
   public func requestProgress() async { await session.requestProgress() }
 
-  /// Begins the watch with the first `next`.
+  /// Returns an iterator, whose first `next` starts the watch.
   public func makeAsyncIterator() -> Iterator { Iterator(session: session) }
 
-  /// Takes responses.
+  /// An iterator over the responses.
   public struct Iterator: AsyncIteratorProtocol {
     let session: WatchSession
 

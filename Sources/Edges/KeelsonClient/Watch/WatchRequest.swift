@@ -2,17 +2,17 @@ package import EtcdProtocol
 internal import FoundationEssentials
 public import Primitives
 
-/// What to watch.
+/// A request to watch a range of keys.
 public struct WatchRequest: Sendable, Hashable {
-  /// Which keys.
+  /// The keys to watch.
   public var keys: KeySelection
   /// The first revision whose changes are wanted; zero means from now on.
   public var startRevision: Revision
-  /// Whether events bring the record that was there before.
+  /// Whether events include the previous record.
   public var returnsPrevious = false
-  /// Whether the server tells from time to time how far it is, when nothing happens.
+  /// Whether the server sends periodic progress notifications while there are no events.
   public var notifiesProgress = false
-  /// Whether the sequence begins with a response without events, once the watch stands.
+  /// Whether the sequence starts with a response without events, once the watch is established.
   public var announcesCreation = false
   /// Leaves puts out.
   public var omitsPuts = false
@@ -25,7 +25,7 @@ public struct WatchRequest: Sendable, Hashable {
     self.startRevision = startRevision
   }
 
-  /// The message that makes the watch, from a revision of its own.
+  /// Returns the create request for a watch that starts at `revision`.
   func message(from revision: Revision) -> Etcdserverpb_WatchRequest {
     var create = Etcdserverpb_WatchCreateRequest()
     create.key = Data(keys.key)
@@ -44,11 +44,11 @@ public struct WatchRequest: Sendable, Hashable {
 
 /// One change of one key.
 public struct WatchEvent: Sendable, Hashable {
-  /// What happened.
+  /// The type of an event.
   public enum Kind: Sendable, Hashable {
     /// The key was written.
     case put
-    /// The key was deleted, by a request or at the end of its lease.
+    /// The key was deleted, by a request or because its lease expired.
     case delete
   }
 
@@ -56,27 +56,27 @@ public struct WatchEvent: Sendable, Hashable {
 
   package init(_ message: Mvccpb_Event) { self.message = message }
 
-  /// What happened.
+  /// The type of the event.
   public var kind: Kind { message.type == .delete ? .delete : .put }
   /// The record after the change; for a deletion only its key and the revision.
   public var record: KeyValue { KeyValue(message.kv) }
-  /// The record before, if it was asked for, there was one and it is not compacted.
+  /// The previous record, if it was requested, existed, and is not compacted.
   public var previous: KeyValue? { message.hasPrevKv ? KeyValue(message.prevKv) : nil }
 }
 
-/// The changes of one or more revisions, in their order, or news of progress.
+/// The events of one or more revisions in order, or a progress notification.
 public struct WatchResponse: Sendable, Hashable {
   package var message: Etcdserverpb_WatchResponse
 
   package init(_ message: Etcdserverpb_WatchResponse) { self.message = message }
 
-  /// Who answered; everything up to its revision has been delivered if there are no events.
+  /// The response header. In a progress notification, all events up to its revision have been delivered.
   public var header: ResponseHeader { ResponseHeader(message.header) }
   /// The changes.
   public var events: [WatchEvent] { message.events.map(WatchEvent.init) }
-  /// Whether this says only that the watch stands.
+  /// Whether this response only confirms that the watch is established.
   public var isCreation: Bool { message.created }
-  /// Whether this says only that everything up to the header's revision has been delivered.
+  /// Whether this is a progress notification: all events up to the header's revision have been delivered.
   public var isProgress: Bool {
     message.events.isEmpty && !message.created && !message.canceled
   }

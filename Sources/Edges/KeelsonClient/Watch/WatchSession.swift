@@ -4,20 +4,20 @@ internal import Primitives
 internal import SwiftProtobuf
 internal import Synchronization
 
-/// One watch across the streams that carry it, one after the other.
+/// The state of one watch across reconnections.
 final class WatchSession: Sendable {
   private struct State {
     var stream: ClientStream?
     var slot: EndpointSlot?
     /// Whether the server has confirmed the watch on this stream.
     var stands = false
-    /// The revision to begin with on the next stream; zero before the server told where "now" is.
+    /// The start revision for the next stream; zero until the server has reported its current revision.
     var nextRevision: Revision
-    /// The events of a response of which more parts are to come.
+    /// The events received so far of a fragmented response.
     var parts: [Mvccpb_Event] = []
     var partBytes = 0
     var hasAnnounced = false
-    /// Whether the client has logged in again since the watch stood.
+    /// Whether the client has logged in again since the watch was last established.
     var hasLoggedInAgain = false
     var failures = 0
     var isOver = false
@@ -25,7 +25,7 @@ final class WatchSession: Sendable {
     var isTaken = false
   }
 
-  /// The parts of one response that are put together. Beyond: the watch ends with an error.
+  /// The maximum size of a reassembled response. Beyond it, the watch fails.
   private static let partBytesMax = 1 << 30
 
   private let client: StoreClient
@@ -94,7 +94,7 @@ final class WatchSession: Sendable {
     return stream
   }
 
-  /// Takes one message; nil if it holds nothing for the user yet.
+  /// Receives one message. Returns nil if it yields no response for the caller yet.
   private func receive(from stream: ClientStream) async throws(KeelsonError) -> WatchResponse? {
     let endpoint = state.withLock { $0.slot?.address.text } ?? ""
     let bytes: Bytes
@@ -151,7 +151,7 @@ final class WatchSession: Sendable {
     return try outcome.get()
   }
 
-  /// Drops the stream and waits a little, longer with each failure in a row.
+  /// Drops the stream, and backs off exponentially.
   private func pause() async throws(KeelsonError) {
     let (stream, slot, failures) = state.withLock { state in
       defer {
@@ -192,13 +192,12 @@ final class WatchSession: Sendable {
     return KeelsonError(serverText: reason, otherwise: .watchCancelled)
   }
 
-  /// Whether a new stream may go on where this one ended.
-  ///
-  /// A server that cannot be reached is waited for once the watch has stood.
+  /// Returns whether to resume the watch on a new stream. Connection failures are only retried once the watch has been
+  /// established.
   private func isWorthResuming(_ error: KeelsonError) -> Bool {
     switch error.code {
     case .unavailable: true
-    // The stream has no deadline: this one is that of a login.
+    // The stream has no deadline, so `deadlineExceeded` comes from a login.
     case .connectionFailed, .deadlineExceeded: state.withLock { $0.hasAnnounced }
     case .protocolViolation: error.serverStatus != nil
     default: false
