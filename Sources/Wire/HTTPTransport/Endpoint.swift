@@ -14,7 +14,7 @@ public enum Endpoint: Sendable, Hashable, CustomStringConvertible {
     }
   }
 
-  /// The name or address of a host; nil for a socket of this machine.
+  /// The host name or address, or nil for a Unix domain socket.
   var host: String? {
     if case .tcp(let host, _) = self { return host }
     return nil
@@ -30,33 +30,27 @@ public enum Endpoint: Sendable, Hashable, CustomStringConvertible {
 /// Where a server listens.
 public typealias ListenAddress = Endpoint
 
-/// Why a connection or a listener could not be made.
+/// An error in binding a listener, connecting, or making a plain HTTP request.
 public struct TransportError: Error, Sendable, Hashable, CustomStringConvertible {
-  /// What failed.
   public enum Code: Sendable, Hashable {
-    /// The address is in use, not valid, or not ours.
+    /// The address is in use, invalid, or not local.
     case bind
-    /// Nobody answers there.
+    /// The server is unreachable.
     case connect
     /// The TLS files cannot be used, or the handshake failed.
     case tls
-    /// The answer did not come in time.
     case timeout
     /// The server or connection is closed.
     case closed
   }
 
-  /// What failed.
   public var code: Code
-  /// What a person can act on.
   public var message: String
 
-  /// Describes a failure.
   public init(_ code: Code, _ message: String) {
     self.code = code
     self.message = message
   }
 
-  /// The message.
   public var description: String { message }
 }

@@ -1,50 +1,47 @@
 internal import NIOCore
 internal import Synchronization
 
-/// The door from other threads to one event loop: what is handed in while the loop has not yet come round
-/// runs in one go, for one wake-up, and each connection that it touched is flushed once.
+/// A queue of closures from other threads to one event loop. Closures are batched into one wake-up, and each connection
+/// that they write to is flushed once.
 ///
-/// Its length is bounded by the calls that are open, as long as each has at most one `execute` under way.
+/// The number of open calls bounds the queue, as long as each has at most one `execute` outstanding.
+///
+/// `@unchecked Sendable`: a mutex guards `incoming`. All other state is confined to the event loop.
 final class EventLoopMailbox: @unchecked Sendable {
   /// The loop; nil when a session is driven without a socket and `drain` is called by hand.
   let eventLoop: (any EventLoop)?
   private let incoming = Mutex<[Work]>([])
-  /// What is being run; its memory is used again. Only touched on the loop.
+  /// The buffer of the running batch, reused between batches.
   private var running: [Work] = []
-  /// Only touched on the loop.
+  /// The connections that need a flush.
   private var touched: [any Flushable] = []
   private var isDraining = false
-  /// For all long work; only touched on the loop.
   private lazy var turns = LoopTurns(eventLoop)
-  /// For connections that write much; only touched on the loop.
   private(set) lazy var writeTurns = WriteTurns(turns)
-  /// For connections whose clients have gone; only touched on the loop.
   private(set) lazy var closingTurns = ClosingTurns(turns)
-  /// For answers in pieces; only touched on the loop.
   let chunks = ChunkFraming()
-  /// For connections; only touched on the loop.
   private(set) lazy var timers = ConnectionTimers(eventLoop)
-  /// Places in the queue whose memory is kept.
+  /// The largest queue capacity that is retained between batches.
   private static let keptWorks = 4_096
   private var isDrainScheduled = false
 
-  /// A closure in a generic collection is wrapped in one more, on the heap, unless a struct holds it.
+  /// Wrapping the closure in a struct avoids the heap-allocated reabstraction thunk of a generic collection.
   private struct Work: Sendable {
     let run: @Sendable () -> Void
   }
 
   init(eventLoop: (any EventLoop)?) { self.eventLoop = eventLoop }
 
-  // What the loop was busy with of late; only touched on it.
+  // Recent activity on the loop.
   private var reader: ObjectIdentifier?
   private var loneCalls = 0
-  /// Calls in a row that were alone after which the loop counts as calm.
+  /// The number of consecutive non-overlapping calls after which the loop counts as quiet.
   private static let calmCalls = 32
 
-  /// Whether one connection alone has made calls of late, one at a time.
+  /// Whether all recent calls came from one connection, one at a time.
   var isCalm: Bool { loneCalls >= Self.calmCalls }
 
-  /// Takes note that a connection has sent something.
+  /// Records a read on a connection.
   func noteRead(_ connection: AnyObject) {
     let name = ObjectIdentifier(connection)
     if reader == name { return }
@@ -52,13 +49,13 @@ final class EventLoopMailbox: @unchecked Sendable {
     loneCalls = 0
   }
 
-  /// Takes note that a call begins, and whether its connection has no other.
+  /// Records the start of a call, and whether it is the only one on its connection.
   func noteCall(isAlone: Bool) { loneCalls = isAlone ? loneCalls + 1 : 0 }
 
-  /// Whether the caller may use what belongs to the loop.
+  /// Whether the caller is on the event loop.
   var isCurrent: Bool { eventLoop?.inEventLoop ?? true }
 
-  /// Runs `body` on the loop; any thread.
+  /// Runs `body` on the event loop. Thread-safe.
   func execute(_ body: @escaping @Sendable () -> Void) {
     let wasEmpty = incoming.withLock { queue in
       queue.append(Work(run: body))
@@ -67,7 +64,7 @@ final class EventLoopMailbox: @unchecked Sendable {
     if wasEmpty { eventLoop?.execute { self.drain() } }
   }
 
-  /// Has a connection flushed before the loop goes back to sleep; on the loop only.
+  /// Schedules a flush of the connection before the loop sleeps. Event loop only.
   func touch(_ connection: any Flushable) {
     touched.append(connection)
     if isDraining || isDrainScheduled { return }
@@ -78,24 +75,24 @@ final class EventLoopMailbox: @unchecked Sendable {
     }
   }
 
-  /// What may be done in one turn, in steps of about a microsecond.
+  /// The length of a time slice, in steps of about a microsecond.
   private static let stepsAtOnce = 1_024
-  /// What it takes to flush a connection, in such steps.
+  /// The cost of flushing a connection, in steps.
   private static let stepsPerFlush = 8
 
-  /// Whether so many steps, and the flushes that they have led to, are enough for one turn; on the loop only.
+  /// Returns whether `steps` and the pending flushes use up the time slice. Event loop only.
   func isTurnOver(after steps: Int) -> Bool {
     steps + touched.count * Self.stepsPerFlush >= Self.stepsAtOnce && eventLoop != nil
   }
 
-  // MARK: Memory for answers
+  // MARK: Response buffer
 
-  /// What the last answer was written into; only touched on the loop.
+  /// The buffer of the last response, for reuse.
   private var answerMemory = ByteBuffer()
-  /// Bytes of it that are kept.
+  /// The largest buffer that is reused.
   private static let keptAnswerBytes = 65_536
 
-  /// An empty buffer with room for some bytes. On the loop only.
+  /// Returns an empty buffer of at least this capacity. Event loop only.
   func answerBuffer(_ capacity: Int) -> ByteBuffer {
     var buffer = ByteBuffer()
     swap(&buffer, &answerMemory)
@@ -103,13 +100,13 @@ final class EventLoopMailbox: @unchecked Sendable {
     return buffer
   }
 
-  /// Has the memory of an answer used again that has been written. If somebody holds it still, the next answer gets other
-  /// memory.
+  /// Saves a written response's buffer for reuse. If it is still referenced, copy-on-write gives the next response new
+  /// storage.
   func keep(_ buffer: ByteBuffer) {
     if buffer.storageCapacity <= Self.keptAnswerBytes { answerMemory = buffer }
   }
 
-  /// Runs all that has been handed in, then flushes what it touched.
+  /// Runs all queued closures, and then flushes the connections that they wrote to.
   func drain() {
     if isDraining { return }
     isDraining = true
@@ -130,8 +127,7 @@ final class EventLoopMailbox: @unchecked Sendable {
   }
 }
 
-/// A connection that has gathered output.
+/// A connection with buffered output.
 protocol Flushable: AnyObject {
-  /// Writes what has been gathered to the socket.
   func flush()
 }

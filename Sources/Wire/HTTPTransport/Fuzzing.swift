@@ -76,7 +76,7 @@ private func feed(
     }
     position = end
     mailbox.drain()
-    // Sometimes nothing is written, as with a peer that does not read.
+    // Some inputs simulate a peer that does not read.
     if choice & 8 == 0 { _ = session.produce(limit: 65_536) }
     check()
   }

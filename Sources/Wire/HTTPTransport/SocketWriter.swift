@@ -1,16 +1,18 @@
 internal import Glibc
 internal import NIOCore
 
-/// Writes a connection's output: to its socket itself, as far as that takes it at once, and through NIO otherwise.
+/// Writes a connection's output directly to its socket, and falls back to NIO for whatever the socket does not accept.
 ///
-/// NIO's queue of writes costs a small call a seventh of its instructions, and is needed by few. What the socket does
-/// not take is NIO's, which waits for room, or meets the error again and closes. Until that is done everything goes
-/// to NIO, so that bytes keep their order. Used on the connection's event loop only.
+/// NIO's write queue costs a small call a seventh of its instructions, and is rarely needed. After a short write or an
+/// error NIO gets the rest, and waits or closes the channel. All output goes through NIO until those writes complete,
+/// to preserve the order.
+///
+/// `@unchecked Sendable`: confined to the connection's event loop.
 final class SocketWriter: @unchecked Sendable {
   private let channel: any Channel
-  /// The socket; nil where something is between it and the output, such as TLS.
+  /// The socket, or nil if a handler such as TLS must process the output.
   private let descriptor: NIOBSDSocket.Handle?
-  /// Writes that NIO has and has not completed.
+  /// Incomplete writes in NIO's queue.
   private(set) var pendingWrites = 0
 
   init(_ channel: any Channel, isPlain: Bool) {
@@ -23,7 +25,7 @@ final class SocketWriter: @unchecked Sendable {
       : nil
   }
 
-  /// Writes bytes behind all that was written before.
+  /// Writes bytes after all earlier output.
   func write(
     _ bytes: ByteBuffer, _ context: ChannelHandlerContext, promise: EventLoopPromise<Void>? = nil
   ) {
@@ -32,7 +34,7 @@ final class SocketWriter: @unchecked Sendable {
       return
     }
     var rest = bytes
-    // Once the channel is not active its descriptor may be somebody else's. NIO says so before it tells anybody.
+    // The descriptor of an inactive channel may have been reused. NIO clears `isActive` before it notifies any handler.
     if pendingWrites == 0, channel.isActive {
       let count = unsafe bytes.withUnsafeReadableBytes {
         unsafe send(descriptor, $0.baseAddress, $0.count, Self.flags)
@@ -46,7 +48,7 @@ final class SocketWriter: @unchecked Sendable {
     leave(rest, to: context, promise)
   }
 
-  /// Begins only when NIO has written what it was given before.
+  /// Disables direct writes until NIO has completed its earlier writes.
   func awaitEarlierWrites(_ context: ChannelHandlerContext) {
     leave(ByteBuffer(), to: context, nil)
   }
@@ -58,13 +60,13 @@ final class SocketWriter: @unchecked Sendable {
     let written = context.eventLoop.makePromise(of: Void.self)
     written.futureResult.whenComplete { _ in self.pendingWrites -= 1 }
     if let promise { written.futureResult.cascade(to: promise) }
-    // TLS and HTTP/2 have buffers for much, and thousands of them may wait with little in each.
+    // Copy a mostly empty buffer: TLS and HTTP/2 use large ones, and thousands may be queued.
     let content =
       bytes.readableBytes < bytes.storageCapacity / 4
       ? ByteBuffer(bytes: bytes.readableBytesView) : bytes
     context.writeAndFlush(NIOAny(content), promise: written)
   }
 
-  /// Neither to wait for room nor to raise a signal when the client has gone.
+  /// Do not block, and do not raise SIGPIPE.
   private static let flags = CInt(MSG_DONTWAIT) | CInt(MSG_NOSIGNAL)
 }

@@ -1,11 +1,11 @@
 internal import NIOCore
 internal import Synchronization
 
-/// How long the calls of a method took, in the buckets that Prometheus' clients use by default.
+/// A histogram of a method's call durations, with the default buckets of Prometheus clients.
 ///
 /// Cost of an observation: two atomic additions.
 public final class CallDurations: Sendable {
-  /// The bounds of the buckets in seconds; a last one without a bound follows.
+  /// The upper bounds of the buckets in seconds, without the final +Inf bucket.
   public static let bounds = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10]
 
   private static let boundNanoseconds = bounds.map { Int64($0 * 1e9) }
@@ -22,7 +22,7 @@ public final class CallDurations: Sendable {
 
   func observe(_ duration: TimeAmount) {
     nanoseconds.add(duration.nanoseconds, ordering: .relaxed)
-    // Nearly all of them.
+    // Fast path: nearly all calls fall into the first bucket.
     if duration.nanoseconds <= Self.boundNanoseconds[0] {
       first.add(1, ordering: .relaxed)
       return
@@ -31,11 +31,11 @@ public final class CallDurations: Sendable {
     further[(index ?? Self.bounds.count) - 1].count.add(1, ordering: .relaxed)
   }
 
-  /// Calls in each bucket, the unbounded one last.
+  /// The number of calls in each bucket, with +Inf last.
   public var counts: [Int] {
     [first.load(ordering: .relaxed)] + further.map { $0.count.load(ordering: .relaxed) }
   }
 
-  /// All durations together, in seconds.
+  /// The sum of all durations, in seconds.
   public var sum: Double { Double(nanoseconds.load(ordering: .relaxed)) / 1e9 }
 }

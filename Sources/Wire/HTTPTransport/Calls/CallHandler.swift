@@ -1,26 +1,24 @@
 public import Primitives
 
-/// What answers the calls of one method.
+/// Handles the calls of one gRPC method.
 public protocol CallHandler: Sendable {
-  /// Takes over a call whose headers have arrived; runs on the connection's event loop and must not
-  /// block.
+  /// Handles a call whose headers have arrived. Runs on the connection's event loop and must not block.
   ///
-  /// It sets the call's `onMessage`, `onHalfClose` and `onCancel`, or `onRequest`, before it
-  /// returns, and ends the call with `finish`, at once or later.
+  /// Before it returns, it must set the call's `onMessage`, `onHalfClose` and `onCancel`, or `onRequest`. It completes
+  /// the call with `finish`, immediately or later.
   func handle(_ call: ServerCall)
 }
 
-/// The methods of a server: from paths (`/package.Service/Method`) to handlers.
+/// Maps gRPC method paths (`/package.Service/Method`) to handlers.
 public struct CallRouter: Sendable {
-  /// What answers a call that takes one message, once the client has sent it whole.
+  /// Handles a unary call, once its request message has arrived.
   public typealias UnaryBody = @Sendable (_ call: ServerCall, _ message: Bytes) -> Void
 
-  /// What becomes of a call that was refused; `again` has it checked once more.
+  /// Takes over a rejected call. `again` repeats the check.
   public typealias Postponement =
     @Sendable (_ call: ServerCall, _ status: CallStatus, _ again: @escaping @Sendable () -> Void) ->
     Void
 
-  /// What answers the calls of a method.
   enum Method: Sendable {
     case streaming(any CallHandler)
     case unary(UnaryBody)
@@ -29,7 +27,6 @@ public struct CallRouter: Sendable {
   private var handlers: [String: Method] = [:]
   private var services: Set<String> = []
 
-  /// A router without methods.
   public init() {}
 
   /// Adds or replaces a method.
@@ -37,9 +34,9 @@ public struct CallRouter: Sendable {
     register(path, Method.streaming(handler))
   }
 
-  /// Adds or replaces a method that takes one message: `body` answers it, at once or later.
+  /// Adds or replaces a unary method. `body` responds immediately or later.
   ///
-  /// The same as `onRequest`, and cheaper: a call keeps no closure of its own.
+  /// This is cheaper than `onRequest`, because it allocates no closure per call.
   public mutating func registerUnary(_ path: String, _ body: @escaping UnaryBody) {
     register(path, Method.unary(body))
   }
@@ -50,17 +47,17 @@ public struct CallRouter: Sendable {
     services.insert(Self.split(path)?.service ?? "")
   }
 
-  /// Adds or replaces a method that a closure answers.
+  /// Adds or replaces a method that a closure handles.
   public mutating func register(
     _ path: String, _ body: @escaping @Sendable (_ call: ServerCall) -> Void
   ) {
     register(path, ClosureHandler(body: body))
   }
 
-  /// Puts a check before a method that is there: each of its calls goes on only if `refusal` answers nil, and else
-  /// ends with what it answers. It runs on the connection's event loop and must not block.
-  /// - Parameter postpone: takes calls in hand that take one message and were refused: it ends them, or has them checked
-  ///   again later, on their event loop.
+  /// Adds an interceptor to a registered method. A call proceeds if `refusal` returns nil, and otherwise fails with the
+  /// returned status. It runs on the connection's event loop and must not block.
+  /// - Parameter postpone: takes over rejected unary calls. It either finishes them, or repeats the check later on
+  ///   their event loop.
   public mutating func restrict(
     _ path: String, postpone: Postponement? = nil,
     refusal: @escaping @Sendable (_ call: ServerCall) -> CallStatus?
@@ -81,8 +78,8 @@ public struct CallRouter: Sendable {
     }
   }
 
-  /// Shows each call of a method that is there to somebody before anything is done for it, with its message if it takes one.
-  /// `observer` runs on the connection's event loop and must not block.
+  /// Calls `observer` before each call of a registered method is handled, with the request message if the method is
+  /// unary. It runs on the connection's event loop and must not block.
   public mutating func observe(
     _ path: String, observer: @escaping @Sendable (_ call: ServerCall, _ message: Bytes) -> Void
   ) {
@@ -104,7 +101,7 @@ public struct CallRouter: Sendable {
   /// The paths of all methods, sorted.
   public var paths: [String] { handlers.keys.sorted() }
 
-  /// The handler of a path, or what grpc-go's clients are told in its place.
+  /// Returns the handler for a path, or the error that grpc-go returns for an unknown method.
   func resolve(_ path: String) -> Result<Method, CallStatus> {
     if let handler = handlers[path] { return .success(handler) }
     guard let (service, method) = Self.split(path) else {

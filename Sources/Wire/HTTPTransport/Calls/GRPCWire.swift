@@ -18,7 +18,7 @@ enum GRPCTimeout {
       (1...8).contains(digits.utf8.count), digits.utf8.allSatisfy({ (48...57).contains($0) }),
       let number = Int64(digits)
     else { return nil }
-    // Anything beyond a century is as good as a century, and does not overflow.
+    // Clamp to a century, so that deadlines cannot overflow.
     let (nanoseconds, overflow) = number.multipliedReportingOverflow(by: unit.nanoseconds)
     return .nanoseconds(overflow ? century : min(nanoseconds, century))
   }
@@ -36,7 +36,7 @@ enum GRPCTimeout {
 }
 
 extension TimeAmount {
-  /// A span of seconds, of any size and sign, cut to what is not negative and at most a century.
+  /// Converts seconds to a duration, clamped between zero and a century.
   static func lasting(_ seconds: Double) -> TimeAmount {
     let nanoseconds = seconds * 1e9
     guard nanoseconds > 0 else { return .zero }
@@ -45,11 +45,11 @@ extension TimeAmount {
   }
 }
 
-/// The encoding of `grpc-message`: percent signs, control bytes and everything beyond ASCII as `%XX`.
+/// The encoding of `grpc-message`: percent signs, control characters and non-ASCII bytes become `%XX`.
 enum PercentEncoding {
   private static let digits = Array("0123456789ABCDEF".utf8)
 
-  /// Encodes a text. If that takes more than `limit` bytes, it is truncated between two scalars, and ends with "...".
+  /// Encodes a string. A result above `limit` bytes is truncated at a scalar boundary, and ends with "...".
   static func encode(_ text: String, limit: Int = TransportLimits.statusMessageBytes) -> String {
     if text.utf8.count <= limit, text.utf8.allSatisfy(isPlain) { return text }
     let ellipsis = "..."
@@ -107,7 +107,7 @@ enum PercentEncoding {
 }
 
 extension Headers {
-  /// The fields that end a call.
+  /// Returns the trailers of a gRPC call.
   static func grpcTrailers(_ status: CallStatus, _ extra: Headers) -> Headers {
     var fields: Headers = [
       ("grpc-status", String(status.code.rawValue)),

@@ -7,8 +7,8 @@ enum Gzip {
   static let windowBits: Int32 = 15 + 16
   private static let step = 65_536
 
-  /// Restores a message.
-  /// - Throws: RESOURCE_EXHAUSTED if it is longer than `limit`, INTERNAL if the bytes are not gzip.
+  /// Decompresses a message.
+  /// - Throws: RESOURCE_EXHAUSTED if the result exceeds `limit`, INTERNAL if the input is not gzip.
   static func decompress(_ input: Bytes, limit: Int) throws(CallStatus) -> Bytes {
     var stream = unsafe z_stream()
     let started = unsafe inflateInit2_(
@@ -40,10 +40,9 @@ enum Gzip {
     return output
   }
 
-  /// Compresses a message.
   static func compress(_ input: Bytes) -> Bytes { GzipStream().compress(input, isLast: true) }
 
-  /// Runs one step of zlib whose output goes to the end of `output`.
+  /// Runs one zlib step, and appends its output to `output`.
   static func appendStep(
     to output: inout Bytes, _ stream: inout z_stream,
     _ run: (UnsafeMutablePointer<z_stream>) -> Int32, result: (Int32) -> Void

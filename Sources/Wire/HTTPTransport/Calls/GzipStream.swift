@@ -1,20 +1,20 @@
 internal import CZlib
 public import Primitives
 
-/// Compresses a body that is sent in pieces (`gzip`, RFC 1952), each of which the receiver can restore when it arrives.
+/// Compresses a streamed body with gzip (RFC 1952). Each chunk is flushed, so the receiver can decompress it on
+/// arrival.
 ///
-/// Memory: 260 KiB until the last piece. One thread at a time.
+/// Memory: 260 KiB until the last chunk. Not thread-safe.
 @safe public final class GzipStream {
-  /// Memory for compression as zlib recommends it.
+  /// zlib's default memory level.
   private static let memoryLevel: Int32 = 8
-  /// A fast level: the network is near.
+  /// The fastest level, because clients are usually on a local network.
   private static let level: Int32 = 1
 
-  // zlib remembers where this lies, so it must not move.
+  // Heap-allocated, because zlib keeps a pointer to the stream.
   private let state: UnsafeMutablePointer<z_stream>
   private var isOpen = true
 
-  /// Begins a body.
   public init() {
     unsafe state = .allocate(capacity: 1)
     unsafe state.initialize(to: z_stream())
@@ -29,8 +29,7 @@ public import Primitives
     unsafe state.deallocate()
   }
 
-  /// Compresses the next piece.
-  /// - Parameter isLast: whether the body ends with it; nothing may follow then.
+  /// Compresses the next chunk. No call may follow one with `isLast`.
   public func compress(_ piece: Bytes, isLast: Bool) -> Bytes {
     invariant(isOpen, "something follows the end of a compressed body")
     var output: Bytes = []
@@ -40,7 +39,8 @@ public import Primitives
       unsafe state.pointee.next_in = UnsafeMutableRawPointer(mutating: bytes.baseAddress)?
         .assumingMemoryBound(to: UInt8.self)
       unsafe state.pointee.avail_in = UInt32(bytes.count)
-      // Output that is not full says that all input is written, except at the end, which says so itself.
+      // zlib has consumed all input once it leaves output space unused. After the last chunk it returns Z_STREAM_END
+      // instead.
       repeat {
         unsafe Gzip.appendStep(to: &output, &state.pointee) {
           unsafe deflate($0, flush)

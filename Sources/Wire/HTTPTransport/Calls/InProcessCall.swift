@@ -2,25 +2,25 @@ public import NIOCore
 public import Primitives
 internal import Synchronization
 
-/// A call that this process makes of one of its own methods, on the event loop of the request that asks for it.
+/// A call of one of this server's own gRPC methods, without a socket, framing or copies.
 ///
-/// Used on that loop only. The one who makes it sends messages while `wantsMessages`, reads answers in `onMessage`, and
-/// cancels it when nobody waits any more. Nothing is copied or framed on the way.
+/// The caller sends messages while `wantsMessages` is true, receives responses in `onMessage`, and cancels the call
+/// when it no longer needs them.
+///
+/// `@unchecked Sendable`: confined to the event loop of the originating request.
 public final class InProcessCall: @unchecked Sendable {
-  /// On whose behalf a call is made.
+  /// The request on whose behalf a call is made.
   public struct Origin {
     let headers: Headers
     let deadline: NIODeadline?
     let context: ConnectionContext
-    /// What the request has of the server's budget: the method may go on when the request has ended.
+    /// The request's reservation in the request budget. It is retained because the method may outlive the request.
     var allowance: RequestAllowance?
-    /// Where an answer needs room that is made in one piece; nil where another call has to see to that.
+    /// The budget for fully buffered responses. Nil for a nested call, whose outer call accounts for them.
     fileprivate var requests: RequestBudget?
 
-    /// On behalf of a request that is not gRPC.
-    /// - Parameters:
-    ///   - headers: the fields that the method sees.
-    ///   - deadline: when the call is ended; nil for never.
+    /// Creates the origin for a plain HTTP request.
+    /// - Parameter headers: the metadata that the method sees.
     public init(
       _ responder: HTTPResponder, headers: Headers, peer: PeerIdentity, deadline: NIODeadline?
     ) {
@@ -31,7 +31,8 @@ public final class InProcessCall: @unchecked Sendable {
       context = ConnectionContext(peer: peer, mailbox: responder.mailbox)
     }
 
-    /// On behalf of another call: with its headers and its peer. The other's deadline ends the other, which cancels this.
+    /// Creates the origin for a nested call, with the outer call's metadata and peer. It needs no deadline, because the
+    /// outer call cancels it.
     public init(_ call: ServerCall) {
       headers = call.headers
       deadline = nil
@@ -39,16 +40,16 @@ public final class InProcessCall: @unchecked Sendable {
     }
   }
 
-  /// Called with each answer.
+  /// Called with each response message.
   public var onMessage: ((Bytes) -> Void)?
-  /// Called once when the method, or the deadline, has ended the call; not after `cancel`.
+  /// Called once when the method or the deadline finishes the call. Not called after `cancel`.
   public var onEnd: ((CallStatus) -> Void)?
   /// Called when `wantsMessages` has become true again.
   public var onReadable: (() -> Void)?
-  /// Asked by the method before it sends more; nil means that there is always room.
+  /// Backpressure: the method calls this before it sends more. Nil means always writable.
   public var hasRoom: (() -> Bool)?
 
-  /// The room of such an answer. Any thread.
+  /// The budget reservation of a fully buffered response.
   let answerRoom = Mutex<RequestAllowance?>(nil)
   private let requests: RequestBudget?
   private var call: ServerCall?
@@ -58,8 +59,8 @@ public final class InProcessCall: @unchecked Sendable {
   private let maxMessageBytes: Int
   private let mailbox: EventLoopMailbox
 
-  /// Makes a call; `start` hands it to the method.
-  /// - Parameter maxMessageBytes: the largest message that may be sent to the method.
+  /// Creates a call, which `start` then passes to the method.
+  /// - Parameter maxMessageBytes: the size limit of request messages.
   public init(
     _ method: InProcessMethod, _ origin: Origin,
     maxMessageBytes: Int = ProtocolLimits.requestBytes + ProtocolLimits.messageOverheadBytes
@@ -74,7 +75,7 @@ public final class InProcessCall: @unchecked Sendable {
 
   deinit { timer?.cancel() }
 
-  /// Hands the call to its method, which may answer at once.
+  /// Passes the call to its method, which may respond immediately.
   public func start() {
     guard let call, case .success(let method) = route.resolution else { return }
     route.metrics?.started.add(1, ordering: .relaxed)
@@ -87,19 +88,17 @@ public final class InProcessCall: @unchecked Sendable {
     if case .streaming(let handler) = method { handler.handle(call) }
   }
 
-  /// Whether the method reads, and has not ended the call.
+  /// Whether the call is open and the method has not paused reading.
   public var wantsMessages: Bool {
     guard let call else { return false }
     return !call.isFinished && !call.state.isPaused
   }
 
-  /// The loop on which all this happens.
   public var eventLoop: (any EventLoop)? { mailbox.eventLoop }
 
-  /// Whether the call has ended.
   public var isFinished: Bool { call?.isFinished ?? true }
 
-  /// Sends a message; only while `wantsMessages`.
+  /// Sends a message. Call it only while `wantsMessages` is true.
   public func send(_ message: Bytes) {
     guard let call, !call.isFinished else { return }
     guard message.count <= maxMessageBytes else {
@@ -110,20 +109,19 @@ public final class InProcessCall: @unchecked Sendable {
     call.receive(message)
   }
 
-  /// Tells that no more messages come.
+  /// Signals the end of the request stream.
   public func halfClose() {
     guard let call, !call.isFinished, !call.isHalfClosed else { return }
     call.state.isHalfClosed = true
     call.halfClose()
   }
 
-  /// Sends the only message.
+  /// Sends the request of a unary call, and half-closes.
   public func sendOnly(_ message: Bytes) {
     send(message)
     halfClose()
   }
 
-  /// Ends the call, because nobody waits for its answers.
   public func cancel() {
     guard let call, !call.isFinished else { return release() }
     route.metrics?.ended(.cancelled, after: .now() - call.arrival)
@@ -131,7 +129,7 @@ public final class InProcessCall: @unchecked Sendable {
     call.cancel(CallStatus(.cancelled, "context canceled"))
   }
 
-  /// Tells the method that there is room again.
+  /// Notifies the method that the caller can accept responses again.
   public func becameWritable() {
     guard let call, !call.isFinished else { return }
     call.onWritable?()
@@ -157,9 +155,9 @@ public final class InProcessCall: @unchecked Sendable {
     call = nil
   }
 
-  // MARK: What the call asks of this
+  // MARK: Callbacks from ServerCall
 
-  /// Takes room for an answer of so many bytes; false if there is none. Any thread.
+  /// Reserves budget for a buffered response of `count` bytes. Returns false if it is exhausted. Thread-safe.
   func takeRoom(forAnswer count: Int) -> Bool {
     guard let requests else { return true }
     guard let room = requests.takeForAnswer(count) else { return false }
@@ -181,12 +179,12 @@ public final class InProcessCall: @unchecked Sendable {
     action?(status)
   }
 
-  /// The method reads again.
+  /// Called when the method resumes reading.
   func deliver() { onReadable?() }
 }
 
 extension NIODeadline {
-  /// When a client stops waiting that sends this `grpc-timeout`; nil if that is none.
+  /// Returns the deadline for a `grpc-timeout` value, or nil if the value is invalid.
   public static func after(grpcTimeout text: String) -> NIODeadline? {
     GRPCTimeout.parse(text).map { .now() + $0 }
   }

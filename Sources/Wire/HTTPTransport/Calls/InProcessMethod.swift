@@ -1,16 +1,16 @@
 internal import Primitives
 
-/// A gRPC method as this process calls it: for requests that come in another form, and for methods that are made of
-/// others. It is the very handler that gRPC's clients reach, so whatever is checked there is checked here.
+/// A gRPC method for in-process calls, as from the JSON gateway or from composite methods. It uses the same handler as
+/// remote calls, so the same checks apply.
 public struct InProcessMethod: Sendable {
   let route: Route
-  /// Where its calls count as those of a client that says nothing of itself.
+  /// The counter for its calls, which are counted with an unknown client version.
   let client: ClientVersionCounter?
 
-  /// Looks a method up; nil if there is none.
+  /// Looks up a method, or returns nil.
   /// - Parameters:
   ///   - path: `/package.Service/Method`.
-  ///   - metrics: where its calls are counted; nil for those that belong to a call that is counted already.
+  ///   - metrics: counts the calls. Nil for nested calls, whose outer call is already counted.
   public init?(_ path: String, of calls: CallRouter, metrics: TransportMetrics? = nil) {
     route = Route(bytes: Bytes(path.utf8), calls: calls, metrics: metrics)
     client = metrics?.clients.calls(of: ClientVersions.unknown)

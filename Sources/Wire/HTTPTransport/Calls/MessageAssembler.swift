@@ -1,19 +1,20 @@
 internal import Primitives
 
-/// Puts one stream's gRPC messages together from the pieces in which they arrive.
+/// Reassembles the length-prefixed gRPC messages of one stream from DATA chunks.
 struct MessageAssembler {
-  /// The largest message.
+  /// The maximum message size.
   let limit: Int
-  /// Room is made for at most so many times the bytes that have come. With more, a long message is copied less often.
+  /// The buffer's capacity is at most this multiple of the received bytes. A higher factor means fewer copies of large
+  /// messages.
   private let growth: Int
   private var prefix: UInt64 = 0
   private var prefixCount = 0
   private var body: Bytes = []
-  /// How long the message is that has begun.
+  /// The length of the current message.
   private(set) var length = 0
   private var isCompressed = false
 
-  /// What is reserved for a message before its bytes have come.
+  /// The most capacity that is reserved before a message's bytes arrive.
   private static let firstReservation = 65_536
 
   init(limit: Int, growth: Int = 2) {
@@ -21,16 +22,16 @@ struct MessageAssembler {
     self.growth = growth
   }
 
-  /// Whether the stream could end here without cutting a message.
+  /// Whether the stream could end here without truncating a message.
   var isBetweenMessages: Bool { prefixCount == 0 }
 
-  /// Whether a message has begun that needs room in the server's budget.
+  /// Whether the current message is large enough to need a reservation in the request budget.
   var isLong: Bool { prefixCount == SendQueue.prefixBytes && length > RequestBudget.shortBytes }
 
-  /// The bytes that are kept for a message that is not complete.
+  /// The buffered bytes of the incomplete message.
   var heldBytes: Int { body.count }
 
-  /// The message, if a chunk is one plain message from its first byte to its last.
+  /// Returns the message if the chunk is exactly one uncompressed message.
   static func whole(_ chunk: UnsafeRawBufferPointer, limit: Int) -> Bytes? {
     guard chunk.count >= SendQueue.prefixBytes, unsafe chunk[0] == 0 else { return nil }
     let length = Int(
@@ -39,7 +40,7 @@ struct MessageAssembler {
     return unsafe Bytes(UnsafeRawBufferPointer(rebasing: chunk[SendQueue.prefixBytes...]))
   }
 
-  /// Takes bytes from `position` on until a message is complete, or all are taken (nil).
+  /// Consumes bytes from `position` until a message is complete. Returns nil if the chunk ends first.
   mutating func next(
     _ chunk: UnsafeRawBufferPointer, _ position: inout Int
   ) throws(CallStatus) -> (message: Bytes, isCompressed: Bool)? {
@@ -66,7 +67,7 @@ struct MessageAssembler {
       }
     }
     let taken = min(length - body.count, chunk.count - position)
-    // An array that grows by itself takes up to twice the message's length.
+    // Reserve explicitly: an array's own doubling could take twice the message's length.
     let needed = body.count + taken
     if needed > body.capacity { body.reserveCapacity(capacity(for: needed)) }
     let piece = unsafe UnsafeRawBufferPointer(rebasing: chunk[position..<position + taken])
@@ -79,8 +80,8 @@ struct MessageAssembler {
     return (message, isCompressed)
   }
 
-  /// The room for a message of which `needed` bytes have come. The steps are counted down from its length, so that the last
-  /// copy is never one of nearly all of it.
+  /// Returns the capacity for a message of which `needed` bytes have arrived. The sizes are derived downwards from the
+  /// full length, so that the last reallocation never copies nearly the whole message.
   private func capacity(for needed: Int) -> Int {
     var capacity = length
     while capacity / growth >= needed { capacity /= growth }

@@ -1,35 +1,34 @@
 internal import Primitives
 
-/// The bytes of one call on their way in.
+/// The inbound buffer of one call.
 struct RequestMessageBuffer {
   var assembler: MessageAssembler
-  /// What came while the handler did not read; bounded by the stream's window.
+  /// Bytes received while the handler was not reading, bounded by the stream's flow-control window.
   private var held: Bytes = []
-  /// How many of them the client may have sent again on other streams.
+  /// How many of the held bytes have already been credited to the connection's window.
   private var returned = 0
 
   init(limit: Int) { assembler = MessageAssembler(limit: limit) }
 
   var isHolding: Bool { !held.isEmpty }
-  /// Bytes by which the connection's window is smaller because of this.
+  /// Held bytes that still count against the connection's window.
   var unreturned: Int { held.count - returned }
 
-  /// - Parameter isReturned: whether the connection's window has been given back so much.
+  /// - Parameter isReturned: whether the bytes have already been credited to the connection's window.
   mutating func hold(_ bytes: UnsafeRawBufferPointer, isReturned: Bool) {
     unsafe held.append(contentsOf: bytes)
     if isReturned { returned += bytes.count }
   }
 
-  /// Takes what is held, with the number of bytes for which the connection's window was given back.
+  /// Removes and returns the held bytes, with the count already credited to the connection's window.
   mutating func takeHeld() -> (bytes: Bytes, returned: Int) {
     defer { (held, returned) = ([], 0) }
     return (held, returned)
   }
 
-  /// Whether there is nothing in it.
   var isEmpty: Bool { held.isEmpty && assembler.isBetweenMessages }
 
-  /// Holds again what could not be handed on, before what has come since.
+  /// Puts undelivered bytes back at the front of the buffer.
   mutating func putBack(_ bytes: Bytes, from position: Int, returned count: Int) {
     held = Bytes(bytes[position...]) + held
     returned += count
@@ -37,12 +36,12 @@ struct RequestMessageBuffer {
 }
 
 extension ServerCall {
-  /// Whether messages wait until the handler reads again.
+  /// Whether delivery to the handler is paused.
   var mustHoldBack: Bool {
     !isFinished && (state.isPaused || state.isStarved || state.awaitsRoom)
   }
 
-  /// Whether bytes that arrive now must wait.
+  /// Whether newly arriving bytes must be buffered.
   var mustHold: Bool {
     mustHoldBack || (!isFinished && state.hasInput && input.isHolding)
   }

@@ -1,26 +1,24 @@
 internal import NIOCore
 internal import Primitives
 
-/// The bytes that one stream has yet to send: messages that are shared with their makers, not
-/// copied, until they go into the connection's buffer.
+/// The unsent data of one stream. Messages are not copied until they move into the connection's buffer.
 struct SendQueue {
-  /// How a piece is sent.
   enum Framing: UInt8 {
-    /// As it is.
+    /// Raw bytes without a prefix.
     case none = 255
-    /// After gRPC's prefix for a plain message.
+    /// With gRPC's prefix for an uncompressed message.
     case identity = 0
-    /// After gRPC's prefix for a compressed message.
+    /// With gRPC's prefix for a compressed message.
     case gzip = 1
   }
 
   private struct Item {
     var bytes: Bytes = []
-    /// Makes the message while it is sent; then there are no `bytes`.
+    /// Encodes the message lazily. If it is set, `bytes` is empty.
     var source: (any StreamedMessage)?
     var framing: Framing
 
-    /// Bytes behind the prefix.
+    /// The length without the prefix.
     var count: Int { source?.count ?? bytes.count }
     var prefixBytes: Int { framing == .none ? 0 : SendQueue.prefixBytes }
     var length: Int { count + prefixBytes }
@@ -33,14 +31,14 @@ struct SendQueue {
   private var restHead = 0
   /// How much of the first item has been sent.
   private var offset = 0
-  /// What is left to send, prefixes included.
+  /// The unsent bytes, including prefixes.
   private(set) var byteCount = 0
 
   mutating func append(_ bytes: Bytes, _ framing: Framing) {
     append(Item(bytes: bytes, framing: framing))
   }
 
-  /// Appends a message that is made while it is sent.
+  /// Appends a message that is encoded as it is sent.
   mutating func append(_ source: any StreamedMessage) {
     append(Item(source: source, framing: .identity))
   }
@@ -93,7 +91,7 @@ struct SendQueue {
     }
   }
 
-  /// Moves the only message at once.
+  /// The fast path for a queue with a single message.
   private mutating func moveWhole(_ item: Item, to output: inout ByteBuffer) {
     first = nil
     byteCount = 0
@@ -109,7 +107,7 @@ struct SendQueue {
     }
   }
 
-  /// Has the next bytes of a message made.
+  /// Encodes the next bytes of a streamed message into `output`.
   private static func read(
     _ count: Int, of source: any StreamedMessage, into output: inout ByteBuffer
   ) {

@@ -1,34 +1,32 @@
 public import NIOCore
 public import Primitives
 
-/// One gRPC call as its handler sees it.
+/// The server side of one gRPC call.
 ///
-/// Everything here is used on the call's event loop only, except `execute`, the one door for other
-/// threads. After the call has ended (by `finish`, or by the client, a deadline or a lost
-/// connection), `send` and `finish` do nothing, so an answer that comes too late needs no check.
+/// After the call has ended, through `finish`, cancellation, a deadline or a lost connection, `send` and `finish` do
+/// nothing, so a late response needs no check.
+///
+/// `@unchecked Sendable`: confined to the call's event loop. Other threads use `execute`.
 public final class ServerCall: @unchecked Sendable {
-  /// The request's header fields, `:authority` among them; without the other fields that begin with
-  /// a colon, and without `grpc-timeout`.
+  /// The request headers, including `:authority`, but without the other pseudo-headers and `grpc-timeout`.
   public let headers: Headers
-  /// When the client stops waiting; nil if it does not say. The transport ends the call by itself
-  /// then.
+  /// The client's deadline, if any. The transport cancels the call when it expires.
   public let deadline: NIODeadline?
 
   /// The method: `/package.Service/Method`.
   public var path: String { route.path }
-  /// Who calls.
   public var peer: PeerIdentity { context.peer }
   /// Whether the call has ended, by either side.
   public var isFinished: Bool { state.isFinished }
-  /// Whether the client has sent all it had to send.
+  /// Whether the client has finished sending.
   public var isHalfClosed: Bool { state.isHalfClosed }
 
-  /// Called with each message of the client.
+  /// Called with each request message.
   public var onMessage: ((Bytes) -> Void)? {
     get { handlers?.onMessage }
     set { makeHandlers().onMessage = newValue }
   }
-  /// Called when the client has sent all; not after the call has ended.
+  /// Called when the client has finished sending, unless the call has ended.
   public var onHalfClose: (() -> Void)? {
     get { handlers?.onHalfClose }
     set { makeHandlers().onHalfClose = newValue }
@@ -45,51 +43,49 @@ public final class ServerCall: @unchecked Sendable {
     set { makeHandlers().onWritable = newValue }
   }
 
-  /// Called once when the call has ended, by whichever side, after what the others hold was let go.
+  /// Called once when the call has ended for any reason, after the other handlers were released.
   public var onEnd: (() -> Void)? {
     get { handlers?.onEnd }
     set { makeHandlers().onEnd = newValue }
   }
 
-  /// Called once with the status with which the call has ended, by whichever side.
+  /// Called once with the final status, however the call has ended.
   public var onOutcome: ((CallStatus) -> Void)? {
     get { handlers?.onOutcome }
     set { makeHandlers().onOutcome = newValue }
   }
 
-  /// When the call came: when the connection was read from, for all calls that one read brought.
+  /// When the call arrived. All calls from one socket read share the timestamp.
   public let arrival: NIODeadline
   let streamID: Int32
   let route: Route
   let context: ConnectionContext
   var session: HTTP2ServerSession?
-  /// Who reads the answers of a call that this process made itself; then there is no session.
+  /// The caller of an in-process call, which has no session.
   var local: InProcessCall?
   var output = SendQueue()
   var input: RequestMessageBuffer
-  /// What stands in the trailers, once `finish` was called and until they are submitted; nil for
-  /// plain success.
+  /// The trailers, from `finish` until they are submitted. Nil for a plain OK.
   var trailers: Headers?
   var state = State()
-  /// What a handler wants to hear; a call that takes one message needs none.
+  /// The handler's callbacks. Allocated lazily, because unary calls need none.
   private var handlers: Handlers?
-  /// The message of a call that takes one, until the half-close.
+  /// The request message of a unary call, until the half-close.
   private var request: Bytes?
-  /// The room that a long message has in the server's budget, for as long as somebody has this call, or until its answer begins.
+  /// A large request's reservation in the request budget, held until the response starts or the call is released.
   var allowance: RequestAllowance?
-  /// What the session counts of a message that has no such room, while the request is incomplete.
+  /// The bytes of an incomplete request without a reservation that the session has accounted for.
   private(set) var countedBytes = 0
 
-  /// What has happened so far.
+  /// The call's flags.
   ///
-  /// Flags, and none of them under a queue or a buffer: the compiler proves then that no two
-  /// accesses to them overlap, and leaves the checks out.
+  /// They are separate from the queues and buffers, so that the compiler can omit dynamic exclusivity checks.
   struct State {
     var isFinished = false
     var isHalfClosed = false
-    /// Whether the client has sent all; the handler may not know yet.
+    /// Whether END_STREAM has arrived. The handler may not have been notified yet.
     var hasReceivedEnd = false
-    /// Whether part of a message, or bytes that wait, are in `input`.
+    /// Whether `input` holds a partial message or undelivered bytes.
     var hasInput = false
     var hasSentHeaders = false
     /// Whether trailers are to follow what is in `output`.
@@ -98,7 +94,7 @@ public final class ServerCall: @unchecked Sendable {
     var awaitsWritable = false
     var isPaused = false
     var isStarved = false
-    /// Whether its message waits for room in the server's budget.
+    /// Whether the request waits for capacity in the request budget.
     var awaitsRoom = false
     var isDelivering = false
     var compressesAnswers = false
@@ -107,7 +103,7 @@ public final class ServerCall: @unchecked Sendable {
     var unsentBytes = 0
   }
 
-  /// How the client's compressed messages are to be read.
+  /// The compression of request messages.
   enum RequestEncoding {
     case identity
     case gzip
@@ -137,7 +133,7 @@ public final class ServerCall: @unchecked Sendable {
     input = RequestMessageBuffer(limit: session.maxMessageBytes)
   }
 
-  /// A call that this process makes itself.
+  /// Creates an in-process call.
   init(_ local: InProcessCall, _ method: InProcessMethod, _ origin: InProcessCall.Origin) {
     headers = origin.headers
     arrival = .now()
@@ -157,14 +153,12 @@ public final class ServerCall: @unchecked Sendable {
     return new
   }
 
-  /// The loop on which all this happens, for timers; nil only when a session is driven without a
-  /// socket.
+  /// The call's event loop. Nil only if a session is driven without a socket.
   public var eventLoop: (any EventLoop)? { context.mailbox.eventLoop }
 
-  /// Whether the buffers towards the client have room.
+  /// Whether the outbound buffers are below their limits.
   ///
-  /// Messages that are sent regardless are buffered. A call with nothing buffered is always
-  /// writable.
+  /// Messages sent regardless are buffered. A call with nothing buffered is always writable.
   public var isWritable: Bool {
     guard let session, !isFinished else { return local?.isWritable ?? true }
     if state.unsentBytes == 0 || session.mayBuffer(state.unsentBytes) { return true }
@@ -172,19 +166,18 @@ public final class ServerCall: @unchecked Sendable {
     return false
   }
 
-  /// Whether its event loop has had nothing for a while but the calls of this connection, one at a
-  /// time, so that to hold the loop up for a moment holds up nobody else who is busy.
+  /// Whether the event loop has recently served only sequential calls of this connection, so that blocking it briefly
+  /// delays no other active client.
   public var isAlone: Bool { session != nil && context.mailbox.isCalm }
 
-  /// For unary and server-streaming methods: calls `body` with the one message of the request.
+  /// Calls `body` with the single request message of a unary or server-streaming method.
   ///
-  /// A client that half-closes without a message, or sends two, is answered with INTERNAL as
-  /// grpc-go does.
+  /// A client that sends no message or two gets INTERNAL, as with grpc-go.
   public func onRequest(_ body: @escaping (_ message: Bytes) -> Void) {
     makeHandlers().onRequest = body
   }
 
-  /// Hands a message of the client on.
+  /// Delivers a request message to the handler.
   func receive(_ message: Bytes) {
     if route.unary == nil, handlers?.onRequest == nil {
       handlers?.onMessage?(message)
@@ -197,7 +190,7 @@ public final class ServerCall: @unchecked Sendable {
     }
   }
 
-  /// Tells that the client has sent all.
+  /// Delivers the end of the request stream to the handler.
   func halfClose() {
     let unary = route.unary
     let body = unary == nil ? handlers?.onRequest : nil
@@ -216,10 +209,10 @@ public final class ServerCall: @unchecked Sendable {
     body?(message)
   }
 
-  /// Whether a message has not arrived whole, or the client has not ended the request behind it.
+  /// Whether a message is incomplete, or a unary request still lacks its half-close.
   var isIncomplete: Bool { request != nil || !input.assembler.isBetweenMessages }
 
-  /// Has the session count what there is now.
+  /// Updates the session's count of buffered request bytes.
   func recount() {
     guard let session else { return }
     let bytes = allowance == nil ? input.assembler.heldBytes + (request?.count ?? 0) : 0
@@ -247,13 +240,13 @@ public final class ServerCall: @unchecked Sendable {
     session.send(message, on: self)
   }
 
-  /// Sends a message that is made as the connection takes it, unless all of it is needed at once.
+  /// Sends a message that is encoded as the connection drains, unless it must be buffered whole.
   ///
-  /// One that is longer than clients take ends the call.
+  /// A message above the clients' size limit fails the call.
   public func send(_ source: any StreamedMessage) {
     assertOnLoop()
     giveBackRoom()
-    // It may be long: nobody is to wait until it is made for a client that has gone.
+    // Do not spend time encoding a large message for a client that has disconnected.
     if isFinished || refuses(source) { return }
     guard let session, !session.compresses(source.count, on: self) else {
       return send(source.whole())
@@ -261,7 +254,7 @@ public final class ServerCall: @unchecked Sendable {
     session.send(source, on: self, isLast: false)
   }
 
-  /// Ends the call if a message is longer than clients take, in grpc-go's words.
+  /// Fails the call with grpc-go's error if a message exceeds the clients' size limit.
   private func refuses(_ source: any StreamedMessage) -> Bool {
     if source.count <= ProtocolLimits.answerBytes { return false }
     let text = "grpc: trying to send message larger than max"
@@ -270,7 +263,7 @@ public final class ServerCall: @unchecked Sendable {
     return true
   }
 
-  /// What has been read needs no room, and further answers may follow for hours. A message that has yet to come does.
+  /// Releases the reservation of a fully received request, because the response stream may last for hours.
   private func giveBackRoom() { if allowance != nil, !isIncomplete { allowance = nil } }
 
   /// Sends the only message, of exactly `count` bytes, which `body` writes, and ends the call with
@@ -279,7 +272,7 @@ public final class ServerCall: @unchecked Sendable {
     finish(Bytes.message(count: count, body))
   }
 
-  /// Ends the call, after all that was sent.
+  /// Ends the call after the messages already sent.
   public func finish(_ status: CallStatus = .ok, trailers: Headers = []) {
     assertOnLoop()
     guard !isFinished else { return }
@@ -300,19 +293,18 @@ public final class ServerCall: @unchecked Sendable {
     session.send(message, on: self, isLast: true)
   }
 
-  /// Whether a `StreamedMessage` is sent piece by piece, and not made whole first. It never changes.
+  /// Whether a `StreamedMessage` is sent in chunks rather than buffered whole. Constant for a call.
   public var takesPieces: Bool { session != nil }
 
-  /// Whether there is room for an answer that is longer than `TransportLimits.wholeAnswerBytes`, and must be made in one piece all the
-  /// same, because this process made the call itself. Any thread.
+  /// Reserves budget for a response above `TransportLimits.wholeAnswerBytes` that must be buffered whole, because the
+  /// call is in-process. Returns false if the budget is exhausted. Thread-safe.
   public func hasRoom(forWholeAnswer count: Int) -> Bool {
     local?.takeRoom(forAnswer: count) ?? true
   }
 
-  /// Sends the only message, made as the connection takes it, and ends the call with OK.
+  /// Sends the only message, encoded as the connection drains, and ends the call with OK.
   ///
-  /// Where all of it is needed at once, because it is to be compressed or because this process made
-  /// the call itself, it is made whole.
+  /// The message is buffered whole if it must be compressed, or if the call is in-process.
   public func finish(_ source: any StreamedMessage) {
     assertOnLoop()
     if isFinished || refuses(source) { return }
@@ -322,9 +314,9 @@ public final class ServerCall: @unchecked Sendable {
     session.send(source, on: self, isLast: true)
   }
 
-  /// Tells that the answer waits for what other clients do, such as to give a lock back. While it does, a long request does not
-  /// keep theirs waiting.
-  /// - Returns: false if too many long requests wait so already.
+  /// Declares that the response depends on other clients, such as one that holds a lock. The request then moves to a
+  /// separate budget, so that it cannot block their requests.
+  /// - Returns: false if that budget is exhausted.
   public func awaitOthers() -> Bool {
     assertOnLoop()
     return allowance?.setAside() ?? true
@@ -336,10 +328,9 @@ public final class ServerCall: @unchecked Sendable {
     finish(.ok)
   }
 
-  /// Stops `onMessage` until `resumeReading`; the client is held back by flow control.
+  /// Suspends `onMessage` until `resumeReading`. Flow control applies backpressure to the client.
   public func pauseReading() { state.isPaused = true }
 
-  /// Lets messages come again.
   public func resumeReading() {
     assertOnLoop()
     guard state.isPaused else { return }
@@ -347,19 +338,18 @@ public final class ServerCall: @unchecked Sendable {
     if let session { session.deliver(self) } else { local?.deliver() }
   }
 
-  /// Runs `body` on the call's event loop; may be called from any thread, also after the call has
-  /// ended.
+  /// Runs `body` on the call's event loop. Thread-safe, and valid even after the call has ended.
   ///
-  /// Many of these from another thread cost one wake-up of the loop and one flush per connection.
-  /// Keep at most a few under way per call: the queue is bounded by nothing else.
+  /// Closures from other threads are batched into one wake-up, and one flush per connection. Keep only a few
+  /// outstanding per call, because the queue has no other bound.
   public func execute(_ body: @escaping @Sendable () -> Void) { context.mailbox.execute(body) }
 
-  /// - Parameter status: with which the call has ended.
+  /// - Parameter status: the call's final status.
   func releaseHandlers(after status: CallStatus = .ok) {
     if request != nil { request = nil }
     guard let handlers else { return }
     self.handlers = nil
-    // They may hold the call that holds them.
+    // Break retain cycles between the closures and the call.
     handlers.onMessage = nil
     handlers.onHalfClose = nil
     handlers.onCancel = nil
@@ -385,7 +375,7 @@ public final class ServerCall: @unchecked Sendable {
   }
 }
 
-/// What a connection's calls need to know of it, also after it has closed.
+/// The connection state that its calls need, even after it has closed.
 final class ConnectionContext: Sendable {
   let peer: PeerIdentity
   let mailbox: EventLoopMailbox

@@ -1,12 +1,12 @@
 public import Primitives
 
-/// A message that is made piece by piece, as its connection takes it, so that a large answer needs
-/// no memory of its own.
+/// A message that is encoded incrementally as the connection drains, so that a large response needs no buffer of its
+/// own.
 ///
-/// It is made on any thread, and then read on the event loop of one call; it is let go when its last
-/// byte was read, or when the call has ended before.
+/// It may be created on any thread, and is then read on the event loop of one call. It is released after its last byte,
+/// or when the call ends.
 public protocol StreamedMessage: AnyObject, Sendable {
-  /// Bytes of the whole message; it never changes.
+  /// The total size in bytes. Must not change.
   var count: Int { get }
 
   /// Writes the message's next bytes, until `writer` is full. It must not block.
@@ -14,6 +14,6 @@ public protocol StreamedMessage: AnyObject, Sendable {
 }
 
 extension StreamedMessage {
-  /// All that has not been read yet, for those who need it in one piece.
+  /// Encodes the entire message into one buffer.
   func whole() -> Bytes { Bytes.message(count: count) { read(into: &$0) } }
 }

@@ -2,14 +2,14 @@ internal import Glibc
 internal import NIOCore
 internal import Primitives
 
-/// One call as the client's session sees it; on the event loop only.
+/// The client session's state for one call. Confined to the event loop.
 final class ClientCall {
   let path: String
   let headers: Headers
   let deadline: NIODeadline?
   let onMessage: (Bytes) -> Void
   let onEnd: (CallStatus) -> Void
-  /// Told how many bytes of `output` went into the connection's buffer.
+  /// Called with the number of bytes moved from `output` to the connection's buffer.
   let onSent: ((Int) -> Void)?
 
   var streamID: Int32 = 0
@@ -21,23 +21,23 @@ final class ClientCall {
   var isPaused = false
   var hasResponse = false
   var acceptsCompressed = false
-  /// Bytes that were received while paused, which the server may not replace yet.
+  /// Bytes received while paused, and not yet credited to the stream's window.
   var unconsumed = 0
-  /// What the server's trailers, or a broken response, say.
+  /// The status from the server's trailers, or the error for a malformed response.
   var status: CallStatus?
-  /// Whether the server may have begun with it: a part of its message went on its way, and no refusal came.
+  /// Whether the server may have started processing: request data was sent, and the stream was not refused.
   var isSent = false
-  /// Whether it may be made again elsewhere while its outcome is open.
+  /// Whether the call may be retried on another server while its outcome is unknown.
   var isRepeatable = false
-  /// Where it counts as an open stream.
+  /// The connection state that counts this call as an open stream.
   var openness: ClientConnectionState?
   private(set) var startedAt = NIODeadline.distantPast
-  /// How long a silent server is given before it is asked whether it is there, and then for the answer.
+  /// How long to wait for a silent server before pinging it, and then for the ping's acknowledgement.
   private(set) var patience = TimeAmount.zero
-  /// When to look whether the server is there.
+  /// When to check the server's liveness next.
   var nextLook = NIODeadline.distantFuture
 
-  /// The most that `patience` is, however much time a call has.
+  /// The upper bound of `patience`, regardless of the deadline.
   private static let patienceMax = TimeAmount.seconds(2)
 
   init(
@@ -51,15 +51,15 @@ final class ClientCall {
     self.onSent = onSent
     self.onMessage = onMessage
     self.onEnd = onEnd
-    // A list may have hundreds of megabytes, and the client has asked for it.
+    // Grow quickly: a list that the client has requested may have hundreds of megabytes.
     assembler = MessageAssembler(limit: maxMessageBytes, growth: 16)
   }
 
-  /// Takes note of the beginning; returns when to look at the call first.
+  /// Records the start of the call, and returns the time of its first check.
   func begin(at instant: NIODeadline, _ deadline: NIODeadline, probes: Bool) -> NIODeadline {
     startedAt = instant
     guard probes else { return deadline }
-    // Half of the time finds out about this server, and half is left for another.
+    // Spend at most half of the timeout on detecting a dead server, leaving half for a retry.
     patience = min(
       .nanoseconds((deadline - instant).nanoseconds / 4), Self.patienceMax)
     nextLook = instant + patience
@@ -102,7 +102,7 @@ struct ResponseHead {
     return true
   }
 
-  /// The call's outcome, if this block tells it.
+  /// Returns the call's status, if this header block determines it.
   func status(isFirst: Bool) -> CallStatus? {
     if let grpcStatus { return CallStatus(StatusCode(rawValue: grpcStatus), grpcMessage) }
     guard isFirst else { return CallStatus(.unknown, "the server sent no grpc-status") }
@@ -116,7 +116,7 @@ struct ResponseHead {
     return nil
   }
 
-  /// Whether this is the response proper and not an interim one.
+  /// Whether this is the final response, not a 1xx interim response.
   var isFinal: Bool { httpStatus.map { $0 >= 200 } ?? false }
 
   /// The mapping of gRPC's `http-grpc-status-mapping.md`.

@@ -1,13 +1,12 @@
 public import Primitives
 
-/// A streaming call that hands each message to a closure as it comes, on the connection's event
-/// loop.
+/// A streaming call that delivers each message to a closure on the connection's event loop.
 ///
-/// For those who follow very many streams and want no task for each. The closure is never held
-/// back: what comes is handed on at once. The call ends when the server ends it, or by `cancel`.
+/// It suits callers with very many streams, because it needs no task per stream. There is no inbound backpressure. The
+/// call lasts until the server ends it, or until `cancel`.
 public final class ClientCallbackStream: @unchecked Sendable {
   private let connection: ClientConnection
-  /// Only on the loop.
+  /// Confined to the event loop, which is why the class is `@unchecked Sendable`.
   private var call: ClientCall?
 
   init(
@@ -25,14 +24,14 @@ public final class ClientCallbackStream: @unchecked Sendable {
     }
   }
 
-  /// Sends a message; any thread. What the server does not take yet is kept without a bound.
+  /// Sends a message. Thread-safe. Unsent messages are buffered without a limit.
   public func send(_ message: Bytes) {
     connection.onLoop {
       if let call = self.call { self.connection.handler.session.send(message, on: call) }
     }
   }
 
-  /// Ends the call; any thread.
+  /// Cancels the call. Thread-safe.
   public func cancel() {
     connection.onLoop {
       guard let call = self.call else { return }
@@ -43,11 +42,10 @@ public final class ClientCallbackStream: @unchecked Sendable {
 }
 
 extension ClientConnection {
-  /// Opens a stream in both directions whose messages go to `onMessage`, on the event loop.
+  /// Opens a bidirectional stream whose responses go to `onMessage` on the event loop.
   /// - Parameters:
-  ///   - onSent: told how many bytes of the messages, each with a prefix of five bytes, went on their way; must
-  ///     not send from within.
-  ///   - onEnd: called once, with the status with which the call ended.
+  ///   - onSent: called with the number of bytes sent, including each message's five-byte prefix. Must not call `send`.
+  ///   - onEnd: called once with the final status.
   public func openStream(
     _ path: String, headers: Headers = [], onSent: (@Sendable (Int) -> Void)? = nil,
     onMessage: @escaping @Sendable (Bytes) -> Void,

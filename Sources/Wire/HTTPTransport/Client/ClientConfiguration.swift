@@ -1,33 +1,32 @@
-/// How a client connects, and within which bounds.
+/// The options and limits of a client connection.
 public struct ClientConfiguration: Sendable {
   /// TLS; nil means plain text.
   public var tls: TLSConfiguration?
-  /// Seconds for the connection to be made, TLS included.
+  /// The connect timeout, including the TLS handshake.
   public var connectSeconds = 5.0
-  /// The largest message that is accepted. Beyond: the call ends with RESOURCE_EXHAUSTED.
+  /// The size limit of response messages. A larger one fails the call with RESOURCE_EXHAUSTED.
   public var maxMessageBytes = Int(Int32.max)
   /// Seconds without a byte from the server after which the client pings; nil means never.
   public var keepaliveIntervalSeconds: Double?
-  /// A ping that is not answered for so long ends the connection.
+  /// The connection is closed if a ping is not acknowledged within this time.
   public var keepaliveTimeoutSeconds = 10.0
-  /// The shortest time between two pings, unless the server has said something in between.
+  /// The minimum interval between pings, unless the server has sent a response in between.
   ///
-  /// grpc-go's servers, etcd among them, count a ping as abuse that comes within five seconds of the last one, do not forget it
-  /// while they have nothing to say, and end the connection with the third. One may travel for longer than the next.
+  /// grpc-go servers, including etcd, count a strike for each ping within five seconds of the previous one, reset the
+  /// strikes only when they send data, and close the connection at the third. The extra second allows for network
+  /// jitter.
   public var minimumPingIntervalSeconds = 6.0
-  /// Whether a call with a deadline asks a silent server by a ping whether it is there, after a quarter of its time, and
-  /// takes no answer after another quarter as one.
+  /// Whether a call with a deadline pings a silent server after a quarter of its timeout, and treats the server as dead
+  /// after another quarter.
   public var probesSilentServers = false
   /// What to send as `:authority`; nil means the host and port.
   public var authority: String?
-  /// Whether messages are sent as gzip, and accepted so.
+  /// Whether requests are compressed with gzip, and compressed responses are accepted.
   public var compressesMessages = false
   /// What to send as `user-agent`.
   public var userAgent = "keelson"
 
-  /// Plain text.
   public init() {}
 
-  /// TLS, or plain text with nil.
   public init(tls: TLSConfiguration?) { self.tls = tls }
 }

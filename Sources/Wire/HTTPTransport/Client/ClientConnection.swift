@@ -4,7 +4,7 @@ internal import NIOSSL
 public import Primitives
 internal import Synchronization
 
-/// One HTTP/2 connection to a gRPC server. It does not reconnect: when it has closed, make another.
+/// One HTTP/2 connection to a gRPC server. It does not reconnect.
 public final class ClientConnection: Sendable {
   private let channel: any Channel
   let handler: HTTP2ClientHandler
@@ -25,9 +25,9 @@ public final class ClientConnection: Sendable {
 
   deinit { channel.close(promise: nil) }
 
-  /// Connects, completes the handshake with TLS, and waits for the server's settings: a process that hangs accepts
-  /// connections, too.
-  /// - Parameter group: the event loops; nil means those that the process shares.
+  /// Connects, completes the TLS handshake, and waits for the server's SETTINGS, because a hung process still accepts
+  /// connections.
+  /// - Parameter group: the event loops, or nil for the process-wide singleton.
   public static func connect(
     to endpoint: Endpoint, configuration: ClientConfiguration = ClientConfiguration(),
     group: (any EventLoopGroup)? = nil
@@ -76,7 +76,7 @@ public final class ClientConnection: Sendable {
         handler.close(
           CallStatus(.unavailable, "nobody answers: the connection is accepted, but not served"))
       }
-      // On the event loop: this task may get its next turn only when the time is long over.
+      // Cancel the timer on the event loop, because this task may not resume until long after the timeout.
       greeting.futureResult.whenComplete { _ in patience.cancel() }
       try await greeting.futureResult.get()
       return ClientConnection(
@@ -89,14 +89,14 @@ public final class ClientConnection: Sendable {
     }
   }
 
-  /// Whether new calls can be made: neither closed, nor told by the server to go away.
+  /// Whether new calls can start: the connection is not closed, and has received no GOAWAY.
   public var isOpen: Bool { openness.isOpen }
 
-  /// Whether there is room for another stream that stays: beyond the number that the server takes, calls wait for
-  /// others to end.
+  /// Whether another long-lived stream fits below the server's stream limit. Calls beyond the limit wait for others to
+  /// end.
   public var hasRoom: Bool { openness.hasRoom }
 
-  /// Calls a method with one message in both directions. Cancelling the task cancels the call.
+  /// Makes a unary call. Cancelling the task cancels the call.
   public func unary(
     _ path: String, headers: Headers = [], message: Bytes, deadline: NIODeadline? = nil
   ) async throws(CallStatus) -> Bytes {
@@ -107,9 +107,9 @@ public final class ClientConnection: Sendable {
     }
   }
 
-  /// The same, for who makes a failed call again: says whether the server may have begun with it.
-  /// - Parameter isRepeatable: ends the call with UNAVAILABLE when half of its time has passed without any sign of the
-  ///   server (`ClientConfiguration.probesSilentServers`), so that another can be asked.
+  /// Like `unary`, but the error tells a retrying caller whether the server may have processed the call.
+  /// - Parameter isRepeatable: fails the call with UNAVAILABLE after half of its timeout without any sign of life
+  ///   (`ClientConfiguration.probesSilentServers`), so that another server can be tried.
   public func attempt(
     _ path: String, headers: Headers = [], message: Bytes, deadline: NIODeadline? = nil,
     isRepeatable: Bool = false
@@ -134,8 +134,8 @@ public final class ClientConnection: Sendable {
     return try result.get()
   }
 
-  /// The same without `async`; `completion` runs on the connection's event loop. The caller keeps the
-  /// connection: one that nobody holds closes.
+  /// Like `unary`, with a `completion` that runs on the connection's event loop. The caller must retain the connection,
+  /// which closes when it is released.
   public func call(
     _ path: String, headers: Headers = [], message: Bytes, deadline: NIODeadline? = nil,
     completion: @escaping @Sendable (Result<Bytes, CallStatus>) -> Void
@@ -170,9 +170,9 @@ public final class ClientConnection: Sendable {
     handler.session.halfClose(call)
   }
 
-  /// Opens a stream in both directions; a server-streaming method gets its message by `send` and `halfClose`.
-  /// - Parameter needsRoom: refuses with RESOURCE_EXHAUSTED where `hasRoom` does not hold; otherwise the stream waits until
-  ///   another ends.
+  /// Opens a bidirectional stream. For a server-streaming method, call `send` and then `halfClose`.
+  /// - Parameter needsRoom: fails with RESOURCE_EXHAUSTED unless `hasRoom` is true. Without it, the stream waits for
+  ///   another to end.
   public func openStream(
     _ path: String, headers: Headers = [], deadline: NIODeadline? = nil, needsRoom: Bool = false
   ) async throws(CallStatus) -> ClientStream {
@@ -185,10 +185,10 @@ public final class ClientConnection: Sendable {
     return stream
   }
 
-  /// Takes no further calls; those that are under way go on, and the connection closes when nobody holds it.
+  /// Rejects new calls. Running calls continue, and the connection closes when it is released.
   public func retire(because reason: String) { openness.close(because: reason) }
 
-  /// Takes nothing more from the socket: for trials of how a server bears such clients.
+  /// Stops reading from the socket, to test how a server handles stalled clients.
   public func stopReading() { _ = channel.setOption(.autoRead, value: false) }
 
   /// Returns when the connection has closed, for whatever reason.
@@ -200,7 +200,7 @@ public final class ClientConnection: Sendable {
     await waitUntilClosed()
   }
 
-  /// Runs `body` on the loop: at once where possible.
+  /// Runs `body` on the event loop, synchronously if the caller is already on it.
   func onLoop(_ body: @escaping @Sendable () -> Void) {
     if mailbox.isCurrent { body() } else { mailbox.execute(body) }
   }

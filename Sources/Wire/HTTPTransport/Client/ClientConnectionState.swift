@@ -1,21 +1,19 @@
 internal import Primitives
 internal import Synchronization
 
-/// Why a call failed, and what is known of its effects.
+/// The status of a failed call, and whether it may have had an effect.
 public struct CallFailure: Error, Sendable, Hashable {
-  /// The outcome.
   public var status: CallStatus
-  /// Whether the server may have begun with the call; if not, it can be made again whatever it does.
+  /// Whether the server may have processed the call. If false, even a non-idempotent call can be retried.
   public var isSent: Bool
 
-  /// Describes a failure.
   public init(status: CallStatus, isSent: Bool) {
     self.status = status
     self.isSent = isSent
   }
 }
 
-/// Whether a connection takes calls, for any thread.
+/// Whether a connection accepts new calls and streams. Thread-safe.
 final class ClientConnectionState: Sendable {
   private let flag = Atomic<Bool>(true)
   private let first = Mutex<String?>(nil)
@@ -24,12 +22,12 @@ final class ClientConnectionState: Sendable {
 
   var isOpen: Bool { flag.load(ordering: .acquiring) }
 
-  /// Whether another stream leaves room for short calls: an eighth of what the server takes.
+  /// Whether another stream would still leave an eighth of the server's stream limit for short calls.
   var hasRoom: Bool {
     openStreams.load(ordering: .relaxed) < roomMax
   }
 
-  /// One at least: a server that takes none for now would else be connected to without end.
+  /// At least 1. Otherwise a server with a limit of 0 would cause an endless series of new connections.
   private var roomMax: Int {
     let most = streamsMax.load(ordering: .relaxed)
     return max(1, most - most / 8)
@@ -39,7 +37,7 @@ final class ClientConnectionState: Sendable {
     streamsMax.store(min(count, Int(TransportLimits.concurrentStreams)), ordering: .relaxed)
   }
 
-  /// Counts a stream; false, and not counted, if there is no room for one that needs it.
+  /// Counts a new stream. With `needsRoom`, returns false instead if the connection is full.
   func beginStream(needsRoom: Bool) -> Bool {
     let count = openStreams.add(1, ordering: .relaxed).newValue
     if !needsRoom || count <= roomMax { return true }
@@ -49,7 +47,7 @@ final class ClientConnectionState: Sendable {
 
   func endStream() { openStreams.subtract(1, ordering: .relaxed) }
 
-  /// Why it takes none.
+  /// Why the connection accepts no more calls.
   var reason: String { first.withLock { $0 } ?? "the connection is closed" }
 
   func close(because reason: String) {
@@ -58,10 +56,10 @@ final class ClientConnectionState: Sendable {
   }
 }
 
-/// Lets another thread cancel a call that is made on the loop.
+/// Lets any thread cancel a call that runs on the event loop.
 final class CallCancellation: @unchecked Sendable {
   private let connection: ClientConnection
-  /// Both only on the loop.
+  /// Both properties are confined to the event loop, which is why the class is `@unchecked Sendable`.
   private var call: ClientCall?
   private var isCancelled = false
 
@@ -72,7 +70,7 @@ final class CallCancellation: @unchecked Sendable {
     if isCancelled { connection.handler.session.cancel(call, Self.status) }
   }
 
-  /// Lets the call go, which holds this holder; returns whether the server may have begun with it.
+  /// Releases the call, which retains this object. Returns whether the server may have processed it.
   func release() -> Bool {
     defer { call = nil }
     return call?.isSent ?? false

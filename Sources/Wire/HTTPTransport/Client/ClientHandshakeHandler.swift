@@ -2,8 +2,10 @@ internal import NIOCore
 internal import NIOSSL
 internal import NIOTLS
 
-/// Holds a client's connection until it is usable: connected and, under TLS, with the handshake done and
-/// HTTP/2 chosen. Then the HTTP/2 handler takes its place.
+/// Waits until a client connection is established and, with TLS, has negotiated HTTP/2. It then replaces itself with
+/// the HTTP/2 handler.
+///
+/// `@unchecked Sendable`: confined to the channel's event loop.
 final class ClientHandshakeHandler: ChannelInboundHandler, RemovableChannelHandler,
   @unchecked Sendable
 {
@@ -18,7 +20,7 @@ final class ClientHandshakeHandler: ChannelInboundHandler, RemovableChannelHandl
   private var timer: Scheduled<Void>?
   private var isDone = false
 
-  /// - Parameter host: by what name or address the server is known.
+  /// - Parameter host: the server's name or address, for error messages.
   init(
     tls: TLSConfiguration?, host: String?, seconds: Double,
     ready: EventLoopPromise<HTTP2ClientHandler>,

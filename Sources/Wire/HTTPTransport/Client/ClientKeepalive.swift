@@ -1,39 +1,38 @@
 internal import NIOCore
 
-/// What a client makes of a server that says nothing: when it asks whether the server is there, and when it believes that
-/// it is not.
+/// The client's keepalive state machine: decides when to ping a silent server, and when to consider it dead.
 ///
-/// A ping stays pending until something comes, whatever becomes of the calls meanwhile. Whoever hears nothing can't tell
-/// a slow answer from a process that hangs or a cable that is cut; a server that lives answers pings whatever it is busy
-/// with.
+/// Silence alone does not distinguish a slow response from a hung process or a broken link, but a live server
+/// acknowledges pings even when it is busy. A ping stays pending until any data arrives, regardless of what happens to
+/// the calls.
 struct ClientKeepalive {
-  /// What to do for a connection on which calls are open.
+  /// The action for a connection with open calls.
   enum Action {
     case nothing
     case ping
     case giveUp
   }
 
-  /// What a call is told that has waited for long.
+  /// The action for a call that has waited long.
   enum Verdict {
-    /// Look again then.
+    /// Check again at the given time.
     case wait(until: NIODeadline)
-    /// Ask the server, and look again after as long a wait.
+    /// Send a ping, and check again after the same wait.
     case ping
-    /// The server does not answer pings.
+    /// The server does not acknowledge pings.
     case gone
   }
 
   /// Silence after which a connection with open calls is probed; nil: never.
   private let interval: TimeAmount?
-  /// How long a ping may stay without an answer.
+  /// How long a ping may stay unacknowledged.
   private let timeout: TimeAmount
-  /// When the server was last heard, or began to owe something.
+  /// When data last arrived, or when a call started on an idle connection.
   private var quietSince: NIODeadline
-  /// The ping after which nothing has come.
+  /// When the pending ping was sent. Nil if data has arrived since.
   private var pendingSince: NIODeadline?
   private var lastPing: NIODeadline?
-  /// Whether a call has been answered since the last ping, with which servers forgive it.
+  /// Whether response headers have arrived since the last ping, which resets the server's ping strikes.
   private var hasAnswered = false
 
   /// The least time between two pings.
@@ -46,31 +45,31 @@ struct ClientKeepalive {
     quietSince = instant
   }
 
-  /// Takes note that anything came.
+  /// Records that data has arrived.
   mutating func heard(at instant: NIODeadline) {
     quietSince = instant
     pendingSince = nil
   }
 
-  /// Takes note that a call is being answered.
+  /// Records that response headers have arrived.
   mutating func answered() { hasAnswered = true }
 
-  /// Takes note that a call begins on a connection without others: before, there was nothing to be said.
+  /// Records that a call starts on an idle connection, where earlier silence was expected.
   mutating func expect(at instant: NIODeadline) { quietSince = max(quietSince, instant) }
 
-  /// When `tick` has something to do.
+  /// Returns when `tick` must be called next.
   func nextWake(isWaiting: Bool) -> NIODeadline {
     if let pendingSince { return pendingSince + timeout }
     guard isWaiting, let interval else { return .distantFuture }
     return max(quietSince + interval, nextPing)
   }
 
-  /// Before that a server would take a ping amiss.
+  /// The earliest time at which the server would not count a ping as a strike.
   private var nextPing: NIODeadline {
     hasAnswered ? .distantPast : lastPing.map { $0 + pingInterval } ?? .distantPast
   }
 
-  /// Decides about the connection.
+  /// Returns the action for the connection.
   /// - Parameter isWaiting: whether any call is open.
   mutating func tick(at instant: NIODeadline, isWaiting: Bool) -> Action {
     if let pendingSince { return instant >= pendingSince + timeout ? .giveUp : .nothing }
@@ -81,7 +80,7 @@ struct ClientKeepalive {
     return .ping
   }
 
-  /// Decides about a call that began at `start` and gives a silent server so much time, twice.
+  /// Returns the action for a call that started at `start`. It waits `patience` before a ping, and again after it.
   mutating func verdict(
     patience: TimeAmount, since start: NIODeadline, at instant: NIODeadline
   ) -> Verdict {

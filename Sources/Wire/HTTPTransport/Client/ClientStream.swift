@@ -20,7 +20,7 @@ public final class ClientStream: Sendable {
   private let connection: ClientConnection
   private let box = LoopBox()
 
-  /// What belongs to the event loop.
+  /// `@unchecked Sendable`: confined to the connection's event loop.
   private final class LoopBox: @unchecked Sendable {
     var call: ClientCall?
     var isCancelled = false
@@ -37,7 +37,7 @@ public final class ClientStream: Sendable {
     }
   }
 
-  /// Begins the call; on the loop.
+  /// Starts the call. Event loop only.
   func start(_ path: String, _ headers: Headers, _ deadline: NIODeadline?) {
     let call = ClientCall(
       path: path, headers: headers, deadline: deadline,
@@ -51,8 +51,8 @@ public final class ClientStream: Sendable {
     if box.isCancelled { cancel() }
   }
 
-  /// Sends a message; returns when there is room for the next one.
-  /// - Throws: the status with which the call has ended.
+  /// Sends a message, and suspends while the send buffer is full.
+  /// - Throws: the call's status, if it has ended.
   public func send(_ message: Bytes) async throws(CallStatus) {
     let ended: CallStatus? = state.withLock { state in
       if state.isHalfClosed, state.end == nil {
@@ -89,7 +89,7 @@ public final class ClientStream: Sendable {
     }
   }
 
-  /// Tells the server that nothing more comes.
+  /// Signals the end of the request stream.
   public func halfClose() {
     state.withLock { $0.isHalfClosed = true }
     let connection = connection
@@ -99,9 +99,10 @@ public final class ClientStream: Sendable {
     }
   }
 
-  /// The next message; nil when the server ended the call with OK.
+  /// Returns the next message, or nil after the server has ended the call with OK.
   ///
-  /// The server is held back by flow control while nobody receives. Cancelling the task cancels the call.
+  /// Flow control applies backpressure to the server while messages are not consumed. Cancelling the task cancels the
+  /// call.
   public func receive() async throws(CallStatus) -> Bytes? {
     let result = await withTaskCancellationHandler {
       await withCheckedContinuation {
@@ -150,7 +151,6 @@ public final class ClientStream: Sendable {
     }
   }
 
-  /// Gives up: the server sees a cancelled call.
   public func cancel() {
     let connection = connection
     let box = box
@@ -206,24 +206,20 @@ public final class ClientStream: Sendable {
     for sender in senders { sender.resume(returning: .failure(status)) }
   }
 
-  /// The messages as a sequence; to be iterated once.
+  /// The response messages. The sequence can be iterated only once.
   public var responses: Responses { Responses(stream: self) }
 
   /// The messages of a stream: ends when the server ends the call with OK, otherwise throws its status.
   public struct Responses: AsyncSequence, Sendable {
     let stream: ClientStream
 
-    /// Takes messages from the stream.
     public func makeAsyncIterator() -> Iterator { Iterator(stream: stream) }
 
-    /// Takes messages from the stream.
     public struct Iterator: AsyncIteratorProtocol {
       let stream: ClientStream
 
-      /// The next message.
       public mutating func next() async throws(CallStatus) -> Bytes? { try await stream.receive() }
 
-      /// The next message.
       public mutating func next(
         isolation actor: isolated (any Actor)?
       ) async throws(CallStatus) -> Bytes? { try await stream.receive() }

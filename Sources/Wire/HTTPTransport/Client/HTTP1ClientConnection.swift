@@ -2,17 +2,17 @@ internal import NIOCore
 internal import NIOHTTP1
 internal import Primitives
 
-/// A connection to an HTTP/1.1 server, which carries one request after the other.
+/// An HTTP/1.1 client connection, which carries one request at a time.
 ///
-/// Used on its event loop, except for `close`.
+/// `@unchecked Sendable`: confined to its event loop, except for `close`.
 final class HTTP1ClientConnection: ChannelInboundHandler, @unchecked Sendable {
   typealias InboundIn = HTTPClientResponsePart
   typealias OutboundOut = HTTPClientRequestPart
 
-  /// The connection ended before anything of an answer came.
+  /// The connection closed before any part of a response arrived.
   struct Unanswered: Error { var reason: any Error }
 
-  /// A request that waits for its answer.
+  /// The request in flight.
   private struct Exchange {
     let promise: EventLoopPromise<HTTPResponse>
     let limit: Int
@@ -20,10 +20,10 @@ final class HTTP1ClientConnection: ChannelInboundHandler, @unchecked Sendable {
     var answer = HTTPResponse(status: 0)
     /// Whether all of the request has been written.
     var isSent = false
-    /// Whether another request may follow the answer.
+    /// Whether the connection can be reused after the response.
     var lasts = false
 
-    /// Why so many bytes more are not taken; nil if they are.
+    /// Returns why `count` more body bytes must be rejected, or nil.
     func complaint(about count: Int) -> String? {
       if answer.body.count + count > limit { return "the answer is larger than \(limit) bytes" }
       return room?(count) == false ? "there is no room for the answer" : nil
@@ -32,11 +32,11 @@ final class HTTP1ClientConnection: ChannelInboundHandler, @unchecked Sendable {
 
   let server: HTTP1Server
   let channel: any Channel
-  /// Where it stays between two requests; nil: nowhere.
+  /// The pool that holds the connection between requests, if any.
   private weak var connections: HTTP1Connections?
   private var context: ChannelHandlerContext?
   private var exchange: Exchange?
-  /// Why it carries no more requests.
+  /// Why the connection is no longer usable.
   private var end: (any Error)?
   private var idleTimer: Scheduled<Void>?
 
@@ -46,13 +46,13 @@ final class HTTP1ClientConnection: ChannelInboundHandler, @unchecked Sendable {
     self.connections = connections
   }
 
-  /// Ends it. Any thread.
+  /// Thread-safe.
   func close() { channel.close(promise: nil) }
 
   // MARK: Requests
 
-  /// Sends a request. The one before has been answered.
-  /// - Parameter limit: bytes of the largest body that is taken.
+  /// Sends a request. No other request may be in flight.
+  /// - Parameter limit: the size limit of the response body.
   func send(_ request: HTTP1Request, limit: Int, _ promise: EventLoopPromise<HTTPResponse>) {
     idleTimer?.cancel()
     idleTimer = nil
@@ -90,11 +90,11 @@ final class HTTP1ClientConnection: ChannelInboundHandler, @unchecked Sendable {
     exchange.promise.fail(hasBegun ? reason : Unanswered(reason: reason))
   }
 
-  /// Waits for the next request.
+  /// Returns the connection to the pool, and starts its idle timer.
   private func rest(in connections: HTTP1Connections) {
     idleTimer = channel.eventLoop.scheduleTask(in: .lasting(connections.idleSeconds)) {
       [weak connections] in
-      // Somebody may have taken it, whose request is about to come.
+      // Do not close a connection that was just taken from the pool for a request.
       if connections?.remove(self) != false { self.close() }
     }
     connections.keep(self)
@@ -144,7 +144,7 @@ final class HTTP1ClientConnection: ChannelInboundHandler, @unchecked Sendable {
 }
 
 extension HTTPResponseHead {
-  /// Whether the answer says where it ends: else the connection's end is that of the answer.
+  /// Whether the response is self-delimiting. Otherwise it ends when the connection closes.
   fileprivate var hasEnd: Bool {
     headers.contains(name: "content-length") || headers.contains(name: "transfer-encoding")
       || status == .noContent || status == .notModified

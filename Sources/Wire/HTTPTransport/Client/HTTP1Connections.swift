@@ -1,18 +1,17 @@
 internal import Synchronization
 
-/// Connections to HTTP/1.1 servers that stay open for the next requests to the same servers.
+/// A pool of HTTP/1.1 keep-alive connections.
 ///
-/// A server may end such a connection at any time. A request of which it has answered nothing then goes out again over a new
-/// one: so this is for requests that a server may get twice.
+/// A server may close an idle connection at any time. A request that gets no response on a reused connection is retried
+/// on a new one, so use the pool only for requests that may be delivered twice.
 public final class HTTP1Connections: Sendable {
-  /// Seconds for which a connection stays that nobody uses.
+  /// The idle timeout.
   let idleSeconds: Double
   private let countMax: Int
-  /// Those without a request, in the order in which they were used last.
+  /// The idle connections, least recently used first.
   private let idle = Mutex<[HTTP1ClientConnection]>([])
 
-  /// - Parameter countMax: connections that may stay at once while nobody uses them. Beyond: the one that was not used for
-  ///   longest is closed.
+  /// - Parameter countMax: the maximum number of idle connections. Beyond it, the least recently used one is closed.
   public init(countMax: Int, idleSeconds: Double) {
     self.countMax = countMax
     self.idleSeconds = idleSeconds
@@ -20,17 +19,17 @@ public final class HTTP1Connections: Sendable {
 
   deinit { for connection in idle.withLock({ $0 }) { connection.close() } }
 
-  /// How many connections wait for a request.
+  /// The number of idle connections.
   public var count: Int { idle.withLock { $0.count } }
 
-  /// A connection to a server, for one request; nil if there is none.
+  /// Removes and returns an idle connection to `server`, if there is one.
   func take(to server: HTTP1Server) -> HTTP1ClientConnection? {
     idle.withLock { idle in
       idle.lastIndex { $0.server.isSame(as: server) }.map { idle.remove(at: $0) }
     }
   }
 
-  /// Keeps a connection whose last request has been answered.
+  /// Adds a connection whose response is complete.
   func keep(_ connection: HTTP1ClientConnection) {
     let oldest = idle.withLock { idle in
       idle.append(connection)
@@ -39,7 +38,7 @@ public final class HTTP1Connections: Sendable {
     oldest?.close()
   }
 
-  /// Lets go of a connection; false if it has a request, or is not known.
+  /// Removes a connection from the pool. Returns false if it was not idle.
   @discardableResult
   func remove(_ connection: HTTP1ClientConnection) -> Bool {
     idle.withLock { idle in
@@ -50,15 +49,15 @@ public final class HTTP1Connections: Sendable {
   }
 }
 
-/// Whom a connection leads to, and how that is known.
+/// The pool's key: an endpoint, and how its certificate is verified.
 struct HTTP1Server: Sendable {
   var endpoint: Endpoint
   /// The name that the server's certificate must have; nil: the address that is connected to.
   var name: String?
-  /// Nil: in plain text.
+  /// Nil for plain text.
   var trust: ServerTrust?
 
-  /// Whether a connection to the one is as good as one to the other.
+  /// Returns whether connections to the two servers are interchangeable.
   func isSame(as other: HTTP1Server) -> Bool {
     guard endpoint == other.endpoint, name == other.name else { return false }
     guard let trust, let otherTrust = other.trust else { return trust == nil && other.trust == nil }

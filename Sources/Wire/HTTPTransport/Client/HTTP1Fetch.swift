@@ -1,27 +1,23 @@
 public import NIOCore
 public import Primitives
 
-/// What an HTTP/1.1 server answered.
+/// A buffered HTTP/1.1 response.
 public struct HTTPResponse: Sendable, Hashable {
-  /// 200, 404, ….
   public var status: Int
-  /// The header fields.
   public var headers: Headers
-  /// The whole body.
   public var body: Bytes
 
-  /// Describes an answer.
   public init(status: Int, headers: Headers = [], body: Bytes = []) {
     self.status = status
     self.headers = headers
     self.body = body
   }
 
-  /// Fetches a page such as `/health` or `/version`, on a connection of its own.
+  /// Gets a path such as `/health` or `/version` over a new connection.
   /// - Parameters:
   ///   - path: the path and query, percent-encoded.
-  ///   - seconds: for everything, the connection included.
-  ///   - limit: the largest body; beyond, it fails.
+  ///   - seconds: the total timeout, including connecting.
+  ///   - limit: the size limit of the response body.
   public static func fetch(
     _ path: String, from endpoint: Endpoint, tls: TLSConfiguration? = nil, seconds: Double = 5,
     limit: Int = 8_388_608, group: (any EventLoopGroup)? = nil

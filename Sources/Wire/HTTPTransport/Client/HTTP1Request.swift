@@ -4,24 +4,20 @@ internal import NIOPosix
 internal import NIOSSL
 public import Primitives
 
-/// A request to an HTTP/1.1 server. Redirections are not followed.
+/// An HTTP/1.1 client request. Redirects are not followed.
 public struct HTTP1Request: Sendable {
-  /// `GET`, `POST`, ….
   public var method: String
   /// The path and query, percent-encoded.
   public var path: String
-  /// What the server is told to be; nil: the endpoint.
+  /// The `Host` header, or nil for the endpoint.
   public var host: String?
   /// The name that the server's certificate must have; nil: the endpoint's host.
   public var serverName: String?
-  /// Further header fields.
   public var headers: Headers = []
-  /// The body.
   public var body: Bytes = []
-  /// Asked for so many bytes more of the answer's body before they are kept; false: there is no room, and the request fails.
+  /// Called to reserve memory for each chunk of the response body. If it returns false, the request fails.
   public var room: (@Sendable (Int) -> Bool)?
 
-  /// Describes a request without a body.
   public init(_ method: String, _ path: String) {
     self.method = method
     self.path = path
@@ -29,11 +25,11 @@ public struct HTTP1Request: Sendable {
 
   /// Sends the request.
   /// - Parameters:
-  ///   - trust: how the server is known; nil: in plain text.
-  ///   - seconds: for everything, the connection included.
-  ///   - limit: bytes of the largest body; beyond, it fails.
-  ///   - connections: those that may be used again; nil: the request has one of its own.
-  ///   - group: the event loops of new connections; nil means those that the process shares.
+  ///   - trust: how the server's certificate is verified, or nil for plain text.
+  ///   - seconds: the total timeout, including connecting.
+  ///   - limit: the size limit of the response body.
+  ///   - connections: the connection pool, or nil for a connection that is not reused.
+  ///   - group: the event loops for new connections, or nil for the process-wide singleton.
   ///   - completion: called once, on an event loop.
   public func send(
     to endpoint: Endpoint, trusting trust: ServerTrust?, seconds: Double, limit: Int,
@@ -50,7 +46,7 @@ public struct HTTP1Request: Sendable {
   }
 }
 
-/// A request on its way.
+/// A request in flight, with its deadline and retry.
 private struct HTTP1Dispatch: Sendable {
   let request: HTTP1Request
   let server: HTTP1Server
@@ -60,7 +56,7 @@ private struct HTTP1Dispatch: Sendable {
   let group: any EventLoopGroup
   let completion: @Sendable (Result<HTTPResponse, TransportError>) -> Void
 
-  /// - Parameter kept: a connection that has been used before; nil: a new one is made.
+  /// - Parameter kept: a pooled connection, or nil to open a new one.
   func send(over kept: HTTP1ClientConnection?) {
     let loop = kept?.channel.eventLoop ?? group.any()
     let answer = loop.makePromise(of: HTTPResponse.self)
@@ -70,7 +66,7 @@ private struct HTTP1Dispatch: Sendable {
     let connection = kept.map { loop.makeSucceededFuture($0) } ?? connect(on: loop)
     connection.whenComplete { result in
       switch result {
-      // Nobody waits for an answer any more.
+      // The request has already timed out.
       case .success where NIODeadline.now() >= deadline: break
       case .success(let connection): connection.send(request, limit: limit, answer)
       case .failure(let error): answer.fail(error)
@@ -88,7 +84,7 @@ private struct HTTP1Dispatch: Sendable {
 
   private func connect(on loop: any EventLoop) -> EventLoopFuture<HTTP1ClientConnection> {
     let bootstrap = ClientBootstrap(group: loop)
-      // The timer is first, and says what has happened.
+      // Let the request's own timer fire first, because its error is clearer.
       .connectTimeout(max(.zero, deadline - .now()) + .seconds(1))
       .channelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {

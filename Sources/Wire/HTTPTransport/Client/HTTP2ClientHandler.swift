@@ -1,7 +1,9 @@
 internal import NIOCore
 internal import Primitives
 
-/// The one handler of a client's connection: bytes to the session, the session's output to the socket.
+/// The channel handler of an HTTP/2 client connection. It moves bytes between the socket and the session.
+///
+/// `@unchecked Sendable`: confined to the channel's event loop.
 final class HTTP2ClientHandler: ChannelInboundHandler, Flushable, @unchecked Sendable {
   typealias InboundIn = ByteBuffer
   typealias OutboundOut = ByteBuffer
@@ -14,15 +16,15 @@ final class HTTP2ClientHandler: ChannelInboundHandler, Flushable, @unchecked Sen
   private var wakeAt = NIODeadline.distantFuture
   private var isClosing = false
   private var lastError: String?
-  /// Whether the server has said anything.
+  /// Whether the server has sent any bytes.
   private var hasHeard = false
-  /// Kept when the server's settings have come: who accepts connections need not serve them.
+  /// Fulfilled when the server's SETTINGS arrive, because an accepted connection is not necessarily served.
   private let greeting: EventLoopPromise<Void>
   private var isGreeted = false
 
   private static let writeBytes = 131_072
-  /// How an alert of TLS begins (RFC 8446, section 5.1), which is all that one hears who does not speak it. No server's
-  /// settings are as long as this would make them.
+  /// The first byte of a TLS alert record (RFC 8446, section 5.1), which a plain-text client gets from a TLS server. No
+  /// real SETTINGS frame is long enough to start with this byte.
   private static let alert: UInt8 = 21
 
   init(
@@ -116,7 +118,7 @@ final class HTTP2ClientHandler: ChannelInboundHandler, Flushable, @unchecked Sen
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
-    // Of a client's certificate the server speaks after the client's handshake.
+    // In TLS 1.3, the server rejects a client certificate after the client's handshake has completed.
     let reason =
       TLSFailure.ofClient(error, tls, at: nil, context) ?? TransportError(of: error).message
     lastError = reason

@@ -7,22 +7,22 @@ final class HTTP2ClientSession: HTTP2Session {
   private var calls: [Int32: ClientCall] = [:]
   private var lastCall: ClientCall?
   private var response = ResponseHead()
-  /// The fields of the last call that had a path and nothing else to say.
+  /// The cached headers of the last call without metadata or a deadline.
   private var usual: (path: String, fields: Headers) = ("", [])
   private let configuration: ClientConfiguration
   private let scheme: String
   private let authority: String
-  /// When a call must be looked at next: for its deadline, or for the server's silence.
+  /// The earliest deadline or liveness check of any call.
   private var earliestLook: NIODeadline?
   private var silence: ClientKeepalive
-  /// Whether the server has sent its settings, which come first.
+  /// Whether the server's initial SETTINGS frame has arrived.
   private(set) var hasSettings = false
-  /// Whether a call has found that the server does not answer pings: no further one should begin here.
+  /// Whether a ping has gone unacknowledged, so that no new call should use this connection.
   private(set) var isUnresponsive = false
-  /// Why the server no longer takes calls.
+  /// The status for new calls after a GOAWAY.
   private(set) var goAway: CallStatus?
 
-  /// Calls are looked at in steps of this size.
+  /// The granularity of deadline checks.
   private static let deadlineStep = TimeAmount.milliseconds(5)
 
   init(
@@ -52,7 +52,7 @@ final class HTTP2ClientSession: HTTP2Session {
 
   /// Sends a call's headers; its messages follow as they are put into `output`.
   func start(_ call: ClientCall) {
-    // Given up before it began.
+    // The call was cancelled before it started.
     if call.isEnded { return }
     guard takesCalls else {
       call.end(goAway ?? CallStatus(.unavailable, failure ?? "the connection is closed"))
@@ -77,7 +77,7 @@ final class HTTP2ClientSession: HTTP2Session {
     calls[stream] = call
   }
 
-  /// The fields of a call; equal calls share one list.
+  /// Returns a call's request headers, reusing the cached list if possible.
   private func requestFields(_ call: ClientCall) -> Headers {
     let isUsual = call.headers.isEmpty && call.deadline == nil
     if isUsual, call.path == usual.path { return usual.fields }
@@ -123,7 +123,7 @@ final class HTTP2ClientSession: HTTP2Session {
     goOn(call)
   }
 
-  /// Ends a call from this side.
+  /// Cancels a call, and resets its stream.
   func cancel(_ call: ClientCall, _ status: CallStatus) {
     guard !call.isEnded else { return }
     call.output.removeAll()
@@ -131,7 +131,7 @@ final class HTTP2ClientSession: HTTP2Session {
     call.end(status)
   }
 
-  /// Holds the server back, or lets it go on.
+  /// Pauses or resumes the stream's flow-control window updates.
   func setPaused(_ call: ClientCall, _ isPaused: Bool) {
     call.isPaused = isPaused
     guard !isPaused, calls[call.streamID] === call else { return }
@@ -166,7 +166,7 @@ final class HTTP2ClientSession: HTTP2Session {
     call.onSent?(count)
   }
 
-  // MARK: Answers
+  // MARK: Responses
 
   override func didBeginHeaders(stream: Int32, isRequest: Bool) { response.begin() }
 
@@ -236,7 +236,7 @@ final class HTTP2ClientSession: HTTP2Session {
   override func didClose(stream: Int32, code: UInt32) {
     guard let call = calls.removeValue(forKey: stream) else { return }
     if lastCall === call { lastCall = nil }
-    // The server has not begun with it: so says a refusal, and a GOAWAY of the streams behind the last that it names.
+    // The server has not processed a refused stream. That includes streams above the last stream ID of a GOAWAY.
     if code == NGHTTP2_REFUSED_STREAM.rawValue { call.isSent = false }
     call.end(call.status ?? Self.status(forReset: code))
   }
@@ -273,7 +273,7 @@ final class HTTP2ClientSession: HTTP2Session {
   func tick() {
     let instant = now()
     if let earliest = earliestLook, earliest <= instant { lookAtCalls(instant) }
-    // Without a call there is nothing to find out, and servers count such pings as abuse.
+    // Ping only while calls are open, because servers count other pings as abuse.
     switch silence.tick(at: instant, isWaiting: !calls.isEmpty) {
     case .nothing: break
     case .ping: submitPing()
@@ -299,7 +299,7 @@ final class HTTP2ClientSession: HTTP2Session {
     earliestLook = next.map { max($0, instant + Self.deadlineStep) }
   }
 
-  /// Has a call that may be made again elsewhere end in time for that, where the server does not answer pings.
+  /// Checks the server's liveness, and fails a retryable call early if the server does not acknowledge pings.
   private func lookForServer(_ call: ClientCall, _ instant: NIODeadline) {
     switch silence.verdict(patience: call.patience, since: call.startedAt, at: instant) {
     case .wait(let until): call.nextLook = until
@@ -313,7 +313,7 @@ final class HTTP2ClientSession: HTTP2Session {
     }
   }
 
-  /// Ends every call: the socket is gone, or we close it.
+  /// Fails all calls, because the socket is closed or closing.
   func connectionLost(_ status: CallStatus) {
     fail(status.message)
     let ended = calls

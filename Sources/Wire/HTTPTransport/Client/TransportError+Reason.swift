@@ -5,7 +5,7 @@ internal import NIOPosix
 internal import NIOSSL
 
 extension TransportError {
-  /// Says why a connection could not be made, or ended, without the words of the libraries below.
+  /// Converts an error of SwiftNIO or BoringSSL to a readable connection error.
   init(of error: any Error) {
     switch error {
     case let known as TransportError: self = known

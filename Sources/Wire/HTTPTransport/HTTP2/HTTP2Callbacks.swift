@@ -1,20 +1,21 @@
 internal import CNGHTTP2
 internal import Primitives
 
-/// The C functions through which nghttp2 talks to a session, and its options; the same for all
-/// sessions.
+/// The nghttp2 callbacks and options that all sessions share.
+///
+/// `@unchecked Sendable`: immutable after initialization.
 @safe
 struct HTTP2Callbacks: @unchecked Sendable {
   static let shared = HTTP2Callbacks()
 
   let table: OpaquePointer?
-  /// For servers: what requests must be like is `RequestHeaderRules`' matter.
+  /// Disables nghttp2's HTTP validation, which `RequestHeaderRules` replaces.
   let serverOptions: OpaquePointer?
   let clientOptions: OpaquePointer?
 
-  /// Answers to SETTINGS and PING that may wait; beyond, nghttp2 reports a flood.
+  /// The limit of queued SETTINGS and PING acknowledgements. Above it, nghttp2 reports a flood.
   private static let queuedAcknowledgements = 1_000
-  /// Entries in a SETTINGS frame.
+  /// The limit of entries in a SETTINGS frame.
   private static let settingsEntries = 32
   /// nghttp2's own bound on resets, a backstop behind the server session's.
   private static let resetBurst: UInt64 = 10 * UInt64(TransportLimits.resetsPerSecond)
@@ -29,7 +30,7 @@ struct HTTP2Callbacks: @unchecked Sendable {
     unsafe serverOptions = Self.makeOptions()
     unsafe nghttp2_option_set_no_http_messaging(serverOptions, 1)
     unsafe clientOptions = Self.makeOptions()
-    // Messages of other servers may end with a space.
+    // Other servers may send a `grpc-message` with a trailing space.
     unsafe nghttp2_option_set_no_rfc9113_leading_and_trailing_ws_validation(clientOptions, 1)
   }
 
@@ -45,7 +46,7 @@ struct HTTP2Callbacks: @unchecked Sendable {
     return unsafe option
   }
 
-  /// Where a stream's DATA comes from.
+  /// The data provider callback, which announces the length of a stream's next DATA frame.
   static let read:
     @convention(c) (
       OpaquePointer?, Int32, UnsafeMutablePointer<UInt8>?, Int, UnsafeMutablePointer<UInt32>?,
@@ -54,8 +55,7 @@ struct HTTP2Callbacks: @unchecked Sendable {
       let noCopy = NGHTTP2_DATA_FLAG_NO_COPY.rawValue
       let end = NGHTTP2_DATA_FLAG_EOF.rawValue
       let result = unsafe HTTP2Callbacks.session(context) { session -> HTTP2Session.ReadResult? in
-        // Refused here, and not when the frame is written: what was announced must still be there
-        // then.
+        // Pause here, not when the frame is written: the announced bytes must still be available then.
         session.isOutputFull ? nil : session.read(stream: stream, upTo: limit)
       }
       switch result {
@@ -186,8 +186,7 @@ struct HTTP2Callbacks: @unchecked Sendable {
     }
   }
 
-  /// Lends the session, which outlives every call of nghttp2: without counting a reference for
-  /// each.
+  /// Borrows the session without a retain, which is safe because it outlives every nghttp2 call.
   @inline(__always)
   private static func session<Result>(
     _ context: UnsafeMutableRawPointer?, _ body: (HTTP2Session) -> Result

@@ -2,37 +2,37 @@ internal import CNGHTTP2
 internal import NIOCore
 internal import Primitives
 
-/// One end of an HTTP/2 connection without a socket: bytes in, overridden methods out, bytes back.
+/// One end of an HTTP/2 connection, without I/O: it consumes bytes, calls the subclass's hooks, and produces bytes.
 ///
-/// It wraps an nghttp2 session. The frames' payloads go straight from the streams' queues into `output`
-/// (nghttp2's `NO_COPY` mode). Everything happens on one event loop.
+/// It wraps an nghttp2 session. DATA payloads go directly from the streams' queues into `output` (nghttp2's `NO_COPY`
+/// mode). Confined to one event loop.
 @safe
 class HTTP2Session {
-  /// What reading a stream's next bytes found.
+  /// How much data a stream can send.
   enum ReadResult {
-    /// So many bytes can be sent, and more may follow.
+    /// These bytes are available, and more may follow.
     case bytes(Int)
-    /// So many bytes can be sent; they are the last, and trailers follow.
+    /// These are the last bytes, and trailers follow.
     case lastBytesBeforeTrailers(Int)
-    /// So many bytes can be sent, and they end the stream.
+    /// These bytes end the stream.
     case lastBytes(Int)
-    /// Nothing now: `resume` will be called.
+    /// No data is available until `resume` is called.
     case later
   }
 
   let mailbox: EventLoopMailbox
-  /// What writes `output` to a socket. It owns this session, and lets go of it here when the socket is gone: a
-  /// weak reference would make each retain of the connection a slow one.
+  /// The handler that writes `output` to the socket. It owns this session, and clears this reference when the socket
+  /// closes. A weak reference would slow down every retain of the handler.
   var connection: (any Flushable)?
-  /// What `produce` has gathered. Its accesses are checked, because some last over calls.
+  /// The bytes that `produce` has serialized. Accesses span calls, so they have dynamic exclusivity checks.
   private(set) var output = ByteBuffer()
   /// Bytes in `output`.
   private(set) var gathered = 0
-  /// Why the connection cannot go on; set once.
+  /// The first fatal error of the connection.
   private(set) var failure: String?
   /// Whether the connection is to be closed once all output is written.
   var closesAfterFlush = false
-  /// The time, for deadlines, pings and rates.
+  /// The clock for deadlines, pings and rate limits.
   let now: @Sendable () -> NIODeadline
   private var handle: OpaquePointer?
   private var isBusy = false
@@ -40,12 +40,12 @@ class HTTP2Session {
   private var outputLimit = 0
   /// Whether `didProduce` has anything to do.
   final var hasFollowUp = false
-  /// Whether bytes came since the last look.
+  /// Whether bytes have arrived since the last tick.
   var hasReceived = false
 
-  /// Frames of ours that may wait, beyond one per stream; a peer that provokes more is cut off.
+  /// The limit of queued outbound frames, beyond one per stream. A peer that causes more is disconnected.
   private static let queuedFrames = 20_000
-  /// What the last frame that is gathered may be longer than what was asked for.
+  /// How far the last serialized frame may exceed the requested limit.
   private static let frameBytes = 16_384 + 9
   /// Above this the output buffer is not kept for reuse.
   private static let keptOutputBytes = 65_536
@@ -79,7 +79,7 @@ class HTTP2Session {
 
   // MARK: Bytes in and out
 
-  /// Takes bytes from the peer.
+  /// Processes bytes from the peer.
   final func receive(_ bytes: UnsafeRawBufferPointer) {
     guard failure == nil, !closesAfterFlush else { return }
     hasReceived = true
@@ -98,7 +98,7 @@ class HTTP2Session {
     didFinishReceiving()
   }
 
-  /// Gathers about `limit` bytes of output into `output`; false if there are none.
+  /// Serializes about `limit` bytes into `output`. Returns false if there is nothing to send.
   final func produce(limit: Int) -> Bool {
     if unsafe !hasFollowUp && nghttp2_session_want_write(handle) == 0 {
       isTouched = false
@@ -129,7 +129,7 @@ class HTTP2Session {
 
   private static func empty(_ output: inout ByteBuffer, expecting count: Int) {
     if count > keptOutputBytes {
-      // Room for all of it at once, rather than by doubling.
+      // Reserve the full size, to avoid repeated doubling.
       output.clear(minimumCapacity: count + frameBytes)
     } else if output.capacity > keptOutputBytes {
       output = ByteBuffer()
@@ -144,12 +144,12 @@ class HTTP2Session {
       || (nghttp2_session_want_read(handle) == 0 && nghttp2_session_want_write(handle) == 0)
   }
 
-  /// Ends the connection without further words.
+  /// Marks the connection as failed, without sending a GOAWAY.
   final func fail(_ reason: String) {
     if failure == nil { failure = reason }
   }
 
-  /// Has `output` produced and written soon.
+  /// Schedules a flush of the connection.
   final func needsFlush() {
     if isBusy || isTouched { return }
     guard let connection else { return }
@@ -157,7 +157,7 @@ class HTTP2Session {
     mailbox.touch(connection)
   }
 
-  // MARK: What subclasses say
+  // MARK: Sending
 
   /// Sends a response, or a request if `streamID` is nil; `hasBody` says whether DATA follows.
   /// - Returns: the stream, or nil if nghttp2 refused.
@@ -181,54 +181,53 @@ class HTTP2Session {
     return result < 0 ? nil : (streamID ?? result)
   }
 
-  /// Ends a stream, whose last bytes `read` has just announced, with a header block.
+  /// Submits the trailers of a stream whose last bytes `read` has just announced.
   final func submitTrailers(stream streamID: Int32, _ headers: HeaderBlock) {
     _ = unsafe headers.withNameValues { fields in
       unsafe nghttp2_submit_trailer(handle, streamID, fields.baseAddress, fields.count)
     }
   }
 
-  /// Goes on with a stream for which there was nothing to send.
+  /// Resumes a stream that was deferred for lack of data.
   final func resume(stream streamID: Int32) {
     _ = unsafe nghttp2_session_resume_data(handle, streamID)
     needsFlush()
   }
 
-  /// Ends a stream with an error.
+  /// Sends RST_STREAM.
   final func reset(stream streamID: Int32, _ code: nghttp2_error_code) {
     _ = unsafe nghttp2_submit_rst_stream(
       handle, UInt8(NGHTTP2_FLAG_NONE.rawValue), streamID, code.rawValue)
     needsFlush()
   }
 
-  /// Gives the peer back so much of a stream's and the connection's window.
+  /// Credits `count` bytes to the flow-control windows of the stream and the connection.
   final func consume(stream streamID: Int32, _ count: Int) {
     if count > 0 { _ = unsafe nghttp2_session_consume(handle, streamID, count) }
   }
 
-  /// Gives the peer back so much of the connection's window, for a stream that is gone.
+  /// Credits `count` bytes to the connection's flow-control window only.
   final func consumeConnection(_ count: Int) {
     if count > 0 { _ = unsafe nghttp2_session_consume_connection(handle, count) }
   }
 
-  /// Gives the peer back so much of a stream's window.
+  /// Credits `count` bytes to the stream's flow-control window only.
   final func consumeStream(_ stream: Int32, _ count: Int) {
     if count > 0 { _ = unsafe nghttp2_session_consume_stream(handle, stream, count) }
   }
 
-  /// Sends a ping.
   final func submitPing() {
     _ = unsafe nghttp2_submit_ping(handle, UInt8(NGHTTP2_FLAG_NONE.rawValue), nil)
     needsFlush()
   }
 
-  /// Announces that streams will soon be refused, without refusing any yet.
+  /// Sends the first GOAWAY of a graceful shutdown, which refuses no streams yet.
   final func submitShutdownNotice() {
     _ = unsafe nghttp2_submit_shutdown_notice(handle)
     needsFlush()
   }
 
-  /// Refuses new streams; open ones go on.
+  /// Sends a GOAWAY that refuses new streams. Open streams continue.
   final func submitGoAway(_ code: nghttp2_error_code, _ text: String = "") {
     let last = unsafe nghttp2_session_get_last_proc_stream_id(handle)
     let bytes = Array(text.utf8)
@@ -242,41 +241,41 @@ class HTTP2Session {
     unsafe failure == nil && nghttp2_session_check_request_allowed(handle) != 0
   }
 
-  /// How many streams the peer lets us have open; more wait within nghttp2.
+  /// The peer's limit on concurrent streams. nghttp2 queues further ones.
   final var peerStreamsMax: Int {
     unsafe Int(nghttp2_session_get_remote_settings(handle, NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS))
   }
 
-  // MARK: What subclasses hear
+  // MARK: Hooks for subclasses
 
   var openStreams: Int { 0 }
-  /// Bytes that streams have to send, as far as is known.
+  /// The known number of unsent bytes of all streams.
   var bytesToSend: Int { 0 }
   func willReceive(_ bytes: UnsafeRawBufferPointer) {}
   func didBeginHeaders(stream: Int32, isRequest: Bool) {}
   func didReceiveField(
     stream: Int32, name: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer
   ) -> Bool { true }
-  /// A header block has ended; `isLast` says whether the stream's other side has too.
+  /// Called at the end of a header block. `isLast` is the END_STREAM flag.
   func didReceiveHeaders(stream: Int32, isRequest: Bool, isLast: Bool) {}
   func didReceiveData(stream: Int32, _ bytes: UnsafeRawBufferPointer) {}
   func didReceiveEnd(stream: Int32) {}
   func didReceivePing() {}
   func didReceiveReset(stream: Int32) {}
   func didReceiveGoAway(code: UInt32, text: String) {}
-  /// A frame came that brings nothing forward: SETTINGS, PRIORITY, or DATA without bytes.
+  /// Called for a frame that makes no progress: SETTINGS, PRIORITY or empty DATA.
   func didReceiveIdleFrame() {}
   func didSendEnd(stream: Int32) {}
   /// nghttp2 has dropped a header block of more than 64 KiB. It closes the stream only if the block is a request.
   func didDropHeaders(stream: Int32) {}
   func didClose(stream: Int32, code: UInt32) {}
   func didFinishReceiving() {}
-  /// Called after a round of output if `hasFollowUp`; true if it made more.
+  /// Called after a round of output if `hasFollowUp` is set. Returns whether there may be more output.
   func didProduce() -> Bool { false }
   func read(stream: Int32, upTo limit: Int) -> ReadResult { .later }
   func move(stream: Int32, count: Int, to output: inout ByteBuffer) {}
 
-  /// Whether what is gathered now is enough for one write.
+  /// Whether `output` holds enough for one write.
   final var isOutputFull: Bool { gathered >= outputLimit }
 
   /// Writes a DATA frame: its header, then the stream's next bytes, as many as `read` has just announced.

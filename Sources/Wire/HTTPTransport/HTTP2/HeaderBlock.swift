@@ -1,7 +1,7 @@
 internal import CNGHTTP2
 internal import Primitives
 
-/// Header fields ready for nghttp2: made per use, or once for those that never change.
+/// Header fields to submit to nghttp2.
 enum HeaderBlock {
   /// Fields of one call.
   case fields(Headers)
@@ -34,27 +34,27 @@ enum HeaderBlock {
     }
   }
 
-  /// nghttp2 declares what it only reads as mutable.
+  /// Casts away constness, because nghttp2 declares read-only pointers as mutable.
   private func mutable(_ bytes: UnsafeRawBufferPointer) -> UnsafeMutablePointer<UInt8>? {
     unsafe UnsafeMutableRawPointer(mutating: bytes.baseAddress)?
       .assumingMemoryBound(to: UInt8.self)
   }
 }
 
-/// Header fields that never change, in memory that is never freed.
+/// Constant header fields in memory that is never freed. `@unchecked Sendable`: immutable after initialization.
 @safe
 final class ConstantHeaders: @unchecked Sendable {
   let fields: UnsafeBufferPointer<nghttp2_nv>
 
-  /// What begins every answer of a gRPC method.
+  /// The headers of a gRPC response.
   static let grpcResponse = ConstantHeaders([
     (":status", "200"), ("content-type", "application/grpc"),
   ])
-  /// What begins an answer with compressed messages.
+  /// The headers of a gRPC response with compressed messages.
   static let compressedResponse = ConstantHeaders([
     (":status", "200"), ("content-type", "application/grpc"), ("grpc-encoding", "gzip"),
   ])
-  /// What ends every call that succeeded.
+  /// The trailers of a successful call.
   static let grpcSuccess = ConstantHeaders([("grpc-status", "0"), ("grpc-message", "")])
 
   private init(_ pairs: [(StaticString, StaticString)]) {

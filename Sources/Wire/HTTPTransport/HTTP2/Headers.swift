@@ -3,25 +3,21 @@ internal import Primitives
 
 /// An ordered list of header fields with lower-case names; a name may occur more than once.
 ///
-/// All fields lie in one array, so that a request's headers cost one allocation, and strings are
-/// made only of those that somebody asks for.
+/// All fields share one byte array, so a request's headers cost one allocation, and strings are created only on access.
 public struct Headers: Sendable, Hashable, ExpressibleByArrayLiteral, CustomStringConvertible {
   /// For each field: the two lengths as 32-bit numbers, then name and value.
   private var storage: [UInt8] = []
-  /// The number of fields.
   public private(set) var count = 0
 
   private static let prefixBytes = 8
 
-  /// No fields.
   public init() {}
 
-  /// The given fields, in order.
   public init(arrayLiteral elements: (String, String)...) {
     for (name, value) in elements { append(name, value) }
   }
 
-  /// One field, whose name is lower-case, with room for so many bytes of further ones.
+  /// Creates a list with one field, whose name must be lower-case, and spare capacity for further fields.
   public init(_ name: String, _ value: String, reserving room: Int) {
     var (name, value) = (name, value)
     storage.reserveCapacity(room + 2 * Self.prefixBytes + name.utf8.count + value.utf8.count)
@@ -32,13 +28,12 @@ public struct Headers: Sendable, Hashable, ExpressibleByArrayLiteral, CustomStri
     }
   }
 
-  /// Whether there is no field.
   public var isEmpty: Bool { count == 0 }
 
-  /// Whether both are one list in memory: then they are equal, which is found out at no cost. False says nothing.
+  /// Returns whether both lists share their storage, which is a constant-time proof of equality. False proves nothing.
   public func isShared(with other: Headers) -> Bool { storage.isShared(with: other.storage) }
 
-  /// The bytes that names and values take together.
+  /// The total size of the names and values.
   public var byteCount: Int { storage.count - count * Self.prefixBytes }
 
   /// Adds a field at the end; the name is made lower-case.
@@ -71,7 +66,7 @@ public struct Headers: Sendable, Hashable, ExpressibleByArrayLiteral, CustomStri
     }
   }
 
-  /// Makes room for so many bytes of fields, with eight for each besides.
+  /// Reserves capacity. Each field needs eight bytes in addition to its name and value.
   public mutating func reserve(_ bytes: Int) { storage.reserveCapacity(bytes) }
 
   /// Adds a field whose name is lower-case already.
@@ -106,7 +101,7 @@ public struct Headers: Sendable, Hashable, ExpressibleByArrayLiteral, CustomStri
     return found
   }
 
-  /// Whether the name of a field begins with a lower-case text.
+  /// Returns whether any field name has the given lower-case prefix.
   public func hasName(startingWith start: String) -> Bool {
     var isFound = false
     unsafe visit { name, _ in
@@ -133,12 +128,12 @@ public struct Headers: Sendable, Hashable, ExpressibleByArrayLiteral, CustomStri
     "[" + fields.map { "\($0.name): \($0.value)" }.joined(separator: ", ") + "]"
   }
 
-  /// Calls `body` with each field until it answers false.
+  /// Calls `body` with each field until it returns false.
   func visit(_ body: (UnsafeRawBufferPointer, UnsafeRawBufferPointer) -> Bool) {
     unsafe storage.withUnsafeBytes { unsafe Self.visit($0, body) }
   }
 
-  /// Calls `body` with each field of a list's stored bytes until it answers false.
+  /// Calls `body` with each field in a list's raw storage until it returns false.
   static func visit(
     _ bytes: UnsafeRawBufferPointer,
     _ body: (UnsafeRawBufferPointer, UnsafeRawBufferPointer) -> Bool
@@ -157,7 +152,7 @@ public struct Headers: Sendable, Hashable, ExpressibleByArrayLiteral, CustomStri
     }
   }
 
-  /// Where the field at `position` of a list's stored bytes ends, if it is the given one.
+  /// Returns the end offset of the field at `position` in a list's raw storage, if it equals the given field.
   @inline(__always)
   static func matchingField(
     in bytes: UnsafeRawBufferPointer, at position: Int, name: UnsafeRawBufferPointer,
@@ -175,14 +170,14 @@ public struct Headers: Sendable, Hashable, ExpressibleByArrayLiteral, CustomStri
     return unsafe memcmp(stored + valueStart, valueStored, value.count) == 0 ? end : nil
   }
 
-  /// The stored bytes in memory of their own, which the caller frees.
+  /// Returns a copy of the raw storage, which the caller must deallocate.
   func copiedStorage() -> UnsafeMutableRawBufferPointer {
     let copy = UnsafeMutableRawBufferPointer.allocate(byteCount: storage.count, alignment: 8)
     unsafe copy.copyBytes(from: storage)
     return unsafe copy
   }
 
-  /// Calls `body` with each field, while all of them stay in memory, and says which is the last.
+  /// Calls `body` with each field. All pointers stay valid until the call with `isLast` returns.
   func withAllFields(
     _ body: (UnsafeRawBufferPointer, UnsafeRawBufferPointer, _ isLast: Bool) -> Void
   ) {

@@ -1,14 +1,15 @@
 internal import NIOCore
 internal import NIOSSL
 
-/// Whether an error only says that a client has gone without the farewell of TLS: what follows it closes the connection.
+/// Returns whether an error only means that the client closed without a TLS close_notify. The channel then closes by
+/// itself.
 func isClientGone(_ error: any Error) -> Bool { error as? NIOSSLError == .uncleanShutdown }
 
 extension Channel {
-  /// Closes the socket without the farewell of TLS, which waits for seconds for a client that reads nothing. Any thread.
+  /// Closes the socket without the TLS shutdown, which would wait for seconds if the client does not read. Thread-safe.
   func closeAtOnce() {
     guard eventLoop.inEventLoop else { return eventLoop.execute { self.closeAtOnce() } }
-    // From the place of TLS on, so that it only hears of it.
+    // Close from the TLS handler's context, which bypasses that handler.
     if let tls = try? pipeline.syncOperations.context(handlerType: NIOSSLServerHandler.self) {
       tls.close(promise: nil)
     } else {

@@ -1,25 +1,25 @@
 internal import NIOCore
 internal import Primitives
 
-/// Frames pieces of answers whose length nobody knows beforehand (RFC 9112, section 7.1).
+/// Applies the chunked transfer coding to streamed responses (RFC 9112, section 7.1).
 ///
-/// Of a thousand watches that are told of one event, the first has it framed, and all send the same bytes. Used on one event
-/// loop only.
+/// It caches the last chunk, so that a thousand watches that send the same event share one buffer. Confined to one
+/// event loop.
 final class ChunkFraming {
-  /// The piece that was framed last, and what came of it.
+  /// The last payload, and its framed chunk.
   private var piece: Bytes = []
   private var chunk = ByteBuffer()
 
-  /// Bytes of a piece that is framed here, since one is kept.
+  /// The largest payload that is framed and cached here.
   static let pieceBytes = 16_384
-  /// Bytes that a chunk may have besides its piece.
+  /// The maximum framing overhead of a chunk.
   static let overhead = 20
   static let end: StaticString = "\r\n"
 
-  /// A piece that is not empty, as a chunk.
+  /// Returns a non-empty payload as a chunk.
   func framed(_ piece: Bytes) -> ByteBuffer {
     if piece.isShared(with: self.piece) { return chunk }
-    // Its memory is used again, unless somebody has yet to send it.
+    // Reuse the buffer's storage, unless a pending write still references it.
     var new = ByteBuffer()
     swap(&new, &chunk)
     new.clear(minimumCapacity: piece.count + Self.overhead)
@@ -31,7 +31,7 @@ final class ChunkFraming {
     return new
   }
 
-  /// What stands in front of a chunk: its length in hexadecimal digits, on a line of its own.
+  /// Returns the chunk-size line: the length in hexadecimal, and CRLF.
   static func head(_ count: Int) -> String {
     let digitCount = max(1, (67 - count.leadingZeroBitCount) / 4)
     return unsafe String(unsafeUninitializedCapacity: digitCount + 2) { buffer in
@@ -47,7 +47,7 @@ final class ChunkFraming {
 }
 
 extension Bytes {
-  /// Whether both are one array in memory: then they are equal, which is found out at no cost. False says nothing.
+  /// Returns whether both arrays share their storage, which is a constant-time proof of equality. False proves nothing.
   func isShared(with other: Bytes) -> Bool {
     unsafe withUnsafeBytes { own in
       unsafe other.withUnsafeBytes {

@@ -1,10 +1,8 @@
 public import Synchronization
 
-/// Calls of clients that say to speak one version of the API: `client-api-version` in a call's metadata.
+/// Counts the calls with one value of the `client-api-version` metadata.
 public final class ClientVersionCounter: Sendable {
-  /// Calls with one message each way.
   public let unary = Atomic<Int>(0)
-  /// Calls with streams.
   public let streams = Atomic<Int>(0)
 
   init() {}
@@ -18,9 +16,9 @@ public final class ClientVersionCounter: Sendable {
   }
 }
 
-/// The calls by what their clients say, which may be anything: beyond some versions all count together.
+/// The call counters by client API version. Clients control the value, so versions beyond a limit share one counter.
 final class ClientVersions: Sendable {
-  /// What counts for clients that say nothing.
+  /// The label for clients that send no version.
   static let unknown = "unknown"
 
   private static let other = "other"

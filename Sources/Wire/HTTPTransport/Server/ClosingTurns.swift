@@ -1,28 +1,26 @@
 internal import NIOCore
 
-/// Closes the connections of an event loop whose clients have gone, some at a time.
+/// Closes an event loop's disconnected connections in small batches.
 ///
-/// To close one takes as long as to answer several requests, and thousands of clients may go at the same moment. So the loop
-/// looks at its other sockets in between. What waits here is bounded by the connections that are open.
+/// Closing one costs as much as several requests, and thousands of clients may disconnect at once, so the loop polls
+/// its sockets between batches. The number of open connections bounds the queue.
 ///
-/// `@unchecked`: used on the loop only.
+/// `@unchecked Sendable`: confined to the event loop.
 final class ClosingTurns: @unchecked Sendable {
   private struct Closing {
     let run: () -> Void
   }
 
-  /// Connections that are closed in one turn: about half a millisecond.
+  /// Connections closed in one time slice, which takes about half a millisecond.
   static let closingsAtOnce = 16
 
   private let turns: LoopTurns
-  /// What waits, in order.
   private var waiting = CircularBuffer<Closing>()
   private var isScheduled = false
 
   init(_ turns: LoopTurns) { self.turns = turns }
 
-  /// Calls `close` once the loop has looked at the sockets that are ready now, and when those that wait already have had
-  /// their turns.
+  /// Queues `close`, to run after the currently ready sockets and all earlier entries.
   func wait(_ close: @escaping () -> Void) {
     waiting.append(Closing(run: close))
     if isScheduled { return }

@@ -38,7 +38,7 @@ final class ConnectionAcceptor: Sendable {
     return mailbox
   }
 
-  /// What sees to it that the client at `peer` takes what it is sent.
+  /// Creates the monitor that disconnects a client that stops reading.
   func delivery(to channel: any Channel, at peer: PeerIdentity) -> StalledClientMonitor {
     let (metrics, onProblem) = (configuration.metrics, configuration.onConnectionProblem)
     return StalledClientMonitor(channel, budget: budget) {
@@ -65,8 +65,10 @@ final class ConnectionAcceptor: Sendable {
   }
 }
 
-/// Waits for the first bytes of a connection, after the TLS handshake if there is one, and puts the handler
-/// for their protocol in its own place. A connection that stays silent too long is closed.
+/// Detects HTTP/1.1 or HTTP/2 from the first bytes after any TLS handshake, and replaces itself with that protocol's
+/// handler. It closes a connection that stays silent for too long.
+///
+/// `@unchecked Sendable`: confined to the channel's event loop.
 final class ProtocolSelector: ChannelInboundHandler, RemovableChannelHandler, ServerConnection,
   @unchecked Sendable
 {
@@ -79,7 +81,7 @@ final class ProtocolSelector: ChannelInboundHandler, RemovableChannelHandler, Se
   private var timer: ConnectionTimers.Timer?
   private var isDone = false
 
-  /// How HTTP/2 begins (RFC 9113, section 3.4); two bytes less than the rest of it do for the choice.
+  /// The first line of the HTTP/2 connection preface (RFC 9113, section 3.4), which is enough to detect the protocol.
   private static let preface = Array("PRI * HTTP/2.0\r\n".utf8)
 
   init(acceptor: ConnectionAcceptor, channel: any Channel) {
@@ -116,7 +118,7 @@ final class ProtocolSelector: ChannelInboundHandler, RemovableChannelHandler, Se
       return context.fireUserInboundEventTriggered(event)
     }
     let channel = channel
-    // The client has closed its side, so this closes all.
+    // The input is already closed, so closing the output closes the channel.
     acceptor.mailbox(for: channel.eventLoop).closingTurns.wait {
       channel.close(mode: .output, promise: nil)
     }
@@ -175,7 +177,7 @@ final class ProtocolSelector: ChannelInboundHandler, RemovableChannelHandler, Se
     pipeline.removeHandler(self, promise: nil)
   }
 
-  /// Who the client is; nil if its certificate no longer counts.
+  /// Returns the client's identity, or nil if its certificate is no longer valid.
   private func peerIdentity(_ context: ChannelHandlerContext) -> PeerIdentity? {
     let address = channel.remoteAddress.map(Self.describe) ?? ""
     guard let tls = acceptor.tls else { return PeerIdentity(remoteAddress: address) }
@@ -191,7 +193,7 @@ final class ProtocolSelector: ChannelInboundHandler, RemovableChannelHandler, Se
     guard var host = address.ipAddress, let port = address.port else {
       return address.pathname ?? ""
     }
-    // A listener of both families sees IPv4 addresses inside IPv6 ones (RFC 4291, section 2.5.5.2).
+    // A dual-stack listener sees IPv4-mapped IPv6 addresses (RFC 4291, section 2.5.5.2).
     if host.hasPrefix("::ffff:"), host.contains(".") { host.removeFirst(7) }
     return Endpoint.tcp(host: host, port: port).description
   }

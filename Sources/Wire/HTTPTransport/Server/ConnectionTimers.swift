@@ -1,16 +1,16 @@
 internal import NIOCore
 
-/// Timers of an event loop's connections, of which nearly all are cancelled.
+/// The connection timers of one event loop, nearly all of which are cancelled before they fire.
 ///
-/// swift-nio looks through all its timers for one that is: with thousands of connections, some that close together would hold
-/// up the others. So it gets a timer only for the last second; until then it costs nothing to cancel.
+/// SwiftNIO cancels a timer in linear time, so with thousands of connections a burst of closes would stall the loop. A
+/// timer is therefore passed to SwiftNIO only for its last second, and is cheap to cancel until then.
 ///
-/// `@unchecked`: used on the loop only.
+/// `@unchecked Sendable`: confined to the event loop.
 final class ConnectionTimers: @unchecked Sendable {
-  /// A timer that was set.
+  /// `@unchecked Sendable`: confined to the event loop.
   final class Timer: @unchecked Sendable {
     fileprivate let deadline: NIODeadline
-    /// Let go of when it has run, or never will: mostly it holds whoever holds the timer.
+    /// Released when the timer fires or is cancelled, because it usually retains the timer's owner.
     fileprivate var body: (() -> Void)?
     fileprivate var scheduled: Scheduled<Void>?
 
@@ -20,22 +20,22 @@ final class ConnectionTimers: @unchecked Sendable {
     }
   }
 
-  /// How often timers are looked at, and from when on they are swift-nio's.
+  /// The interval between scans, and the remaining time at which a timer moves to SwiftNIO.
   private static let interval = TimeAmount.seconds(1)
 
   private let eventLoop: (any EventLoop)?
   private let now: () -> NIODeadline
-  /// Timers that are further away.
+  /// The timers that have not been passed to SwiftNIO yet.
   private var far: [ObjectIdentifier: Timer] = [:]
   private var isLooking = false
 
-  /// Timers on a loop; without one they never end.
+  /// Without an event loop, timers never fire.
   init(_ eventLoop: (any EventLoop)?, now: @escaping () -> NIODeadline = { .now() }) {
     self.eventLoop = eventLoop
     self.now = now
   }
 
-  /// Has `body` called at a moment.
+  /// Schedules `body` for a deadline.
   func set(for deadline: NIODeadline, _ body: @escaping () -> Void) -> Timer {
     let timer = Timer(deadline, body)
     if deadline <= now() + Self.interval {
@@ -47,7 +47,7 @@ final class ConnectionTimers: @unchecked Sendable {
     return timer
   }
 
-  /// Forgets a timer; nothing happens if it has ended.
+  /// Cancels a timer. Does nothing if it has already fired.
   func cancel(_ timer: Timer?) {
     guard let timer else { return }
     if timer.body.take() == nil { return }

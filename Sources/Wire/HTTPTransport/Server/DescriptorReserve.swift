@@ -2,17 +2,17 @@ internal import Glibc
 internal import NIOCore
 internal import Synchronization
 
-/// Keeps some of the process' descriptors for its files: a connection that would take one of the last is refused, since a
-/// server that cannot open the next file of its log has to end.
+/// Reserves file descriptors for files by rejecting the connections that would use them. A server that cannot open its
+/// next log segment would have to exit.
 ///
-/// The system gives out the lowest number that is free, so a connection's own number says how many are in use.
+/// The kernel assigns the lowest free descriptor, so a connection's own descriptor shows how many are in use.
 final class DescriptorReserve: Sendable {
-  /// The first number that is no connection's.
+  /// The lowest descriptor that connections may not use.
   private let end: Int
   private let nextNotice = Atomic<UInt64>(0)
   private static let noticeInterval = TimeAmount.seconds(10)
 
-  /// - Parameter count: how many are kept; where fewer than 1,024 may be open, that part of them.
+  /// - Parameter count: the number of reserved descriptors. It is scaled down if the process limit is below 1,024.
   init(_ count: Int) {
     var limit = rlimit()
     guard unsafe getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit) == 0 else {
@@ -23,7 +23,7 @@ final class DescriptorReserve: Sendable {
     end = all - min(count, all / 1_024 * count + all % 1_024 * count / 1_024)
   }
 
-  /// Whether a connection may stay.
+  /// Returns whether the connection's descriptor is below the reserve.
   func hasRoom(for channel: any Channel) -> Bool {
     let number = try? channel.pipeline.syncOperations.withUnsafeTransportIfAvailable(
       of: NIOBSDSocket.Handle.self
@@ -32,7 +32,7 @@ final class DescriptorReserve: Sendable {
     return Int(number) < end
   }
 
-  /// What there is to say of a refusal; nil if it was said a moment ago.
+  /// Returns the log message for a rejected connection, or nil if one was logged recently.
   func notice() -> String? {
     let now = NIODeadline.now()
     let due = nextNotice.load(ordering: .relaxed)

@@ -1,22 +1,22 @@
-/// Where the bytes of an HTTP/2 client end: between its frames, or within one that has come in part.
+/// Tracks whether the bytes from an HTTP/2 client end at a frame boundary or within a frame.
 ///
-/// It tells frames apart by their lengths alone (RFC 9113, section 4.1); what is wrong with them is nghttp2's to say.
-/// Cost: a few instructions for each frame, whatever its length.
+/// It follows only the frame lengths (RFC 9113, section 4.1), and leaves validation to nghttp2. Cost: a few
+/// instructions per frame.
 struct FrameBoundaryTracker {
-  /// Bytes that are to come of the preface, or of the present frame behind its header.
+  /// The outstanding bytes of the preface or of the current frame's payload.
   private var missing = Self.prefaceBytes
-  /// Bytes that have come of the present frame's header.
+  /// The received bytes of the current frame's header.
   private var headerCount = 0
-  /// The present frame's header: length, type and flags.
+  /// The current frame's header fields.
   private var length = 0
   private var type: UInt8 = 0
   private var flags: UInt8 = 0
-  /// Whether a header block has begun that goes on in the next frame.
+  /// Whether a CONTINUATION frame must follow.
   private var isInHeaderBlock = false
-  /// Whether the client's first frame, its settings, has come.
+  /// Whether the client's first frame, SETTINGS, has arrived.
   private var hasSettings = false
 
-  /// `PRI * HTTP/2.0` and what belongs to it (section 3.4).
+  /// The length of the connection preface (section 3.4).
   private static let prefaceBytes = 24
   /// Length, type, flags and stream.
   private static let headerBytes = 9
@@ -25,18 +25,18 @@ struct FrameBoundaryTracker {
   private static let continuationType: UInt8 = 9
   private static let endHeaders: UInt8 = 4
 
-  /// Whether nothing is begun and not ended.
+  /// Whether no preface, frame or header block is incomplete.
   var isBetweenFrames: Bool {
     missing == 0 && headerCount == 0 && !isInHeaderBlock && hasSettings
   }
 
-  /// What is begun and not ended, in words.
+  /// The name of the incomplete element, for error messages.
   var unfinished: String {
     if !hasSettings { return "preface and settings" }
     return isInHeaderBlock ? "header block" : "frame"
   }
 
-  /// Takes what comes next; true if a frame has ended in it, or the last frame of a header block.
+  /// Consumes received bytes. Returns whether they complete a frame, where a header block counts as one frame.
   mutating func take(_ bytes: UnsafeRawBufferPointer) -> Bool {
     var hasEndedOne = false
     var position = 0
@@ -46,7 +46,7 @@ struct FrameBoundaryTracker {
         missing -= count
         position += count
         if missing > 0 { break }
-        // Behind the preface no frame has ended.
+        // The end of the preface is not the end of a frame.
         if headerCount == 0 { continue }
       } else if headerCount == 0, bytes.count - position >= Self.headerBytes {
         unsafe takeHeader(UnsafeRawBufferPointer(rebasing: bytes[position...]))
@@ -65,7 +65,7 @@ struct FrameBoundaryTracker {
     return hasEndedOne
   }
 
-  /// Takes a header that has come whole, which is the usual case.
+  /// Parses a complete frame header, which is the usual case.
   private mutating func takeHeader(_ bytes: UnsafeRawBufferPointer) {
     length = unsafe Int(bytes[0]) << 16 | Int(bytes[1]) << 8 | Int(bytes[2])
     type = unsafe bytes[3]
@@ -85,7 +85,7 @@ struct FrameBoundaryTracker {
     headerCount += 1
   }
 
-  /// Ends the present frame; false if it belongs to a header block that goes on.
+  /// Finishes the current frame. Returns false if its header block continues.
   private mutating func endFrame() -> Bool {
     headerCount = 0
     hasSettings = true

@@ -3,25 +3,23 @@ internal import NIOCore
 internal import NIOHTTP1
 internal import Primitives
 
-/// Reads a connection's requests as nearly all clients write them. From the first one on that is written otherwise,
-/// swift-nio's parser reads them: it knows every form, and takes many times as long.
+/// A fast parser for the common form of HTTP/1.1 requests. From the first unusual request on, the connection falls back
+/// to SwiftNIO's parser, which is complete but many times slower.
 ///
-/// Clients send the same header fields again and again. So each block is compared with the one before, and where both are
-/// equal they share one list.
+/// Clients repeat their headers, so a header block that equals the previous one reuses its parsed list.
 @safe
 final class HTTP1RequestReader: ChannelInboundHandler, ReadTurnTaker {
   typealias InboundIn = ByteBuffer
   typealias InboundOut = ByteBuffer
 
-  /// The head of a request.
   private struct Head {
     var request: HTTPRequest
-    /// How long the head is, and the body behind it.
+    /// The lengths of the head and of the body.
     var count: Int
     var bodyCount: Int
   }
 
-  /// What the header fields of a request say, with the bytes that they came in.
+  /// A parsed header block with its raw bytes.
   private struct Fields {
     var bytes: Bytes = []
     var headers = Headers()
@@ -33,20 +31,20 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadTurnTaker {
   private let turns: ReadTurns
   private var context: ChannelHandlerContext?
   private var known = Fields()
-  /// Bytes of a request's body that are yet to come.
+  /// The outstanding bytes of the request body.
   private var missing = 0
-  /// Whether swift-nio's parser reads the requests.
+  /// Whether the connection has fallen back to SwiftNIO's parser.
   private var isParsing = false
-  /// Whether the client has closed its side, and what it sent before is yet to be taken.
+  /// Whether the client has half-closed while earlier input is still unprocessed.
   private var hasEnded = false
 
-  /// Bytes of the first line and of the header fields, and how many fields there are, that are read here.
+  /// The fast path's limits on the size of the request line and headers, and on the number of fields.
   private static let headBytes = 16_384
   private static let fieldsMax = 64
-  /// Bytes that the parser gets at once: it reads all that it gets.
+  /// The bytes passed to SwiftNIO's parser at a time, because it cannot be paused.
   private static let parsedBytes = 2_048
-  /// As many header fields as over HTTP/2: somebody may be in hundreds of groups. Heads that are a little too long are read, so
-  /// that their clients can be told.
+  /// Allows as many header fields as HTTP/2, because a user may be in hundreds of groups. Slightly oversized heads are
+  /// still parsed, so that the client gets a 431.
   private static let parserLimits = {
     var limits = NIOHTTPDecoderLimitConfiguration()
     limits.maxHeaderFieldCount = TransportLimits.headerListBytes / 32
@@ -88,10 +86,10 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadTurnTaker {
     context?.fireUserInboundEventTriggered(ChannelEvent.inputClosed)
   }
 
-  /// Goes on with what came before the last request was answered, or found room.
+  /// Resumes processing buffered input, after a response has completed or budget has become available.
   func goOn() { turns.goOn(by: self) }
 
-  /// Leaves what the client sends where it is, until `goOn`.
+  /// Stops reading from the socket until `goOn`.
   func pause() { turns.pause() }
 
   func take(_ bytes: inout ByteBuffer) -> Bool {
@@ -120,7 +118,7 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadTurnTaker {
     return true
   }
 
-  /// Leaves this request and all that follow to swift-nio.
+  /// Passes this request and all later ones to SwiftNIO's parser.
   private func parse(_ bytes: inout ByteBuffer) -> Bool {
     guard let context else { return false }
     if !isParsing {
@@ -143,7 +141,7 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadTurnTaker {
     return true
   }
 
-  // MARK: The usual form
+  // MARK: Fast path
 
   private static let methods: [(start: StaticString, name: String)] = [
     ("GET /", "GET"), ("PUT /", "PUT"), ("POST /", "POST"), ("PATCH /", "PATCH"),
@@ -151,7 +149,7 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadTurnTaker {
   ]
   private static let version: StaticString = " HTTP/1.1\r\n"
 
-  /// The head at the beginning of some bytes; nil if it is not whole, or written otherwise than usual.
+  /// Parses the request head at the start of `bytes`. Returns nil if it is incomplete or unusual.
   private func read(_ bytes: UnsafeRawBufferPointer) -> Head? {
     let method = Self.methods.first { unsafe Self.has($0.start, in: bytes, at: 0) }
     guard let method else { return nil }
@@ -182,13 +180,13 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadTurnTaker {
       count: fieldStart + fieldCount, bodyCount: bodyCount)
   }
 
-  /// Whether sixteen bytes follow that belong to a path, and end nothing in it.
+  /// Returns whether the next 16 bytes are all ordinary path characters, without a delimiter.
   @inline(__always)
   private static func isPlainPath(_ bytes: UnsafeRawBufferPointer, at place: Int) -> Bool {
     guard place + 16 <= bytes.count else { return false }
     func all(_ byte: Int8) -> SIMD16<Int8> { SIMD16(repeating: byte) }
     let block = unsafe bytes.loadUnaligned(fromByteOffset: place, as: SIMD16<Int8>.self)
-    // What is beyond ASCII is less than zero.
+    // Non-ASCII bytes are negative as Int8.
     var special = block .< all(0x21)
     special .|= block .== all(0x7f)
     special .|= block .== all(0x3f)  // ?
@@ -197,8 +195,8 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadTurnTaker {
     return halves[0] | halves[1] == 0
   }
 
-  /// Has `known` say what the header fields are that some bytes begin with, and tells how long they are with the empty line
-  /// behind them; nil if they are not whole, or one of them is unusual.
+  /// Parses the header block at the start of `bytes` into `known`, and returns its length including the empty line.
+  /// Returns nil if it is incomplete or has an unusual field.
   private func readFields(_ bytes: UnsafeRawBufferPointer) -> Int? {
     guard let start = bytes.baseAddress else { return nil }
     let count = known.bytes.count
@@ -235,12 +233,12 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadTurnTaker {
     return place
   }
 
-  /// What changes how a request is read, or its answer is sent.
+  /// Headers that change how a request is parsed or its response is sent.
   private static let unusual: [StaticString] = [
     "transfer-encoding", "expect", "upgrade", "proxy-connection", "http2-settings", "trailer",
   ]
 
-  /// The line of a header field; nil if it is not whole, or has anything but plain text in it.
+  /// Parses one header line. Returns nil if it is incomplete or not printable ASCII.
   private static func field(
     in bytes: UnsafeRawBufferPointer, at start: Int
   ) -> (name: Range<Int>, value: Range<Int>, end: Int)? {
@@ -269,7 +267,7 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadTurnTaker {
       || byte >= UInt8(ascii: "0") && byte <= UInt8(ascii: "9")
   }
 
-  /// A length of at most nine digits.
+  /// Parses a decimal length of at most nine digits.
   private static func length(_ text: UnsafeRawBufferPointer) -> Int? {
     guard (1...9).contains(text.count) else { return nil }
     var length = 0
@@ -291,7 +289,7 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadTurnTaker {
     return unsafe memcmp(start + place, text.utf8Start, text.utf8CodeUnitCount) == 0
   }
 
-  /// Whether some bytes are a text in small letters, whatever letters they have.
+  /// Compares bytes with a string, ignoring case.
   private static func isEqual(_ bytes: UnsafeRawBufferPointer, _ text: StaticString) -> Bool {
     guard bytes.count == text.utf8CodeUnitCount, let start = bytes.baseAddress else { return false }
     return unsafe strncasecmp(

@@ -3,10 +3,10 @@ internal import NIOHTTP1
 internal import Primitives
 internal import Synchronization
 
-/// Writes the answers, as fast as the client takes them and as others on the event loop leave time.
+/// Writes responses, with backpressure from the client and in time slices shared with the loop's other connections.
 extension HTTP1ServerHandler: HTTPResponseSink {
   var isWritable: Bool {
-    // Who finds out by a write that the client has gone would otherwise write on, however much there is.
+    // Check `context` too: a producer whose write has detected a disconnect would otherwise keep writing.
     context != nil && output.byteCount == 0 && !waitsForTurn && channel.isWritable
   }
 
@@ -16,18 +16,18 @@ extension HTTP1ServerHandler: HTTPResponseSink {
     if isStreamed { context.writeAndFlush(wrapOutboundOut(takeHead(0)), promise: nil) }
   }
 
-  /// Begins an answer.
-  /// - Returns: its head, with room for the body if that is short.
+  /// Starts a response.
+  /// - Returns: the serialized head, with spare capacity for a small body.
   private func makeHead(_ status: Int, _ headers: Headers, _ bodyLength: Int?) -> ByteBuffer {
     let allowsBody = status != 204 && status != 304
     let knowsChunks = version.major > 1 || version.major == 1 && version.minor >= 1
     isStreamed = bodyLength == nil
     isChunked = isStreamed && knowsChunks && allowsBody
     if !allowsBody { lacksBody = true }
-    // For older clients only the end of the connection ends such a body.
+    // For HTTP/1.0 clients, only closing the connection ends a streamed body.
     if isShuttingDown || isStreamed && !knowsChunks { keepsAlive = false }
     let room = 512 + headers.byteCount + 4 * headers.count
-    // A local one: whatever is called while a property is changed has each use of that checked.
+    // Use a local variable: mutating a property across calls would add dynamic exclusivity checks.
     var head = mailbox.answerBuffer(room + min(bodyLength ?? 0, WriteTurns.writeBytes))
     _ = unsafe head.writeWithUnsafeMutableBytes(minimumWritableBytes: room) { target in
       var text = unsafe HeadText(target)
@@ -44,7 +44,7 @@ extension HTTP1ServerHandler: HTTPResponseSink {
       if !keepsAlive {
         text.append("connection: close\r\n")
       } else if !knowsChunks {
-        // Otherwise older clients wait until the connection ends.
+        // Otherwise HTTP/1.0 clients wait for the connection to close.
         text.append("connection: keep-alive\r\n")
       }
       if isChunked { text.append("transfer-encoding: chunked\r\n") }
@@ -54,7 +54,7 @@ extension HTTP1ServerHandler: HTTPResponseSink {
     return head
   }
 
-  /// A buffer with room for some bytes, which begins with the head of the answer if that has not gone out.
+  /// Returns a buffer with the given spare capacity, which starts with the response head if that is still unsent.
   private func takeHead(_ room: Int) -> ByteBuffer {
     var buffer = ByteBuffer()
     swap(&buffer, &head)
@@ -76,8 +76,8 @@ extension HTTP1ServerHandler: HTTPResponseSink {
     end()
   }
 
-  /// Sends a whole answer in one piece, as nearly every one is sent.
-  /// - Returns: false if the client, or others on the loop, are to be waited for.
+  /// The fast path, which sends a complete response in one write.
+  /// - Returns: false if the response is too large, or must wait for the client or for a time slice.
   private func respondAtOnce(_ status: Int, _ headers: Headers, _ body: Span<UInt8>) -> Bool {
     guard let context, isWritable, body.count <= WriteTurns.writeBytes,
       turnCount + body.count < mailbox.writeTurns.bytesAtOnce
@@ -116,8 +116,8 @@ extension HTTP1ServerHandler: HTTPResponseSink {
     delivery.note(sent: sentBytes, waiting: 0)
   }
 
-  /// Hands on what is to be written as far as the socket takes it, and others on the loop have their turn in between:
-  /// under TLS, a hundred megabytes would take a tenth of a second.
+  /// Writes queued output while the channel is writable, yielding between time slices. With TLS, a hundred megabytes
+  /// would otherwise block the loop for a tenth of a second.
   private func writeOutput() {
     guard let context, !isWriting else { return }
     isWriting = true
@@ -151,7 +151,7 @@ extension HTTP1ServerHandler: HTTPResponseSink {
     }
   }
 
-  /// Writes what waits, and then has more made.
+  /// Writes queued output, and then lets the responder produce more.
   func goOn() {
     if isWriting { return }
     writeOutput()
@@ -165,8 +165,8 @@ extension HTTP1ServerHandler: HTTPResponseSink {
     hasEnded = true
     guard output.byteCount == 0 else { return }
     if channel.isWritable { return finishAnswer() }
-    // The next request waits until the client has taken more, or heads alone would fill the memory. The last piece of the
-    // body may not have gone out, without which the channel might never be writable; `goOn` may follow at once.
+    // Delay the next request until the channel is writable, or response heads alone could exhaust memory. Flush,
+    // because unflushed data could keep the channel unwritable forever. The flush may call `goOn` synchronously.
     context.flush()
     delivery.note(sent: sentBytes, waiting: output.byteCount)
   }

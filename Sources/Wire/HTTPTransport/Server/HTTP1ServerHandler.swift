@@ -3,12 +3,15 @@ internal import NIOHTTP1
 internal import Primitives
 internal import Synchronization
 
-/// Serves HTTP/1.1: one request after the other, bodies whole and bounded, answers whole or chunked.
+/// Serves HTTP/1.1 requests one at a time. Request bodies are buffered up to a limit, and responses are whole or
+/// chunked.
+///
+/// `@unchecked Sendable`: confined to the channel's event loop.
 final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchecked Sendable {
   typealias InboundIn = HTTPServerRequestPart
   typealias OutboundOut = ByteBuffer
 
-  /// Where the connection is in its current request.
+  /// The state of the current request.
   private enum State {
     case idle
     case receiving(HTTPRequest)
@@ -22,45 +25,45 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   private let peer: PeerIdentity
   let mailbox: EventLoopMailbox
   let delivery: StalledClientMonitor
-  /// What a request needs of the configuration, which is long, and would be copied for it.
+  /// Copied from the configuration, which is a large struct that each request would otherwise copy.
   private let http: (any HTTPHandler)?
   let metrics: TransportMetrics
-  /// Bytes that a request's body may have.
+  /// The size limit of a request body.
   let bodyLimit: Int
   var sentBytes = 0
   var context: ChannelHandlerContext?
   private var state = State.idle
-  /// What reads the requests, and waits while one is answered.
+  /// The request parser, which pauses while a response is in progress.
   var reader: HTTP1RequestReader?
-  /// The body of the request that is being received, as far as it has come.
+  /// The received part of the current request's body.
   private var body: Bytes = []
-  /// The room that a long request has in the server's budget, or waits for; and later that of its answer.
+  /// The budget reservation of a large request, possibly still pending, and later that of its response.
   var allowance: RequestAllowance?
   var responder: HTTPResponder?
   var keepsAlive = true
-  /// Whether the client takes what follows the answer's head for the next answer.
+  /// Whether the response must have no body, because the client would parse it as the next response.
   var lacksBody = false
   var isShuttingDown = false
-  /// Whether each piece of the body goes out at once, and whether it stands behind its length.
+  /// Whether the body is flushed as it is written, and whether it uses the chunked transfer coding.
   var isStreamed = false
   var isChunked = false
-  /// The beginning of the answer until it goes out, with the first piece of the body if that is there: under TLS, and for
-  /// the system, one piece costs less than two.
+  /// The unsent response head. It is sent together with the start of the body, which saves a TLS record and a system
+  /// call.
   var head = ByteBuffer()
   var version = HTTPVersion.http1_1
-  /// Ends a connection on which no request comes. It is not made anew for each request: it looks when the last one came.
+  /// The idle timer. It is not reset for each request, but checks `waitsSince` when it fires.
   private var timer: ConnectionTimers.Timer?
-  /// Since when a request is waited for; nil while one is answered.
+  /// When the wait for the current request started. Nil while a response is in progress.
   private var waitsSince: NIODeadline?
-  /// What the parser has read of further requests (pipelining).
+  /// The parsed parts of pipelined requests.
   private var pipelined = CircularBuffer<HTTPServerRequestPart>()
   private var isTakingPipelined = false
-  /// Whether something came that is no request. Nothing behind it is read.
+  /// Whether the parser has failed. No later input is read.
   private var isMalformed = false
-  /// What has yet to be written of an answer, and whether the answer ends with it.
+  /// The unsent part of the response, and whether it is the last.
   var output = SendQueue()
   var hasEnded = false
-  /// Bytes that were written since others on the loop had their turn, and whether it is theirs, or this connection's.
+  /// The bytes written in the current time slice, and whether the connection is waiting for a slice or running in one.
   var turnCount = 0
   var waitsForTurn = false
   var isTurn = false
@@ -105,7 +108,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
     self.context = nil
     if let lost = responder {
       responder = nil
-      // Whoever answers may be doing so just now, and say only then what is to happen when the client has gone.
+      // Notify asynchronously: the handler may be in the middle of responding, and set `onCancel` only afterwards.
       context.eventLoop.execute { lost.peerLost() }
     }
     context.fireChannelInactive()
@@ -115,7 +118,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
     if event as? ChannelEvent == .inputClosed {
       delivery.hasClientEnded = true
       mailbox.closingTurns.wait {
-        // Who has closed only his own side still takes an answer that is complete.
+        // A client that has only half-closed can still receive a complete response.
         if self.hasEnded { self.keepsAlive = false } else { self.delivery.finish() }
       }
     }
@@ -147,13 +150,13 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
 
   /// Whether the next request may begin.
   var isIdle: Bool { if case .idle = state { true } else { false } }
-  /// Whether further requests wait.
+  /// Whether a response is in progress, so that further requests must wait.
   var isAnswering: Bool { if case .answering = state { true } else { false } }
-  /// Whether the rest of a long request waits for room.
+  /// Whether a large request is waiting for the request budget.
   var awaitsRoom: Bool { allowance?.isWaiting ?? false }
 
-  /// Takes a request in the usual form.
-  /// - Parameter isWhole: whether it has its body; else that follows through `take`.
+  /// Handles a request from the fast parser.
+  /// - Parameter isWhole: whether it includes its body. Otherwise the body follows through `take`.
   func take(_ request: HTTPRequest, isWhole: Bool) {
     mailbox.noteRead(self)
     (keepsAlive, version, lacksBody) = (true, .http1_1, request.method == "HEAD")
@@ -179,7 +182,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
     }
   }
 
-  /// Waits for the body of a request, which has its own time to arrive.
+  /// Waits for a request's body, and restarts the idle timeout.
   private func receive(_ request: HTTPRequest) {
     state = .receiving(request)
     waitsSince = .now()
@@ -193,12 +196,12 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
     }
     if allowance == nil { refuseForOthers() }
     guard awaitsRoom else { return reserveBody() }
-    // It is not the client who takes his time.
+    // Suspend the idle timeout, because the server causes this delay.
     waitsSince = nil
     reader?.pause()
   }
 
-  /// Makes room for the whole body: an array that grows by itself takes up to twice as much.
+  /// Reserves capacity for the whole body, because an array's own doubling could take twice as much.
   private func reserveBody() {
     guard case .receiving(let request) = state, let length = request.saidLength else { return }
     body.reserveCapacity(min(length, bodyLimit))
@@ -214,7 +217,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   }
 
   private func begin(_ head: HTTPRequestHead) {
-    // The parser reads nothing behind a request that offers another protocol, as Java's client does, or wants a tunnel.
+    // SwiftNIO's parser stops after an Upgrade request, which Java's client sends, and after CONNECT.
     keepsAlive =
       head.isKeepAlive && head.method != .CONNECT && !head.headers.contains(name: "upgrade")
     lacksBody = head.method == .HEAD
@@ -228,13 +231,13 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
       refuse(431, Bytes("the header fields are too large\n".utf8))
       return
     }
-    // Others may know other codings, or none in older versions, and see the end of the body elsewhere.
+    // Prevent request smuggling: a proxy could disagree about the end of the body with other codings or with HTTP/1.0.
     let codings = headers.all(named: "transfer-encoding")
     guard codings.isEmpty || version == .http1_1 && codings.map({ $0.lowercased() }) == ["chunked"]
     else { return refuse(400, Self.malformed) }
     receive(
       HTTPRequest(method: head.method.rawValue, target: target, headers: headers, peer: peer))
-    // Older clients would take that for the answer.
+    // An HTTP/1.0 client would mistake `100 Continue` for the final response.
     if version == .http1_1, headers.first(named: "expect")?.lowercased() == "100-continue" {
       let length = headers.first(named: "content-length").flatMap { Int($0) } ?? 0
       if length > bodyLimit { return refuseLongBody() }
@@ -243,7 +246,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
     }
   }
 
-  /// The parser takes the space behind a value for a part of it (RFC 9110, section 5.5).
+  /// Strips trailing whitespace, which the parser wrongly keeps in a field value (RFC 9110, section 5.5).
   private static func withoutSpaceAtEnd(_ value: String) -> String {
     var value = value
     while let last = value.utf8.last, last == 0x20 || last == 0x09 {
@@ -272,7 +275,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
     }
   }
 
-  /// To be called when everything has been answered that came before.
+  /// Responds with 400. Call it only after all earlier requests have their responses.
   private func refuseMalformed() {
     switch state {
     case .answering, .refusing, .closing: return
@@ -299,7 +302,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
     }
   }
 
-  /// Answers a request that is not read to its end, and closes.
+  /// Rejects a request without reading the rest of it, and closes the connection.
   private func refuse(_ status: Int, _ body: Bytes, contentType: String = "text/plain") {
     keepsAlive = false
     state = .refusing
@@ -315,9 +318,9 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
     end()
   }
 
-  /// Goes on to the next request, or ends the connection.
+  /// Continues with the next request, or closes the connection.
   func didAnswer() {
-    // The client may have gone while it was written to. Nobody would be told of that who answers it now.
+    // A write may have closed the connection. The handler of a further request would never learn of that.
     if case .closing = state { return }
     if allowance != nil { allowance = nil }
     if keepsAlive, !isShuttingDown {
@@ -332,7 +335,8 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   }
 
   private func takePipelined() {
-    // An answer that comes at once leads here again, and a client may have sent thousands of requests.
+    // `isTakingPipelined` prevents recursion through synchronous responses, because a client may pipeline thousands of
+    // requests.
     guard !pipelined.isEmpty || isMalformed else { return }
     isTakingPipelined = true
     defer { isTakingPipelined = false }
@@ -356,12 +360,12 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
       self.timer = nil
       guard let start = self.waitsSince else { return }
       let rest = start + self.patience - .now()
-      // A long answer may still be on its way.
+      // Close gracefully, because a large response may still be in transit.
       if rest <= .zero { self.finishConnection() } else { self.lookAgain(after: rest) }
     }
   }
 
-  // MARK: The end
+  // MARK: Closing
 
   private func finishConnection() {
     state = .closing
@@ -385,7 +389,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
 }
 
 extension HTTPRequestHead {
-  /// The path with the query, and the server if the target names that too, as in requests to proxies (RFC 9112, section 3.2.2).
+  /// The path with the query, and the host if the target is in absolute form (RFC 9112, section 3.2.2).
   fileprivate var target: (server: String?, path: String) {
     if uri.hasPrefix("/") { return (nil, uri) }
     for scheme in ["http://", "https://"] where uri.lowercased().hasPrefix(scheme) {

@@ -2,20 +2,20 @@ internal import CNGHTTP2
 internal import NIOCore
 internal import Primitives
 
-/// A request over HTTP/2 that is not gRPC, and its answer.
+/// A plain HTTP/2 request, as opposed to a gRPC call, and its response.
 ///
-/// `@unchecked`: used on the connection's event loop only.
+/// `@unchecked Sendable`: confined to the connection's event loop.
 final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
   let stream: Int32
   var output = SendQueue()
   private(set) var awaitsWritable = false
   private(set) var isAnswered = false
   private var request: HTTPRequest
-  /// The room that a long request has in the server's budget, or waits for; and later that of its answer.
+  /// The budget reservation of a large request, possibly still pending, and later that of its response.
   private var allowance: RequestAllowance?
-  /// What the session counts of the body while that has no such room.
+  /// The body bytes without a reservation that the session has accounted for.
   private(set) var countedBytes = 0
-  /// Bytes for which the stream's window is yet to be given back.
+  /// Received bytes not yet credited to the stream's window.
   private var unread = 0
   private weak var session: HTTP2ServerSession?
   private var responder: HTTPResponder?
@@ -39,7 +39,7 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
 
   func receive(_ bytes: UnsafeRawBufferPointer) {
     guard let session else { return }
-    // What waits for room must not keep the other streams from sending.
+    // Credit the connection's window now, so that a request that waits for budget does not block other streams.
     session.consumeConnection(bytes.count)
     unread += bytes.count
     defer { readOn() }
@@ -50,7 +50,7 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
     unsafe request.body.append(contentsOf: bytes)
     if request.body.count > RequestBudget.shortBytes {
       if allowance == nil { askForRoom(session) }
-      // Longer than it says: such a request is malformed (RFC 9113, section 8.1.1).
+      // A body that exceeds its `content-length` is malformed (RFC 9113, section 8.1.1).
       if let allowance, !allowance.covers(request.body.count) {
         forget()
         session.reset(stream: stream, NGHTTP2_PROTOCOL_ERROR)
@@ -71,7 +71,7 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
     if allowance == nil { refuseForOthers() } else if !awaitsRoom { reserveBody(session) }
   }
 
-  /// Makes room for the whole body: an array that grows by itself takes up to twice as much.
+  /// Reserves capacity for the whole body, because an array's own doubling could take twice as much.
   private func reserveBody(_ session: HTTP2ServerSession) {
     guard let length = request.saidLength else { return }
     request.body.reserveCapacity(min(length, session.configuration.bodyLimit))
@@ -86,7 +86,7 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
     session?.needsFlush()
   }
 
-  /// Lets the client send more, unless the request waits.
+  /// Credits the stream's window, unless the request is waiting for budget.
   private func readOn() {
     if awaitsRoom { return }
     session?.consumeStream(stream, unread)
@@ -99,10 +99,10 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
     countedBytes = bytes
   }
 
-  /// Refuses the request because there are too many.
+  /// Rejects the request with 429, because the request budget is exhausted.
   func refuseForOthers() { refuse(429, RequestBudget.answer) }
 
-  /// Refuses a long request that the client does not go on sending.
+  /// Rejects a large request whose upload has stalled.
   func endIfStalled(_ now: NIODeadline) {
     guard !hasRequest, let allowance, !allowance.isWaiting else { return }
     if allowance.hasStalled(at: request.body.count, now) { refuseForOthers() }
@@ -135,7 +135,7 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
     }
   }
 
-  /// Keeps nothing of a request that is not carried out.
+  /// Discards a rejected request.
   private func forget() {
     isRefused = true
     request.body = []
@@ -152,7 +152,7 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
     end()
   }
 
-  // MARK: The answer
+  // MARK: The response
 
   private static let success: Headers = [(":status", "200")]
 
@@ -197,7 +197,7 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
   func keep(_ room: RequestAllowance) { allowance = room }
 
   func abort() {
-    // The client is not to blame for a stream that ends so.
+    // Do not count this reset against the client's rate limit.
     isAnswered = true
     session?.reset(stream: stream, NGHTTP2_INTERNAL_ERROR)
   }
@@ -220,7 +220,7 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
     return .later
   }
 
-  /// The stream is gone.
+  /// Cleans up after the stream has closed.
   func close() {
     request.body = []
     allowance = nil

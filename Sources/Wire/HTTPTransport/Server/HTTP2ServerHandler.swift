@@ -2,8 +2,10 @@ internal import NIOCore
 internal import Primitives
 internal import Synchronization
 
-/// The one handler of an HTTP/2 connection: bytes to the session, the session's output to the socket, once
-/// per read.
+/// The channel handler of an HTTP/2 server connection. It passes input to the session, and writes the session's output
+/// once per read.
+///
+/// `@unchecked Sendable`: confined to the channel's event loop.
 final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadTurnTaker, ServerConnection,
   @unchecked Sendable
 {
@@ -22,14 +24,14 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadTurnTaker,
   private var wake: ConnectionTimers.Timer?
   private var wakeAt = NIODeadline.distantFuture
   private var isClosing = false
-  /// Whether the connection ends in its turn.
+  /// Whether the connection is queued for closing.
   private var isLeaving = false
-  /// Whether others on the loop have their turn before this connection writes on.
+  /// Whether the connection is waiting for its next time slice to write.
   private var waitsForTurn = false
 
-  /// Bytes that the session gets at once: it reads all that it gets.
+  /// The bytes passed to the session at a time, because it cannot be paused.
   private static let readBytes = 8_192
-  /// Between the notice that streams will be refused and their refusal: about a round trip.
+  /// The delay between the two GOAWAY frames of a graceful shutdown: about one round trip.
   private static let shutdownNotice = TimeAmount.milliseconds(20)
 
   init(
@@ -94,8 +96,8 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadTurnTaker,
       let count = session.gathered
       written += count
       socket.write(session.output, context)
-      // Less than was asked for is all there is. To ask again while NIO has it would cost the session a
-      // new buffer.
+      // A short result means that the session is drained. Producing again while NIO holds the buffer would allocate a
+      // new one.
       if count < WriteTurns.writeBytes { break }
       let bound = isTurn ? WriteTurns.turnBytes : mailbox.writeTurns.bytesAtOnce
       if written >= bound {
@@ -114,7 +116,7 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadTurnTaker,
   }
 
   private func awaitTurn() {
-    // A write can make the channel writable, and so come here first.
+    // A write can change the channel's writability, and re-enter `flush`, which may already have got here.
     if waitsForTurn { return }
     waitsForTurn = true
     mailbox.writeTurns.wait {
@@ -123,7 +125,7 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadTurnTaker,
     }
   }
 
-  /// Ends the connection so that what was written last still arrives.
+  /// Closes the connection, gracefully unless the session has failed.
   private func close(_ context: ChannelHandlerContext) {
     // Writing can make the channel writable, which flushes, which may have closed it already.
     if isClosing { return }

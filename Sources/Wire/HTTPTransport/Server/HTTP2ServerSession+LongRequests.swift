@@ -1,14 +1,15 @@
 internal import NIOCore
 internal import Primitives
 
-/// Requests that have not arrived whole: long ones need room in the server's budget, and short ones are bounded together.
+/// Bounds the memory of incomplete requests. Each large request needs its own reservation in the budget, and small ones
+/// share some.
 extension HTTP2ServerSession {
-  /// Bytes of short ones that need no room, and those for which a connection takes room at once.
+  /// The bytes of small requests that need no reservation, and the unit in which a connection reserves more.
   private static let freeBytes = 65_536
   private static let portionBytes = 1_048_576
 
-  /// Asks for room for the message that a call has begun to send, which waits if there is none.
-  /// - Returns: why it must be refused.
+  /// Reserves budget for the message that a call is receiving, pausing the call if none is available.
+  /// - Returns: the status if the call must be rejected.
   func askForRoom(for call: ServerCall) -> CallStatus? {
     let mailbox = mailbox
     let length = call.input.assembler.length
@@ -22,7 +23,7 @@ extension HTTP2ServerSession {
     return nil
   }
 
-  /// Reads a message for which there is room now.
+  /// Resumes a call whose reservation has been granted.
   private func takeRoom(for call: ServerCall) {
     guard call.state.awaitsRoom else { return }
     call.state.awaitsRoom = false
@@ -30,7 +31,7 @@ extension HTTP2ServerSession {
     deliver(call)
   }
 
-  /// Holds the short ones to their bounds; long ones have room of their own.
+  /// Adjusts the shared reservation for small incomplete requests, and rejects them if it cannot grow.
   func boundShortRequests() {
     let bytes = max(0, assembledBytes - Self.freeBytes)
     let portions = (bytes + Self.portionBytes - 1) / Self.portionBytes
@@ -48,10 +49,11 @@ extension HTTP2ServerSession {
     shortRequests = []
   }
 
-  /// Refuses what the client does not go on sending, because others wait for its room.
+  /// Rejects stalled uploads, because other requests are waiting for their budget.
   func endStalledRequests() {
     let instant = now()
-    // Also what is left unread because the client does not take its answers, but not what the handler has yet to read.
+    // This includes calls that are starved because the client does not read its responses, but not those that the
+    // server has paused.
     for call in openCalls where !call.isFinished && call.isIncomplete {
       if call.state.awaitsRoom || call.state.isPaused { continue }
       if call.allowance?.hasStalled(at: call.input.assembler.heldBytes, instant) == true {

@@ -13,7 +13,7 @@ extension HTTP2ServerSession {
       {
         let message = isCompressed ? try decompress(body, call) : body
         if message.count > RequestBudget.shortBytes, call.allowance == nil {
-          // It has come whole while nobody read, and so never asked.
+          // The message arrived completely while reading was paused, so it has no reservation yet.
           call.allowance = requests.hold(message.count)
         }
         call.route.metrics?.receivedMessages.add(1, ordering: .relaxed)
@@ -27,7 +27,7 @@ extension HTTP2ServerSession {
     if let refusal { refuse(call, refusal) }
   }
 
-  /// Ends a call for a reason that its handler did not give.
+  /// Fails a call from the transport, rather than from its handler.
   func refuse(_ call: ServerCall, _ status: CallStatus) {
     guard !call.isFinished else { return }
     let isIncomplete = call.isIncomplete
@@ -43,7 +43,7 @@ extension HTTP2ServerSession {
     }
   }
 
-  /// Forgets what has come of a request that nobody will read.
+  /// Discards a call's buffered input.
   func dropInput(of call: ServerCall) {
     consumeConnection(call.input.unreturned)
     call.input = RequestMessageBuffer(limit: 0)
@@ -52,7 +52,7 @@ extension HTTP2ServerSession {
     call.recount()
   }
 
-  /// Forgets what a call has yet to send.
+  /// Discards a call's unsent output.
   func dropOutput(of call: ServerCall) {
     if call.state.unsentBytes == 0 { return }
     bufferedBytes -= call.state.unsentBytes
@@ -66,7 +66,7 @@ extension HTTP2ServerSession {
         .internalError, "grpc: compressed flag set with identity or empty encoding")
     }
     let message = try Gzip.decompress(body, limit: maxMessageBytes)
-    // The room of what has come is given back for it.
+    // Replace the reservation for the compressed message with one for its decompressed size.
     if message.count > max(RequestBudget.shortBytes, body.count) {
       guard let room = requests.take(message.count) else { throw RequestBudget.refusal }
       call.allowance = room
@@ -74,10 +74,9 @@ extension HTTP2ServerSession {
     return message
   }
 
-  /// Hands on what was held back while the call did not read.
+  /// Delivers the input that was buffered while the call was paused.
   func deliver(_ call: ServerCall) {
-    // A handler that pauses and resumes while it is being given a message is in the midst of this
-    // already.
+    // `isDelivering` prevents re-entry from a handler that pauses and resumes within `onMessage`.
     guard call.session === self, !call.mustHoldBack, !call.state.isDelivering else { return }
     let (held, returned) = call.input.takeHeld()
     if !held.isEmpty {

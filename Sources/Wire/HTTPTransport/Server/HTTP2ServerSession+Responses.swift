@@ -18,8 +18,8 @@ extension HTTP2ServerSession {
     _ = submitHeaders(stream: call.streamID, block, hasBody: true)
   }
 
-  /// Whether a message of so many bytes is compressed. That takes an event loop up to 20 µs for each KiB, so those that are made
-  /// in pieces go as they are, as gRPC lets each message.
+  /// Returns whether a message of this size is compressed. Compression blocks the event loop for up to 20 µs per KiB,
+  /// so large messages are sent uncompressed, which gRPC allows per message.
   func compresses(_ count: Int, on call: ServerCall) -> Bool {
     call.state.compressesAnswers && count <= TransportLimits.wholeAnswerBytes
   }
@@ -37,9 +37,9 @@ extension HTTP2ServerSession {
     goOn(call)
   }
 
-  /// Sends a message as it is made; the last one ends the call with OK.
+  /// Sends a lazily encoded message. With `isLast` the call ends with OK.
   ///
-  /// It counts as if it were buffered: a client that does not read cannot have many of them made.
+  /// Its full size counts as buffered, so that a client that does not read cannot accumulate many of them.
   func send(_ source: any StreamedMessage, on call: ServerCall, isLast: Bool) {
     if !call.state.hasSentHeaders { submitHeaders(call, []) }
     bufferedBytes += source.count + SendQueue.prefixBytes

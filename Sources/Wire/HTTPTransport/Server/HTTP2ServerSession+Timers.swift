@@ -2,7 +2,7 @@ internal import CNGHTTP2
 internal import NIOCore
 
 extension HTTP2ServerSession {
-  /// Deadlines are looked at in steps of this size.
+  /// The granularity of deadline checks.
   private static let deadlineStep = TimeAmount.milliseconds(5)
 
   /// When `tick` must be called next.
@@ -13,8 +13,7 @@ extension HTTP2ServerSession {
     return next
   }
 
-  /// Ends calls whose deadline has passed, pings a peer that has been silent, and drops one that does not end
-  /// what it has begun to send.
+  /// Fails calls whose deadline has passed, pings a silent client, and disconnects one that leaves a frame incomplete.
   func tick() {
     let instant = now()
     if let frameDeadline, frameDeadline <= instant {
@@ -42,19 +41,18 @@ extension HTTP2ServerSession {
     earliestDeadline = next.map { max($0, instant + Self.deadlineStep) }
   }
 
-  /// Begins a graceful end: says that streams will be refused.
+  /// Starts a graceful shutdown with the first GOAWAY.
   func announceShutdown() {
     isShuttingDown = true
     submitShutdownNotice()
   }
 
-  /// Refuses new streams; when the open ones have ended, the connection is over.
+  /// Sends the final GOAWAY. The connection closes when the open streams have ended.
   func refuseNewStreams() { submitGoAway(NGHTTP2_NO_ERROR) }
 }
 
-/// What a server thinks about pings: the client's, as grpc-go's enforcement policy judges them, and its own.
+/// The server's keepalive state: it limits the client's pings like grpc-go's enforcement policy, and schedules its own.
 struct PingPolicy {
-  /// What to do now.
   enum Action {
     case nothing
     case ping
@@ -68,9 +66,9 @@ struct PingPolicy {
   private var pingSentAt: NIODeadline?
   private(set) var nextWake = NIODeadline.distantFuture
 
-  /// Early pings that are forgiven.
+  /// The number of tolerated strikes for early pings.
   private static let forgivenPings = 2
-  /// The pace that is demanded while no call is open.
+  /// The minimum ping interval while no call is open.
   private static let idlePingInterval = TimeAmount.hours(2)
 
   mutating func start(at instant: NIODeadline, _ policy: KeepalivePolicy) {
@@ -83,7 +81,7 @@ struct PingPolicy {
   /// Sending data makes the client's pings legitimate again.
   mutating func didSendData() { mayResetStrikes = true }
 
-  /// Takes note of a client's ping; true if it was one too many.
+  /// Records a client's ping, and returns whether it exceeds the limit.
   mutating func isExcessive(
     at instant: NIODeadline, isIdle: Bool, _ policy: KeepalivePolicy
   ) -> Bool {
@@ -100,7 +98,7 @@ struct PingPolicy {
     return strikes > Self.forgivenPings
   }
 
-  /// Decides whether to ping a client that is silent, and when to look again.
+  /// Decides whether to ping or disconnect a silent client, and updates `nextWake`.
   mutating func tick(
     at instant: NIODeadline, hasReceived: Bool, _ policy: KeepalivePolicy
   ) -> Action {
@@ -125,7 +123,7 @@ struct PingPolicy {
   }
 }
 
-/// Counts what a client may do only so often in a second.
+/// A per-second rate limit on a client's actions.
 struct RateCounter {
   private var windowStart = NIODeadline.distantPast
   private var seen = 0
@@ -133,7 +131,7 @@ struct RateCounter {
 
   init(limit: Int) { self.limit = limit }
 
-  /// Counts one; true if it is one too many.
+  /// Counts one event, and returns whether it exceeds the limit.
   mutating func count(_ instant: NIODeadline) -> Bool {
     if windowStart == .distantPast || instant - windowStart > .seconds(1) {
       windowStart = instant

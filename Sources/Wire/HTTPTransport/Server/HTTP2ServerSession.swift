@@ -5,10 +5,9 @@ internal import Synchronization
 
 /// The server's end of an HTTP/2 connection, without a socket.
 ///
-/// The one who owns it feeds `receive`, writes what `produce` gathers, calls `tick` no later than
-/// `nextWake`, and `connectionLost` at the end.
+/// The owner passes input to `receive`, writes the output of `produce`, calls `tick` no later than `nextWake`, and
+/// finally calls `connectionLost`.
 final class HTTP2ServerSession: HTTP2Session {
-  /// What a stream is.
   enum Stream {
     case call(ServerCall)
     case exchange(HTTP2Exchange)
@@ -19,20 +18,19 @@ final class HTTP2ServerSession: HTTP2Session {
   let requests: RequestBudget
   let maxMessageBytes: Int
   let context: ConnectionContext
-  /// Messages and bodies that wait to be sent, in bytes, over all streams.
+  /// The unsent response bytes of all streams.
   var bufferedBytes = 0
-  /// What has been sent of them, ever.
+  /// The total response bytes sent so far.
   private(set) var movedBytes = 0
-  /// Bytes of requests that have not arrived whole, and have no room of their own in the server's budget; and what room they
-  /// have together.
+  /// The bytes of incomplete requests without their own budget reservation, and the reservations that they share.
   var assembledBytes = 0
   var shortRequests: [RequestAllowance] = []
   private let streams = StreamTable<Stream>()
   private let request = RequestHead()
-  /// Calls whose requests wait unread until the answers to others have been taken.
+  /// Calls whose requests stay unread until the client has read pending responses.
   private var waiting: [ServerCall] = []
   private var mayBeWritable: [Int32] = []
-  /// When the bytes came that are being read.
+  /// The timestamp of the current socket read.
   private var arrival: NIODeadline?
   var pings = PingPolicy()
   /// Whether data was sent since the client's last ping, which makes the next one legitimate.
@@ -41,7 +39,7 @@ final class HTTP2ServerSession: HTTP2Session {
   private var idleFrames = RateCounter(limit: TransportLimits.resetsPerSecond)
   var earliestDeadline: NIODeadline?
   var frames = FrameBoundaryTracker()
-  /// When the frame or header block that has come in part must be whole.
+  /// The deadline for the rest of an incomplete frame or header block.
   var frameDeadline: NIODeadline?
   var isShuttingDown = false
 
@@ -72,13 +70,13 @@ final class HTTP2ServerSession: HTTP2Session {
   override var openStreams: Int { streams.count }
   override var bytesToSend: Int { bufferedBytes }
 
-  /// Whether a stream that has `count` bytes waiting may buffer more.
+  /// Returns whether a stream with `count` unsent bytes may buffer more.
   func mayBuffer(_ count: Int) -> Bool {
     count < TransportLimits.streamBufferBytes
       && bufferedBytes < TransportLimits.connectionBufferBytes
   }
 
-  /// Bytes of answers that may wait before further requests are left unread.
+  /// The unsent response bytes at which further requests are left unread.
   private var answerLimit: Int {
     budget.isExceeded
       ? TransportLimits.connectionBufferBytes : TransportLimits.connectionAnswerBytes
@@ -89,7 +87,7 @@ final class HTTP2ServerSession: HTTP2Session {
     streams.numbers.compactMap { call($0) }
   }
 
-  /// All other requests that are open.
+  /// All open plain HTTP requests.
   var openExchanges: [HTTP2Exchange] {
     streams.numbers.compactMap {
       if case .exchange(let exchange)? = streams[$0] { exchange } else { nil }
@@ -115,13 +113,13 @@ final class HTTP2ServerSession: HTTP2Session {
     stream: Int32, name: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer
   ) -> Bool {
     if unsafe request.add(name: name, value: value) { return true }
-    // Otherwise the library resets the stream, with a code that blames this side.
+    // Otherwise nghttp2 would reset the stream with INTERNAL_ERROR.
     if request.isMalformed { reset(stream: stream, NGHTTP2_PROTOCOL_ERROR) }
     return false
   }
 
   override func didReceiveHeaders(stream: Int32, isRequest: Bool, isLast: Bool) {
-    // What follows a request's messages ends it.
+    // Trailers must end the stream.
     guard isRequest ? request.isComplete : isLast else {
       return reset(stream: stream, NGHTTP2_PROTOCOL_ERROR)
     }
@@ -138,7 +136,7 @@ final class HTTP2ServerSession: HTTP2Session {
       deadline = instant
       if earliestDeadline.map({ instant < $0 }) ?? true { earliestDeadline = instant }
     }
-    // One look at the clock for all calls that one read brings.
+    // Read the clock once for all calls of one socket read.
     let arrival = arrival ?? now()
     self.arrival = arrival
     let call = ServerCall(
@@ -196,7 +194,7 @@ final class HTTP2ServerSession: HTTP2Session {
     }
     if call.mustHold {
       call.state.hasInput = true
-      // What waits for room must not keep the other streams from sending.
+      // Credit the connection's window now, so that a request that waits for budget does not block other streams.
       if call.state.awaitsRoom { consumeConnection(bytes.count) }
       unsafe call.input.hold(bytes, isReturned: call.state.awaitsRoom)
       return
@@ -204,7 +202,7 @@ final class HTTP2ServerSession: HTTP2Session {
     if !call.state.hasInput,
       let message = unsafe MessageAssembler.whole(bytes, limit: maxMessageBytes)
     {
-      // By far the most frequent: a frame that is one message.
+      // Fast path: the frame is exactly one message.
       call.state.isDelivering = true
       call.route.metrics?.receivedMessages.add(1, ordering: .relaxed)
       call.receive(message)
@@ -281,7 +279,7 @@ final class HTTP2ServerSession: HTTP2Session {
     hasFollowUp = true
   }
 
-  /// Tells handlers that waited for room, and reads the requests that did.
+  /// Notifies handlers that have become writable, and resumes starved requests.
   override func didProduce() -> Bool {
     let readsOn = !waiting.isEmpty && bufferedBytes < answerLimit / 2
     if mayBeWritable.isEmpty && !readsOn { return false }
@@ -313,10 +311,10 @@ final class HTTP2ServerSession: HTTP2Session {
     return true
   }
 
-  // MARK: Ends
+  // MARK: Closing
 
   override func didSendEnd(stream: Int32) {
-    // A client that still sends is told to stop: nobody reads it any more (RFC 9113, section 8.1).
+    // After a complete response, reset a stream on which the client is still sending (RFC 9113, section 8.1).
     let isHeard =
       switch streams[stream] {
       case .call(let call)?: call.state.hasReceivedEnd
@@ -339,7 +337,7 @@ final class HTTP2ServerSession: HTTP2Session {
         call.cancel(CallStatus(.cancelled, "context canceled"))
       }
       call.releaseHandlers()
-      // Who carries out a whole request goes on.
+      // A complete request keeps its reservation, because its handler may still be executing it.
       if call.state.hasInput { dropInput(of: call) } else { call.recount() }
       call.session = nil
     case .exchange(let exchange):
@@ -365,7 +363,7 @@ final class HTTP2ServerSession: HTTP2Session {
     if assembledBytes > 0 || !shortRequests.isEmpty { boundShortRequests() }
   }
 
-  /// Counts a call that ends.
+  /// Records the metrics of a finished call.
   func count(_ call: ServerCall, endedWith code: StatusCode) {
     guard let metrics = call.route.metrics else { return }
     metrics.ended(code, after: now() - call.arrival)
@@ -375,14 +373,14 @@ final class HTTP2ServerSession: HTTP2Session {
     if idleFrames.count(now()) { calmDown("too_many_idle_frames") }
   }
 
-  /// Ends a connection whose client asks too much.
+  /// Closes the connection of an abusive client with ENHANCE_YOUR_CALM.
   func calmDown(_ text: String) {
     if closesAfterFlush { return }
     submitGoAway(NGHTTP2_ENHANCE_YOUR_CALM, text)
     closesAfterFlush = true
   }
 
-  /// Ends every call: the socket is gone.
+  /// Cancels all calls, because the socket has closed.
   func connectionLost() {
     fail("the connection is closed")
     for stream in streams.numbers { didClose(stream: stream, code: 0) }

@@ -4,20 +4,16 @@ internal import Synchronization
 
 /// A request that is not gRPC: HTTP/1.1, or HTTP/2 with another content type.
 public struct HTTPRequest: Sendable {
-  /// `GET`, `POST`, ….
   public var method: String
   /// The path as it was sent (percent-encoded), without the query.
   public var path: String
-  /// What stands behind the `?`, as it was sent; nil without one.
+  /// The raw query string, or nil if there is no `?`.
   public var query: String?
-  /// The header fields.
   public var headers: Headers
-  /// The whole body; at most the server's request limit.
+  /// The complete body, bounded by the server's request limit.
   public var body: Bytes
-  /// Who asks.
   public var peer: PeerIdentity
 
-  /// Describes a request.
   public init(
     method: String, path: String, query: String? = nil, headers: Headers = [], body: Bytes = [],
     peer: PeerIdentity = PeerIdentity(remoteAddress: "")
@@ -31,32 +27,34 @@ public struct HTTPRequest: Sendable {
   }
 }
 
-/// What answers requests that are not gRPC.
+/// Handles requests that are not gRPC.
 public protocol HTTPHandler: Sendable {
-  /// Takes over a request that has arrived whole; runs on the connection's event loop and must not block.
-  ///
-  /// It answers through `responder`, at once or later.
+  /// Handles a complete request, and responds through `responder` immediately or later. Runs on the connection's event
+  /// loop and must not block.
   func handle(_ request: HTTPRequest, responder: HTTPResponder)
 }
 
-/// The way back for one HTTP request. Used on the connection's event loop, except for `execute` and `perform`.
+/// Sends the response to one HTTP request.
 ///
-/// Either one `respond`, or `begin`, any number of `write` and `end`. After the peer has gone, all of them do nothing.
+/// Call either `respond`, or `begin`, any number of `write`s and `end`. They do nothing after the client has
+/// disconnected.
+///
+/// `@unchecked Sendable`: confined to the connection's event loop, except for `execute` and `perform`.
 public final class HTTPResponder: @unchecked Sendable {
   /// Where the bytes go: an HTTP/1.1 connection or an HTTP/2 stream.
   private var sink: (any HTTPResponseSink)?
   let mailbox: EventLoopMailbox
-  /// The room that a long request has in the server's budget, until its answer begins, or until nobody is to answer it any more.
+  /// A large request's budget reservation, held until the response starts or the responder is released.
   var allowance: RequestAllowance?
   /// Whether `begin` or `respond` was called.
   public private(set) var hasBegun = false
 
-  /// Called at most once if the peer goes away before `respond` or `end`. It is let go of when the answer is complete, like
-  /// `onWritable`, and not kept if it comes later.
+  /// Called at most once if the client disconnects before `respond` or `end`. Like `onWritable`, it is released when
+  /// the response completes, and ignored if it is set later.
   public var onCancel: (() -> Void)? { didSet { if isFinished { onCancel = nil } } }
   /// Called when `isWritable` has become true again.
   public var onWritable: (() -> Void)? { didSet { if isFinished { onWritable = nil } } }
-  /// Fields that the answer has besides those that it is given, whoever gives it.
+  /// Headers that are added to the response, whichever code path sends it.
   public var commonHeaders: Headers = []
 
   let requests: RequestBudget
@@ -67,49 +65,49 @@ public final class HTTPResponder: @unchecked Sendable {
     self.mailbox = mailbox
   }
 
-  /// Whether the answer is complete, or the peer gone.
+  /// Whether the response is complete, or the client has disconnected.
   public var isFinished: Bool { sink == nil }
 
   /// Whether more may be written; bytes that are written regardless are buffered.
   public var isWritable: Bool { sink?.isWritable ?? true }
 
-  /// Answers with a whole body.
+  /// Sends a complete response.
   public func respond(status: Int, headers: Headers = [], body: Bytes = []) {
     guard !hasBegun, let sink = finish() else { return }
     sink.respond(status: status, headers: joined(headers), body: body)
   }
 
-  /// The same with a body that lies in somebody else's memory.
+  /// Sends a complete response whose body is borrowed.
   public func respond(status: Int, headers: Headers = [], lending body: Span<UInt8>) {
     guard !hasBegun, let sink = finish() else { return }
     sink.respond(status: status, headers: joined(headers), lending: body)
   }
 
-  /// Keeps the room of an answer that a call has made in one piece, until the client has taken it. To be called before
-  /// `respond`.
+  /// Holds the budget reservation of an in-process call's buffered response until the client has read it. Call it
+  /// before `respond`.
   public func keepRoom(of call: InProcessCall) {
     if let room = call.answerRoom.withLock({ $0.take() }) { sink?.keep(room) }
   }
 
-  /// Starts an answer whose body comes in pieces.
+  /// Starts a streamed response.
   public func begin(status: Int, headers: Headers = []) {
     guard let sink, !hasBegun else { return }
     hasBegun = true
-    // The request has been read, and such an answer may last for hours.
+    // Release the request's reservation, because a streamed response may last for hours.
     allowance = nil
     sink.begin(status: status, headers: joined(headers), bodyLength: nil)
   }
 
   private func joined(_ headers: Headers) -> Headers {
     if commonHeaders.isEmpty { return headers }
-    // An answer begins once: nobody needs them any more.
+    // Move the headers instead of copying them: a response starts only once.
     var all: Headers = []
     swap(&all, &commonHeaders)
     all.append(headers)
     return all
   }
 
-  /// Sends a piece of the body at once.
+  /// Sends and flushes a chunk of the body.
   public func write(_ bytes: Bytes) {
     guard let sink, hasBegun, !bytes.isEmpty else { return }
     sink.write(bytes)
@@ -120,18 +118,18 @@ public final class HTTPResponder: @unchecked Sendable {
     if hasBegun { finish()?.end() }
   }
 
-  /// Breaks the answer off, so that the client sees that it is not whole.
+  /// Aborts the response, so that the client sees that it is incomplete.
   public func abort() {
     finish()?.abort()
   }
 
-  /// Takes the way back, of which nothing more is wanted; also lets go of whoever waits for it.
+  /// Detaches and returns the sink, and releases the callbacks and the reservation.
   private func finish() -> (any HTTPResponseSink)? {
     defer { (sink, onCancel, onWritable, allowance) = (nil, nil, nil, nil) }
     return sink
   }
 
-  /// Runs `body` on the connection's event loop after a time, whatever has become of the answer by then.
+  /// Runs `body` on the connection's event loop after a delay, even if the response has completed.
   public func schedule(afterSeconds seconds: Double, _ body: @escaping @Sendable () -> Void) {
     mailbox.eventLoop?.scheduleTask(in: .lasting(seconds), body)
   }
@@ -139,7 +137,7 @@ public final class HTTPResponder: @unchecked Sendable {
   /// Runs `body` on the connection's event loop; may be called from any thread.
   public func execute(_ body: @escaping @Sendable () -> Void) { mailbox.execute(body) }
 
-  /// Runs `body` on the connection's event loop: at once if the caller is there, else soon. Any thread.
+  /// Runs `body` on the connection's event loop, synchronously if the caller is already on it. Thread-safe.
   public func perform(_ body: @escaping @Sendable () -> Void) {
     if mailbox.isCurrent { body() } else { mailbox.execute(body) }
   }
@@ -147,23 +145,22 @@ public final class HTTPResponder: @unchecked Sendable {
   func peerLost() {
     let (action, room) = (onCancel, allowance)
     if finish() != nil { action?() }
-    // It may be carried out all the same.
+    // Keep the reservation, because the request may still be executing.
     allowance = room
   }
 }
 
-/// Carries the answer to one HTTP request.
+/// Writes the response to one HTTP request.
 protocol HTTPResponseSink: AnyObject {
   var isWritable: Bool { get }
-  /// Answers with a whole body.
   func respond(status: Int, headers: Headers, body: Bytes)
   func respond(status: Int, headers: Headers, lending body: Span<UInt8>)
   func begin(status: Int, headers: Headers, bodyLength: Int?)
   func write(_ bytes: Bytes)
   func end()
-  /// Ends without an end that a client takes for one.
+  /// Ends the response so that the client sees that it is incomplete.
   func abort()
-  /// Holds something until the answer has gone.
+  /// Holds a budget reservation until the response has been sent.
   func keep(_ room: RequestAllowance)
 }
 
@@ -180,6 +177,5 @@ extension HTTPResponseSink {
 }
 
 extension Span<UInt8> {
-  /// The same bytes, copied out.
   var copy: Bytes { unsafe withUnsafeBufferPointer { unsafe Bytes($0) } }
 }

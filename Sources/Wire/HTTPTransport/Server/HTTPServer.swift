@@ -7,7 +7,7 @@ internal import Synchronization
 /// Serves gRPC and HTTP/1.1 on any number of listeners.
 public final class HTTPServer: Sendable {
   private let group: MultiThreadedEventLoopGroup
-  /// Whether nobody else uses the group.
+  /// Whether the server shuts the group down.
   private let ownsGroup: Bool
   private let outboxes: [ObjectIdentifier: EventLoopMailbox]
   private let connections = ConnectionRegistry()
@@ -16,17 +16,17 @@ public final class HTTPServer: Sendable {
   private let listeners = Mutex<[any Channel]>([])
   private let isClosed = Atomic<Bool>(false)
 
-  /// Connections that the kernel keeps until they are accepted.
+  /// The listen backlog.
   private static let backlog: ChannelOptions.Types.BacklogOption.Value = 1_024
 
-  /// A server without listeners.
+  /// Creates a server without listeners.
   /// - Parameters:
-  ///   - eventLoops: the threads that serve connections.
-  ///   - heldBytes: answers that clients have not taken may have so many bytes, over all connections, before those that take
-  ///     nothing are cut off at once.
-  ///   - requestBytes: long requests that have not been answered may have so many bytes before further ones wait.
-  ///   - wholeAnswerBytes: the same with answers that are made in one piece; beyond, such an answer is refused.
-  ///   - metrics: where long requests are counted that wait, over all listeners.
+  ///   - eventLoops: the number of event loop threads.
+  ///   - heldBytes: the limit of unsent responses over all connections. Above it, stalled clients are disconnected
+  ///     quickly.
+  ///   - requestBytes: the budget for large requests in progress. Further ones are queued.
+  ///   - wholeAnswerBytes: the budget for fully buffered responses. Further ones are rejected.
+  ///   - metrics: counts the queued requests of all listeners.
   public convenience init(
     eventLoops: Int = 1, heldBytes: Int = TransportLimits.heldAnswerBytes,
     requestBytes: Int = TransportLimits.heldRequestBytes, wholeAnswerBytes: Int = .max,
@@ -38,7 +38,7 @@ public final class HTTPServer: Sendable {
       metrics: metrics)
   }
 
-  /// A server without listeners, on event loops that others use as well, and that outlive it.
+  /// Creates a server without listeners, on shared event loops that outlive it.
   public convenience init(on group: MultiThreadedEventLoopGroup) {
     self.init(
       group: group, ownsGroup: false, heldBytes: TransportLimits.heldAnswerBytes,
@@ -76,7 +76,7 @@ public final class HTTPServer: Sendable {
       .serverChannelOption(.backlog, value: Self.backlog)
       .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
       .childChannelOption(.maxMessagesPerRead, value: 4)
-      // Otherwise swift-nio closes a connection as soon as its client has gone, however many others go: see `ClosingTurns`.
+      // Otherwise SwiftNIO closes each disconnected connection immediately, however many there are. See `ClosingTurns`.
       .childChannelOption(.allowRemoteHalfClosure, value: true)
       .childChannelOption(
         .writeBufferWaterMark,
@@ -107,7 +107,7 @@ public final class HTTPServer: Sendable {
     }
   }
 
-  /// Refuses requests that clients do not go on sending, each second, for as long as others wait for their room.
+  /// Rejects stalled uploads once a second, for as long as other requests wait for budget.
   private static func endStalledRequests(
     _ budget: RequestBudget, _ connections: ConnectionRegistry, _ loop: any EventLoop
   ) {
@@ -118,9 +118,8 @@ public final class HTTPServer: Sendable {
     }
   }
 
-  /// Listens on all addresses of the machine, IPv6 ones among them as Go's servers do: NIO has such a socket take IPv4
-  /// connections, whatever the system's default is. Where there is no IPv6, or somebody has the port there, on those of
-  /// IPv4 alone.
+  /// Binds a dual-stack wildcard socket, as Go servers do. NIO clears IPV6_V6ONLY, regardless of the system's default.
+  /// Falls back to IPv4 if IPv6 is unavailable or its port is in use.
   private static func bindEverywhere(
     _ bootstrap: ServerBootstrap, _ port: Int
   ) async throws -> any Channel {
@@ -131,7 +130,7 @@ public final class HTTPServer: Sendable {
     }
   }
 
-  /// What the system says of an address, and what a person can do about it.
+  /// Describes a bind error with its remedy.
   private static func explain(_ error: any Error) -> String {
     guard let number = (error as? IOError)?.errnoCode else { return "\(error)" }
     let text = unsafe String(cString: strerror(number)).lowercased()
@@ -172,7 +171,8 @@ final class ConnectionRegistry: Sendable {
 
   var count: Int { state.withLock { $0.connections.count } }
 
-  /// Adds a connection; false if the server is shutting down, and nobody else tells the connection.
+  /// Adds a connection. Returns false if the server is shutting down, in which case the caller must close the
+  /// connection.
   func add(_ connection: any ServerConnection) -> Bool {
     state.withLock { state in
       state.connections[ObjectIdentifier(connection)] = connection
@@ -203,11 +203,11 @@ final class ConnectionRegistry: Sendable {
   }
 }
 
-/// One connection, as the server sees it when it ends; any thread.
+/// The server's handle on one connection. Thread-safe.
 protocol ServerConnection: AnyObject, Sendable {
-  /// Ends the connection once its open calls have ended.
+  /// Closes the connection once its open calls have ended.
   func beginShutdown()
-  /// Refuses requests that the client does not go on sending.
+  /// Rejects requests whose upload has stalled.
   func endStalledRequests()
   /// Closes the socket.
   func closeNow()

@@ -3,17 +3,16 @@ internal import NIOCore
 internal import NIOHTTP1
 internal import Primitives
 
-/// The head of an HTTP/1.1 answer, written into memory that has room for all of it: piece by piece, a buffer would look each
-/// time whether it has, and whose it is.
+/// Serializes an HTTP/1.1 response head into preallocated memory, avoiding `ByteBuffer`'s capacity and uniqueness
+/// checks for each append.
 @safe
 struct HeadText {
   private let memory: UnsafeMutableRawBufferPointer
-  /// The number of bytes that have been written.
   private(set) var count = 0
 
   init(_ memory: UnsafeMutableRawBufferPointer) { unsafe self.memory = unsafe memory }
 
-  /// Appends the first line.
+  /// Appends the status line.
   mutating func append(_ status: Int, _ version: HTTPVersion) {
     if status == 200, version == .http1_1 { return append("HTTP/1.1 200 OK\r\n") }
     let reason = HTTPResponseStatus(statusCode: status).reasonPhrase
@@ -21,7 +20,7 @@ struct HeadText {
     line.withUTF8 { unsafe append(UnsafeRawBufferPointer($0)) }
   }
 
-  /// Appends the line of a header field.
+  /// Appends a header line.
   mutating func append(name: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer) {
     guard let nameStart = name.baseAddress, let valueStart = value.baseAddress,
       let start = unsafe memory.baseAddress

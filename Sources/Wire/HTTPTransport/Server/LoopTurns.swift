@@ -1,26 +1,26 @@
 internal import NIOCore
 
-/// Runs the turns of all kinds of long work on an event loop one after the other, and has the loop look at its sockets before
-/// each.
+/// Runs the time slices of all long-running work on an event loop one at a time, and lets the loop poll its sockets
+/// before each.
 ///
-/// A loop runs all tasks that are due before it looks at them. With a timer for each kind of work, one would become due during
-/// the turn of the other, for as long as both have work. So there is one timer.
+/// The loop runs all due tasks before it polls. With one timer for each kind of work, one would always become due
+/// during another's slice and starve the sockets, so all share a single timer.
 ///
-/// `@unchecked`: used on the loop only.
+/// `@unchecked Sendable`: confined to the event loop.
 final class LoopTurns: @unchecked Sendable {
   private struct Turn {
     let take: () -> Void
   }
 
-  /// The loop; without one no turn comes.
+  /// Without an event loop, no slice ever runs.
   let eventLoop: (any EventLoop)?
-  /// In order; at most one for each kind of work.
+  /// A FIFO queue with at most one entry for each kind of work.
   private var waiting = CircularBuffer<Turn>()
   private var isScheduled = false
 
   init(_ eventLoop: (any EventLoop)?) { self.eventLoop = eventLoop }
 
-  /// Calls `take` after the turns that wait already, and after a look at the sockets.
+  /// Calls `take` after the slices that are already queued, and after a poll of the sockets.
   func wait(_ take: @escaping () -> Void) {
     waiting.append(Turn(take: take))
     schedule()
@@ -29,8 +29,8 @@ final class LoopTurns: @unchecked Sendable {
   private func schedule() {
     guard let eventLoop, !isScheduled, !waiting.isEmpty else { return }
     isScheduled = true
-    // The turn must not be due yet when the loop asks for more tasks. swift-nio takes all tasks that wait, runs them, and only
-    // then frees what they held: a connection that was closed, for example. So the pause begins in the batch after the next.
+    // The slice must not be due yet when the loop checks for more tasks. SwiftNIO runs a batch of tasks and only then
+    // releases their captures, such as a closed connection, which takes time. So the delay starts two batches later.
     eventLoop.execute {
       eventLoop.execute { eventLoop.scheduleTask(in: .microseconds(20)) { self.take() } }
     }
@@ -38,7 +38,7 @@ final class LoopTurns: @unchecked Sendable {
 
   private func take() {
     waiting.removeFirst().take()
-    // Only now: the time before the next turn begins when this one has ended.
+    // Schedule only now, so that the delay counts from the end of this slice.
     isScheduled = false
     schedule()
   }

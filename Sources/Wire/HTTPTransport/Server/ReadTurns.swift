@@ -1,30 +1,30 @@
 internal import NIOCore
 
-/// What takes the bytes that a connection has received.
+/// Consumes the input of a connection.
 protocol ReadTurnTaker: AnyObject {
-  /// Takes a request from the beginning of some bytes, or some kilobytes.
-  /// - Returns: false if nothing more is to be taken before `ReadTurns.goOn` is called.
+  /// Consumes one request, or a few kilobytes, from the start of `bytes`.
+  /// - Returns: false to pause until `ReadTurns.goOn` is called.
   func take(_ bytes: inout ByteBuffer) -> Bool
-  /// Called when a turn has ended that was waited for.
+  /// Called at the end of each deferred time slice.
   func didEndTurn()
 }
 
-/// Has what a connection receives taken in turns of about a millisecond, since one read may bring thousands of requests. The
-/// event loop looks at its other sockets in between.
+/// Processes a connection's input in time slices of about a millisecond, because one read may contain thousands of
+/// requests. The event loop polls its other sockets in between.
 ///
-/// While more than 64 KiB wait, the socket is read only if its client has gone. Used on the connection's event loop only.
+/// While more than 64 KiB are buffered, the socket is read only on disconnect. Confined to the connection's event loop.
 final class ReadTurns {
   private let channel: any Channel
   private let mailbox: EventLoopMailbox
-  /// What has been received and not taken.
+  /// The unprocessed input.
   private var rest = ByteBuffer()
   private var isTaking = false
   private var isReading = true
-  /// Whether others have their turn before more is taken.
+  /// Whether the connection is waiting for its next time slice.
   private(set) var isWaiting = false
 
   private static let turn = TimeAmount.milliseconds(1)
-  /// Bytes that are taken in less time than that.
+  /// Input up to this size is always processed within one slice, so the clock is not read.
   private static let shortBytes = 1_024
   private static let restBytes = 65_536
 
@@ -33,9 +33,10 @@ final class ReadTurns {
     self.mailbox = mailbox
   }
 
-  /// Has bytes taken, behind those that wait.
+  /// Processes received bytes, or buffers them behind earlier input.
   func receive(_ bytes: ByteBuffer, by taker: some ReadTurnTaker) {
-    // A write that fails has NIO read what is left, before it closes the connection. Nobody can be answered any more.
+    // Re-entry means that a write has failed, and NIO is draining the socket before closing it. No response is
+    // possible.
     if isTaking { return }
     if rest.readableBytes == 0 { return take(bytes, by: taker) }
     var bytes = bytes
@@ -43,10 +44,10 @@ final class ReadTurns {
     if rest.readableBytes > Self.restBytes { setReading(false) }
   }
 
-  /// Has the socket not read until `goOn`, unless its client has gone.
+  /// Stops reading from the socket until `goOn`, except on disconnect.
   func pause() { setReading(false) }
 
-  /// Has the bytes taken that wait, unless others have their turn.
+  /// Processes the buffered input, unless the connection is waiting for a time slice.
   func goOn(by taker: some ReadTurnTaker) {
     if isTaking || isWaiting { return }
     if rest.readableBytes > 0 {

@@ -2,44 +2,43 @@ internal import NIOCore
 internal import Primitives
 internal import Synchronization
 
-/// What a server holds of clients' long requests, over all connections: each counts with its whole length until nobody needs it
-/// any more.
+/// Limits the memory of large requests over all connections. Each reserves its full length until it is released.
 ///
-/// A request that finds no room waits, mostly unread, until it is its turn: so clients that come all at once are served one
-/// after the other, however many requests each of them has. While some wait, those are refused that clients do not go on
-/// sending. Any thread.
+/// A request that does not fit is queued, mostly unread, and the queue is fair between connections. While requests are
+/// queued, stalled uploads are rejected. Thread-safe.
 final class RequestBudget: Sendable {
   private struct Waiter {
     var number: UInt64
     var bytes: Int
-    /// Nil if it has one request at a time.
+    /// Nil for a connection with one request at a time.
     var connection: ObjectIdentifier?
-    /// Each request of a connection is in another round, so that those of others come between them. Nobody joins a round that
-    /// has begun: those who come later would keep the next one waiting for as long as they come.
+    /// The round-robin round. Each request of a connection is in a later round than its previous one. No request joins
+    /// the current round, because newcomers could then starve the next one.
     var round = 0
     var onRoom: @Sendable () -> Void
   }
 
   private struct State {
     var held = 0
-    /// The same of answers that are made in one piece. No request waits for them: their clients take them as slowly as they
-    /// like.
+    /// Bytes reserved for fully buffered responses. They never block requests, because clients may read them
+    /// arbitrarily slowly.
     var heldAnswers = 0
-    /// The same of requests that wait for what other clients do, as for a lock. Those clients must not wait for them.
+    /// Bytes reserved by requests that wait for other clients, as for a lock. They must not block those clients'
+    /// requests.
     var heldAside = 0
-    /// Requests without room, by their rounds, and within one in the order in which they came.
+    /// The queued requests, ordered by round and then by arrival.
     var waiting: [Waiter] = []
-    /// The round of the last one that found room.
+    /// The round of the last granted request.
     var round = 0
     var lastNumber: UInt64 = 0
-    /// Whether somebody looks for requests that are not sent on.
+    /// Whether the periodic check for stalled uploads is running.
     var isLookedAfter = false
 
-    /// What is longer than the limit has room alone.
+    /// A request above the limit is admitted if it is the only one.
     func hasRoom(for bytes: Int, _ limit: Int) -> Bool { held == 0 || bytes <= limit - held }
 
-    /// Puts a request in its place in the line.
-    /// - Returns: false if too many wait already, or half as many of the same connection.
+    /// Queues a request.
+    /// - Returns: false if the queue is full, or the request's connection already has half of its capacity.
     mutating func append(_ new: Waiter, max waitingMax: Int) -> Bool {
       let own = new.connection == nil ? [] : waiting.filter { $0.connection == new.connection }
       if waiting.count >= waitingMax || own.count >= max(1, waitingMax / 2) { return false }
@@ -50,35 +49,34 @@ final class RequestBudget: Sendable {
     }
   }
 
-  /// Who has some room.
+  /// The kind of a reservation.
   fileprivate enum Holder {
-    /// A request, by its number.
     case request(UInt64)
-    /// One that keeps the rest of its room.
+    /// A part of a request's reservation. The request keeps the rest.
     case part
     case requestAside
     case answer
   }
 
   private let limit: Int
-  /// The same with answers that are made in one piece.
+  /// The limit for fully buffered responses.
   private let answerLimit: Int
-  /// Bytes that a client may send on one HTTP/2 stream ahead of its reader: about what a request takes that waits.
+  /// The HTTP/2 stream window, which is about the memory that a queued request uses.
   let windowBytes: Int
   private let state = Mutex(State())
   private let metrics: TransportMetrics
   private let onWait: @Sendable (RequestBudget) -> Void
 
-  /// Bytes of a request that needs no room.
+  /// The largest request that needs no reservation.
   static let shortBytes = 16_384
   private static let shortestWindow = 65_536
 
-  /// What a request is answered with that is refused, over gRPC and, under the status 429, over HTTP.
+  /// The error for a rejected request, as a gRPC status and as the body of an HTTP 429.
   static let refusal = CallStatus(
     .resourceExhausted, "the server has too many long or incomplete requests; try again later")
   static let answer = (contentType: "text/plain", body: Bytes("\(refusal.message)\n".utf8))
 
-  /// The header fields of such an answer. Kubernetes' clients try again if they are told when.
+  /// Returns the headers of an error response. Kubernetes clients retry a 429 that has `Retry-After`.
   static func headers(of status: Int, _ contentType: String) -> Headers {
     var headers: Headers = [("content-type", contentType)]
     if status == 429 { headers.append("retry-after", "1") }
@@ -86,10 +84,9 @@ final class RequestBudget: Sendable {
   }
 
   /// - Parameters:
-  ///   - limit: bytes that may be held. Requests that wait take as much again at most.
-  ///   - answerLimit: the same with answers that are made in one piece.
-  ///   - metrics: where requests are counted that wait.
-  ///   - onWait: called when a request has to wait, unless `isAwaited` has been true since the last call.
+  ///   - limit: the budget in bytes. Queued requests use at most as much again.
+  ///   - answerLimit: the budget for fully buffered responses.
+  ///   - onWait: called when a request is queued, and not again until `isAwaited` has returned false.
   init(
     limit: Int, answerLimit: Int = .max, metrics: TransportMetrics = TransportMetrics(),
     onWait: @escaping @Sendable (RequestBudget) -> Void = { _ in }
@@ -101,7 +98,7 @@ final class RequestBudget: Sendable {
     windowBytes = min(TransportLimits.streamWindowBytes, max(Self.shortestWindow, limit / 512))
   }
 
-  /// Whether requests wait for room.
+  /// Returns whether requests are queued.
   func isAwaited() -> Bool {
     state.withLock {
       $0.isLookedAfter = !$0.waiting.isEmpty
@@ -109,14 +106,13 @@ final class RequestBudget: Sendable {
     }
   }
 
-  /// Bytes that are held.
   var heldBytes: Int { state.withLock { $0.held } }
 
-  /// Asks for room for a request.
+  /// Reserves budget for a request.
   /// - Parameters:
-  ///   - connection: who sends it; nil if that is a connection with one request at a time.
-  ///   - onRoom: called on any thread when there is room, if the request has to wait.
-  /// - Returns: the room, or the place in the line; nil if too many wait already.
+  ///   - connection: the sender, or nil for a connection with one request at a time.
+  ///   - onRoom: called on any thread when a queued reservation is granted.
+  /// - Returns: the reservation, which may be queued, or nil if the queue is full.
   func ask(
     for bytes: Int, from connection: ObjectIdentifier? = nil,
     onRoom: @escaping @Sendable () -> Void
@@ -143,7 +139,7 @@ final class RequestBudget: Sendable {
     return allowance
   }
 
-  /// Takes room for an answer that is to be made in one piece, and for its form as JSON; nil if there is none.
+  /// Reserves budget for a fully buffered response and its JSON encoding. Returns nil if it does not fit.
   func takeForAnswer(_ bytes: Int) -> RequestAllowance? {
     if bytes > answerLimit / 3 { return nil }
     let bytes = 3 * bytes
@@ -155,7 +151,7 @@ final class RequestBudget: Sendable {
     }
   }
 
-  /// Takes room for what is there already; nil if there is none.
+  /// Reserves budget for bytes that are already in memory. Returns nil if they do not fit.
   func take(_ bytes: Int) -> RequestAllowance? {
     state.withLock { state -> RequestAllowance? in
       guard state.hasRoom(for: bytes, limit) else { return nil }
@@ -165,7 +161,7 @@ final class RequestBudget: Sendable {
     }
   }
 
-  /// Takes room for what is there already, and nobody asked for: also if there is none, so that others wait.
+  /// Reserves budget for bytes that are already in memory, even above the limit, so that other requests are queued.
   func hold(_ bytes: Int) -> RequestAllowance {
     state.withLock { state in
       state.held += bytes
@@ -174,8 +170,8 @@ final class RequestBudget: Sendable {
     }
   }
 
-  /// Lets others have the room of a request, which counts with those of its kind from now on.
-  /// - Returns: false if these have as much already as all others may.
+  /// Moves a reservation to the separate budget of requests that wait for other clients.
+  /// - Returns: false if that budget is exhausted.
   fileprivate func setAside(_ bytes: Int) -> Bool {
     let hasRoom = state.withLock { state in
       guard state.heldAside == 0 || bytes <= limit - state.heldAside else { return false }
@@ -217,16 +213,16 @@ final class RequestBudget: Sendable {
   }
 }
 
-/// The room that one request has in a server's budget, or its place in the line. It is given back when nobody holds this any more.
+/// One request's granted or queued reservation in the `RequestBudget`. It is returned on deinit.
 ///
-/// `@unchecked`: what varies is used on the connection's event loop only.
+/// `@unchecked Sendable`: the mutable state is confined to the connection's event loop.
 final class RequestAllowance: @unchecked Sendable {
   private let budget: RequestBudget
   private var holder: RequestBudget.Holder
   private var bytes: Int
-  /// Whether the request waits for room; whoever is told that there is some notes it here.
+  /// Whether the reservation is still queued. The `onRoom` callback's target clears this.
   var isWaiting: Bool
-  /// How much had come when that was last seen to change, and when; and when it was looked at first.
+  /// The last observed upload progress and its time, and the time of the first check.
   private var seen = -1
   private var seenAt = NIODeadline.distantPast
   private var begin: NIODeadline?
@@ -240,18 +236,18 @@ final class RequestAllowance: @unchecked Sendable {
 
   deinit { budget.giveBack(holder, bytes) }
 
-  /// Whether there is room for so many bytes of the request.
+  /// Returns whether the reservation covers `count` bytes.
   func covers(_ count: Int) -> Bool { count <= bytes }
 
-  /// Gives back what the request does not need, which has come whole: some do not say how long they will be.
+  /// Shrinks the reservation to the actual length of a complete request, which may not have declared its length.
   func settle(at length: Int) {
     guard length < bytes else { return }
     budget.giveBack(.part, bytes - length)
     bytes = length
   }
 
-  /// Lets others have the room, because the request waits for them.
-  /// - Returns: false if too many such requests wait already.
+  /// Moves the reservation to the separate budget of requests that wait for other clients.
+  /// - Returns: false if that budget is exhausted.
   func setAside() -> Bool {
     guard case .request = holder else { return true }
     guard budget.setAside(bytes) else { return false }
@@ -259,7 +255,7 @@ final class RequestAllowance: @unchecked Sendable {
     return true
   }
 
-  /// Whether a client that has sent so many bytes has stopped, or takes too long. To be asked each second.
+  /// Returns whether an upload of which `count` bytes have arrived is stalled or too slow. Call it once a second.
   func hasStalled(at count: Int, _ now: NIODeadline) -> Bool {
     let begin = begin ?? now
     self.begin = begin
@@ -271,11 +267,11 @@ final class RequestAllowance: @unchecked Sendable {
 }
 
 extension HTTPRequest {
-  /// How long the body will be, if its client says so.
+  /// The declared `content-length`, if any.
   var saidLength: Int? {
     headers.first(named: "content-length").flatMap(RequestHeaderRules.length)
   }
 
-  /// The same, or how long it may be.
+  /// Returns the declared length capped at `limit`, or `limit` if there is none.
   func lengthToExpect(_ limit: Int) -> Int { min(limit, saidLength ?? limit) }
 }

@@ -2,15 +2,14 @@ internal import Glibc
 internal import NIOCore
 internal import Primitives
 
-/// The header block of a request while its fields arrive; one per connection, used again and again.
+/// Accumulates the header block of an HTTP/2 request. Each connection reuses one instance.
 ///
-/// Calls on one connection mostly carry the same fields. So each block is compared, field by field
-/// as it arrives, with the one before, and where all are equal it shares that one's list: nothing
-/// is stored or looked at again. What changes from call to call, the path and the timeout, is kept
-/// apart.
+/// Calls on one connection usually carry the same fields. So each arriving field is compared with the previous block,
+/// and an identical block reuses its list without copying or validating it again. The path and the timeout vary between
+/// calls, and are stored separately.
 @safe
 final class RequestHead {
-  /// What the fields of a block say.
+  /// The values derived from a block's fields.
   private struct Facts {
     var isGRPC = false
     var encodingText: String?
@@ -20,32 +19,32 @@ final class RequestHead {
 
   private var isRequest = false
   private var rules = RequestHeaderRules()
-  /// Whether a field came that HTTP/2 does not allow.
+  /// Whether a field has violated HTTP/2's rules.
   private(set) var isMalformed = false
   private var listBytes = 0
   private var isPost = false
   private var otherMethod: Bytes = []
   private var timeoutText: String?
-  /// The path's route, if it is one of those that the connection used last.
+  /// The path's route, if it is in the connection's route cache.
   private(set) var route: Route?
   private var otherPath: Bytes = []
 
-  /// The list of the block that was read before, and a copy of its bytes to compare with.
+  /// The previous block's list, with a copy of its raw bytes for comparison.
   private var known = Headers()
   private var knownFacts = Facts()
-  /// Where calls with that list are counted; nil until there is one.
+  /// The cached client version counter for that list.
   private var knownClient: ClientVersionCounter?
   private var knownBytes: UnsafeMutableRawBufferPointer
-  /// How many of those bytes the present block has repeated.
+  /// The length of the prefix of `knownBytes` that the current block has matched.
   private var matched = 0
-  /// Whether the present block has only repeated so far; `fields` and `facts` hold it otherwise.
+  /// Whether the current block has matched so far. If not, it is in `fields` and `facts`.
   private var repeats = true
   private var fields = Headers()
   private var facts = Facts()
 
   private let routes = RouteCache()
 
-  /// What a field counts for beyond its bytes (RFC 9113, section 6.5.2).
+  /// The size overhead of each field (RFC 9113, section 6.5.2).
   private static let fieldOverhead = 32
 
   init() { unsafe knownBytes = UnsafeMutableRawBufferPointer(start: nil, count: 0) }
@@ -64,12 +63,12 @@ final class RequestHead {
     repeats = true
   }
 
-  /// Takes a field; false if the list is too long, or if `isMalformed`.
+  /// Adds a field. Returns false if the list is too large or malformed.
   func add(name: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer) -> Bool {
     listBytes += name.count + value.count + Self.fieldOverhead
     if listBytes > TransportLimits.headerListBytes { return false }
     guard isRequest else {
-      // Trailers say nothing that counts here.
+      // Trailers are ignored, except that pseudo-headers are invalid there.
       isMalformed = unsafe name.first == UInt8(ascii: ":")
       return !isMalformed
     }
@@ -77,7 +76,8 @@ final class RequestHead {
     return !isMalformed
   }
 
-  /// Keeps a field; false if it is malformed. One that repeats what stood there before was looked at then.
+  /// Stores a field, and returns false if it is malformed. A field that matches the previous block was already
+  /// validated.
   private func store(name: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer) -> Bool {
     if unsafe name.first == UInt8(ascii: ":"), unsafe !equals(name, ":authority") {
       return unsafe addPseudo(name: name, value: value)
@@ -92,10 +92,10 @@ final class RequestHead {
     return true
   }
 
-  /// Whether the block has all that a request needs.
+  /// Whether the block has all required pseudo-headers.
   var isComplete: Bool { rules.isComplete }
 
-  /// Whether a field is the one that stood in this place of the block before.
+  /// Returns whether a field equals the one at the same position in the previous block.
   @inline(__always)
   private func isRepeated(name: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer) -> Bool {
     let end = unsafe Headers.matchingField(
@@ -105,14 +105,14 @@ final class RequestHead {
     return true
   }
 
-  /// Takes a field that the block before did not have in this place.
+  /// Adds a field that differs from the previous block.
   private func addOther(name: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer) {
     if repeats { stopRepeating() }
     unsafe fields.append(name: name, value: value)
     unsafe note(name: name, value: value)
   }
 
-  /// Begins a list of its own with what has been repeated.
+  /// Starts a new list with the fields that have matched so far.
   private func stopRepeating() {
     repeats = false
     fields = Headers()
@@ -151,7 +151,7 @@ final class RequestHead {
     return unsafe value.count > 0 && RequestHeaderRules.allows(value: value)
   }
 
-  /// Ends the block: what it holds is what the next one is compared with.
+  /// Finishes the block, and caches it for comparison with the next.
   func end() {
     if unsafe repeats && matched == knownBytes.count { return }
     if repeats { stopRepeating() }
@@ -163,16 +163,15 @@ final class RequestHead {
     unsafe knownBytes = known.copiedStorage()
   }
 
-  // MARK: What an ended block says
+  // MARK: The finished block
 
   /// The header fields, `:authority` among them; without the other pseudo-header fields and
   /// `grpc-timeout`.
   var headers: Headers { known }
 
-  /// Whether the request is a gRPC call.
   var isGRPC: Bool { knownFacts.isGRPC }
 
-  /// Where the client's calls are counted.
+  /// Returns the call counter for the client's API version.
   func client(in metrics: TransportMetrics) -> ClientVersionCounter {
     if let knownClient { return knownClient }
     let client = metrics.clients.calls(of: knownFacts.clientVersion)
@@ -180,13 +179,12 @@ final class RequestHead {
     return client
   }
 
-  /// Whether the client takes compressed messages.
   var acceptsGzip: Bool { knownFacts.acceptsGzip }
 
-  /// How long the client waits.
+  /// The parsed `grpc-timeout`.
   var timeout: TimeAmount? { timeoutText.flatMap(GRPCTimeout.parse) }
 
-  /// How messages are compressed, as far as the client says.
+  /// The declared `grpc-encoding`.
   var encoding: ServerCall.RequestEncoding {
     knownFacts.encodingText == nil || knownFacts.encodingText != "gzip" ? .identity : .gzip
   }

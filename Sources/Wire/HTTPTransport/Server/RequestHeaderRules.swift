@@ -1,19 +1,19 @@
 internal import CNGHTTP2
 internal import Glibc
 
-/// What a request's header block must fulfil (RFC 9113, sections 8.2 and 8.3), looked at field by field.
+/// Validates a request's header block field by field (RFC 9113, sections 8.2 and 8.3).
 ///
-/// nghttp2's own rules are switched off for servers, because they ask for more than etcd does: that `:authority` be a
-/// host, and that no value begin or end with a space. Clients of etcd 3.5 and those on Unix sockets send the one, some
-/// encoders of metadata the other.
+/// nghttp2's own validation is disabled for servers, because it is stricter than etcd's. It requires `:authority` to be
+/// a host, which etcd 3.5 clients and Unix socket clients violate, and it forbids leading and trailing spaces, which
+/// some metadata encoders send.
 struct RequestHeaderRules {
   private var seen: UInt8 = 0
   private var hasOrdinary = false
 
-  /// Whether the fields are there that no request may lack.
+  /// Whether `:path`, `:method` and `:scheme` are present.
   var isComplete: Bool { seen & 7 == 7 }
 
-  /// Notes the next field's name; false if it may not stand here.
+  /// Records the next field's name. Returns false for an unknown, duplicate or late pseudo-header.
   @inline(__always)
   mutating func take(name: UnsafeRawBufferPointer) -> Bool {
     guard unsafe name.first == UInt8(ascii: ":") else {
@@ -33,8 +33,8 @@ struct RequestHeaderRules {
     return unsafe isEqual(name, ":authority") ? 8 : nil
   }
 
-  /// Whether a field has a name in lower case and a value without control characters, and does not speak of the
-  /// connection. `:authority` may be any text.
+  /// Returns whether a field has a lower-case name and a value without control characters, and is not
+  /// connection-specific. `:authority` may be any string.
   static func allows(name: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer) -> Bool {
     guard
       unsafe nghttp2_check_header_name(
@@ -53,7 +53,7 @@ struct RequestHeaderRules {
       value.baseAddress?.assumingMemoryBound(to: UInt8.self), value.count) != 0
   }
 
-  /// What a value of `content-length` says: digits, and nothing else but spaces around them; nil if it is none.
+  /// Parses a `content-length` value: digits with optional surrounding whitespace.
   static func length(_ value: String) -> Int? {
     let isSpace = { (byte: UInt8) in byte == UInt8(ascii: " ") || byte == UInt8(ascii: "\t") }
     let begun = value.utf8.drop(while: isSpace)

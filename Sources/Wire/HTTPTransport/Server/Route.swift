@@ -1,13 +1,13 @@
 internal import Glibc
 internal import Primitives
 
-/// A path that was resolved.
+/// A resolved gRPC method path.
 final class Route: Sendable {
   let path: String
   let bytes: Bytes
   let resolution: Result<CallRouter.Method, CallStatus>
   let metrics: MethodMetrics?
-  /// What answers the call, if that takes one message.
+  /// The handler, if the method is unary.
   let unary: CallRouter.UnaryBody?
 
   init(bytes: Bytes, calls: CallRouter, metrics counters: TransportMetrics?) {
@@ -24,14 +24,14 @@ final class Route: Sendable {
   }
 }
 
-/// The paths that a connection used last, so that a request's path is compared and not looked up.
+/// A connection's recently used routes. Comparing bytes is cheaper than creating and hashing a string.
 final class RouteCache {
   private var routes: [Route] = []
   private var last: Route?
 
   private static let capacity = 16
 
-  /// The route of a path that was used before.
+  /// Returns the cached route for a path.
   func known(_ path: UnsafeRawBufferPointer) -> Route? {
     if let last, unsafe equals(last.bytes, path) { return last }
     for index in routes.indices where unsafe equals(routes[index].bytes, path) {
@@ -42,7 +42,7 @@ final class RouteCache {
     return nil
   }
 
-  /// The route of a path that is not known yet.
+  /// Resolves a path, and caches it if the method exists.
   func resolve(_ path: Bytes, in configuration: ServerConfiguration) -> Route {
     let route = Route(
       bytes: path, calls: configuration.calls, metrics: configuration.metrics)

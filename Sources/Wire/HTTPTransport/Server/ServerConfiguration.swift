@@ -1,51 +1,48 @@
 internal import Primitives
 
-/// How a server treats idle and chatty connections; the defaults are etcd's.
+/// The server's keepalive settings. The defaults are etcd's.
 public struct KeepalivePolicy: Sendable, Hashable {
-  /// The shortest time between a client's pings; the third that comes sooner ends the connection.
+  /// The minimum interval between a client's pings. The third violation closes the connection.
   public var minimumPingIntervalSeconds: Double = 5
-  /// Whether clients may ping at that pace without an open call; otherwise every two hours.
+  /// Whether clients may ping at that interval without an open call. Otherwise the minimum is two hours.
   public var permitsPingsWithoutCalls = false
   /// After this long without a byte from the client the server pings; 0 means never.
   public var intervalSeconds: Double = 7_200
-  /// A ping that is not answered for so long ends the connection.
+  /// The connection is closed if a ping is not acknowledged within this time.
   public var timeoutSeconds: Double = 20
 
-  /// etcd's defaults.
   public init() {}
 }
 
-/// What a listener serves, and within which bounds.
+/// The handlers and limits of a listener.
 public struct ServerConfiguration: Sendable {
   /// The gRPC methods.
   public var calls = CallRouter()
-  /// What answers everything that is not gRPC; without it such requests get 404.
+  /// The handler for requests that are not gRPC. Without one they get 404.
   public var http: (any HTTPHandler)?
   /// TLS; nil means plain text.
   public var tls: TLSConfiguration?
   /// Whether connections that do not begin with a TLS handshake are served as plain text beside `tls`.
   public var acceptsPlainText = false
-  /// Called before each TLS handshake; when its answer differs from the last one, the files are read again.
+  /// Called before each TLS handshake. If the result has changed, the TLS files are reloaded.
   ///
-  /// For example the modification times of the files. nil means that they are read once.
+  /// It is typically derived from the files' modification times. If nil, the files are read only once.
   public var tlsGeneration: (@Sendable () -> Int)?
-  /// Told why a client's certificate was refused, and why renewed files are not used; on an event loop's thread.
+  /// Called with the reason when a certificate is rejected, or when reloading the TLS files fails.
   public var onTLSProblem: (@Sendable (String) -> Void)?
-  /// Told why a connection is refused or cut off; on an event loop's thread.
+  /// Called on an event loop with the reason when a connection is rejected or dropped.
   public var onConnectionProblem: (@Sendable (String) -> Void)?
-  /// Descriptors of 1,024 that connections leave to the process' files, and of more.
+  /// File descriptors that connections must leave for files, scaled down if the process limit is below 1,024.
   public var reservedDescriptors = TransportLimits.reservedDescriptors
   /// The largest request body. A gRPC message may be `ProtocolLimits.messageOverheadBytes` longer.
   public var maxRequestBytes = ProtocolLimits.requestBytes
-  /// The largest body of a request that is not gRPC, which as JSON takes more room; nil means `maxRequestBytes`.
+  /// The size limit of a body that is not gRPC, because JSON is larger than protobuf. Nil means `maxRequestBytes`.
   public var maxBodyBytes: Int?
-  /// What is answered when a body is longer, with its media type.
+  /// The response body and media type for an oversized request.
   public var longBodyAnswer = (
     contentType: "text/plain", body: Bytes("the request body is too large\n".utf8)
   )
-  /// Streams that a connection may have open.
   public var maxConcurrentStreams = TransportLimits.concurrentStreams
-  /// Pings.
   public var keepalive = KeepalivePolicy()
   /// Seconds for the TLS handshake, for the first bytes of a connection, and for the preface and settings of HTTP/2.
   public var handshakeSeconds = Double(TransportLimits.handshakeSeconds)
@@ -53,7 +50,7 @@ public struct ServerConfiguration: Sendable {
   public var frameSeconds = Double(TransportLimits.frameSeconds)
   /// Seconds that an HTTP/1.1 connection may be idle between requests, or take to send one.
   public var httpIdleSeconds = 120.0
-  /// What is counted; may be shared by several listeners.
+  /// May be shared by several listeners.
   public var metrics = TransportMetrics()
 
   /// The largest gRPC message.
@@ -62,6 +59,5 @@ public struct ServerConfiguration: Sendable {
   /// The largest body of a request that is not gRPC.
   var bodyLimit: Int { maxBodyBytes ?? maxRequestBytes }
 
-  /// No methods, etcd's bounds.
   public init() {}
 }

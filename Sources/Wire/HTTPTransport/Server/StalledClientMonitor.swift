@@ -2,25 +2,27 @@ internal import Glibc
 internal import NIOCore
 internal import Primitives
 
-/// Sees to it that a client takes what waits for it: a connection whose client takes nothing is cut off, and one that ends
-/// stays open until the client has what was written last.
+/// Disconnects a client that stops reading its responses, and keeps a closing connection open until the client has
+/// received everything.
 ///
-/// Cost: nothing while the client keeps up; a look each second while more than a little waits. Used on the connection's
-/// event loop only.
+/// Cost: nothing while the client keeps up, and one check per second while output is backed up.
+///
+/// `@unchecked Sendable`: confined to the connection's event loop.
 final class StalledClientMonitor: @unchecked Sendable {
   private let channel: any Channel
   private let budget: ResponseBudget
   private let onStall: () -> Void
   private let descriptor: NIOBSDSocket.Handle?
-  /// Bytes of answers that were handed to the channel; pings and their like say nothing of whether anybody reads.
+  /// Response bytes written to the channel. Control frames are excluded, because they do not show that the client reads
+  /// responses.
   private var sentBytes = 0
-  /// Bytes that wait behind those, and what of all that the budget knows.
+  /// Response bytes not yet written to the channel, and the total that is accounted for in the budget.
   private var waitingBytes = 0
   private var accountedBytes = 0
-  /// What the client had taken when that was last seen to change, and when.
+  /// The client's last observed read progress, and when it changed.
   private var taken = -1
   private var takenAt = NIODeadline.distantPast
-  /// The same, as of the last look at its pace.
+  /// The progress at the last throughput check.
   private var pace = (taken: 0, at: NIODeadline.distantPast)
   private var isLooking = false
   private var isFinishing = false
@@ -28,22 +30,22 @@ final class StalledClientMonitor: @unchecked Sendable {
   /// Whether the client has closed its side, and may still read.
   var hasClientEnded = false
 
-  /// Bytes that a client may leave waiting for as long as it likes.
+  /// The backlog that is tolerated indefinitely.
   private static let negligibleBytes = 65_536
   private static let lookInterval = TimeAmount.seconds(1)
-  /// How long a client may take nothing, and how long when the server holds too much.
+  /// How long a client may read nothing: normally, and while the response budget is exceeded.
   private static let patience = TimeAmount.lasting(Double(TransportLimits.stalledClientSeconds))
   private static let shortPatience = TimeAmount.seconds(1)
-  /// How often its pace is looked at, which counts only in the latter case: some bytes now and then are no reason to hold an
-  /// answer for ever.
+  /// The interval of the minimum throughput check, which applies only while the budget is exceeded. It keeps a client
+  /// from pinning a response forever by reading a few bytes at a time.
   private static let paceInterval = TimeAmount.seconds(10)
   private static let slowBytes = 10 * TransportLimits.slowClientBytesPerSecond
-  /// How often a connection that ends is looked at, and how long a client that has everything may take to close its side:
-  /// a socket that is closed with unread input resets the connection, and the client may never see why.
+  /// The poll interval of a closing connection, and how long a client that has received everything may take to close
+  /// its side. Closing a socket with unread input sends a TCP reset, which can discard the last response.
   private static let endInterval = TimeAmount.milliseconds(20)
   private static let linger = TimeAmount.milliseconds(200)
 
-  /// - Parameter onStall: called before a connection is cut off because its client takes nothing.
+  /// - Parameter onStall: called before a stalled client is disconnected.
   init(_ channel: any Channel, budget: ResponseBudget, onStall: @escaping () -> Void) {
     self.channel = channel
     self.budget = budget
@@ -54,7 +56,7 @@ final class StalledClientMonitor: @unchecked Sendable {
       ) { $0 }) ?? nil
   }
 
-  /// Takes note how many bytes of answers have been handed to the channel in all, and how many wait behind them.
+  /// Records the total response bytes written to the channel, and the bytes still queued behind them.
   func note(sent: Int, waiting: Int) {
     (sentBytes, waitingBytes) = (sent, waiting)
     if waiting != accountedBytes { account(waiting) }
@@ -65,7 +67,7 @@ final class StalledClientMonitor: @unchecked Sendable {
     channel.eventLoop.scheduleTask(in: Self.lookInterval) { self.look() }
   }
 
-  /// Gives back what the connection held: it is gone.
+  /// Releases the connection's share of the budget after it has closed.
   func end() { account(0) }
 
   private func account(_ bytes: Int) {
@@ -73,7 +75,7 @@ final class StalledClientMonitor: @unchecked Sendable {
     accountedBytes = bytes
   }
 
-  /// Bytes that the channel holds since the socket did not take them.
+  /// Bytes that the channel buffers because the socket is full.
   private var bufferedBytes: Int {
     (try? channel.syncOptions?.getOption(.bufferedWritableBytes)) ?? 0
   }
@@ -108,9 +110,10 @@ final class StalledClientMonitor: @unchecked Sendable {
     channel.closeAtOnce()
   }
 
-  // MARK: The last bytes
+  // MARK: Graceful close
 
-  /// Closes the connection once the client has everything; if it has closed its side, once everything is written.
+  /// Closes the connection once the client has received everything or, if it has half-closed, once everything is
+  /// written.
   func finish() {
     if isFinishing { return }
     (isLooking, isFinishing) = (true, true)
@@ -119,17 +122,18 @@ final class StalledClientMonitor: @unchecked Sendable {
     awaitEnd()
   }
 
-  /// That closes everything if the client has closed its side, and drops what is yet to be written.
+  /// Half-closes the connection. If the client has half-closed too, that closes the channel and would drop buffered
+  /// writes.
   private func closeOutput() {
     if hasClosedOutput || hasClientEnded && bufferedBytes > 0 { return }
     hasClosedOutput = true
     channel.close(mode: .output, promise: nil)
   }
 
-  /// Whether the client lacks something that was written.
+  /// Whether written bytes have not reached the client yet.
   var hasRest: Bool { restBytes > 0 }
 
-  /// Bytes that were written and that the client's system does not have.
+  /// Written bytes that are buffered or unacknowledged.
   private var restBytes: Int { bufferedBytes + unacknowledgedBytes }
 
   private func awaitEnd() {
@@ -143,7 +147,7 @@ final class StalledClientMonitor: @unchecked Sendable {
     channel.eventLoop.scheduleTask(in: Self.endInterval) { self.awaitEnd() }
   }
 
-  /// Bytes that the client's system has not confirmed.
+  /// Bytes in the socket's send queue that the client has not acknowledged.
   private var unacknowledgedBytes: Int {
     guard let descriptor else { return 0 }
     var count: Int32 = 0

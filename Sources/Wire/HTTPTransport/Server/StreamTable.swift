@@ -1,20 +1,18 @@
 internal import Primitives
 
-/// The open streams of a connection by number.
+/// An open-addressing hash table of a connection's open streams, by stream ID.
 ///
-/// A client numbers its streams upwards, so the number itself spreads them evenly: a place is a
-/// mask away, where a dictionary would hash. Memory grows with the streams that are open at once,
-/// and shrinks when none is.
+/// Clients assign stream IDs sequentially, so a mask replaces the hash function. The table grows with the number of
+/// concurrent streams, and shrinks when it becomes empty.
 @safe
 final class StreamTable<Stream> {
   private struct Place {
-    /// 0: free.
+    /// The stream ID, or 0 for a free slot.
     var number: Int32
     var stream: Stream?
   }
 
   private var places: UnsafeMutableBufferPointer<Place>
-  /// The streams that are open.
   private(set) var count = 0
 
   private static var fewestPlaces: Int { 16 }
@@ -23,7 +21,7 @@ final class StreamTable<Stream> {
 
   deinit { unsafe Self.free(places) }
 
-  /// The stream of a number; setting nil removes it.
+  /// Setting nil removes the stream.
   subscript(number: Int32) -> Stream? {
     get {
       let place = find(number)
@@ -44,7 +42,6 @@ final class StreamTable<Stream> {
     }
   }
 
-  /// Takes a stream out.
   func removeValue(forKey number: Int32) -> Stream? {
     let place = find(number)
     guard let stream = unsafe places[place].stream else { return nil }
@@ -52,7 +49,7 @@ final class StreamTable<Stream> {
     return stream
   }
 
-  /// The numbers of the streams that are open, upwards.
+  /// The IDs of the open streams, in ascending order.
   var numbers: [Int32] {
     var found: [Int32] = []
     found.reserveCapacity(count)
@@ -62,7 +59,7 @@ final class StreamTable<Stream> {
     return found.sorted()
   }
 
-  /// The place of a stream, or the free one where it belongs.
+  /// Returns the slot of a stream, or the free slot where it belongs.
   @inline(__always)
   private func find(_ number: Int32) -> Int {
     let mask = unsafe places.count - 1
@@ -73,7 +70,7 @@ final class StreamTable<Stream> {
     return place
   }
 
-  /// Every second number is a client's.
+  /// Drops the lowest bit, because client stream IDs are odd.
   @inline(__always)
   private func home(of number: Int32, _ mask: Int) -> Int { Int(number >> 1) & mask }
 
@@ -83,7 +80,7 @@ final class StreamTable<Stream> {
       rebuild(places: Self.fewestPlaces)
       return
     }
-    // Those behind move up, unless that took them before their own place.
+    // Backward-shift deletion: move later entries into the hole, unless that would put them before their home slot.
     let mask = unsafe places.count - 1
     var hole = place
     var next = (place + 1) & mask
@@ -98,7 +95,7 @@ final class StreamTable<Stream> {
     unsafe places[hole] = Place(number: 0, stream: nil)
   }
 
-  /// Moves all streams but those that `remove` counts no more into another memory.
+  /// Rehashes into a table of a new size. If `count` is 0, the stream that `remove` is deleting is dropped.
   private func rebuild(places newCount: Int) {
     let old = unsafe places
     unsafe places = Self.allocate(newCount)

@@ -2,43 +2,40 @@ internal import NIOCore
 internal import Primitives
 public import Synchronization
 
-/// What the transport counts; read from any thread.
+/// The transport's counters. Thread-safe.
 public final class TransportMetrics: Sendable {
-  /// Bytes of HTTP/2 frames and of HTTP/1.1 bodies that came in, after TLS.
+  /// Received bytes of HTTP/2 frames and HTTP/1.1 bodies, after decryption.
   public let receivedBytes = Atomic<Int>(0)
-  /// Bytes of HTTP/2 frames and of HTTP/1.1 bodies that went out, before TLS.
+  /// Sent bytes of HTTP/2 frames and HTTP/1.1 bodies, before encryption.
   public let sentBytes = Atomic<Int>(0)
-  /// Connections that are open.
   public let openConnections = Atomic<Int>(0)
-  /// Connections that were accepted.
   public let acceptedConnections = Atomic<Int>(0)
-  /// Connections that were refused because descriptors are kept for files.
+  /// Connections rejected to preserve the file descriptor reserve.
   public let refusedConnections = Atomic<Int>(0)
-  /// Connections that were cut off because their clients took nothing.
+  /// Connections dropped because the client stopped reading.
   public let stalledConnections = Atomic<Int>(0)
-  /// Long requests that wait for their turn, because too many others have not been answered.
+  /// Large requests currently queued for the request budget.
   public let waitingRequests = Atomic<Int>(0)
-  /// Long requests that had to wait for their turn.
+  /// The total number of large requests that were queued.
   public let delayedRequests = Atomic<Int>(0)
   private let byPath = Mutex<[String: MethodMetrics]>([:])
   let clients = ClientVersions()
 
-  /// Everything at zero.
   public init() {}
 
   /// The counters of each gRPC method that was called at least once, by path.
   public var methods: [String: MethodMetrics] { byPath.withLock { $0 } }
 
-  /// The calls by the version of the API that clients say to speak; `unknown` for those that say nothing.
+  /// The call counters by `client-api-version`, with `unknown` for clients that send none.
   public var clientVersions: [String: ClientVersionCounter] { clients.all }
 
-  /// Shows these methods from the start, with all counts at zero, so that their first calls are seen as a rise.
+  /// Creates zero counters for these methods, so that their first calls show as an increase.
   public func prepare(_ paths: [String]) {
     for path in paths { _ = method(path) }
   }
 
-  /// The counters of one method, made when first asked for; only for methods that exist, so that clients
-  /// cannot make more.
+  /// Returns a method's counters, creating them on first use. Call it only for existing methods, so that clients cannot
+  /// add labels.
   func method(_ path: String) -> MethodMetrics {
     byPath.withLock { methods in
       if let known = methods[path] { return known }
@@ -53,13 +50,10 @@ public final class TransportMetrics: Sendable {
 public final class MethodMetrics: Sendable {
   /// Calls whose headers arrived.
   public let started = Atomic<Int>(0)
-  /// Messages that were received.
   public let receivedMessages = Atomic<Int>(0)
-  /// Messages that were sent.
   public let sentMessages = Atomic<Int>(0)
-  /// From the arrival of a call to its end.
+  /// The durations of all calls.
   public let durations = CallDurations()
-  /// The same of those calls that failed.
   public let failedDurations = CallDurations()
   private let ok = Atomic<Int>(0)
   private let failed = Mutex<[Int: Int]>([:])

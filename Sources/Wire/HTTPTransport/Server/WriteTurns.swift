@@ -1,30 +1,29 @@
 internal import NIOCore
 
-/// Has the connections of an event loop that write much, or have much to read, do so one after the other, in turns of about a
-/// millisecond. The loop looks at all its sockets before each.
+/// Gives the connections of an event loop that have much to write or read time slices of about a millisecond, in
+/// round-robin order. The loop polls its sockets before each slice.
 ///
-/// `@unchecked`: used on the loop only.
+/// `@unchecked Sendable`: confined to the event loop.
 final class WriteTurns: @unchecked Sendable {
   private struct Turn {
     let take: () -> Void
   }
 
-  /// Output that is gathered for one write.
+  /// The size of one socket write.
   static let writeBytes = 131_072
-  /// Bytes that are written in one turn.
+  /// The bytes written in one time slice.
   static let turnBytes = 524_288
 
   private let turns: LoopTurns
-  /// Who waits, in order.
   private var waiting = CircularBuffer<Turn>()
   private var isScheduled = false
 
   init(_ turns: LoopTurns) { self.turns = turns }
 
-  /// What a connection may write without waiting: a turn's bytes, or where others wait for theirs a single write.
+  /// The bytes that a connection may write without waiting: a whole slice, or a single write if others are queued.
   var bytesAtOnce: Int { waiting.isEmpty ? Self.turnBytes : Self.writeBytes }
 
-  /// Calls `take` when those who wait already have had their turns.
+  /// Queues `take` for a time slice.
   func wait(_ take: @escaping () -> Void) {
     waiting.append(Turn(take: take))
     schedule()

@@ -1,6 +1,6 @@
 internal import NIOSSL
 
-/// The suites of TLS 1.2 by the names that IANA gave them, as `--cipher-suites` has them.
+/// The TLS 1.2 cipher suites by IANA name, as in `--cipher-suites`.
 public enum CipherSuites {
   private static let all: [(name: String, value: NIOTLSCipher)] = [
     ("TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256", .TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256),
@@ -22,10 +22,9 @@ public enum CipherSuites {
     ("TLS_RSA_WITH_AES_256_CBC_SHA", .TLS_RSA_WITH_AES_256_CBC_SHA),
   ]
 
-  /// The names that may be given. Go's older names for the ChaCha20 suites, without a hash, are understood too.
+  /// The supported names. Go's older names for the ChaCha20 suites, without the hash suffix, are accepted too.
   public static let names = all.map(\.name)
 
-  /// Whether a suite of this name can be served.
   public static func contains(_ name: String) -> Bool { (try? value(name)) != nil }
 
   static func value(_ name: String) throws(TransportError) -> NIOTLSCipher {

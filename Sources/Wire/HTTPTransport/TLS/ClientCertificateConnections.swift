@@ -4,19 +4,19 @@ internal import NIOCore
 internal import Primitives
 internal import Synchronization
 
-/// The open connections whose clients have shown a certificate, so that they can be ended when it no longer counts.
+/// Tracks the open connections with client certificates, so that they can be closed when a certificate becomes invalid.
 final class ClientCertificateConnections: Sendable {
   private struct Entry: Sendable {
     var channel: any Channel
-    /// From the client's own certificate to the authority's, in DER.
+    /// The chain from the leaf to the CA, in DER.
     var chain: [Bytes]
   }
 
   private let entries = Mutex<[ObjectIdentifier: Entry]>([:])
-  /// A check takes a fifth of a millisecond, and there may be thousands: no event loop waits for them.
+  /// Runs the checks off the event loops: each takes 0.2 ms, and there may be thousands.
   private let queue = DispatchQueue(label: "keelson.certificates")
 
-  /// Takes note of a connection until it closes.
+  /// Tracks a connection until it closes.
   func add(_ channel: any Channel, _ chain: [Bytes]) {
     let key = ObjectIdentifier(channel)
     entries.withLock { $0[key] = Entry(channel: channel, chain: chain) }
@@ -25,7 +25,7 @@ final class ClientCertificateConnections: Sendable {
     }
   }
 
-  /// Closes the connections for which `reason` finds one, and reports it.
+  /// Closes and reports each connection for whose chain `reason` returns an error.
   func end(
     _ report: (@Sendable (String) -> Void)?,
     _ reason: @escaping @Sendable (_ chain: [Bytes]) -> CertificateError?

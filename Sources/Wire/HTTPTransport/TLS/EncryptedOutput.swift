@@ -1,6 +1,6 @@
 internal import NIOCore
 
-/// Stands between TLS and the socket, and writes there what was encrypted, without NIO's queue: see `SocketWriter`.
+/// Writes the TLS handler's output directly to the socket, bypassing NIO's write queue. See `SocketWriter`.
 final class EncryptedOutput: ChannelOutboundHandler {
   typealias OutboundIn = ByteBuffer
   typealias OutboundOut = ByteBuffer
@@ -16,6 +16,6 @@ final class EncryptedOutput: ChannelOutboundHandler {
     socket.write(unwrapOutboundIn(data), context, promise: promise)
   }
 
-  /// Whatever was written has been flushed too.
+  /// Does nothing, because each write is flushed immediately.
   func flush(context: ChannelHandlerContext) {}
 }

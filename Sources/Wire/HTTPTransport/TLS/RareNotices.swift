@@ -1,12 +1,12 @@
 internal import Primitives
 internal import Synchronization
 
-/// Lets each notice through once a minute: who is refused tries again, and must not fill the log.
+/// Limits each distinct log message to once a minute, because rejected clients retry and would flood the log.
 final class RareNotices: Sendable {
   private let told = Mutex<[String: ContinuousClock.Instant]>([:])
   private static let pause = Duration.seconds(60)
 
-  /// Whether a notice is to be told now; then it counts as told.
+  /// Returns whether a message should be logged now, and if so records it as logged.
   func isDue(_ notice: String, at now: ContinuousClock.Instant = .now) -> Bool {
     told.withLock { told in
       if let last = told[notice], now - last < Self.pause { return false }

@@ -4,9 +4,9 @@ internal import NIOSSL
 internal import Primitives
 internal import Synchronization
 
-/// A listener's TLS, made anew when the files have changed.
+/// A listener's TLS context, which is reloaded when its files change.
 final class ReloadingServerTLS: Sendable {
-  /// What one reading of the files gave.
+  /// The result of loading the TLS files.
   private struct Reading {
     var context: NIOSSLContext
     var verifier: PeerCertificateVerifier?
@@ -20,7 +20,7 @@ final class ReloadingServerTLS: Sendable {
   private struct State {
     var reading: Reading
     var generation: Int
-    /// The generation whose files could not be read, so that they are complained about once.
+    /// The generation that failed to load, so that the error is logged only once.
     var failedGeneration: Int?
   }
 
@@ -28,8 +28,8 @@ final class ReloadingServerTLS: Sendable {
   private let generation: (@Sendable () -> Int)?
   private let onProblem: (@Sendable (String) -> Void)?
   private let state: Mutex<State>
-  /// Certificates between clients and their authority, as handshakes have shown them. A session that goes on shows the
-  /// client's own alone, which could not be checked without these.
+  /// Intermediate certificates cached from full handshakes. A resumed session has only the leaf, which cannot be
+  /// verified without them.
   private let intermediates = Mutex<[Bytes]>([])
   private let connections = ClientCertificateConnections()
   private let notices = RareNotices()
@@ -38,12 +38,12 @@ final class ReloadingServerTLS: Sendable {
     self.options = options
     generation = configuration.tlsGeneration
     onProblem = configuration.onTLSProblem
-    // Before the files are read: what changes meanwhile is seen next time.
+    // Read the generation before the files, so that a concurrent change is detected next time.
     let first = generation?() ?? 0
     state = Mutex(State(reading: try Reading(options), generation: first))
   }
 
-  /// The handler of a new connection.
+  /// Creates the TLS handler for a new connection.
   func makeHandler(for channel: any Channel) -> NIOSSLServerHandler {
     let reading = current()
     guard let verifier = reading.verifier else {
@@ -61,7 +61,7 @@ final class ReloadingServerTLS: Sendable {
             .certificateVerified(VerificationMetadata(ValidatedCertificateChain(certificates))))
         } catch {
           if options.verification == .report {
-            // `client` finds out the same, and says so.
+            // `client(of:on:at:)` repeats the verification, and reports the error.
             return promise.succeed(.certificateVerified(VerificationMetadata(nil)))
           }
           report("\(error)", on: channel)
@@ -70,10 +70,10 @@ final class ReloadingServerTLS: Sendable {
       })
   }
 
-  /// Who the client is after the handshake; nil if it must not be served.
+  /// Returns the client's identity after the handshake, or nil if it must be rejected.
   ///
-  /// A session that goes on where an earlier one ended shows no certificate: what the earlier one showed is checked
-  /// anew, by the time, the authorities, the lists and the names of now.
+  /// A resumed session presents no certificate, so the original one is verified again, against the current time, CAs,
+  /// CRLs and allowed names.
   func client(
     of handler: NIOSSLServerHandler, on channel: any Channel, at address: String
   ) -> PeerIdentity? {
@@ -86,7 +86,7 @@ final class ReloadingServerTLS: Sendable {
       !chain.isEmpty || options.verification == .require
     else { return client(chain) }
     do throws(CertificateError) {
-      // Without a certificate of its own, a client must not pass for one that stands above others.
+      // A client without a certificate must not be identified as one of the cached intermediates.
       let whole = try verifier.verify(chain.isEmpty ? [] : chain + intermediates.withLock { $0 })
       try admit(channel, whole, by: verifier)
       return client(whole)
@@ -99,7 +99,7 @@ final class ReloadingServerTLS: Sendable {
     }
   }
 
-  /// Tells why a client does not take the server's certificate, if it is for that that its handshake failed.
+  /// Logs a handshake error if it means that the client has rejected the server's certificate.
   func report(_ error: any Error, on channel: any Channel) {
     if let reason = TLSFailure.ofServer(error, options) { report(reason, on: channel) }
   }
@@ -109,11 +109,11 @@ final class ReloadingServerTLS: Sendable {
     if notices.isDue(notice) { onProblem?(notice) }
   }
 
-  /// Notes a connection that is let in, and throws if what the files say has changed since it was checked.
+  /// Registers an admitted connection, and throws if a reload since its verification has invalidated its certificate.
   private func admit(
     _ channel: any Channel, _ chain: [Bytes], by verifier: PeerCertificateVerifier
   ) throws(CertificateError) {
-    // First noted, then compared: whoever reads the files anew does it the other way round, so one of the two sees it.
+    // Register first, then compare. A reload does both in the opposite order, so at least one of them sees the other.
     connections.add(channel, chain)
     let present = state.withLock { $0.reading.verifier }
     if let present, present !== verifier, let reason = present.withdrawal(of: chain) {
@@ -121,8 +121,7 @@ final class ReloadingServerTLS: Sendable {
     }
   }
 
-  /// Looks from time to time whether the files have changed, until a listener closes: without new connections nothing
-  /// else would.
+  /// Polls the TLS files for changes until the listener closes. Otherwise only new connections would trigger a reload.
   func followFiles(of listener: any Channel) {
     guard generation != nil, state.withLock({ $0.reading.verifier }) != nil else { return }
     let pause = TimeAmount.seconds(Int64(TransportLimits.certificateCheckSeconds))
@@ -132,7 +131,7 @@ final class ReloadingServerTLS: Sendable {
     listener.closeFuture.whenComplete { _ in task.cancel() }
   }
 
-  /// Remembers what stands between a client that was let in and its authority.
+  /// Caches the intermediate certificates of an admitted client.
   private func note(_ shown: ArraySlice<Bytes>) {
     if shown.isEmpty { return }
     intermediates.withLock { known in
@@ -143,9 +142,10 @@ final class ReloadingServerTLS: Sendable {
     }
   }
 
-  /// What the files say now. Files that cannot be read leave the last reading in place.
+  /// Returns the current TLS context, reloading the files if they have changed. If that fails, the previous context
+  /// stays in use.
   ///
-  /// When they say something new, the connections end whose certificates no longer count.
+  /// After a reload, connections whose certificates have become invalid are closed.
   private func current() -> Reading {
     guard let generation else { return state.withLock { $0.reading } }
     let wanted = generation()

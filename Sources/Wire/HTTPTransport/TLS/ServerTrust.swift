@@ -3,16 +3,16 @@ internal import NIOCore
 internal import NIOSSL
 public import Primitives
 
-/// The authorities by which a client knows servers: read once, for any number of connections.
+/// The CAs with which a client verifies servers. They are loaded once for any number of connections.
 public struct ServerTrust: Sendable {
   private let context: NIOSSLContext
-  /// Whether certificates are looked at.
+  /// Whether server certificates are verified.
   private let isChecked: Bool
-  /// Whether a common name counts where a certificate has no other names.
+  /// Whether the common name is accepted if a certificate has no subject alternative names.
   private let takesCommonNames: Bool
 
-  /// Reads certificates. Cost: milliseconds; those of the system take the longest.
-  /// - Parameter authorities: in PEM; empty: those that the system trusts.
+  /// Loads CA certificates. Cost: milliseconds, and more for the system's trust store.
+  /// - Parameter authorities: PEM certificates, or empty for the system's trust store.
   public init(authorities: Bytes) throws(TransportError) {
     do {
       var configuration = NIOSSL.TLSConfiguration.makeClientConfiguration()
@@ -29,25 +29,25 @@ public struct ServerTrust: Sendable {
     }
   }
 
-  /// Reads what `options` names.
-  /// - Parameter protocols: what the client speaks, by its names in TLS.
+  /// Loads the files in `options`.
+  /// - Parameter protocols: the ALPN protocols to offer.
   init(_ options: TLSConfiguration, protocols: [String] = ["http/1.1"]) throws(TransportError) {
     context = try TLSFiles.clientContext(options, protocols: protocols)
     isChecked = options.verification != .none
-    // Certificates that people made for their own servers may be of that kind.
+    // Hand-made server certificates often have only a common name.
     takesCommonNames = true
   }
 
-  /// Whether both are one: the same certificates, read at the same time.
+  /// Returns whether both values share one loaded TLS context.
   func isSame(as other: ServerTrust) -> Bool { context === other.context }
 
-  /// What encrypts one connection.
-  /// - Parameter name: what the server's certificate must name; nil: the address that is connected to.
+  /// Creates the TLS handler for one connection.
+  /// - Parameter name: the name that the server's certificate must have, or nil to check the IP address.
   func handler(for name: String?) throws -> NIOSSLClientHandler {
     guard let name, isChecked else {
       return try NIOSSLClientHandler(context: context, serverHostname: name)
     }
-    // The TLS library takes a certificate with the right address as well, whatever name is asked for.
+    // Check the name here, because NIOSSL also accepts a matching IP address, regardless of the requested name.
     return try NIOSSLClientHandler._makeSSLClientHandler(context: context, serverHostname: name) {
       [takesCommonNames] certificate, channel in
       let isNamed = (try? certificate.toDERBytes()).map { der in
@@ -61,6 +61,6 @@ public struct ServerTrust: Sendable {
 }
 
 extension TransportError {
-  /// The server is another one than was asked for.
+  /// The server's certificate does not match the expected host name.
   static let otherName = TransportError(.tls, "the certificate is for another name")
 }

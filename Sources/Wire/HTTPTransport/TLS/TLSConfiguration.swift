@@ -1,43 +1,39 @@
-/// TLS for a server or a client: files in PEM (lists of revoked certificates in DER as well), read when the server binds or the client connects.
+/// The TLS options of a server or a client. The files are in PEM (CRLs may also be in DER), and are read on bind or
+/// connect.
 public struct TLSConfiguration: Sendable, Hashable {
-  /// A version of TLS.
   public enum Version: Sendable, Hashable {
-    /// TLS 1.2.
     case tls12
-    /// TLS 1.3.
     case tls13
   }
 
-  /// What is asked of the other end's certificate.
+  /// How the peer's certificate is verified.
   public enum CertificateVerification: Sendable, Hashable {
-    /// Nothing. A server then asks for no client certificate; a client accepts every server.
+    /// A server requests no client certificate, and a client accepts any server.
     case none
-    /// A server takes a client certificate if there is one, and refuses one that its authority did not sign.
+    /// A client certificate is optional, but must be valid if it is presented.
     case request
-    /// A server takes every client, and says in `PeerIdentity.refusal` why a certificate does not count.
+    /// A server accepts every client, and reports an invalid certificate in `PeerIdentity.refusal`.
     case report
-    /// There must be a valid certificate. A client also compares the server's name.
+    /// A valid certificate is required. A client also verifies the server's host name.
     case require
   }
 
-  /// The certificate and those above it; a client needs it only if the server asks for it.
+  /// The certificate chain. A client needs it only if the server requests one.
   public var certificateFile: String?
   /// The private key of `certificateFile`.
   public var privateKeyFile: String?
-  /// The authorities that the other end's certificate must come from; nil means the system's.
+  /// The CAs for the peer's certificate, or nil for the system's trust store.
   public var authorityFile: String?
-  /// What is asked of the other end's certificate.
   public var verification: CertificateVerification
-  /// The oldest version that is spoken.
   public var minimumVersion: Version
-  /// The newest version that is spoken; nil means the newest there is.
+  /// Nil means the newest supported version.
   public var maximumVersion: Version?
-  /// The suites of TLS 1.2 that a server chooses from, by their IANA names; empty means all that are thought safe.
-  /// Those of TLS 1.3 are all safe, and are not for choice.
+  /// A server's TLS 1.2 cipher suites by IANA name, or empty for the secure defaults. TLS 1.3 suites are not
+  /// configurable.
   public var cipherSuites: [String] = []
-  /// Lists of revoked certificates; each authority of a client's chain needs one. Servers only.
+  /// The certificate revocation lists (CRLs). Each CA in a client's chain needs one. Servers only.
   public var revocationFile: String?
-  /// Authorities of clients besides those in `authorityFile`, PEM. `revocationFile` is then about these alone. Servers only.
+  /// Additional client CAs. If set, `revocationFile` applies only to them. Servers only.
   public var otherAuthorityFile: String?
   /// Common names of which a client's certificate must have one; empty means any. Servers only.
   public var allowedCommonNames: [String] = []
@@ -46,19 +42,20 @@ public struct TLSConfiguration: Sendable, Hashable {
   /// The name that a client expects in the server's certificate, where it is not the host it connects to.
   public var serverName: String?
 
-  /// The files that all this is read from.
+  /// All files that this configuration reads.
   public var files: [String] {
     [certificateFile, privateKeyFile, authorityFile, otherAuthorityFile, revocationFile]
       .compactMap { $0 }
   }
 
-  /// Whether more is asked of a client's certificate than an authority's signature.
+  /// Whether client certificates must meet more conditions than a signature from `authorityFile`.
   var hasPeerRules: Bool {
     revocationFile != nil || otherAuthorityFile != nil || !allowedCommonNames.isEmpty
       || !allowedHostNames.isEmpty
   }
 
-  /// Describes TLS for a server; with `clientAuthorityFile` clients must present a certificate of that authority.
+  /// Creates a server configuration. `clientCertificates` selects how client certificates are verified against
+  /// `clientAuthorityFile`.
   public static func server(
     certificateFile: String, privateKeyFile: String, clientAuthorityFile: String? = nil,
     clientCertificates: CertificateVerification = .none
@@ -68,7 +65,6 @@ public struct TLSConfiguration: Sendable, Hashable {
       authorityFile: clientAuthorityFile, verification: clientCertificates)
   }
 
-  /// Describes TLS for a client.
   public static func client(
     authorityFile: String? = nil, certificateFile: String? = nil, privateKeyFile: String? = nil,
     serverName: String? = nil, verification: CertificateVerification = .require

@@ -1,12 +1,12 @@
 internal import NIOCore
 
-/// Tells connections that begin with a TLS handshake from plain ones, on a listener that serves both, and puts the
-/// handler of TLS in its own place.
+/// Detects whether a connection starts with a TLS handshake, on a listener that also serves plain text. If so, it
+/// replaces itself with the TLS handler.
 final class TLSDetector: ChannelInboundHandler, RemovableChannelHandler {
   typealias InboundIn = ByteBuffer
   typealias InboundOut = ByteBuffer
 
-  /// The type of the record that a handshake begins with (RFC 8446, section 5.1). No method of HTTP begins so.
+  /// The content type of a TLS handshake record (RFC 8446, section 5.1). No HTTP method starts with this byte.
   private static let handshake: UInt8 = 22
 
   private let tls: ReloadingServerTLS

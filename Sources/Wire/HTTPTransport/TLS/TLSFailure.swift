@@ -3,9 +3,9 @@ internal import NIOCore
 internal import NIOSSL
 internal import Primitives
 
-/// Says why TLS failed and what to do about it, where the library names lines of its own source.
+/// Translates BoringSSL's errors, which cite its source lines, into actionable messages.
 enum TLSFailure {
-  /// What the other end says of a certificate that it does not take (RFC 8446, section 6.2).
+  /// The TLS alerts with which a peer rejects a certificate (RFC 8446, section 6.2).
   private enum Alert: String, CaseIterable {
     case ended = "ALERT_CERTIFICATE_EXPIRED"
     case foreign = "ALERT_UNKNOWN_CA"
@@ -17,14 +17,14 @@ enum TLSFailure {
     case denied = "ALERT_ACCESS_DENIED"
   }
 
-  /// What the library's other errors mean for people.
+  /// Messages for other BoringSSL and NIOSSL errors.
   private static let others: [(mark: String, reason: String)] = [
     ("WRONG_VERSION_NUMBER", "it does not speak TLS there"),
     ("uncleanShutdown", "it closed the connection"),
     ("EOF during handshake", "it ended the TLS handshake: does it speak TLS there?"),
   ]
 
-  /// Why a client's connection failed, in words that follow the server's address; nil if it was not for TLS.
+  /// Describes a client's TLS error, as a phrase that follows the server's address. Returns nil for other errors.
   static func ofClient(
     _ error: any Error, _ options: TLSConfiguration?, at host: String?,
     _ context: ChannelHandlerContext
@@ -48,7 +48,7 @@ enum TLSFailure {
     return others.first { text.contains($0.mark) }?.reason ?? "TLS failed: \(words(of: text))"
   }
 
-  /// Why a client does not take the server's certificate; nil if it is not for that that its handshake failed.
+  /// Describes why a client has rejected the server's certificate. Returns nil for other handshake errors.
   static func ofServer(_ error: any Error, _ options: TLSConfiguration) -> String? {
     guard isOfTLS(error), let file = options.certificateFile else { return nil }
     let text = "\(error)"
@@ -58,7 +58,7 @@ enum TLSFailure {
     return "the client refuses the certificate \(file)" + why(alert, file)
   }
 
-  /// What our own certificate tells about an alert.
+  /// Explains an alert with details of the local certificate.
   private static func why(_ alert: Alert, _ file: String) -> String {
     guard let own = try? CertificateDetails.file(file).first else { return "" }
     if let lapse = own.lapse { return ", which \(lapse)" }
@@ -75,21 +75,21 @@ enum TLSFailure {
     error is NIOSSLError || error is BoringSSLError || error is NIOSSLExtraError
   }
 
-  /// What is wrong with files.
+  /// Messages for errors in loading TLS files.
   private static let filesReasons: [(mark: String, reason: String)] = [
     ("failedToLoadCertificate", "there is no certificate where one is expected"),
     ("failedToLoadPrivateKey", "there is no private key where one is expected"),
     ("KEY_VALUES_MISMATCH", "the private key is not that of the certificate"),
   ]
 
-  /// What an error says, without the library's source files.
+  /// Describes an error without BoringSSL's source locations.
   static func words(of error: any Error) -> String {
     let text = "\(error)"
     if !isOfTLS(error) { return text }
     return filesReasons.first { text.contains($0.mark) }?.reason ?? words(of: text)
   }
 
-  /// The library's own words, `NO_SHARED_CIPHER` as `no shared cipher`, without where it says them.
+  /// Extracts BoringSSL's reason code, turning `NO_SHARED_CIPHER` into `no shared cipher`.
   static func words(of text: String) -> String {
     let mark = "OPENSSL_internal:"
     guard let start = text.firstRange(of: mark)?.upperBound else {

@@ -53,7 +53,8 @@ enum TLSFiles {
     }
   }
 
-  /// What to expect in the server's certificate; addresses are compared without being sent.
+  /// Returns the name to expect in the server's certificate. It is nil for an IP address, which is verified but not
+  /// sent as SNI.
   static func serverName(_ endpoint: Endpoint, _ options: TLSConfiguration?) -> String? {
     if let name = options?.serverName { return name }
     guard case .tcp(let host, _) = endpoint,
@@ -70,10 +71,10 @@ enum TLSFiles {
     return (handler.peerCertificate.flatMap { try? $0.toDERBytes() }).map { [$0] } ?? []
   }
 
-  /// What checks clients' certificates; nil where none is asked for.
+  /// Creates the verifier for client certificates, or returns nil if none are requested.
   ///
-  /// One that is all ours, and not the TLS library's: that one looks at a certificate in a whole handshake alone, and
-  /// lets a session go on for two days after it has seen one.
+  /// BoringSSL's own verification is not enough: it runs only in a full handshake, and then allows session resumption
+  /// for two days.
   static func verifier(
     _ options: TLSConfiguration
   ) throws(TransportError) -> PeerCertificateVerifier? {
