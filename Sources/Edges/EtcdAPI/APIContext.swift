@@ -9,52 +9,49 @@ internal import ReplicaCore
 internal import Synchronization
 internal import Telemetry
 
-/// What every service needs: the member, and the bounds that requests are held to.
+/// The limits and hooks of the etcd API.
 public struct APIConfiguration: Sendable {
-  /// Bytes of a request; beyond: InvalidArgument, "request is too large".
+  /// The size limit of a request. A larger one fails with InvalidArgument, "request is too large".
   public var maxRequestBytes = ProtocolLimits.requestBytes
-  /// Operations in a transaction, per list.
+  /// The limit of operations in each list of a transaction.
   public var maxTransactionOperations = EtcdLimits.transactionOperations
-  /// The shortest lifetime of a lease, in seconds: one and a half election timeouts, as in etcd.
+  /// The minimum lease TTL: 1.5 election timeouts, as in etcd.
   public var minimumLeaseSeconds: Int64 = 2
   /// Whether the JSON gateway is served below /v3/.
   public var servesGateway = true
-  /// Who may use the client ports without gRPC.
+  /// The CORS and host name rules for plain HTTP requests on the client ports.
   public var access = AccessRules()
   /// Unary requests that take longer are reported to `onSlowRequest`.
   public var slowRequestNanoseconds: Int64 = 300_000_000
-  /// Told of a slow request.
   public var onSlowRequest: @Sendable (SlowRequest) -> Void = { _ in }
   /// Called on the replica thread after users or roles have changed, or authentication was switched on or off.
   public var onAccessChange: @Sendable () -> Void = {}
-  /// Told who calls what; nil: nobody is, and it costs nothing.
+  /// The audit log for calls. With nil, auditing has no cost.
   public var audit: (any CallAudit)?
 
-  /// etcd's defaults.
   public init() {}
 
-  /// The largest body of a gateway's request: that of the largest message in base64, and what JSON puts around it.
+  /// The size limit of a gateway request body: the largest message in Base64, plus JSON overhead.
   public var maxGatewayBodyBytes: Int {
     (maxRequestBytes + ProtocolLimits.messageOverheadBytes) / 3 * 4
       + ProtocolLimits.messageOverheadBytes
   }
 }
 
-/// What the services share.
+/// The state that the etcd services share.
 final class APIContext: Sendable {
   let member: Member
   let configuration: APIConfiguration
   let authenticator: Authenticator
   let access: Authorizer
-  /// Nil if nobody is told of calls.
   let auditing: CallAuditing?
   let streams = OpenStreams()
   let meters = ServiceCounters()
-  /// Snapshots that are being sent.
+  /// The number of snapshots being streamed.
   let openSnapshots = Atomic<Int>(0)
-  /// Calls that stand in line for a lock or an election.
+  /// The number of calls waiting for a lock or an election.
   let waitingCalls = Atomic<Int>(0)
-  /// Ranges of at most so many keys are read on the event loop; longer ones on a reader thread.
+  /// Ranges of up to this many keys are read on the event loop, and larger ones on a reader thread.
   static let shortRangeKeys = 1_000
 
   init(
@@ -74,18 +71,17 @@ final class APIContext: Sendable {
     }
   }
 
-  /// The header of an answer that was true at `revision`.
+  /// Returns a response header with the given revision.
   func header(_ revision: Revision) -> ResponseHeader {
     ResponseHeader(
       cluster: member.cluster.rawValue, member: member.id.rawValue,
       revision: revision.rawValue, term: member.term.rawValue)
   }
 
-  /// The header of an answer that is true now.
+  /// Returns a response header with the current revision.
   func header() -> ResponseHeader { header(member.store.currentRevision) }
 
-  /// Proposes a command if the caller may have it carried out, and answers the call when it is applied, or
-  /// refused.
+  /// Authorizes and proposes a command. Calls `answer` when it is applied, or fails the call.
   func propose(
     _ command: Command, for call: ServerCall,
     _ answer: @escaping @Sendable (CommandResult) -> Void
@@ -93,7 +89,7 @@ final class APIContext: Sendable {
     let author: CommandAuthor
     do throws(CallStatus) {
       author = try access.author(of: command, for: call)
-      // Only now: how many keys there are is not for everybody.
+      // Check the size only after authorization, because the error reveals the number of keys.
       let keys = try command.checkReads(in: member.store)
       if keys > Self.shortRangeKeys {
         return proposeLong(command, by: author, for: call, keys: keys, answer)
@@ -102,7 +98,8 @@ final class APIContext: Sendable {
     propose(command, by: author, for: call, answer)
   }
 
-  /// Proposes a command that looks at many keys: reader threads see what there is before, and read afterwards what it reports.
+  /// Proposes a command that reads many keys. Reader threads check it before the proposal, and read its results
+  /// afterwards.
   private func proposeLong(
     _ command: Command, by author: CommandAuthor, for call: ServerCall, keys: Int,
     _ answer: @escaping @Sendable (CommandResult) -> Void
@@ -121,7 +118,8 @@ final class APIContext: Sendable {
         return call.execute { call.finish(status ?? .noMemory) }
       }
       call.execute {
-        // It may have waited for minutes: what its client has given up must not undo what the client has done since.
+        // The call may have been queued for minutes. A write that the client has abandoned must not overwrite its later
+        // writes.
         if call.isFinished { return }
         guard let reads else { return self.propose(command, by: author, for: call, answer) }
         self.propose(reads.command, by: author, for: call) { result in
@@ -152,9 +150,9 @@ final class APIContext: Sendable {
     }
   }
 
-  /// Runs `body` on the call's event loop once everything that was acknowledged before is visible.
+  /// Runs `body` on the call's event loop once all previously acknowledged writes are visible (a linearizable read).
   func afterReadBarrier(for call: ServerCall, _ body: @escaping @Sendable () -> Void) {
-    // A member that needs to ask no other answers without leaving the loop.
+    // A single voter needs no ReadIndex round, so stay on the event loop.
     if member.servesReadsAlone { return body() }
     if member.isLearner { return call.finish(.notForLearner) }
     member.linearizableRead { result in
@@ -170,7 +168,7 @@ final class APIContext: Sendable {
     }
   }
 
-  /// Has a call wait that is to be decided by rules whose changes have to be read first.
+  /// Refreshes the RBAC rules on a reader thread and then calls `again`, or fails the call with `status`.
   func readRules(
     for call: ServerCall, _ status: CallStatus, _ again: @escaping @Sendable () -> Void
   ) {
@@ -180,21 +178,21 @@ final class APIContext: Sendable {
     }
   }
 
-  /// Reads of a higher cost wait in a queue of their own. It is twice `shortRangeKeys`, since a read of one key that needs the
-  /// engine costs a little more than those.
+  /// Reads above this cost go to the bulk queue. It is twice `shortRangeKeys`, because a single-key read from the
+  /// engine is rated slightly above that.
   static let bulkRangeKeys = 2 * shortRangeKeys
-  /// Ranges of more keys take long even on a reader thread: about 50 ms.
+  /// Ranges of more keys count as long reads: they take about 50 ms or more.
   static let longRangeKeys = 100_000
 
-  /// Runs `body` on a reader thread; when too much waits there already, or the server stops before, the call is refused. What
-  /// may take longer than others should wait is `isLong`, and thousands of keys or a piece of a stream `isBulk`. What a write did
-  /// that is done `isOwed`, however much waits.
+  /// Runs `body` on a reader thread. Fails the call if the queue is full or the server is stopping.
+  ///
+  /// The flags select `Member.runLongRead`, `runBulkRead` or `runOwedRead`.
   func onReaderThread(
     for call: ServerCall, isLong: Bool = false, isBulk: Bool = false, isOwed: Bool = false,
     _ body: @escaping @Sendable () -> Void
   ) {
     let read: @Sendable () -> Void = {
-      // The member ends behind all reads that wait, and they may take minutes.
+      // Shutdown waits for all queued reads, which could take minutes, so skip them.
       if self.streams.isStopping { return call.execute { call.finish(.stopped) } }
       body()
     }
@@ -208,7 +206,7 @@ final class APIContext: Sendable {
     call.execute { call.finish(status) }
   }
 
-  /// Runs what looks at so many records on a reader thread; false if too much waits there already.
+  /// Runs work on `count` records on a reader thread. Returns false if the queue is full.
   func runRead(ofRecords count: Int, _ body: @escaping @Sendable () -> Void) -> Bool {
     count > Self.longRangeKeys ? member.runLongRead(body) : member.runBulkRead(body)
   }

@@ -4,7 +4,7 @@ internal import MVCC
 internal import Primitives
 internal import ReplicaCore
 
-// The one place where refusals become gRPC statuses. Clients compare the texts.
+// Maps all errors of the etcd API to gRPC statuses. Clients compare the messages, so they must not change.
 
 extension CallStatus {
   static let corrupt = CallStatus(.dataLoss, "etcdserver: corrupt cluster")
@@ -89,14 +89,13 @@ extension CallStatus {
     .unavailable,
     "etcdserver: the write is done, but the keys for its answer cannot be read")
 
-  /// Refuses a request that would look at more keys than it may.
+  /// The error for a request that would read more than `most` keys.
   static func readsTooMuch(_ most: Int) -> CallStatus {
     CallStatus(.resourceExhausted, "etcdserver: the request reads more than \(most) keys")
   }
 }
 
 extension CallStatus {
-  /// What the store's refusal is called on the wire.
   init(_ error: StoreError) {
     switch error {
     case .compacted: self = .compacted
@@ -112,7 +111,6 @@ extension CallStatus {
     }
   }
 
-  /// What a refused proposal is called on the wire.
   init(_ error: ProposalError) {
     switch error {
     case .stopped: self = .stopped
@@ -150,7 +148,6 @@ extension CallStatus {
     }
   }
 
-  /// What a refusal for want of permission, or of a change of users and roles, is called on the wire.
   init(_ error: AccessError) {
     switch error {
     case .userEmpty: self = .userEmpty
@@ -172,7 +169,6 @@ extension CallStatus {
     }
   }
 
-  /// What a request that can't be read is called on the wire.
   init(_ error: RequestDecodingError) {
     switch error {
     case .malformed(.truncated):

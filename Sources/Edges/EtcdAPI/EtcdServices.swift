@@ -4,20 +4,18 @@ public import Identity
 public import Member
 public import Telemetry
 
-/// The etcd v3 API of a member: its gRPC methods and its plain pages, ready for a server to serve.
+/// The etcd v3 API of a member: its gRPC methods and its HTTP endpoints.
 public struct EtcdServices: Sendable {
-  /// The gRPC methods.
   public let calls: CallRouter
   /// /health, /livez, /readyz, /version, /metrics and /debug/vars.
   public let pages: any HTTPHandler
-  /// What client ports answer besides gRPC: the JSON gateway, the pages, and one for people.
+  /// The plain HTTP handler of the client ports: the JSON gateway, the status endpoints and the web page.
   public let httpHandler: any HTTPHandler
   private let streams: OpenStreams
   private let recentMetrics: RecentMetrics
 
-  /// The services of `member`, for callers that `authenticator` tells apart; what they and `transport` count goes
-  /// to `metrics`.
-  /// - Parameter rules: count for some keys in place of users' permissions.
+  /// Creates the services of `member`, and registers their metrics and those of `transport` in `metrics`.
+  /// - Parameter rules: RBAC rules that replace etcd's permissions for some keys.
   public init(
     member: Member, configuration: APIConfiguration, authenticator: Authenticator,
     rules: (any KeyAuthoritySource)? = nil, metrics: MetricRegistry, transport: TransportMetrics
@@ -33,7 +31,7 @@ public struct EtcdServices: Sendable {
     AuthService(context: context).register(in: &router)
     MaintenanceService(context: context).register(in: &router)
     HistoryService(context: context).register(in: &router)
-    // Made of the methods above, so they come last.
+    // These are composed of the methods above, so they must be registered later.
     LockService(context: context).register(in: &router)
     ElectionService(context: context).register(in: &router)
     let services = Set(router.paths.map { String($0.dropFirst().prefix { $0 != "/" }) })
@@ -51,7 +49,7 @@ public struct EtcdServices: Sendable {
     for path in router.paths {
       router.restrict(path, postpone: context.postpone) { call in context.refusal(of: call) }
     }
-    // At last, so that refusals are told as well, and calls once that are made of others.
+    // Add auditing last, so that rejected calls are audited too, and nested calls are not.
     context.auditing?.observe(&router)
     member.observeLeader { [streams] hasLeader in
       if !hasLeader { streams.endThoseThatRequireLeader() }
@@ -71,16 +69,16 @@ public struct EtcdServices: Sendable {
     context.meters.register(in: metrics)
   }
 
-  /// Whether a method takes one message, and permission depends on the keys in it. Streams look for themselves.
+  /// Returns whether a method is unary and authorized by the keys in its request. Streams do their own checks.
   private static func isDecidedByKeys(_ path: String) -> Bool {
     path.hasPrefix("/etcdserverpb.KV/")
       || path.hasPrefix("/etcdserverpb.Lease/") && !path.hasSuffix("/LeaseKeepAlive")
   }
 
-  /// Remembers from now on what metrics were lately, for the page at `/`.
+  /// Starts sampling metrics for the web page at `/`.
   public func followMetrics() { recentMetrics.follow() }
 
-  /// Ends watches, keep-alive streams and snapshots with Unavailable, "server stopped", so that a server that
-  /// stops needs to wait for short calls only; those that come later are refused likewise. Any thread.
+  /// Ends all watch, keep-alive and snapshot streams with Unavailable, "server stopped", and rejects new ones, so that
+  /// shutdown waits only for short calls. Thread-safe.
   public func endStreams() { streams.endAll() }
 }

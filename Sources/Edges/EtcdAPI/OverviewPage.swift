@@ -2,12 +2,12 @@ internal import CWebPage
 internal import HTTPTransport
 internal import Primitives
 
-/// The page at `/` of the client port, for people: how the member and its cluster are.
+/// The web page at `/` of the client port, which shows the health of the member and its cluster.
 ///
-/// It has no right of its own. What it shows it asks for as any client does: /metrics/recent, /health, and through the
-/// gateway the member list and the status, with the token of whoever logs in there.
+/// The page has no privileges. It fetches its data like any client: /metrics/recent, /health, and the member list and
+/// status through the gateway, with the token of the user who logs in.
 enum OverviewPage {
-  /// Whether a request comes from a browser that wants to show what it gets. Programs are told that there is no such page.
+  /// Returns whether a browser requests the page. Other clients get 404.
   static func isWanted(by request: HTTPRequest) -> Bool {
     request.path == "/" && (request.method == "GET" || request.method == "HEAD")
       && request.headers.all(named: "accept").contains { $0.lowercased().contains("text/html") }
@@ -20,7 +20,7 @@ enum OverviewPage {
       body: Bytes(parts.joined(separator: nonce).utf8))
   }
 
-  /// The document, cut where its style and its script name the number that allows them.
+  /// The HTML document, split where the CSP nonce must be inserted.
   private static let parts: [String] = {
     var count = 0
     let start = unsafe keelson_page(&count)
@@ -29,8 +29,8 @@ enum OverviewPage {
     return text.split(separator: "NONCE").map(String.init)
   }()
 
-  /// The page runs its own script and asks its own server. It makes no markup of texts, it can't be shown within another
-  /// page, and its forms lead nowhere, so that a password never comes into an address.
+  /// Returns the security headers. The page may run only its own script and contact only its own server. It cannot
+  /// inject HTML, be framed or submit forms, so a password never ends up in a URL.
   private static func headers(nonce: String) -> Headers {
     let policy = [
       "default-src 'none'", "script-src 'nonce-\(nonce)'", "style-src 'nonce-\(nonce)'",

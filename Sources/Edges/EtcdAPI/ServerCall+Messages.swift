@@ -3,10 +3,10 @@ internal import HTTPTransport
 internal import Primitives
 internal import SwiftProtobuf
 
-// Calls off the hot path, with generated messages.
+// Helpers for calls off the hot path, which use the generated protobuf messages.
 
 extension CallRouter {
-  /// Adds a method that takes one message and answers later, with `answer` or `finish`.
+  /// Registers a unary method with a generated request type. `body` must eventually finish the call.
   mutating func unary<Request: Message>(
     _ path: String, _ body: @escaping @Sendable (Request, ServerCall) -> Void
   ) {
@@ -17,7 +17,7 @@ extension CallRouter {
 }
 
 extension ServerCall {
-  /// Decodes a message; ends the call as grpc-go does if it is none.
+  /// Decodes a message, or fails the call with grpc-go's error.
   func decoded<Request: Message>(_ message: Bytes, as type: Request.Type) -> Request? {
     do { return try Request(serializedBytes: message) } catch {
       finish(CallStatus(.internalError, "grpc: error unmarshalling request: \(error)"))

@@ -5,8 +5,8 @@ internal import Primitives
 internal import ReplicaCore
 internal import Telemetry
 
-/// The plain HTTP pages of etcd's client port: /health, /livez, /readyz, /version, /metrics and /debug/vars; and
-/// /metrics/recent, from which the page at `/` draws.
+/// The HTTP endpoints of etcd's client port: /health, /livez, /readyz, /version, /metrics and /debug/vars.
+/// /metrics/recent feeds the web page at `/`.
 final class StatusPages: HTTPHandler {
   private let member: Member
   private let metrics: MetricRegistry
@@ -69,7 +69,7 @@ final class StatusPages: HTTPHandler {
 
   static func isPage(_ path: String) -> Bool { paths.contains(path) || check(path) != nil }
 
-  /// The check that a path asks for alone: each has a page of its own, such as /readyz/linearizable_read.
+  /// Returns the single check that a path such as /readyz/linearizable_read selects.
   private static func check(_ path: String) -> Check? {
     for (page, checks) in [("/livez/", Check.liveness), ("/readyz/", Check.readiness)]
     where path.hasPrefix(page) {
@@ -112,11 +112,11 @@ final class StatusPages: HTTPHandler {
       "{\"health\":\"\(reason == nil)\",\"reason\":\(JSONText.quoted(reason ?? ""))}", responder)
   }
 
-  /// Reads a key as a probe does; nil if that works.
+  /// Does a serializable read, and returns the error if it fails.
   private func readFailure() -> String? {
     var probe = RangeOperation(KeyRange(Bytes("health".utf8)))
     probe.limit = 1
-    // The value may be on disk.
+    // Skip the value, which may be on disk.
     probe.keysOnly = true
     do {
       _ = try member.store.range(probe)
@@ -158,7 +158,7 @@ final class StatusPages: HTTPHandler {
     let list = results.map { check, failure in
       failure.map { "[-]\(check.rawValue) failed: \($0)\n" } ?? "[+]\(check.rawValue) ok\n"
     }.joined()
-    // As etcd has it: a word when all is well, and the list when it is asked for or something failed.
+    // As in etcd, the list of checks appears only on failure or with `verbose`.
     let text = failed ? list + "\n" : isVerbose ? list + "ok\n" : "ok\n"
     respond(failed ? 503 : 200, "text/plain; charset=utf-8", text, responder)
   }

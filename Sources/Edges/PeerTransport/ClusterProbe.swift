@@ -3,13 +3,11 @@ internal import Member
 internal import NIOCore
 public import Primitives
 
-/// Asks a member what cluster it belongs to, before one has an identity of one's own.
+/// Queries a peer for its cluster, before this member has an identity.
 public enum ClusterProbe {
-  /// Asks who the members of a cluster are, as `PeerHandler.serve` with `.members` answers it.
-  /// - Parameters:
-  ///   - peerURL: where a member listens for others.
-  ///   - tls: the certificate to show and the authority to trust, for an `https` URL.
-  /// - Throws: nobody answers there, or what answers is no member.
+  /// Returns the encoded cluster state, as `PeerHandler.serve` returns it for `.members`.
+  /// - Parameter tls: the client certificate and the CA, for an `https` URL.
+  /// - Throws: if the URL is unreachable, or the server there is not a member.
   public static func cluster(
     at peerURL: String, tls: TLSConfiguration?, timeout: Duration
   ) async throws(TransportError) -> Bytes {

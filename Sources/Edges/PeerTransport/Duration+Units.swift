@@ -1,8 +1,7 @@
 extension Duration {
-  /// Whole milliseconds.
   var milliseconds: Int64 { nanoseconds / 1_000_000 }
 
-  /// Whole nanoseconds, up to the largest number.
+  /// The duration in nanoseconds, saturating on overflow.
   var nanoseconds: Int64 {
     let (seconds, attoseconds) = components
     let (product, overflow) = seconds.multipliedReportingOverflow(by: 1_000_000_000)

@@ -6,15 +6,15 @@ internal import ReplicaCore
 internal import Synchronization
 internal import Telemetry
 
-/// One stream of frames from another member: messages go to the inbox, and answers to questions go back, all
-/// that have gathered in one frame.
+/// An inbound stream of frames from a peer. Messages go to the peer handler, and responses to calls are batched into
+/// frames.
 ///
-/// `@unchecked`: what is not under the lock belongs to the call's event loop.
+/// `@unchecked Sendable`: a mutex guards `replies`. All other state is confined to the call's event loop.
 final class IncomingMessageStream: @unchecked Sendable {
   private struct Replies {
     var items: [PeerItem] = []
     var isFlushDue = false
-    /// Questions that have no answer yet.
+    /// The number of requests without a response yet.
     var open = 0
   }
 
@@ -96,7 +96,7 @@ final class IncomingMessageStream: @unchecked Sendable {
     peerHandler.serve(method, from: peer.member, payload) { result in self.reply(number, result) }
   }
 
-  /// Any thread.
+  /// Queues a response. Thread-safe.
   private func reply(_ number: UInt64, _ result: Result<Bytes, PeerRefusal>) {
     let isFlushNeeded = replies.withLock { replies in
       replies.open -= 1
@@ -109,7 +109,7 @@ final class IncomingMessageStream: @unchecked Sendable {
   }
 
   private func flush() {
-    // What finds no room now is sent when there is some.
+    // `onWritable` flushes again when the stream has capacity.
     guard !call.isFinished, call.isWritable else { return }
     let items = replies.withLock { replies in
       replies.isFlushDue = false

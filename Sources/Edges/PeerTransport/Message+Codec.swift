@@ -1,7 +1,7 @@
 internal import Primitives
 internal import Raft
 
-/// What each content of a Raft message is on the wire.
+/// The wire tag of each Raft message type.
 private enum ContentTag: UInt8 {
   case voteRequest = 1
   case voteResponse = 2
@@ -27,11 +27,11 @@ private enum ContentTag: UInt8 {
   case contradicts = 22
 }
 
-/// In the flags of a vote: the last entry known to be committed follows.
+/// The vote flag that says that the last committed entry follows.
 private let committedFlag: UInt8 = 4
 
 extension Message {
-  /// Whether members that speak a protocol know what is said; Raft bears it that others are not told.
+  /// Returns whether a protocol version has this message type. Raft tolerates that older peers do not receive it.
   func isKnown(in protocolNumber: UInt32) -> Bool {
     switch content {
     case .admitted, .bootstrap, .hasBegun, .superseded, .removalNotice, .removalNoticeAcknowledged,
@@ -44,8 +44,8 @@ extension Message {
 }
 
 extension ByteWriter {
-  /// Appends a message without sender and receiver, in a protocol that its receiver speaks, which must know it
-  /// (`Message.isKnown`); nothing for a snapshot's.
+  /// Appends a message without its sender and receiver, in the receiver's protocol version, which must support it
+  /// (`Message.isKnown`). A snapshot message appends nothing.
   mutating func append(_ message: Message, speaking protocolNumber: UInt32) {
     switch message.content {
     case .voteRequest(let request):
@@ -123,8 +123,7 @@ extension ByteWriter {
     appendVarint(message.term.rawValue)
   }
 
-  /// Appends the flags of a vote, and the last entry known to be committed if there is one and the receiver
-  /// can read it.
+  /// Appends a vote's flags, and the last committed entry if there is one and the protocol version supports it.
   private mutating func append(
     _ flags: UInt8, _ committed: EntryID, speaking protocolNumber: UInt32
   ) {
@@ -135,7 +134,6 @@ extension ByteWriter {
     append(committed)
   }
 
-  /// Appends an entry's name.
   mutating func append(_ entryID: EntryID) {
     appendVarint(entryID.index.rawValue)
     appendVarint(entryID.term.rawValue)
@@ -158,7 +156,6 @@ extension ByteWriter {
 }
 
 extension ByteReader {
-  /// Reads a message of the stream's sender.
   mutating func readMessage(
     from: MemberID, _ instance: MemberInstance, to: MemberID
   ) throws(DecodingError) -> Message {
@@ -222,7 +219,7 @@ extension ByteReader {
     let commit = try readIndex()
     let attempt = try readAttempt()
     let count = try readVarint()
-    // An entry takes three bytes at least, so a count that is a lie costs no memory.
+    // An entry takes at least three bytes. The check keeps a forged count from causing a large allocation.
     guard count <= UInt64(remaining / 3) else { throw .truncated }
     var entries: [LogEntry] = []
     entries.reserveCapacity(Int(count))
@@ -239,13 +236,11 @@ extension ByteReader {
     return AppendRequest(previous: previous, entries: entries, commit: commit, attempt: attempt)
   }
 
-  /// Reads an entry's name.
   mutating func readEntryID() throws(DecodingError) -> EntryID {
     EntryID(index: try readIndex(), term: Term(try readVarint()))
   }
 
-  /// Reads an index; those near the end of the numbers, which no log reaches, are refused, so that sums of them
-  /// are safe.
+  /// Reads a log index. Unrealistically large values are rejected, so that arithmetic on indexes cannot overflow.
   private mutating func readIndex() throws(DecodingError) -> LogIndex {
     let number = try readVarint()
     guard number < 1 << 62 else { throw .malformed }

@@ -3,51 +3,46 @@ public import Member
 public import Primitives
 public import Raft
 
-/// Who a member is towards the others, and how it meets them.
+/// A member's identity and options in the peer transport.
 public struct PeerConfiguration: Sendable {
-  /// The cluster that it belongs to.
   public var cluster: ClusterID
-  /// The member.
   public var member: MemberID
-  /// The number of its data directory, by which others know its memory.
+  /// The ID of this member's data directory. It changes when the disk is replaced.
   public var instance = MemberInstance.unknown
-  /// What it says of its release.
+  /// The release that is reported in the handshake.
   public var version = Version.keelson
-  /// TLS towards members whose URL begins with `https`.
+  /// The TLS options for peers with an `https` URL.
   public var clientTLS: TLSConfiguration?
-  /// Whether a certificate may speak for the member that has these peer URLs, or, without any, for one that nobody
-  /// knows yet; nil means it may. It may block, and is asked once for each certificate, host and member.
+  /// Checks whether a certificate is valid for the member with the given peer URLs, which are empty for an unknown
+  /// member. Returns nil to accept it. It may block, and an accepted certificate, host and member are cached.
   public var refusal: (@Sendable (PeerIdentity, _ peerURLs: [String]) -> PeerRefusal?)?
-  /// Bytes of a snapshot that are sent in one second, over all receivers.
+  /// The total rate limit for outgoing snapshots.
   public var stateBytesPerSecond = PeerLimits.stateBytesPerSecond
-  /// Where to tell what an operator may want to know.
   public var log: @Sendable (MemberNotice) -> Void = { _ in }
 
-  /// Describes a member.
   public init(cluster: ClusterID, member: MemberID) {
     self.cluster = cluster
     self.member = member
   }
 }
 
-/// The times of connections between members. None of them matters for correctness.
+/// The timeouts and intervals of peer connections. None of them affects correctness.
 enum PeerTimes {
-  /// Seconds for a connection to be made, and for the greeting to be answered.
+  /// The timeout for connecting, and for the handshake.
   static let connectSeconds = 3.0
-  /// The first pause after a failure; each further one is twice as long.
+  /// The initial reconnect backoff, which doubles after each failure.
   static let firstPause = Duration.milliseconds(20)
-  /// The longest pause. `MemberConfiguration.bootstrapDelay` must be longer.
+  /// The maximum backoff. `MemberConfiguration.bootstrapDelay` must be longer.
   static let longestPause = Duration.seconds(1)
-  /// Between two pings.
   static let pingInterval = Duration.seconds(1)
-  /// A ping that is not answered for so long ends the connection.
+  /// The connection is closed if a ping gets no response within this time.
   static let pingTimeout = Duration.seconds(3)
-  /// How exactly a question's time is kept.
+  /// The granularity of call timeouts.
   static let callStep = Duration.milliseconds(50)
-  /// Between two reports that messages to a member are lost, while they are.
+  /// The minimum interval between reports that a peer is unreachable.
   static let reportInterval = Duration.milliseconds(100)
-  /// For how long a member that was removed still hears what is said to it.
+  /// How long the connections to a removed member stay open.
   static let farewell = Duration.seconds(1)
-  /// For how long a transfer of a snapshot is taken up again after its connection broke.
+  /// How long a snapshot transfer keeps trying to resume without progress.
   static let statePatience = Duration.seconds(30)
 }

@@ -7,28 +7,28 @@ internal import ReplicaCore
 internal import Synchronization
 internal import Telemetry
 
-/// One of the two connections to another member, made again whenever it breaks: a stream of frames there, and
-/// answers to questions back.
+/// One of the two outbound connections to a peer. It carries a stream of frames out and responses back, and reconnects
+/// automatically.
 ///
-/// Heartbeats, votes and answers have a connection of their own, so that they never wait behind entries, neither
-/// here nor in a socket's buffer. Who sends only puts things into the queue; the connection's event loop takes
-/// all that has queued, makes frames of it, and stops when the connection takes no more.
+/// Heartbeats, votes and responses have their own connection, so that they never wait behind log entries, here or in a
+/// socket buffer. Senders only enqueue. The event loop drains the queue into frames until the stream applies
+/// backpressure.
 ///
-/// `@unchecked`: what is not under the lock belongs to the event loop.
+/// `@unchecked Sendable`: a mutex guards `shared`. All other mutable state is confined to the event loop.
 final class PeerConnection: @unchecked Sendable {
-  /// What travels here.
+  /// The traffic class of the connection.
   enum Purpose: Sendable {
-    /// Everything that is short.
+    /// Small, latency-sensitive messages and calls.
     case prompt
-    /// Entries, and long questions.
+    /// Log entries and large calls.
     case bulk
   }
 
   private enum Phase: Equatable {
-    /// Not connected yet, and nothing has failed: what is sent waits.
+    /// The first attempt is in progress. Messages are queued.
     case connecting
     case open
-    /// The last attempt failed: what is sent is dropped.
+    /// The last attempt failed. Messages are dropped.
     case failing
     case stopped
   }
@@ -42,7 +42,7 @@ final class PeerConnection: @unchecked Sendable {
     var isIntroductionDue = false
     var phase = Phase.connecting
     var welcome: PeerWelcome?
-    /// Whether the loop will look at the queue without being asked.
+    /// Whether the event loop is already scheduled to drain the queue.
     var isPumpDue = false
     var isExpiryDue = false
     var lastReport: ContinuousClock.Instant?
@@ -58,7 +58,7 @@ final class PeerConnection: @unchecked Sendable {
   private let pause = RetryDelay()
   private let loop: any EventLoop
 
-  // On the loop.
+  // Confined to the event loop.
   private var stream: ClientCallbackStream?
   private var protocolNumber = PeerProtocol.spoken.lowerBound
   private var unsentBytes = 0
@@ -68,7 +68,7 @@ final class PeerConnection: @unchecked Sendable {
   private var framesReceived = 0
   private var bytesSent = 0
 
-  /// gRPC's prefix of a message.
+  /// The size of gRPC's message prefix.
   private static let prefixBytes = 5
 
   init(
@@ -87,7 +87,7 @@ final class PeerConnection: @unchecked Sendable {
     shared.withLock { $0.runner = runner }
   }
 
-  /// What the other member said when the connection was made last; nil before.
+  /// The peer's response to the last successful handshake, if any.
   var welcome: PeerWelcome? { shared.withLock { $0.welcome } }
 
   var isOpen: Bool { shared.withLock { $0.phase == .open } }
@@ -105,10 +105,10 @@ final class PeerConnection: @unchecked Sendable {
     if isPumpNeeded { loop.execute { self.pump() } }
   }
 
-  /// Connects at once where the next attempt waits for its time: the member has been heard of.
+  /// Skips the current reconnect backoff, because the peer is known to be up.
   func hurry() { pause.end() }
 
-  /// Ends the connection for good.
+  /// Closes the connection permanently.
   func stop() {
     let runner = shared.withLock { shared in
       shared.phase = .stopped
@@ -119,9 +119,9 @@ final class PeerConnection: @unchecked Sendable {
     dropAll()
   }
 
-  // MARK: In
+  // MARK: Enqueueing
 
-  /// Queues a message, or drops it and reports that.
+  /// Queues a message, or drops it and reports the peer as unreachable.
   func send(_ message: Message) {
     let (isTaken, isPumpNeeded) = shared.withLock { shared in
       guard shared.phase == .open || shared.phase == .connecting, shared.queue.append(message)
@@ -135,7 +135,7 @@ final class PeerConnection: @unchecked Sendable {
     }
   }
 
-  /// Asks something.
+  /// Queues a request.
   func call(
     _ method: PeerMethod, _ payload: Bytes, timeout: Duration,
     completion: @escaping PeerSendQueue.Completion
@@ -162,7 +162,7 @@ final class PeerConnection: @unchecked Sendable {
     return true
   }
 
-  /// Tells the member that messages are lost, at most so often.
+  /// Reports the peer as unreachable, with a rate limit.
   private func report() {
     let now = ContinuousClock.Instant.now
     let isDue = shared.withLock { shared in
@@ -173,12 +173,12 @@ final class PeerConnection: @unchecked Sendable {
     if isDue { peerHandler.unreachable(member) }
   }
 
-  // MARK: Out, on the loop
+  // MARK: Sending, on the event loop
 
   private func pump() {
     while let stream {
       if unsentBytes >= TransportLimits.streamBufferBytes {
-        // The pump stays claimed: what makes room goes on.
+        // Leave `isPumpDue` set. `didSend` resumes when the buffer drains.
         isStalled = true
         return
       }
@@ -238,7 +238,7 @@ final class PeerConnection: @unchecked Sendable {
     }
   }
 
-  /// Asks for a sign of life. What is behind a broken cable never ends a connection by itself.
+  /// Sends a ping, because a connection over a broken link never closes by itself.
   private func ping() {
     if isPinging || stream == nil { return }
     isPinging = true
@@ -312,12 +312,12 @@ final class PeerConnection: @unchecked Sendable {
     dropAll()
   }
 
-  /// Where to connect to; nil once the connection has been stopped.
+  /// Returns the peer's URLs, or nil once the connection has been stopped.
   private func runningURLs() -> [PeerURL]? {
     shared.withLock { $0.phase == .stopped ? nil : $0.urls }
   }
 
-  /// Carries frames until the stream ends.
+  /// Opens the message stream, and sends frames until it ends.
   private func carry(_ connection: ClientConnection, to url: PeerURL, _ welcome: PeerWelcome) async
     -> CallStatus
   {
@@ -355,7 +355,7 @@ final class PeerConnection: @unchecked Sendable {
     }
   }
 
-  /// From now on messages are dropped; those that wait are, too.
+  /// Marks the connection as failing, and drops the queued messages.
   private func lose() {
     let wasUp = shared.withLock { shared in
       if shared.phase == .stopped { return false }
@@ -375,11 +375,11 @@ final class PeerConnection: @unchecked Sendable {
     return messages
   }
 
-  /// Tells that a member can't be reached, each reason once, and that it can again.
+  /// Logs that a peer is unreachable, once per reason, and that it is connected again.
   private struct Outage {
     let peerConnection: PeerConnection
     private var reasons: Set<String> = []
-    /// Reasons that are told. Beyond: nothing new is learnt from more.
+    /// The limit of distinct reasons logged per outage.
     private static let reasonsTold = 4
 
     init(peerConnection: PeerConnection) { self.peerConnection = peerConnection }

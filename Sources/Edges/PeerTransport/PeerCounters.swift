@@ -2,7 +2,7 @@ internal import Primitives
 internal import Synchronization
 internal import Telemetry
 
-/// What is counted of the traffic with one other member.
+/// The traffic metrics of one peer.
 final class PeerCounters: Sendable {
   let sentBytes = Counter()
   let receivedBytes = Counter()
@@ -13,21 +13,20 @@ final class PeerCounters: Sendable {
   let statesFailed = Counter()
   let statesReceived = Counter()
   let statesRefused = Counter()
-  /// etcd's buckets: from a tenth of a millisecond.
+  /// etcd's buckets, starting at 0.1 ms.
   let roundTrips = Histogram(firstBoundMicroseconds: 100)
   let sendsState = Atomic<Bool>(false)
   /// The last round trip in nanoseconds; 0 before the first.
   let lastRoundTrip = Atomic<Int64>(0)
 }
 
-/// The counters of all members, also of those that have left since.
+/// The counters of all peers, including removed ones.
 final class PeerCounterTable: Sendable {
   private let table = Mutex<[MemberID: PeerCounters]>([:])
-  /// For members beyond the bound, which nobody asks about.
+  /// Shared by all peers beyond the limit, and not exported.
   private let others = PeerCounters()
   private static let bound = 1_024
 
-  /// The counters of a member.
   func counters(of member: MemberID) -> PeerCounters {
     table.withLock { table in
       if let known = table[member] { return known }
@@ -38,7 +37,7 @@ final class PeerCounterTable: Sendable {
     }
   }
 
-  /// By ascending identifier.
+  /// Sorted by member ID.
   var all: [(member: MemberID, counters: PeerCounters)] {
     table.withLock { $0 }.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
   }

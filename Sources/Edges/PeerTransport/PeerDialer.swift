@@ -6,18 +6,17 @@ internal import Primitives
 internal import ReplicaCore
 internal import Synchronization
 
-/// Makes connections to other members and greets them.
+/// Connects to peers, and performs the handshake.
 final class PeerDialer: Sendable {
-  /// Why there is no connection.
   enum Failure: Error {
-    /// Nobody answers, or what answers is no member.
+    /// The address is unreachable, or the server there is not a member.
     case unreachable(String)
-    /// A member answers, and will not talk to this one.
+    /// The peer has rejected this member.
     case refused(PeerRefusal)
   }
 
   let configuration: PeerConfiguration
-  /// The loop on which all connections to other members live.
+  /// The event loop of all peer connections.
   let group: MultiThreadedEventLoopGroup
   private let peerHandler: any PeerHandler
 
@@ -32,8 +31,7 @@ final class PeerDialer: Sendable {
 
   var loop: any EventLoop { group.next() }
 
-  /// Connects to a member and greets it. The greeting ends with a refusal where the two do not belong
-  /// together.
+  /// Connects to a peer and performs the handshake, which fails if the two members are incompatible.
   func connect(
     to member: MemberID, at url: PeerURL, keepsAlive: Bool = false
   ) async throws(Failure) -> (ClientConnection, PeerWelcome) {
@@ -63,14 +61,14 @@ final class PeerDialer: Sendable {
     }
   }
 
-  /// Whether a member that speaks this protocol must get no entries. It cannot read those of a cluster with a timeline,
-  /// and would take them even if it holds the last copy of another history.
+  /// Returns whether a peer with this protocol version must get no entries. It cannot read those of a cluster with a
+  /// timeline, and would accept them even if it holds the last copy of another history.
   func isOutdated(_ protocolNumber: UInt32) -> Bool {
     protocolNumber < PeerProtocol.introductions && peerHandler.introduction.timeline != nil
   }
 
-  /// Connects without a word.
-  /// - Parameter keepsAlive: whether silence is looked into by pings of HTTP/2.
+  /// Connects without the peer handshake.
+  /// - Parameter keepsAlive: whether to send HTTP/2 keepalive pings.
   static func connect(
     at url: PeerURL, tls: TLSConfiguration?, group: MultiThreadedEventLoopGroup?,
     keepsAlive: Bool = false
@@ -81,7 +79,7 @@ final class PeerDialer: Sendable {
     if keepsAlive {
       options.keepaliveIntervalSeconds = Double(PeerTimes.pingTimeout.milliseconds) / 1_000
       options.keepaliveTimeoutSeconds = Double(PeerTimes.pingTimeout.milliseconds) / 1_000
-      // Members take pings as they come.
+      // Peer listeners allow frequent pings.
       options.minimumPingIntervalSeconds = 1
     }
     options.tls = url.clientTLS(tls)
@@ -93,7 +91,7 @@ final class PeerDialer: Sendable {
     }
   }
 
-  /// The header by which a stream says whose it is.
+  /// Returns the header that identifies the sender of a stream.
   func headers(to member: MemberID, _ welcome: PeerWelcome) -> Headers {
     let identity = StreamIdentity(
       cluster: configuration.cluster, from: configuration.member, to: member,
@@ -125,8 +123,8 @@ extension PeerRefusal {
   }
 }
 
-/// Pauses between attempts: each twice as long as the one before, up to a bound, and cut by up to half at
-/// random, so that members do not try in step.
+/// Exponential backoff with a cap. Each delay is reduced by up to half at random, so that members do not retry in
+/// lockstep.
 struct ExponentialBackoff {
   private var pause = PeerTimes.firstPause
 
@@ -137,6 +135,6 @@ struct ExponentialBackoff {
 
   mutating func reset() { pause = PeerTimes.firstPause }
 
-  /// Goes to the longest pause: what failed will not be better soon.
+  /// Jumps to the maximum delay, for errors that will not resolve soon.
   mutating func exhaust() { pause = PeerTimes.longestPause }
 }

@@ -2,17 +2,16 @@ public import Member
 public import Primitives
 public import Raft
 
-/// One thing that travels on a stream between two members.
+/// One item on a stream between two members.
 public enum PeerItem: Hashable, Sendable {
-  /// What one Raft node says to the other. A `snapshot` never travels: the end of a snapshot's stream
-  /// stands for it.
+  /// A Raft message. A `snapshot` message is never sent: the end of the snapshot stream replaces it.
   case message(Message)
-  /// A question; numbers are unique on their stream.
+  /// A call. Its number is unique on the stream.
   case request(number: UInt64, PeerMethod, Bytes)
-  /// The answer to the question of that number.
+  /// The response to the call with this number.
   case reply(number: UInt64, Result<Bytes, PeerRefusal>)
 
-  /// About as many bytes as the item takes when it is encoded.
+  /// The approximate encoded size.
   var byteCount: Int {
     switch self {
     case .message(let message):
@@ -25,11 +24,11 @@ public enum PeerItem: Hashable, Sendable {
   }
 }
 
-/// What one gRPC message between members holds: items one behind the other.
+/// The encoding of one gRPC message between members: a sequence of items.
 ///
-/// A byte for the format, then for each item a byte for its kind and its fields: numbers as varints,
-/// bytes with their length before them. Sender and receiver of Raft's messages are those of the
-/// stream and are not repeated. The indexes of entries follow from the one before them.
+/// A format byte is followed by the items, each with a kind byte and its fields. Integers are varints, and byte strings
+/// are length-prefixed. The sender and the receiver of Raft messages are implied by the stream, and entry indexes by
+/// the preceding entry.
 public enum PeerFrame {
   /// The format that this release writes, and the only one that it reads.
   static let format: UInt8 = 1
@@ -41,8 +40,8 @@ public enum PeerFrame {
     case refusal = 4
   }
 
-  /// Encodes items in a protocol that the receiver speaks; by default the newest. Cost: one buffer, into
-  /// which each payload is copied once.
+  /// Encodes items in the receiver's protocol version, by default the newest. Cost: one buffer, into which each payload
+  /// is copied once.
   public static func encode(_ items: [PeerItem], speaking protocolNumber: UInt32? = nil) -> Bytes {
     let protocolNumber = protocolNumber ?? PeerProtocol.spoken.upperBound
     var writer = ByteWriter(capacity: items.reduce(1) { $0 + $1.byteCount })
@@ -75,7 +74,7 @@ public enum PeerFrame {
     }
   }
 
-  /// Decodes what an instance of a member sent to this one; any bytes give items or an error.
+  /// Decodes a frame from a peer. Safe for arbitrary input.
   public static func decode(
     _ bytes: Bytes, from: MemberID, _ instance: MemberInstance = .unknown, to: MemberID
   ) throws(DecodingError) -> [PeerItem] {
@@ -104,13 +103,13 @@ public enum PeerFrame {
 }
 
 extension ByteWriter {
-  /// Appends bytes with their length before them.
+  /// Appends length-prefixed bytes.
   mutating func append(counted bytes: Bytes) {
     appendVarint(UInt64(bytes.count))
     append(bytes)
   }
 
-  /// Appends a text with its length before it.
+  /// Appends a length-prefixed string.
   mutating func append(counted text: String) { append(counted: Bytes(text.utf8)) }
 
   mutating func append(_ refusal: PeerRefusal) {
@@ -120,13 +119,13 @@ extension ByteWriter {
 }
 
 extension ByteReader {
-  /// Reads bytes that have their length before them.
+  /// Reads length-prefixed bytes.
   mutating func readCounted() throws(DecodingError) -> Bytes {
     let range = try readLengthDelimited()
     return Bytes(bytes[range])
   }
 
-  /// Reads a text that has its length before it.
+  /// Reads a length-prefixed UTF-8 string.
   mutating func readCountedText() throws(DecodingError) -> String {
     let range = try readLengthDelimited()
     guard let text = String(validating: bytes[range], as: UTF8.self) else { throw .malformed }
@@ -134,7 +133,7 @@ extension ByteReader {
   }
 
   mutating func readRefusal() throws(DecodingError) -> PeerRefusal {
-    // A code that a later release has is a failure to this one; the text still says why.
+    // Treat a code from a later release as `failed`. The message still explains it.
     let code = PeerRefusal.Code(rawValue: try readByte()) ?? .failed
     return PeerRefusal(code, try readCountedText())
   }

@@ -3,7 +3,7 @@ internal import Member
 internal import Primitives
 internal import ReplicaCore
 
-/// What the peer port answers to plain HTTP, as etcd's tools expect: `/version` and `/members`.
+/// Serves `/version` and `/members` on the peer port, as etcd's tools expect.
 struct PeerHTTPHandler: HTTPHandler {
   let cluster: ClusterID
   let peerHandler: any PeerHandler

@@ -3,46 +3,42 @@ public import Primitives
 internal import Raft
 public import ReplicaCore
 
-/// The protocols that this release speaks.
+/// The versions of the peer protocol.
 enum PeerProtocol {
-  /// The oldest and the newest.
+  /// The versions that this release supports.
   static let spoken: ClosedRange<UInt32> = 1...4
 
-  /// The first in which votes, and requests for them, name the last entry known to be committed.
+  /// The first version in which vote requests and responses carry the last committed entry.
   static let commitsInVotes: UInt32 = 2
-  /// The first in which followers that ask about reads may confirm with it that the leader leads.
+  /// The first version in which a follower's ReadIndex request can also confirm the leader.
   static let confirmingReadRequests: UInt32 = 2
 
-  /// The first in which streams say which instance of a member speaks, and members tell each other how a cluster begins
-  /// and who leaves it.
+  /// The first version in which streams carry the sender's instance ID, and which has the bootstrap and removal
+  /// messages.
   static let instances: UInt32 = 3
 
-  /// The first in which members introduce themselves, and refuse members of another history.
+  /// The first version in which members exchange introductions, and reject peers with another history.
   static let introductions: UInt32 = 4
 
-  /// The newest that both ends speak, if there is one.
+  /// Returns the newest version that both sides support, if any.
   static func common(_ other: ClosedRange<UInt32>) -> UInt32? {
     let newest = min(spoken.upperBound, other.upperBound)
     return newest >= max(spoken.lowerBound, other.lowerBound) ? newest : nil
   }
 }
 
-/// How a connection between members begins: who speaks, to whom, in which cluster, and with what.
+/// The handshake request that opens a connection between members.
 public struct PeerHello: Hashable, Sendable {
-  /// The cluster that both must belong to.
   public var cluster: ClusterID
-  /// Who speaks.
   public var from: MemberID
-  /// Whom it means to reach.
   public var to: MemberID
-  /// The protocols that it speaks.
+  /// The protocol versions that the sender supports.
   public var protocols: ClosedRange<UInt32>
-  /// Its release.
+  /// The sender's release.
   public var version: String
   /// The sender's history and URLs. Earlier releases neither send nor read them.
   public var introduction: PeerIntroduction
 
-  /// Describes a greeting.
   public init(
     cluster: ClusterID, from: MemberID, to: MemberID, protocols: ClosedRange<UInt32>,
     version: String, introduction: PeerIntroduction? = nil
@@ -70,7 +66,7 @@ public struct PeerHello: Hashable, Sendable {
     return writer.bytes
   }
 
-  /// Decodes a greeting; what a later release writes behind the known fields is passed over.
+  /// Decodes a handshake request, ignoring trailing fields from later releases.
   static func decode(_ bytes: Bytes) throws(DecodingError) -> PeerHello {
     var reader = ByteReader(bytes)
     guard try reader.readByte() == format else { throw .malformed }
@@ -87,11 +83,11 @@ public struct PeerHello: Hashable, Sendable {
   }
 }
 
-/// What a member answers to a greeting that it accepts.
+/// The response to an accepted handshake.
 struct PeerWelcome: Hashable, Sendable {
-  /// The protocol to speak.
+  /// The negotiated protocol version.
   var protocolNumber: UInt32
-  /// The release of the member that answers.
+  /// The release of the responding member.
   var version: String
 
   private static let accepted: UInt8 = 1
@@ -125,7 +121,7 @@ struct PeerWelcome: Hashable, Sendable {
   }
 }
 
-/// What each stream says of itself in a header: the greeting in short.
+/// A summary of the handshake, which each stream sends as a header.
 struct StreamIdentity: Hashable, Sendable {
   static let header = "keelson-peer"
 
@@ -133,7 +129,7 @@ struct StreamIdentity: Hashable, Sendable {
   var from: MemberID
   var to: MemberID
   var protocolNumber: UInt32
-  /// The instance of the member that speaks; unknown before the protocol `PeerProtocol.instances`.
+  /// The sender's instance ID. Unknown before protocol version `PeerProtocol.instances`.
   var instance: MemberInstance
 
   /// What is known about the sender until an introduction arrives on the stream.

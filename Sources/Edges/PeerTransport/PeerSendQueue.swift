@@ -2,24 +2,23 @@ internal import Member
 internal import Primitives
 internal import Raft
 
-/// What waits to be sent on a connection, and the questions on it that have no answer yet. Not for several threads: the
-/// connection holds its lock.
+/// The send queue of a peer connection, and its pending calls. Not thread-safe: the connection's lock guards it.
 struct PeerSendQueue: Sendable {
   typealias Completion = @Sendable (Result<Bytes, PeerCallError>) -> Void
 
-  /// A question without an answer.
+  /// A call that awaits its response.
   struct Call: Sendable {
     let deadline: ContinuousClock.Instant
     let completion: Completion
-    /// Whether it went to the connection: the other member may have seen it.
+    /// Whether the request was passed to the stream, so that the peer may have received it.
     var isSent = false
   }
 
-  /// Bytes that may wait. Beyond: what comes is refused.
+  /// The size limit of the queue. Further items are rejected.
   let limitBytes: Int
   private(set) var byteCount = 0
   private var items: [PeerItem] = []
-  /// The first item that was not taken.
+  /// The index of the first queued item.
   private var head = 0
   private(set) var calls: [UInt64: Call] = [:]
   private var lastCall: UInt64 = 0
@@ -28,18 +27,18 @@ struct PeerSendQueue: Sendable {
 
   var isEmpty: Bool { head == items.count }
 
-  /// Adds a message; false if there is no room.
+  /// Queues a message. Returns false if the queue is full.
   mutating func append(_ message: Message) -> Bool {
     let item = PeerItem.message(message)
     let bytes = item.byteCount
-    // One alone always fits, however long it is.
+    // An empty queue accepts an item of any size.
     guard isEmpty || byteCount + bytes <= limitBytes else { return false }
     items.append(item)
     byteCount += bytes
     return true
   }
 
-  /// Adds a question; false if there is no room.
+  /// Queues a request. Returns false if the queue is full.
   mutating func append(
     _ method: PeerMethod, _ payload: Bytes, deadline: ContinuousClock.Instant,
     _ completion: @escaping Completion
@@ -55,7 +54,7 @@ struct PeerSendQueue: Sendable {
     return true
   }
 
-  /// Adds a ping, which overtakes what waits.
+  /// Queues a ping at the front.
   mutating func prependPing(
     deadline: ContinuousClock.Instant, _ completion: @escaping Completion
   ) {
@@ -71,7 +70,7 @@ struct PeerSendQueue: Sendable {
     }
   }
 
-  /// Takes items for one frame: at least one if there is one, and then as many as make up `bytes`.
+  /// Dequeues up to `bytes` of items for one frame, and at least one if the queue is not empty.
   mutating func take(upTo bytes: Int) -> [PeerItem] {
     var taken: [PeerItem] = []
     var sum = 0
@@ -81,7 +80,7 @@ struct PeerSendQueue: Sendable {
       if sum > 0, sum + count > bytes { break }
       sum += count
       if case .request(let number, _, _) = item {
-        // A question whose time has run out is not asked any more.
+        // Skip requests that have already timed out.
         if calls[number] == nil {
           head += 1
           byteCount -= count
@@ -103,19 +102,18 @@ struct PeerSendQueue: Sendable {
     return taken
   }
 
-  /// Ends a question.
+  /// Removes a pending call, and returns its completion.
   mutating func removeCall(_ number: UInt64) -> Completion? {
     calls.removeValue(forKey: number)?.completion
   }
 
-  /// Ends the questions whose time has run out, in the order in which they were asked.
+  /// Removes the calls that have timed out, and returns their completions in call order.
   mutating func removeCalls(before now: ContinuousClock.Instant) -> [Completion] {
     let expired = calls.filter { $0.value.deadline <= now }.keys.sorted()
     return expired.compactMap { removeCall($0) }
   }
 
-  /// Drops everything; answers with the questions and whether each may have been seen, and with the number of
-  /// messages that were dropped.
+  /// Empties the queue. Returns the pending calls, with whether each was sent, and the number of dropped messages.
   mutating func removeAll() -> (calls: [(Completion, isSent: Bool)], messages: Int) {
     let ended = calls.sorted { $0.key < $1.key }.map { ($0.value.completion, $0.value.isSent) }
     var messages = 0
@@ -129,8 +127,8 @@ struct PeerSendQueue: Sendable {
 }
 
 extension PeerMethod {
-  /// Answered by the transport itself.
+  /// Handled by the transport itself.
   static let ping = PeerMethod(rawValue: 0)
-  /// Who the members are: for those who have no identity yet.
+  /// Returns the member list to a process that has no identity yet.
   static let memberList = PeerMethod(rawValue: 8)
 }

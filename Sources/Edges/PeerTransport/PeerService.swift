@@ -5,9 +5,9 @@ internal import Primitives
 internal import ReplicaCore
 internal import Synchronization
 
-/// What answers other members on the peer port: the greeting, and the streams of those who were greeted.
+/// The gRPC service of the peer port: the handshake, and the streams of accepted peers.
 final class PeerService: Sendable {
-  /// A certificate, at a host, that was found good for a member.
+  /// A certificate and host that were accepted for a member.
   private struct Visitor: Hashable {
     let certificate: Bytes
     let host: String
@@ -20,7 +20,6 @@ final class PeerService: Sendable {
   private let receiver: SnapshotReceiver
   private let visitors = Mutex<Set<Visitor>>([])
   private static let rememberedVisitors = 1_024
-  /// Who wants to know who has greeted this member and was let in.
   private let greetingObserver = Mutex<(@Sendable (MemberID) -> Void)?>(nil)
 
   init(
@@ -33,7 +32,7 @@ final class PeerService: Sendable {
     self.receiver = receiver
   }
 
-  /// Has `observer` hear of each member that greets this one and is let in, on the call's event loop.
+  /// Registers an observer of accepted handshakes. It runs on the call's event loop.
   func observeGreetings(_ observer: @escaping @Sendable (MemberID) -> Void) {
     greetingObserver.withLock { $0 = observer }
   }
@@ -47,7 +46,7 @@ final class PeerService: Sendable {
     return calls
   }
 
-  // MARK: The greeting
+  // MARK: Handshake
 
   private func greet(_ call: ServerCall, _ message: Bytes) {
     guard let hello = try? PeerHello.decode(message) else {
@@ -86,7 +85,7 @@ final class PeerService: Sendable {
     if let refusal = PeerRefusal(peerHandler.admit(hello.introduction), of: hello.from) {
       return refusal
     }
-    // `PeerDialer` does not connect to such a member, whose own log should say why.
+    // Reject an outdated peer explicitly, so that its own log shows why `PeerDialer` does not connect to it.
     let isOutdated = hello.protocols.upperBound < PeerProtocol.introductions
     return isOutdated && peerHandler.introduction.timeline != nil ? .outdated : nil
   }
@@ -142,8 +141,8 @@ final class PeerService: Sendable {
     }
   }
 
-  /// Lets a certificate open streams for a member. Only an accepted greeting may do this: for an unknown member, the
-  /// certificate is checked against no URLs.
+  /// Lets a certificate open streams for a member. Only an accepted handshake may do this, because the certificate of
+  /// an unknown member is checked against no URLs.
   private func remember(_ peer: PeerIdentity, as member: MemberID) {
     guard let visitor = visitor(peer, member) else { return }
     visitors.withLock { visitors in
@@ -161,7 +160,7 @@ final class PeerService: Sendable {
 
   // MARK: Streams
 
-  /// Who opens a stream; nil if the call was refused.
+  /// Returns the verified sender of a stream, or fails the call and returns nil.
   private func identify(_ call: ServerCall) -> StreamIdentity? {
     guard let text = call.headers.first(named: StreamIdentity.header),
       let identity = StreamIdentity(text)

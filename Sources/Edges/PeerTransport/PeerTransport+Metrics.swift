@@ -4,7 +4,7 @@ internal import Synchronization
 public import Telemetry
 
 extension PeerTransport {
-  /// Adds what is counted of the traffic with other members, under etcd's names.
+  /// Registers the peer traffic metrics under etcd's names.
   public func register(in registry: MetricRegistry) {
     registerTraffic(in: registry)
     registerStates(in: registry)

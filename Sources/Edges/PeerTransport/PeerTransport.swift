@@ -8,12 +8,11 @@ public import ReplicaCore
 internal import Synchronization
 internal import Telemetry
 
-/// Carries what members say to each other: to the others over connections of its own, and from them as methods
-/// of the server that listens on the peer URLs.
+/// The transport between members. It sends over its own outbound connections, and receives through the gRPC methods of
+/// the server on the peer URLs.
 ///
-/// Two connections lead to each member, one of them for what is long, and a third while a snapshot is sent.
-/// They live on one event loop, apart from those of clients, and what the others send is meant to arrive on the same
-/// one: then an answer to a message leaves without another thread.
+/// Each peer has two connections, one of them for bulk data, and a third during a snapshot. They all use one event
+/// loop, separate from the clients' loops. The peer listener should use it too, so that a response needs no thread hop.
 public final class PeerTransport: PeerMessenger {
   private struct Peer: Sendable {
     let prompt: PeerConnection
@@ -24,7 +23,7 @@ public final class PeerTransport: PeerMessenger {
 
   private struct Peers: Sendable {
     var table: [MemberID: Peer] = [:]
-    /// Members that were removed a moment ago: what tells them so is still on its way.
+    /// Recently removed members, whose connections stay open to deliver the removal notice.
     var leaving: [MemberID: Peer] = [:]
     var isStopped = false
   }
@@ -34,8 +33,8 @@ public final class PeerTransport: PeerMessenger {
   private let dialer: PeerDialer
   private let service: PeerService
   private let limiter: ByteRateLimiter
-  /// One thread for all transports of a process, and for the listeners on their peer URLs; it lasts, since connections
-  /// take their time to end.
+  /// The event loop of all transports and peer listeners in the process. It is never shut down, because connections
+  /// close asynchronously.
   public static let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
   /// Reads snapshots that are sent.
   private let readers = NIOThreadPool(numberOfThreads: 1)
@@ -44,7 +43,7 @@ public final class PeerTransport: PeerMessenger {
   private let peersTable = Mutex(Peers())
   let counters = PeerCounterTable()
 
-  /// A transport without peers, until `update` names them.
+  /// Creates a transport. It has no peers until `update` is called.
   public init(_ configuration: PeerConfiguration, peerHandler: any PeerHandler) {
     self.configuration = configuration
     self.peerHandler = peerHandler
@@ -55,7 +54,7 @@ public final class PeerTransport: PeerMessenger {
       configuration, peerHandler: peerHandler, counters: counters, receiver: receiver)
     readers.start()
     writers.start()
-    // Who speaks can most likely be reached again: one that has just started need not wait for the next attempt.
+    // A peer that connects is probably reachable again, so reconnect without waiting for the backoff.
     service.observeGreetings { [weak self] member in
       guard let peer = self?.peersTable.withLock({ $0.table[member] }) else { return }
       peer.prompt.hurry()
@@ -65,7 +64,7 @@ public final class PeerTransport: PeerMessenger {
 
   var localMember: MemberID { configuration.member }
 
-  /// What a listener on the peer URLs serves. TLS and metrics are left to the caller.
+  /// The configuration for a listener on the peer URLs. The caller adds TLS and metrics.
   public var serverConfiguration: ServerConfiguration {
     var server = ServerConfiguration()
     server.calls = service.calls

@@ -1,8 +1,8 @@
 internal import HTTPTransport
 
-/// Where a member listens for others: `http://HOST:PORT`, `https://HOST:PORT`, `unix://PATH` or `unixs://PATH`.
+/// A peer URL: `http://HOST:PORT`, `https://HOST:PORT`, `unix://PATH` or `unixs://PATH`.
 ///
-/// A cluster may hold URLs that `MemberURL` would refuse by now: they are read as they always were.
+/// Parsing is more lenient than in `MemberURL`, because existing clusters may store URLs that it would reject.
 struct PeerURL: Hashable, Sendable {
   let endpoint: Endpoint
   let isSecure: Bool
@@ -29,7 +29,7 @@ struct PeerURL: Hashable, Sendable {
     endpoint = .tcp(host: host, port: port)
   }
 
-  /// TLS towards whoever listens there. A socket has no host's name, so its certificate is to be for `localhost`.
+  /// Returns the TLS options for this URL. A Unix socket has no host name, so its certificate must be for `localhost`.
   func clientTLS(_ tls: TLSConfiguration?) -> TLSConfiguration? {
     guard isSecure else { return nil }
     var tls = tls ?? .client()

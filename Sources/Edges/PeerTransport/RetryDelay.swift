@@ -1,9 +1,9 @@
 internal import Synchronization
 
-/// The pause between two attempts to reach a member, which ends early when that member is heard of.
+/// The delay between reconnect attempts, which can be cut short when the peer is known to be up.
 ///
-/// It does so once in the longest pause: two members that reach each other and cannot go on would otherwise have each other
-/// connect without an end.
+/// That happens at most once per maximum backoff. Otherwise two members whose connections keep failing would trigger
+/// each other's reconnects in a tight loop.
 final class RetryDelay: Sendable {
   private struct State {
     var sleeper: Task<Void, any Error>?
@@ -12,7 +12,7 @@ final class RetryDelay: Sendable {
 
   private let state = Mutex(State())
 
-  /// Sleeps; says whether `end`, or the task's cancellation, cut it short.
+  /// Sleeps, and returns whether `end` or cancellation has cut the delay short.
   func sleep(for time: Duration) async -> Bool {
     let sleeper = Task { try await Task.sleep(for: time) }
     state.withLock { $0.sleeper = sleeper }
@@ -25,7 +25,7 @@ final class RetryDelay: Sendable {
     return (try? result.get()) == nil
   }
 
-  /// Ends the pause, if there is one.
+  /// Ends the current delay, if any.
   func end() {
     let now = ContinuousClock.Instant.now
     state.withLock { state in

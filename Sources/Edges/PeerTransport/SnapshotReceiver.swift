@@ -8,9 +8,9 @@ internal import ReplicaCore
 internal import Synchronization
 internal import Telemetry
 
-/// Takes the snapshot that another member sends, one at a time, on a thread of its own.
+/// Receives snapshots from peers, one at a time, on its own thread.
 ///
-/// A transfer whose connection broke waits a while for its sender to come back.
+/// If the connection breaks, the transfer is kept for a while, so that the sender can resume it.
 final class SnapshotReceiver: Sendable {
   private struct Transfer {
     let number: UInt64
@@ -18,14 +18,14 @@ final class SnapshotReceiver: Sendable {
     let sink: any RaftSnapshotSink
     var expected: UInt32 = 0
     var isComplete = false
-    /// Who feeds it: the last stream that began with its number.
+    /// The stream that currently feeds this transfer.
     var stream: UInt64
   }
 
   private let peerHandler: any PeerHandler
   private let counters: PeerCounterTable
   let pool: NIOThreadPool
-  /// Used on the pool's only thread; the lock is never waited for.
+  /// Used only on the pool's single thread, so the lock is uncontended.
   private let current = Mutex<Transfer?>(nil)
 
   init(peerHandler: any PeerHandler, counters: PeerCounterTable, pool: NIOThreadPool) {
@@ -34,7 +34,7 @@ final class SnapshotReceiver: Sendable {
     self.pool = pool
   }
 
-  /// Answers a request of a stream. On the pool's thread; it may block.
+  /// Handles one request of a stream. Runs on the pool's thread, and may block.
   func answer(_ request: SnapshotRequest, from member: MemberID, stream: UInt64) -> SnapshotResponse
   {
     let counters = counters.counters(of: member)
@@ -96,7 +96,7 @@ final class SnapshotReceiver: Sendable {
     return chunk.isLast ? .complete : .expects(chunk.number + 1)
   }
 
-  /// Drops the transfer that is under way, if it is meant.
+  /// Abandons the current transfer if it matches the predicate.
   func abandon(_ isMeant: (_ stream: (stream: UInt64, isComplete: Bool)) -> Bool) {
     let dropped = current.withLock { current -> Transfer? in
       guard let transfer = current, isMeant((transfer.stream, transfer.isComplete)) else {
@@ -109,7 +109,7 @@ final class SnapshotReceiver: Sendable {
   }
 }
 
-/// One stream of a snapshot's chunks, on its event loop.
+/// One inbound snapshot stream. `@unchecked Sendable`: the mutable state is confined to the call's event loop.
 final class SnapshotStream: @unchecked Sendable {
   private let call: ServerCall
   private let from: MemberID
@@ -128,7 +128,7 @@ final class SnapshotStream: @unchecked Sendable {
   }
 
   func begin() {
-    // A chunk holds at least one value, whose size the leader's flags have decided.
+    // A chunk holds at least one value, whose maximum size depends on the leader's flags.
     call.setMessageLimit(bytes: PeerDirectory.messageBytesMax)
     call.onMessage = { self.take($0) }
     call.onHalfClose = { self.call.finish() }
@@ -157,7 +157,7 @@ final class SnapshotStream: @unchecked Sendable {
     }
   }
 
-  /// The connection broke: the sender has some time to come back.
+  /// Abandons the transfer of a broken stream, unless the sender resumes it in time.
   private func lose() {
     let (receiver, number) = (receiver, number)
     let patience = TimeAmount.milliseconds(2 * PeerTimes.statePatience.milliseconds)

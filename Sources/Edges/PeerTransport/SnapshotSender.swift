@@ -7,10 +7,10 @@ internal import Raft
 internal import ReplicaCore
 internal import Telemetry
 
-/// Streams one snapshot to one member, over a connection of its own, and goes on over another when that breaks.
+/// Streams one snapshot to one peer over a dedicated connection, and resumes on a new one if it breaks.
 ///
-/// Chunks that the receiver has not taken stay in memory, `PeerLimits.stateChunksInFlight` of them at most: the
-/// receiver says which it expects, so nothing is lost or sent for nothing when the connection is made again.
+/// Up to `PeerLimits.stateChunksInFlight` unacknowledged chunks stay in memory. After a reconnect the receiver reports
+/// the next chunk that it expects, so nothing is lost or sent twice.
 struct SnapshotSender: Sendable {
   let member: MemberID
   let metadata: SnapshotMetadata
@@ -19,21 +19,21 @@ struct SnapshotSender: Sendable {
   let pool: NIOThreadPool
   let limiter: ByteRateLimiter
   let counters: PeerCounters
-  /// Where the member listens, now.
+  /// Returns the peer's current URLs.
   let urls: @Sendable () -> [PeerURL]
 
   private enum Failure: Error {
-    /// It makes no sense to go on.
+    /// A permanent error, which is not retried.
     case final(String)
   }
 
-  /// What has been read from the snapshot and not been taken by the receiver.
+  /// The chunks that have been read but not yet acknowledged.
   private struct Window {
     var chunks: [RaftSnapshotChunk] = []
     var isRead = false
     var nextNumber: UInt32 = 0
 
-    /// Drops what the receiver has; false if it lacks what is not here any more.
+    /// Drops the acknowledged chunks. Returns false if the receiver expects one that was already dropped.
     mutating func confirm(_ expected: UInt32) -> Bool {
       chunks.removeAll { $0.number < expected }
       return (chunks.first?.number ?? nextNumber) == expected
@@ -41,7 +41,7 @@ struct SnapshotSender: Sendable {
   }
 
   /// Sends the snapshot.
-  /// - Returns: its last entry once the receiver holds it durably; nil if it does not.
+  /// - Returns: its last index once the receiver has stored it durably, or nil on failure.
   func run() async -> LogIndex? {
     let transfer = UInt64.random(in: 1...UInt64.max)
     var window = Window()
@@ -128,7 +128,7 @@ struct SnapshotSender: Sendable {
     try await stream.send(SnapshotRequest.chunk(chunk).encoded())
   }
 
-  /// Waits for the next answer; false once the receiver has everything.
+  /// Waits for the next acknowledgement. Returns false once the snapshot is complete.
   private func take(_ stream: ClientStream, _ window: inout Window) async throws -> Bool {
     guard let message = try await stream.receive() else {
       throw CallStatus(.unavailable, "the receiver ended the stream")
@@ -159,17 +159,17 @@ struct SnapshotSender: Sendable {
   }
 }
 
-/// Lets so many bytes pass in a second, over all who ask.
+/// A rate limiter in bytes per second, shared by all callers.
 actor ByteRateLimiter {
   private let bytesPerSecond: Int
-  /// When all that was let through will have had its time.
+  /// The time at which all bytes admitted so far are paid for.
   private var paidUntil = ContinuousClock.Instant.now
-  /// What may pass at once after a pause.
+  /// The burst allowance after an idle period.
   private static let burst = Duration.milliseconds(20)
 
   init(bytesPerSecond: Int) { self.bytesPerSecond = max(1, bytesPerSecond) }
 
-  /// Waits until the bytes may pass.
+  /// Waits until `count` bytes may be sent.
   func take(_ count: Int) async throws {
     let now = ContinuousClock.Instant.now
     let start = max(paidUntil, now - Self.burst)

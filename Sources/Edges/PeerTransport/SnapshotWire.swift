@@ -3,13 +3,12 @@ public import Primitives
 public import Raft
 public import ReplicaCore
 
-/// What the sender of a snapshot says on its stream.
+/// A request on a snapshot stream.
 public enum SnapshotRequest: Hashable, Sendable {
-  /// A transfer begins, or goes on over a new connection. A sender never gives two the same number.
+  /// Starts a transfer, or resumes it on a new connection. A sender never reuses a transfer number.
   case begin(transfer: UInt64, metadata: SnapshotMetadata)
-  /// The next chunk.
   case chunk(RaftSnapshotChunk)
-  /// The sender gives up.
+  /// Cancels the transfer.
   case abandon
 
   private static let format: UInt8 = 1
@@ -45,8 +44,7 @@ public enum SnapshotRequest: Hashable, Sendable {
     }
   }
 
-  /// Decodes what a sender said; any bytes give a request or an error. A chunk's checksum comes as it was sent:
-  /// whoever takes the chunk checks it.
+  /// Decodes a request. Safe for arbitrary input. The receiver must still verify a chunk's checksum.
   public static func decode(_ bytes: Bytes) throws(DecodingError) -> SnapshotRequest {
     var reader = ByteReader(bytes)
     guard try reader.readByte() == format, let kind = Kind(rawValue: try reader.readByte()) else {
@@ -80,13 +78,12 @@ public enum SnapshotRequest: Hashable, Sendable {
   }
 }
 
-/// What the receiver of a snapshot answers to each request.
+/// The receiver's response to each `SnapshotRequest`.
 enum SnapshotResponse: Hashable, Sendable {
-  /// Chunks before this one are taken; those before it need not come again.
+  /// The number of the next expected chunk, which acknowledges all earlier ones.
   case expects(UInt32)
-  /// All of it is durable and handed over.
+  /// The snapshot is durable, and has been passed to the replica.
   case complete
-  /// The receiver does not take it.
   case refused(PeerRefusal)
 
   private enum Kind: UInt8 {

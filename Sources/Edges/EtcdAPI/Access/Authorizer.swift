@@ -7,16 +7,16 @@ internal import Primitives
 internal import ReplicaCore
 internal import Synchronization
 
-/// The one place that decides whether a call may do what it asks for: who calls, by token or certificate, and
-/// what follows from the replicated users and roles, and for some keys from other rules.
+/// Authenticates and authorizes all calls of the etcd API. The caller is identified by a token or a certificate, and
+/// checked against etcd's users and roles or, for the keys of Kubernetes objects, against RBAC.
 ///
-/// While authentication is off, and no other rules count, every check is one atomic load and a branch.
+/// With authentication disabled and no RBAC rules, each check is one atomic load and a branch.
 final class Authorizer: Sendable {
   private let access: AccessStore
   private let member: Member
   private let store: Store
   private let cluster: ClusterID
-  /// The rules that count for some keys in place of users' permissions, whether or not authentication is on; nil: none do.
+  /// The RBAC rules that replace etcd's permissions for some keys, even with authentication disabled.
   private let rules: (any KeyAuthoritySource)?
   private let authenticator: Authenticator
   private let voidedTokens = InvalidatedTokens()
@@ -42,7 +42,8 @@ final class Authorizer: Sendable {
         case .all: tokens.voidAll()
         case .none: break
         }
-        // After the tokens are gone, so that none that still counted is taken for a later one.
+        // Count the invalidation after removing the tokens, so that an old token cannot pass as newer than the
+        // invalidation.
         voidedTokens.note(void)
         streams.accessChanged()
         onChange()
@@ -50,17 +51,17 @@ final class Authorizer: Sendable {
     }
   }
 
-  /// Whether permissions count.
+  /// Whether etcd authentication is enabled.
   var isEnabled: Bool { access.isEnabled }
 
-  /// Whether anything has to be checked.
+  /// Whether any authorization applies.
   var isChecking: Bool { rules != nil || access.isEnabled }
 
-  /// A number that differs after every change of users and roles, and once more when tokens have become void with it: that
-  /// is told a little later, and what was decided in between has to be decided again. Neither part ever gets smaller.
+  /// A monotonic counter that changes with every change of users and roles. It changes again when the resulting token
+  /// invalidation arrives slightly later, so that decisions made in between are repeated.
   var generation: UInt64 { access.generation &+ voidedTokens.count }
 
-  /// The cost of the costliest hash of a password; looked for once after each change of users.
+  /// The highest bcrypt cost of any user's password hash, cached for each generation.
   var hashCostMax: Int {
     let generation = generation
     return hashCost.withLock { known in
@@ -74,12 +75,12 @@ final class Authorizer: Sendable {
     }
   }
 
-  // MARK: Who
+  // MARK: Authentication
 
-  /// What decides about a call's requests.
+  /// Returns the subject against which a call's requests are authorized.
   ///
-  /// - Throws: `invalidAuthToken` for a token that is forged, unknown or has ended; `authRevisionOld` for a signed one
-  ///   from before a change of users and roles, whatever is asked for: it would outlive its user's password.
+  /// - Throws: `invalidAuthToken` for a forged, unknown or expired token. `authRevisionOld` for a signed token issued
+  ///   before the last change of users and roles, because it could otherwise outlive its user's password.
   func subject(of call: ServerCall) throws(CallStatus) -> Subject {
     guard isChecking else { return access.subject(nil) }
     return try subject(of: try proof(of: call), for: call)
@@ -92,7 +93,7 @@ final class Authorizer: Sendable {
     return held(subject ?? access.subject(nil), proof, for: call)
   }
 
-  /// For what some keys take root. Where nobody serves the Kubernetes API, whoever may read all keys reads all.
+  /// Which access to the root-only keys requires root. Without the Kubernetes API's secrets, only writing does.
   private var rootKeys: RootKeys.Protection {
     if !isEnabled { return .none }
     if wereRootKeysSeen.load(ordering: .relaxed) { return .all }
@@ -102,7 +103,7 @@ final class Authorizer: Sendable {
     return .all
   }
 
-  /// Holds a caller to other rules where they count.
+  /// Adds the root-only keys and the RBAC rules to a subject.
   private func held(
     _ subject: Subject, _ proof: VerifiedCaller?, for call: ServerCall
   ) -> Subject {
@@ -114,7 +115,7 @@ final class Authorizer: Sendable {
         over: proof?.user.description ?? "", in: Self.groups(of: proof, for: call)))
   }
 
-  /// The groups that are written in the certificate by which somebody is known.
+  /// Returns the groups in the client certificate, if the caller was authenticated by it.
   private static func groups(of proof: VerifiedCaller?, for call: ServerCall) -> [String] {
     guard let proof, !proof.isToken, let certificate = call.peer.certificates.first else {
       return []
@@ -122,7 +123,8 @@ final class Authorizer: Sendable {
     return CertificateSubject.user(certificate)?.groups ?? []
   }
 
-  /// Who calls, whatever he may do: an empty name if he has not said so, and nil if his proof does not count.
+  /// Returns the caller's identity without authorizing it: an empty name if it is anonymous, and nil if its credentials
+  /// are invalid.
   func identity(of call: ServerCall) -> (user: String, groups: [String])? {
     do throws(CallStatus) {
       let proof = try proof(of: call)
@@ -137,7 +139,8 @@ final class Authorizer: Sendable {
     return subject
   }
 
-  /// A token counts before a certificate, as in etcd. While authentication is off there are none.
+  /// Verifies the caller's credentials. A token takes precedence over a certificate, as in etcd, but only with
+  /// authentication enabled.
   private func proof(of call: ServerCall) throws(CallStatus) -> VerifiedCaller? {
     if isEnabled,
       let text = call.headers.first(named: "token") ?? call.headers.first(named: "authorization")
@@ -149,7 +152,7 @@ final class Authorizer: Sendable {
       return proof
     }
     guard let certificate = call.peer.certificates.first,
-      // A gateway in front of the server shows its own certificate, not that of who asks.
+      // A gateway in front of the server presents its own certificate, not the client's.
       call.headers.first(named: "grpcgateway-accept") == nil
     else { return nil }
     return authenticator.proof(ofCertificate: certificate)
@@ -157,15 +160,15 @@ final class Authorizer: Sendable {
 
   private static let bearer = "Bearer "
 
-  // MARK: What
+  // MARK: Authorization
 
-  /// Throws what the client is told unless it may do what is demanded.
+  /// Throws the client's error unless the caller has the permission.
   func check(_ demand: RequiredPermission, for call: ServerCall) throws(CallStatus) {
     if !isChecking { return }
     try subject(of: call).allow { (subject) throws(AccessError) in try subject.check(demand) }
   }
 
-  /// What the client is told if it may not do what is demanded, or nil.
+  /// Returns the client's error unless the caller has the permission.
   func refusal(of demand: RequiredPermission, for call: ServerCall) -> CallStatus? {
     do throws(CallStatus) {
       try check(demand, for: call)
@@ -173,44 +176,43 @@ final class Authorizer: Sendable {
     } catch { return error }
   }
 
-  /// Who wants a command, for its entry in the log; throws what the client is told if it may not.
+  /// Authorizes a command, and returns its author for the log entry.
   func author(of command: Command, for call: ServerCall) throws(CallStatus) -> CommandAuthor {
     if !isChecking { return .unknown }
     let subject = try subject(of: call)
     try subject.allow { (subject) throws(AccessError) in try subject.check(command, in: store) }
     guard isEnabled, var caller = subject.caller else { return .unknown }
-    // Members of earlier releases would not know what that means: until all are of this one, permissions have to allow it.
+    // Earlier releases do not know `decidedKeys`. Until all members are upgraded, etcd's permissions must also allow
+    // the command.
     if let rules, member.level >= .instances { caller.decidedKeys = rules.keys }
     return .user(caller)
   }
 
-  // MARK: For as long as a call lasts
+  // MARK: Long-running calls
 
-  /// What a call does as long as it lasts.
+  /// The access that a call needs for its whole duration.
   enum OngoingDemand {
     case permission(RequiredPermission)
-    /// What a transaction needs.
     case transaction(TransactionOperation)
 
-    /// To read all of these keys.
     static func read(_ keys: KeyRange) -> OngoingDemand { .permission(.read(keys)) }
   }
 
-  /// A permission that a call goes on needing, such as a watch's.
+  /// A granted permission that must be rechecked while a call runs, as for a watch.
   struct OngoingPermission {
     fileprivate let demand: OngoingDemand
-    /// Who was permitted; nil if nobody had to be.
+    /// The authorized user, or nil for an anonymous caller.
     fileprivate let user: AccessName?
-    /// How many times tokens had been made void before the caller's was taken; nil if it was no token.
+    /// The token invalidation count when the caller's token was verified. Nil if it used no token.
     fileprivate let voidings: UInt64?
     fileprivate var generation: UInt64
   }
 
-  /// Checks a demand that is to be renewed later.
+  /// Authorizes an access that `renew` will recheck later.
   func allowOngoing(_ demand: OngoingDemand, for call: ServerCall) throws(CallStatus)
     -> OngoingPermission
   {
-    // Before the check: what changes during it is seen by the first renewal.
+    // Read the counters before the check, so that the first renewal sees any concurrent change.
     let (generation, voidings) = (generation, voidedTokens.count)
     guard isChecking else {
       return OngoingPermission(demand: demand, user: nil, voidings: nil, generation: generation)
@@ -222,21 +224,20 @@ final class Authorizer: Sendable {
       generation: generation)
   }
 
-  /// Checks a standing permission again if users or roles have changed since. The caller stays who it proved to
-  /// be, until the password changes that its token was given for; one that had to prove nothing, because
-  /// authentication was off, has to now.
+  /// Rechecks a permission if users or roles have changed. The caller keeps its identity unless its token was
+  /// invalidated, as by a password change. A caller admitted while authentication was disabled must now authenticate.
   ///
-  /// Cost while nothing has changed: two atomic loads.
+  /// Cost if nothing has changed: two atomic loads.
   func renew(_ ongoingPermission: inout OngoingPermission, for call: ServerCall) throws(CallStatus)
   {
     if ongoingPermission.generation == generation { return }
-    // What was read was there when it was allowed: rules that are yet to be read may count later.
+    // Ignore `undecided`: the data already read was authorized, and pending RBAC changes can apply at a later check.
     do throws(CallStatus) { try decideAgain(&ongoingPermission, for: call) } catch {
       if error != .undecided { throw error }
     }
   }
 
-  /// The same for a call that may need none.
+  /// Rechecks an optional permission.
   func renew(
     _ ongoingPermission: inout OngoingPermission?, for call: ServerCall
   ) throws(CallStatus) {
@@ -273,18 +274,18 @@ final class Authorizer: Sendable {
       case .permission(let permission): try subject.check(permission)
       case .transaction(let transaction):
         try subject.check(.store(.transaction(transaction)), in: store)
-        // One without keys still tells the revision.
+        // Even a transaction without keys reveals the revision.
         try subject.check(.login)
       }
     }
   }
 
-  // MARK: What counts without a new generation
+  // MARK: Changes that do not raise the generation
 
-  /// Checks whether events may be told to a call: keys that take root may have come after its permission, and other rules
-  /// than users' permissions may have changed.
-  /// - Parameter revision: that of the last event.
-  /// - Throws: `undecided` if changes of the rules have to be read first.
+  /// Checks whether watch events may be delivered. Root-only keys may have been created since the watch was authorized,
+  /// and RBAC rules may have changed.
+  /// - Parameter revision: the revision of the last event.
+  /// - Throws: `undecided` if the RBAC rules must be refreshed first.
   func allow(
     _ events: [WatchEvent], by ongoingPermission: inout OngoingPermission,
     through revision: Revision, for call: ServerCall
@@ -303,10 +304,10 @@ final class Authorizer: Sendable {
     try decideAgain(&ongoingPermission, for: call)
   }
 
-  /// Why calls have to wait until changes of other rules have been read; nil if they need not.
+  /// `undecided` while calls must wait for a refresh of the RBAC rules, and otherwise nil.
   var delay: CallStatus? { rules?.isUpToDate(through: .zero) ?? true ? nil : .undecided }
 
-  /// Reads changes of other rules. It may take long.
+  /// Refreshes the RBAC rules. May block.
   /// - Returns: false if they cannot be read.
   func readRules(through revision: Revision = .zero) -> Bool {
     rules?.refresh(through: revision) ?? true
@@ -314,7 +315,7 @@ final class Authorizer: Sendable {
 }
 
 extension Subject {
-  /// Runs a check, and turns its refusal into what the client is told.
+  /// Runs a check, and converts its error to a gRPC status.
   fileprivate func allow(
     _ check: (Subject) throws(AccessError) -> Void
   ) throws(CallStatus) {

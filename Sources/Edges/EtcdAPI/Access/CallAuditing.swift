@@ -3,17 +3,17 @@ internal import HTTPTransport
 internal import MVCC
 internal import Primitives
 
-/// Tells an audit log of the calls that clients make.
+/// Records the calls of the etcd API in the audit log.
 struct CallAuditing: Sendable {
   let log: any CallAudit
   let access: Authorizer
-  /// Operations that a transaction may have.
+  /// The limit of operations in a transaction.
   let operationsMax: Int
 
-  /// A stream on which each watch is told of by itself.
+  /// The Watch stream is not audited as a call, because each watch on it is audited separately.
   private static let watches = "/etcdserverpb.Watch/Watch"
 
-  /// Has all calls told.
+  /// Adds auditing to all registered methods.
   func observe(_ router: inout CallRouter) {
     for path in router.paths where path != Self.watches {
       router.observe(path) { call, message in
@@ -23,7 +23,7 @@ struct CallAuditing: Sendable {
     }
   }
 
-  /// Takes note of a watch that somebody wants; nil if the log does not.
+  /// Starts the audit event for a new watch. Returns nil if the log does not record it.
   func begin(watching keys: KeyRange, _ call: ServerCall) -> (any AuditedAnswer)? {
     var names = CallNames()
     names.note(keys, as: "key")
@@ -44,17 +44,16 @@ struct CallAuditing: Sendable {
   }
 }
 
-/// What a request names, for an audit log: what it is about, but not what it writes, and nothing by which somebody proves
-/// who he is.
+/// The identifiers in a request, for the audit log: keys, names and IDs, but never values or credentials.
 struct CallNames {
   private(set) var all: [(field: String, text: Bytes)] = []
   var uses: [(use: KeyUse, keys: KeyRange)] = []
 
-  /// Bytes of one name that are told, and names of one request. Beyond: three dots stand for the rest.
+  /// The limits on the length of one name and on the names per request. "..." marks a truncation.
   private static let nameBytes = 1_024
   private static let namesMax = 128
 
-  /// A field that is told, by its number.
+  /// A protobuf field that is logged.
   private indirect enum Field {
     case named(String)
     case message([UInt64: Field])
@@ -64,7 +63,7 @@ struct CallNames {
   private static let name: [UInt64: Field] = [1: .named("name")]
   private static let role: [UInt64: Field] = [1: .named("role")]
 
-  /// The fields of requests whose names say who or what is meant.
+  /// The identifying fields of each method's request, by field number.
   private static let fields: [String: [UInt64: Field]] = [
     "KV/Compact": [1: .named("revision")],
     "Lease/LeaseGrant": [2: .named("ID")], "Lease/LeaseRevoke": identifier,
@@ -89,8 +88,8 @@ struct CallNames {
 
   init() {}
 
-  /// Reads what the request of a method names. What cannot be read names nothing, nor does a transaction of more than
-  /// `operationsMax` operations: they are refused.
+  /// Extracts the identifiers from a request. A malformed request or a transaction above `operationsMax` has none,
+  /// because it is rejected anyway.
   init(_ path: String, _ message: Bytes, operationsMax: Int) {
     let method = path.drop { $0 != "." }.dropFirst()
     switch method {
@@ -120,7 +119,7 @@ struct CallNames {
     }
   }
 
-  /// Adds the name of a key, or of the first key of a range and the end of that.
+  /// Adds a key, or the start and the end of a range.
   mutating func note(_ keys: KeyRange, as field: String) {
     note(field, keys.key)
     if !keys.end.isEmpty { note("range_end", keys.end) }
@@ -138,7 +137,7 @@ struct CallNames {
     all.append((field, isWhole ? text : Bytes(text.prefix(Self.nameBytes)) + Bytes("...".utf8)))
   }
 
-  /// Conditions are left out: who writes a key on one learns no more than whether it held.
+  /// Adds a transaction's operations. Compares are omitted, because they reveal only whether they held.
   private mutating func note(_ transaction: TransactionOperation) {
     let absent = transaction.comparisons.filter(\.isForAbsence).map(\.keys.key)
     for (steps, absent) in [(transaction.success, absent), (transaction.failure, [])] {
@@ -161,7 +160,7 @@ struct CallNames {
       switch (fields[tag.field], tag.wireType) {
       case (.named(let name)?, 0):
         guard let number = try? reader.readVarint() else { return }
-        // etcd's programs show these so.
+        // etcd's tools print IDs in hexadecimal.
         note(name, Bytes(String(number, radix: name.hasSuffix("ID") ? 16 : 10).utf8))
       case (.named(let name)?, 2):
         guard let content = try? reader.readLengthDelimited() else { return }
@@ -176,7 +175,7 @@ struct CallNames {
 }
 
 extension Comparison {
-  /// Whether it holds only if there is no such key.
+  /// Whether the compare holds only if the key does not exist.
   fileprivate var isForAbsence: Bool {
     guard keys.isSingleKey, relation == .equal else { return false }
     switch target {

@@ -1,25 +1,25 @@
 internal import Access
 internal import Synchronization
 
-/// Whose tokens were made void, and when: what a call was allowed by such a token ends with it. That a token's time is
-/// over ends nothing that has begun.
+/// Records which users' tokens were invalidated and when, so that running calls authorized by them can be ended. The
+/// mere expiry of a token does not end a running call.
 final class InvalidatedTokens: Sendable {
   private struct State {
-    /// The number of the last time at which all were void.
+    /// The sequence number of the last invalidation of all tokens.
     var ofAll: UInt64 = 0
     var ofUser: [AccessName: UInt64] = [:]
   }
 
   private let state = Mutex(State())
   private let number = Atomic<UInt64>(0)
-  /// Users that are remembered. Beyond, the one whose tokens were made void first stands for all: who was allowed something
-  /// before that, and has not looked since, has to ask anew.
+  /// The limit of tracked users. Beyond it, the oldest entry is treated as an invalidation of all tokens, so calls not
+  /// rechecked since then must authenticate again.
   private static let usersMax = 10_000
 
-  /// How many times tokens were made void. Cost: one atomic load.
+  /// The number of invalidations so far. Cost: one atomic load.
   var count: UInt64 { number.load(ordering: .acquiring) }
 
-  /// Takes note of a change, after which the tokens no longer count.
+  /// Records an invalidation.
   func note(_ void: AccessOutcome.VoidTokens) {
     state.withLock { state in
       let count = number.load(ordering: .relaxed) + 1
@@ -41,7 +41,7 @@ final class InvalidatedTokens: Sendable {
     }
   }
 
-  /// Whether a user's tokens were made void after the first `count` times.
+  /// Returns whether a user's tokens were invalidated after the first `count` invalidations.
   func includes(tokensOf user: AccessName, since count: UInt64) -> Bool {
     state.withLock { $0.ofAll > count || $0.ofUser[user, default: 0] > count }
   }

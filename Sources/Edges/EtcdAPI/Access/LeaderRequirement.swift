@@ -1,12 +1,12 @@
 internal import HTTPTransport
 internal import Member
 
-/// Which calls a member refuses that has no state, knows no leader, or has no vote.
+/// Rejects the calls that a member cannot serve without data, without a leader, or as a learner.
 extension APIContext {
-  /// The metadata by which a client asks to be refused rather than to wait for a leader.
+  /// The metadata key with which a client opts to fail instead of waiting for a leader.
   private static let leaderRequired = "hasleader"
 
-  /// What a learner answers, as etcd's learners do: a range only if it may be stale, which the range itself looks at.
+  /// The methods that a learner serves, as in etcd. Ranges must be serializable, which the read path checks.
   private static let learnerMethods: Set<String> = [
     "/etcdserverpb.KV/Range", "/etcdserverpb.KV/RangeStream", "/etcdserverpb.Maintenance/Status",
     "/etcdserverpb.Maintenance/Snapshot", "/keelson.v1.History/Timeline",
@@ -14,14 +14,14 @@ extension APIContext {
     "/grpc.health.v1.Health/Watch",
   ]
 
-  /// What a member answers that has no state yet: what it says of itself.
+  /// The methods that a member serves before it has data.
   private static let methodsWithoutState: Set<String> = [
     "/etcdserverpb.Maintenance/Status", "/grpc.health.v1.Health/Check",
     "/grpc.health.v1.Health/Watch",
   ]
 
-  /// What the client is told if the member can't serve the call as things stand, or nil. Cost as long as there is a
-  /// leader and a vote: one atomic load.
+  /// Returns the error if the member cannot serve the call in its current state. Cost on a healthy voter: one atomic
+  /// load.
   func refusal(of call: ServerCall) -> CallStatus? {
     if !member.isRestricted { return nil }
     if !member.hasState {
@@ -34,8 +34,8 @@ extension APIContext {
     return nil
   }
 
-  /// Has a call wait, as long as others wait for a leader, that came before the member has joined. Streams are ended with
-  /// a status at which clients begin them anew.
+  /// Delays a unary call that arrives before the member has joined, up to the request timeout. Streams fail with a
+  /// status on which clients reconnect.
   func postpone(
     _ call: ServerCall, _ status: CallStatus, _ again: @escaping @Sendable () -> Void
   ) {
@@ -47,8 +47,8 @@ extension APIContext {
     }
   }
 
-  /// Whether a call shows keys or leases, or changes them: what a member must not do whose history may be wrong. Who
-  /// looks after the cluster still can.
+  /// Returns whether a call reads or writes keys or leases, which a quarantined member must not serve. Administrative
+  /// calls stay available.
   static func showsHistory(_ call: ServerCall) -> Bool {
     historyServices.contains { call.path.hasPrefix($0) }
   }
@@ -58,7 +58,7 @@ extension APIContext {
     "/v3electionpb.Election/", "/etcdserverpb.Maintenance/Snapshot",
   ]
 
-  /// Whether a call is to end when there is no leader.
+  /// Returns whether the client wants the call to fail without a leader.
   static func requiresLeader(_ call: ServerCall) -> Bool {
     call.headers.first(named: leaderRequired) == "true"
   }

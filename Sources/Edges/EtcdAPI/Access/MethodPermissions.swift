@@ -1,17 +1,16 @@
 internal import Access
 
-/// What each method needs its caller to be allowed, in one table. A method that is missing here is for root.
+/// The permission that each method requires. A method that is not listed requires root.
 enum MethodPermissions {
-  /// Anybody may call it: it tells nothing that needs a login, or is how one logs in.
+  /// No authentication is required: the method reveals nothing sensitive, or is the login itself.
   case open
-  /// The caller must be allowed this, whatever the request says.
+  /// The caller needs this permission, regardless of the request.
   case demand(RequiredPermission)
-  /// It depends on the request: `Authorizer.check`, or the proposal of a command, decides.
+  /// The permission depends on the request, and is checked by the handler or when the command is proposed.
   case content
 
   static func of(_ path: String) -> MethodPermissions { table[path] ?? .demand(.root) }
 
-  /// Every method that has a policy of its own.
   static let table: [String: MethodPermissions] = [
     "/etcdserverpb.KV/Range": .content,
     "/etcdserverpb.KV/RangeStream": .content,
@@ -58,7 +57,7 @@ enum MethodPermissions {
     "/keelson.v1.History/Timeline": .demand(.login),
     "/keelson.v1.History/RevisionAt": .demand(.login),
     "/keelson.v1.History/TimeOf": .demand(.login),
-    // Made of other methods, which decide about the keys.
+    // These are composed of other methods, which authorize the keys.
     "/v3lockpb.Lock/Lock": .demand(.login),
     "/v3lockpb.Lock/Unlock": .demand(.login),
     "/v3electionpb.Election/Campaign": .demand(.login),
@@ -66,7 +65,7 @@ enum MethodPermissions {
     "/v3electionpb.Election/Leader": .demand(.login),
     "/v3electionpb.Election/Observe": .demand(.login),
     "/v3electionpb.Election/Resign": .demand(.login),
-    // What load balancers ask, as /health is.
+    // Open for load balancers, like /health.
     "/grpc.health.v1.Health/Check": .open,
     "/grpc.health.v1.Health/Watch": .open,
   ]

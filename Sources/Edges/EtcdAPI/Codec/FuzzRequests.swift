@@ -1,8 +1,8 @@
 internal import MVCC
 public import Primitives
 
-/// Decodes arbitrary bytes as each kind of request that has a direct codec: what fuzzers call. It returns for
-/// every input.
+/// The fuzzing entry point that decodes arbitrary bytes with each hand-written request codec. It must return for every
+/// input.
 public func fuzzRequests(_ bytes: Bytes) {
   let all = 0..<bytes.count
   _ = try? RangeOperation.decode(bytes, in: all)

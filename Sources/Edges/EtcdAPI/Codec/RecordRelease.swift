@@ -1,15 +1,15 @@
-/// Lets go of records that a client left without reading. The last reference to many of them frees them all, which would hold
-/// an event loop up.
+/// Releases the records of an abandoned response on a reader thread, because freeing many of them would block the event
+/// loop.
 struct RecordRelease: Sendable {
-  /// Records that an event loop lets go at once; more are left to a reader thread.
+  /// The most records that are released directly on the event loop.
   private static let quickRecords = 4_096
 
-  /// Runs what looks at so many records on another thread, or says that it will not.
+  /// Runs work on the given number of records on another thread. Returns false if it cannot be queued.
   typealias Elsewhere = @Sendable (_ records: Int, @escaping @Sendable () -> Void) -> Bool
 
   let elsewhere: Elsewhere
 
-  /// Keeps `rest`, which holds so many records, until a reader thread has the time to let go of it. Few are left to the caller.
+  /// Passes the last reference to `rest` to a reader thread, unless it holds only a few records.
   func keep(_ rest: some Sendable, records: Int) {
     guard records > Self.quickRecords else { return }
     _ = elsewhere(records) { withExtendedLifetime(rest) {} }

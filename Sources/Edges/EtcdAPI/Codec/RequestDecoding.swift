@@ -2,24 +2,22 @@ internal import ReplicaCore
 internal import MVCC
 internal import Primitives
 
-// Direct codecs for the messages of the hot path: bytes to the store's operations and back, without
-// a message object between. Tests hold them equal to the generated messages.
+// Hand-written codecs for the hot path, which convert between protobuf bytes and store operations without a message
+// object. Tests check them against the generated code.
 
-/// Why a request could not be turned into an operation.
 enum RequestDecodingError: Error, Hashable, Sendable {
-  /// The bytes are no protobuf, or end early.
+  /// The bytes are invalid or truncated protobuf.
   case malformed(DecodingError)
   /// Transactions are nested more deeply than `ReplicaLimits.transactionDepth`.
   case tooDeep
-  /// A transaction has more operations than it may.
   case tooManyOperations
-  /// A sort order or target that the API does not have.
+  /// An unknown sort order or sort target.
   case invalidSort
-  /// A comparison or a step of a kind that the API does not have.
+  /// An unknown kind of compare or operation.
   case unknownKind
 }
 
-/// A reader of one message whose errors are the edge's.
+/// Reads the fields of one message, throwing `RequestDecodingError`.
 private struct Fields {
   private(set) var reader: ByteReader
 
@@ -44,7 +42,7 @@ private struct Fields {
 
   mutating func copy() throws(RequestDecodingError) -> Bytes {
     let range = try content()
-    // From the memory itself: a copy of a slice goes through a generic collection.
+    // Copy from the raw buffer, because copying a slice takes the slower generic path.
     return unsafe bytes.withUnsafeBytes {
       unsafe Bytes(UnsafeRawBufferPointer(rebasing: $0[range]))
     }
@@ -55,13 +53,13 @@ private struct Fields {
   }
 }
 
-/// A request for one key as it is at present, and nothing else: read without an operation between.
+/// The fast path for a get of one key at the current revision without options. It needs no `RangeOperation`.
 struct PlainGet: Hashable {
-  /// Where the key lies in the request.
+  /// The key's byte range in the request.
   var key = 0..<0
   var isSerializable = false
 
-  /// Reads an `etcdserverpb.RangeRequest`; nil if it says more, or is malformed.
+  /// Decodes an `etcdserverpb.RangeRequest`. Returns nil if it has other fields or is malformed.
   static func decode(_ bytes: Bytes) -> PlainGet? {
     var reader = ByteReader(bytes)
     var get = PlainGet()
@@ -168,8 +166,7 @@ extension DeleteRangeOperation {
 }
 
 extension Comparison {
-  /// Reads an `etcdserverpb.Compare`. The target's kind decides which operand counts; a missing one
-  /// is zero.
+  /// Reads an `etcdserverpb.Compare`. `target` selects the operand, and a missing operand is zero.
   static func decode(_ bytes: Bytes, in range: Range<Int>) throws(RequestDecodingError)
     -> Comparison
   {
@@ -208,13 +205,13 @@ extension Comparison {
 }
 
 extension TransactionOperation {
-  /// Reads an `etcdserverpb.TxnRequest`. It is serializable if it has ranges, and all of them are; with another transaction in
-  /// it never, as in etcd.
+  /// Reads an `etcdserverpb.TxnRequest`. It is serializable if it has at least one range, all of its ranges are
+  /// serializable and, as in etcd, it has no nested transaction.
   ///
-  /// etcd also answers conditions without ranges from what a member has, though nobody has asked for a stale answer: whoever
-  /// looks whether a lock is still theirs could be told of an earlier time.
+  /// Unlike in etcd, a transaction with only compares is linearizable. Otherwise a client that checks whether it still
+  /// holds a lock could get a stale result that it never opted into.
   ///
-  /// - Parameter limit: the most entries of a list. Beyond, the rest is not read; `check(limit:)` has the last word.
+  /// - Parameter limit: the limit of entries in a list, at which decoding stops. `check(limit:)` does the exact check.
   static func decode(
     _ bytes: Bytes, in range: Range<Int>, limit: Int = .max
   ) throws(RequestDecodingError) -> (operation: TransactionOperation, isSerializable: Bool) {
@@ -223,7 +220,7 @@ extension TransactionOperation {
     return (operation, isSerializable ?? false)
   }
 
-  /// - Parameter isSerializable: whether it is, as far as it was read; nil if there was no range yet.
+  /// - Parameter isSerializable: the result so far, or nil before the first range.
   fileprivate static func decode(
     _ bytes: Bytes, in range: Range<Int>, depth: Int, limit: Int, _ isSerializable: inout Bool?
   ) throws(RequestDecodingError) -> TransactionOperation {
@@ -253,9 +250,8 @@ extension TransactionOperation {
 }
 
 extension TransactionOperation.Step {
-  /// Reads an `etcdserverpb.RequestOp`; of several kinds in one the last counts, as protobuf has
-  /// it.
-  /// - Parameter left: how many its list may still have, with this one.
+  /// Reads an `etcdserverpb.RequestOp`. If several oneof fields are set, the last one wins, as protobuf specifies.
+  /// - Parameter left: the remaining capacity of its list, including this entry.
   fileprivate static func decode(
     _ bytes: Bytes, in range: Range<Int>, depth: Int, left: Int, _ isSerializable: inout Bool?
   ) throws(RequestDecodingError) -> TransactionOperation.Step {

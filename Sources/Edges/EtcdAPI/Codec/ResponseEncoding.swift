@@ -1,7 +1,7 @@
 internal import MVCC
 internal import Primitives
 
-/// What every response begins with: `etcdserverpb.ResponseHeader`.
+/// An `etcdserverpb.ResponseHeader`.
 struct ResponseHeader: Hashable, Sendable {
   var cluster: UInt64 = 0
   var member: UInt64 = 0
@@ -36,19 +36,19 @@ struct ResponseHeader: Hashable, Sendable {
   var fieldSize: Int { nestedLength(length) }
 }
 
-/// Bytes of a varint field with a number below 16; none for a zero, which is left out.
+/// Returns the size of a varint field with a field number below 16. A zero value is omitted.
 private func fieldLength(_ number: UInt64) -> Int {
   number == 0 ? 0 : 1 + ByteWriter.varintLength(number)
 }
 
-/// Bytes of a length-delimited field with a number below 16.
+/// Returns the size of a length-delimited field with a field number below 16.
 private func nestedLength(_ length: Int) -> Int {
   1 + ByteWriter.varintLength(UInt64(length)) + length
 }
 
-/// What a request found, as it is answered.
+/// A store result that can be encoded as a response.
 protocol EncodedResult: Sendable {
-  /// The memory that its records take: to be held until they are sent.
+  /// The memory reservations of its records, which must be held until they are sent.
   var memoryShares: [MemoryShare] { get }
 
   /// Bytes of the response with this header.
@@ -58,7 +58,7 @@ protocol EncodedResult: Sendable {
   func append(_ header: ResponseHeader, to writer: inout some AnswerSink)
 }
 
-/// Where answers are written. Whoever can do better than to write each record down takes them as they are.
+/// A destination for encoded responses. It may retain records instead of encoding them immediately.
 protocol AnswerSink: ByteSink {
   /// Appends records as fields of a response.
   mutating func append(_ records: [Record], as field: UInt64, keysOnly: Bool)
@@ -99,12 +99,12 @@ extension Record {
 }
 
 extension Record? {
-  /// Bytes of the `etcdserverpb.RangeResponse` to a read of a single key, which found this.
+  /// Returns the size of the `etcdserverpb.RangeResponse` for a single-key read with this result.
   func length(_ header: ResponseHeader) -> Int {
     header.fieldSize + (map { nestedLength($0.byteCount) + 2 } ?? 0)
   }
 
-  /// Appends the `etcdserverpb.RangeResponse` to a read of a single key, which found this.
+  /// Appends the `etcdserverpb.RangeResponse` for a single-key read with this result.
   func append(_ header: ResponseHeader, to writer: inout some ByteSink) {
     header.append(to: &writer)
     guard let self else { return }
@@ -133,7 +133,7 @@ extension RangeResult: EncodedResult {
     appendSummary(to: &writer)
   }
 
-  /// Appends what follows the records.
+  /// Appends the `more` and `count` fields.
   func appendSummary(to writer: inout some ByteSink) {
     writer.appendBoolField(3, more)
     writer.appendVarintField(4, count)
@@ -176,7 +176,7 @@ extension DeleteRangeResult: EncodedResult {
   }
 }
 
-/// What became of a renewal; 0 seconds if there is no such lease.
+/// The result of a lease renewal. The TTL is 0 if the lease does not exist.
 struct RenewalResult {
   var lease: Int64
   var seconds: Int64
@@ -196,7 +196,7 @@ struct RenewalResult {
 }
 
 extension TransactionResult: EncodedResult {
-  /// Records that the answer holds.
+  /// The number of records in the response.
   var recordCount: Int {
     steps.reduce(0) { count, step in
       switch step {

@@ -2,31 +2,28 @@ internal import HTTPTransport
 internal import MVCC
 internal import Primitives
 
-/// An answer with many records, written from them while the connection takes it: no copy of it is
-/// ever whole.
+/// A large response that is encoded from its records as the connection drains, and never buffered whole.
 ///
-/// Records never change, so the answer stays that of one revision, however slow the client is and
-/// whatever is written or compacted meanwhile. What a slow client keeps in memory is at most the
-/// records themselves, once nobody else has them any more: no more than a copy would take. Those that
-/// were read from the engine for it are counted: `MemoryShare`.
+/// Records are immutable, so the response stays at one revision despite slow clients, writes and compactions. A slow
+/// client retains at most the records themselves, which is no more than a copy would take. Records read from the engine
+/// are accounted for by `MemoryShare`.
 ///
-/// `@unchecked`: made by one thread, and then read on its call's event loop alone.
+/// `@unchecked Sendable`: created on one thread, and then confined to its call's event loop.
 final class StreamedAnswer: StreamedMessage, @unchecked Sendable {
   let count: Int
-  /// What is still to be written behind `pending` and `records`, the next one last.
+  /// The parts after `pending` and `records`, in reverse order.
   private var parts: [AnswerParts.Part]
-  /// What is still to be written of a part, the next one last: each is let go as soon as it is
-  /// written.
+  /// The unwritten records of the current part, in reverse order, so that each is released as soon as it is written.
   private var records: [Record] = []
   private var field: UInt64 = 0
   private var keysOnly = false
-  /// Bytes that come before the records: a part, or a record that did not fit.
+  /// Encoded bytes that precede `records`: a part, or a record that did not fit.
   private var pending: Bytes = []
   private var pendingOffset = 0
   private let memory: [MemoryShare]
   private let release: RecordRelease
 
-  /// `length` is that of the whole answer; without it, each record is looked at.
+  /// `length` is the size of the whole response. If it is nil, computing it visits every record.
   init(
     _ result: some EncodedResult, header: ResponseHeader, length: Int? = nil,
     elsewhere: @escaping RecordRelease.Elsewhere
@@ -78,11 +75,11 @@ final class StreamedAnswer: StreamedMessage, @unchecked Sendable {
   }
 }
 
-/// Takes an answer apart: records stay what they are, and everything else is written.
+/// Splits a response into parts: records stay unencoded, and everything else is encoded.
 private struct AnswerParts: AnswerSink {
   enum Part: Sendable {
     case bytes(Bytes)
-    /// The next record last.
+    /// The records in reverse order.
     case records([Record], field: UInt64, keysOnly: Bool)
 
     var recordCount: Int { if case .records(let records, _, _) = self { records.count } else { 0 } }
@@ -101,7 +98,7 @@ private struct AnswerParts: AnswerSink {
     parts.append(.records(records.reversed(), field: field, keysOnly: keysOnly))
   }
 
-  /// All parts, in their order.
+  /// Returns all parts in order.
   mutating func finish() -> [Part] {
     endBytes()
     return parts

@@ -2,32 +2,32 @@ internal import HTTPTransport
 internal import MVCC
 internal import Primitives
 
-/// A response of a watch with much to tell, written from the records while the connection takes it: all clients that have yet
-/// to read of an event share its bytes.
+/// A large watch response that is encoded from its records as the connection drains, so that all slow clients share one
+/// copy of each event.
 ///
-/// `@unchecked`: made by one thread, and then read on its call's event loop alone.
+/// `@unchecked Sendable`: created on one thread, and then confined to its call's event loop.
 final class StreamedEvents: StreamedMessage, @unchecked Sendable {
   private enum Part {
     case bytes(Bytes)
-    /// What is stored of a version.
+    /// The stored encoding of a record.
     case stored(Record)
   }
 
   let count: Int
-  /// What is still to be written behind `parts`, the next one last.
+  /// The events after `parts`, in reverse order.
   private var events: [WatchEvent]
-  /// What is being written, the next one last.
+  /// The parts being written, in reverse order.
   private var parts: [Part]
   /// How much of the next part is written.
   private var offset = 0
   private let release: RecordRelease
 
-  /// Bytes of events that are written down together before they are copied.
+  /// Small events are encoded together in batches of this size.
   private static let pieceBytes = 16_384
 
   /// - Parameters:
   ///   - head: the response's fields before the events.
-  ///   - length: how many bytes the events take in the response: `length(of:)`.
+  ///   - length: the encoded size of the events, from `length(of:)`.
   init(
     _ events: [WatchEvent], head: Bytes, length: Int,
     elsewhere: @escaping RecordRelease.Elsewhere
@@ -40,7 +40,7 @@ final class StreamedEvents: StreamedMessage, @unchecked Sendable {
 
   deinit { release.keep(events, records: events.count) }
 
-  /// Bytes that events take in a response.
+  /// Returns the encoded size of events in a response.
   static func length(of events: [WatchEvent]) -> Int {
     events.reduce(0) {
       let count = $1.encodedByteCount
@@ -72,7 +72,7 @@ final class StreamedEvents: StreamedMessage, @unchecked Sendable {
     }
   }
 
-  /// Copies what there is room for; false if something is left.
+  /// Copies as much as fits, and returns whether the part is complete.
   private func copy(_ bytes: UnsafeRawBufferPointer, to writer: inout MessageWriter) -> Bool {
     let taken = min(writer.remaining, bytes.count - offset)
     unsafe writer.append(UnsafeRawBufferPointer(rebasing: bytes[offset..<offset + taken]))
@@ -80,7 +80,7 @@ final class StreamedEvents: StreamedMessage, @unchecked Sendable {
     return offset == bytes.count
   }
 
-  /// Writes short events down, or takes a long one apart.
+  /// Encodes a batch of small events, or splits a large one into parts.
   private func prepare() {
     var writer = ByteWriter(capacity: Self.pieceBytes)
     while let event = events.last {

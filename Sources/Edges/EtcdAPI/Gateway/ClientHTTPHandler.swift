@@ -1,7 +1,7 @@
 internal import HTTPTransport
 internal import Primitives
 
-/// Which browsers' pages and which host names may use a listener, by `--cors` and `--host-whitelist`.
+/// The allowed origins and host names of a listener (`--cors`, `--host-whitelist`).
 public struct AccessRules: Sendable, Hashable {
   /// Origins that a browser may come from; `*` for all.
   public var origins: Set<String> = ["*"]
@@ -11,7 +11,7 @@ public struct AccessRules: Sendable, Hashable {
   /// use, and every request from an origin that is not allowed is refused.
   public var isStrict = false
 
-  /// Everybody, as is etcd's default.
+  /// Allows everything, which is etcd's default.
   public init() {}
 
   func allows(origin: String) -> Bool { origins.contains("*") || origins.contains(origin) }
@@ -29,8 +29,8 @@ public struct AccessRules: Sendable, Hashable {
   }
 }
 
-/// What answers on a client port when a request is not gRPC: checks host and origin, and hands it to the gateway, to the
-/// status pages, or shows the page for people.
+/// Handles plain HTTP on a client port: checks the host and the origin, and routes to the JSON gateway, the status
+/// endpoints or the web page.
 struct ClientHTTPHandler: HTTPHandler {
   let rules: AccessRules
   let gateway: JSONGateway?
@@ -71,10 +71,10 @@ struct ClientHTTPHandler: HTTPHandler {
     ]
   }
 
-  /// The origin that sends something it may not; nil where that is nobody.
+  /// Returns the request's origin if it is not allowed.
   ///
-  /// A browser asks beforehand for some requests alone: a form, or text, is sent from any page at once, and only the
-  /// answer is kept from it.
+  /// CORS headers alone are not enough: browsers send form and plain-text requests from any page without a preflight,
+  /// and only hide the response.
   func strangeOrigin(of request: HTTPRequest) -> String? {
     if !rules.isStrict, ["GET", "HEAD", "OPTIONS"].contains(request.method) { return nil }
     return request.headers.all(named: "origin").first {
@@ -82,10 +82,10 @@ struct ClientHTTPHandler: HTTPHandler {
     }
   }
 
-  /// Whether an origin is this server itself, so that a request comes from its own page.
+  /// Returns whether the request is same-origin, that is, from this server's own page.
   ///
-  /// A name shows that only where no stranger can have one lead here: under TLS, or if it is in `--host-whitelist`. An
-  /// address always does.
+  /// Because of DNS rebinding, a host name proves that only with TLS or if it is in `--host-whitelist`. An IP address
+  /// always does.
   private func isOwn(origin: String, _ request: HTTPRequest) -> Bool {
     let scheme = request.peer.isSecure ? "https://" : "http://"
     guard origin == scheme + Self.authority(of: request) else { return false }
@@ -103,7 +103,7 @@ struct ClientHTTPHandler: HTTPHandler {
       body: Bytes(text.utf8))
   }
 
-  /// A page of a stranger's that has its own name resolve to this machine must not reach the store.
+  /// Rejects an unknown host name, to prevent DNS rebinding attacks.
   private func refuse(_ host: String, _ responder: HTTPResponder) {
     let text =
       "The Host header \"\(host)\" is not among the names that this server answers to without TLS.\n"
@@ -113,13 +113,13 @@ struct ClientHTTPHandler: HTTPHandler {
       body: Bytes(text.utf8))
   }
 
-  /// What a request is addressed to. Where HTTP/2's `:authority` says it, `Host` does not count (RFC 9113, section 8.3.1).
+  /// Returns the request's host and port. HTTP/2's `:authority` takes precedence over `Host` (RFC 9113, section 8.3.1).
   private static func authority(of request: HTTPRequest) -> String {
     [":authority", "host"].compactMap { request.headers.first(named: $0) }.first { !$0.isEmpty }
       ?? ""
   }
 
-  /// The name that a request is addressed to, without its port.
+  /// Returns the request's host name without the port.
   static func hostName(of request: HTTPRequest) -> String {
     let authority = authority(of: request)
     if authority.hasPrefix("["), let close = authority.firstIndex(of: "]") {

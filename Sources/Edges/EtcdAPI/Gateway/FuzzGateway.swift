@@ -2,8 +2,8 @@ internal import EtcdProtocol
 public import Primitives
 internal import SwiftProtobuf
 
-/// Reads arbitrary bytes as the body of a gateway's request, of every path: what fuzzers call. It returns for every
-/// input; a request that is accepted must come through JSON unchanged, or this ends the process.
+/// The fuzzing entry point that parses arbitrary bytes as a request body for every gateway path. It traps if an
+/// accepted request does not survive a JSON round trip.
 public func fuzzGatewayBody(_ bytes: Bytes) {
   var values = JSONValueSplitter(bytes)
   // Each value is at least a byte long, so this ends.

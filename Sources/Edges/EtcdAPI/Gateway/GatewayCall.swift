@@ -3,32 +3,34 @@ internal import Member
 internal import NIOCore
 internal import Primitives
 
-/// One request of the gateway on its way through a method and back.
+/// One JSON gateway request, executed as an in-process gRPC call.
 ///
-/// Used on the request's event loop only; large answers are turned into JSON on a reader thread, one at a time, and the
-/// method sends no more until they have gone.
+/// Large responses are converted to JSON on a reader thread, one at a time, with backpressure on the method.
+///
+/// `@unchecked Sendable`: the mutable state is confined to the request's event loop.
 final class GatewayCall: @unchecked Sendable {
   private let form: GatewayMethod
   private let call: InProcessCall
   private let responder: HTTPResponder
   private let context: APIContext
   private var requests: JSONValueSplitter
-  /// Whether every request of the body has been sent. Then nobody needs the body, and its answers may go on for hours.
+  /// Whether all requests in the body were sent. The body is then released, because the responses may continue for
+  /// hours.
   private var hasSentAll = false { didSet { requests = JSONValueSplitter([]) } }
   private var isSending = false
-  /// Answers that wait to be turned into JSON. A method that looks for room adds one at most.
+  /// Responses awaiting conversion to JSON. A method that respects backpressure adds at most one.
   private var answers: [Bytes] = []
   private var isEncoding = false
   private var hasBegun = false
   private var end: CallStatus?
 
-  /// Answers of so many bytes are encoded on the event loop.
+  /// Responses up to this size are converted on the event loop.
   private static let shortAnswerBytes = 65_536
-  /// Longer ones take more than 50 ms, as do ranges of more than `APIContext.longRangeKeys`.
+  /// Larger responses count as long reads, because they take more than 50 ms.
   private static let longAnswerBytes = 1_048_576
-  /// Requests of one body that are read before the loop does something else.
+  /// The number of requests parsed from one body before yielding the event loop.
   private static let requestsAtOnce = 64
-  /// The wait before a reader thread is asked again, when too much waits there.
+  /// The retry delay when the reader queue is full.
   private static let retryDelay = TimeAmount.milliseconds(50)
 
   init(
@@ -42,9 +44,9 @@ final class GatewayCall: @unchecked Sendable {
     requests = JSONValueSplitter(body)
   }
 
-  /// Answers a request that never becomes a call, or whose call failed before it answered.
+  /// Sends an error response for a request that has failed before its first response message.
   ///
-  /// - Parameter isStream: whether answers would have come line by line.
+  /// - Parameter isStream: whether to use the line format of streaming methods.
   static func refuse(
     _ status: CallStatus, _ responder: HTTPResponder, isStream: Bool = false
   ) {
@@ -83,13 +85,13 @@ final class GatewayCall: @unchecked Sendable {
 
   // MARK: Requests
 
-  /// The next request as an encoded message; a call that takes one is content with an empty body.
+  /// Returns the next request as protobuf. An empty body is an empty message, except for bidirectional streams.
   private func nextRequest() throws(CallStatus) -> Bytes? {
     do {
       if let text = try requests.next() { return try form.request(text) }
       return form.shape == .bidirectional ? nil : []
     } catch {
-      // The streams of the real gateway tell what they can't read with another code.
+      // etcd's gateway reports parse errors on streams as Unknown.
       throw form.shape == .bidirectional ? CallStatus(.unknown, error.message) : error
     }
   }
@@ -104,7 +106,7 @@ final class GatewayCall: @unchecked Sendable {
         return responder.execute { self.sendRequests() }
       }
       count += 1
-      // As in the real gateway, what can't be read ends the requests and leaves what was asked before.
+      // As in etcd's gateway, a parse error ends the request stream without cancelling earlier requests.
       guard let message = try? nextRequest() else {
         hasSentAll = true
         call.halfClose()
@@ -114,7 +116,7 @@ final class GatewayCall: @unchecked Sendable {
     }
   }
 
-  // MARK: Answers
+  // MARK: Responses
 
   private var hasRoom: Bool { !isEncoding && answers.isEmpty && responder.isWritable }
 
@@ -165,7 +167,7 @@ final class GatewayCall: @unchecked Sendable {
   }
 
   private func encoded(_ message: Bytes) -> Result<Bytes, CallStatus> {
-    // The member ends behind all that reader threads have to do.
+    // Skip the work, because shutdown waits for the reader threads.
     if message.count > Self.shortAnswerBytes, context.streams.isStopping {
       return .failure(.stopped)
     }

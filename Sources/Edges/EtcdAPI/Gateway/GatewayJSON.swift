@@ -3,8 +3,8 @@ internal import HTTPTransport
 internal import Primitives
 internal import SwiftProtobuf
 
-/// Messages between protobuf and the JSON of etcd's gateway: fields under their proto names, 64-bit numbers as strings,
-/// bytes in base64, defaults left out. In requests lowerCamelCase names are taken as well, and unknown fields ignored.
+/// Converts between protobuf and the JSON of etcd's gateway: proto field names, 64-bit integers as strings, bytes in
+/// Base64, and defaults omitted. Requests may also use lowerCamelCase names, and unknown fields are ignored.
 enum GatewayJSON {
   private static let decoding = {
     var options = JSONDecodingOptions()
@@ -20,7 +20,7 @@ enum GatewayJSON {
     return options
   }()
 
-  /// A JSON value as an encoded message; throws InvalidArgument if it is none.
+  /// Converts JSON to an encoded message, or throws InvalidArgument.
   static func protobuf<M: Message>(
     from text: Bytes, as type: M.Type
   ) throws(CallStatus) -> Bytes {
@@ -32,19 +32,19 @@ enum GatewayJSON {
     }
   }
 
-  /// The fields of requests that hold bytes, and thus base64, in both spellings.
+  /// Returns the names of the request fields of type bytes, in both spellings.
   static func bytesFields<M: Message>(of type: M.Type) -> Set<String> {
-    // Users and roles have names of text; locks and elections have names of bytes.
+    // `name` is a string for users and roles, but bytes for locks and elections.
     type.protoMessageName.hasPrefix("etcdserverpb.") ? keyFields : keyFields.union(["name"])
   }
 
   private static let keyFields: Set = ["key", "value", "range_end", "rangeEnd"]
 
-  /// An encoded message as JSON.
+  /// Converts an encoded message to JSON.
   ///
   /// - Parameters:
-  ///   - edit: takes away what etcd's answer does not have.
-  ///   - zeros: 64-bit numbers that are told even where they are zero.
+  ///   - edit: removes the fields that etcd's response does not have.
+  ///   - zeros: 64-bit fields that are emitted even if they are zero.
   static func text<M: Message>(
     ofProtobuf bytes: Bytes, as type: M.Type, edit: (inout M) -> Void = { _ in },
     zeros: [String] = []
@@ -61,7 +61,7 @@ enum GatewayJSON {
 
   private static func adding(_ zeros: [String], to text: Bytes) -> Bytes {
     var object = String(decoding: text, as: UTF8.self)
-    // Within a string the quotes would be escaped.
+    // This cannot match inside a string value, where quotes are escaped.
     for name in zeros where !object.contains("\"\(name)\":") {
       object.removeLast()
       object += object == "{" ? "" : ","

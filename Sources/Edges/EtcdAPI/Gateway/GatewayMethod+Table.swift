@@ -1,7 +1,7 @@
 internal import EtcdProtocol
 
 extension GatewayMethod {
-  /// Every path of the gateway, as etcd has them.
+  /// All paths of etcd's gateway.
   static let all = keyValue + watch + lease + cluster + maintenance + auth + election + lock
 
   private static let keyValue = [

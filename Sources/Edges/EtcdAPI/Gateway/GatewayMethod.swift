@@ -2,30 +2,30 @@ internal import HTTPTransport
 internal import Primitives
 internal import SwiftProtobuf
 
-/// One path of the JSON gateway: which method it calls, and how its messages are told in JSON.
+/// One path of the JSON gateway, with its gRPC method and JSON conversions.
 struct GatewayMethod: Sendable {
-  /// How many messages go each way.
+  /// The streaming mode of the method.
   enum Shape: Sendable {
     case unary
     case serverStream
     case bidirectional
   }
 
-  /// `/v3/kv/put`.
+  /// The HTTP path, such as `/v3/kv/put`.
   let path: String
-  /// `/etcdserverpb.KV/Put`.
+  /// The gRPC path, such as `/etcdserverpb.KV/Put`.
   let method: String
   let shape: Shape
-  /// A request's JSON as an encoded message.
+  /// Converts a request from JSON to protobuf.
   let request: @Sendable (Bytes) throws(CallStatus) -> Bytes
-  /// An encoded answer as JSON.
+  /// Converts a response from protobuf to JSON.
   let answer: @Sendable (Bytes) throws(CallStatus) -> Bytes
 
   /// - Parameters:
-  ///   - path: without `/v3/`.
-  ///   - method: the service and the method, with the package if it is not that of most.
-  ///   - zeros: numbers of the answer that are never missing in etcd's, where none of them can be zero.
-  ///   - edit: takes away what etcd's answer does not have.
+  ///   - path: the HTTP path without `/v3/`.
+  ///   - method: the service and the method, with the package unless it is `etcdserverpb`.
+  ///   - zeros: fields that are never zero in etcd, so that clients expect them to be present.
+  ///   - edit: removes the fields that etcd's response does not have.
   init<Request: Message, Answer: Message>(
     _ path: String, _ method: String, _ requestType: Request.Type, _ answerType: Answer.Type,
     _ shape: Shape = .unary, zeros: [String] = [],

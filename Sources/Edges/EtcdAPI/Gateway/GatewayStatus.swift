@@ -1,8 +1,8 @@
 internal import HTTPTransport
 internal import Primitives
 
-// How a call's end is told over HTTP: the code's counterpart, and etcd's two error bodies. Both have the fields of etcd
-// 3.7, and beside them those that 3.5 had.
+// Maps gRPC statuses to HTTP statuses and to etcd's two JSON error bodies. Both bodies have the fields of etcd 3.7 and
+// of 3.5.
 
 extension CallStatus {
   /// The HTTP status that stands for the code, as grpc-gateway maps them.
@@ -23,7 +23,7 @@ extension CallStatus {
     }
   }
 
-  /// The whole answer to a call that failed before it answered.
+  /// The response body of a failed unary call.
   var gatewayBody: Bytes {
     let text = JSONText.quoted(message)
     return Bytes("{\"error\":\(text),\"code\":\(code.rawValue),\"message\":\(text)}".utf8)

@@ -2,10 +2,10 @@ internal import HTTPTransport
 internal import NIOCore
 internal import Primitives
 
-/// The JSON gateway: etcd's API for programs that speak HTTP and JSON alone.
+/// The JSON gateway: etcd's API over plain HTTP and JSON.
 ///
-/// A request becomes a call of the method that gRPC's clients call, with its metadata, so that nothing is checked twice
-/// or forgotten here. Client certificates do not name a gateway's user, as in etcd: tokens do.
+/// Each request becomes an in-process call of the gRPC method with the request's metadata, so all checks are
+/// implemented once. As in etcd, gateway users authenticate with tokens, not with client certificates.
 struct JSONGateway: Sendable {
   private struct Route: Sendable {
     let form: GatewayMethod
@@ -19,7 +19,7 @@ struct JSONGateway: Sendable {
     self.context = context
     var routes: [String: Route] = [:]
     for form in GatewayMethod.all {
-      // A method that this server does not have is answered like an unknown path.
+      // An unregistered method is treated as an unknown path.
       guard let method = InProcessMethod(form.method, of: calls, metrics: transport) else {
         continue
       }
@@ -31,7 +31,7 @@ struct JSONGateway: Sendable {
   /// The paths that are served.
   var paths: [String] { routes.keys.sorted() }
 
-  /// Answers a request whose path is below `/v3/`.
+  /// Handles a request for a path under `/v3/`.
   func handle(_ request: HTTPRequest, responder: HTTPResponder) {
     guard let route = routes[request.path] else {
       return GatewayCall.refuse(CallStatus(.notFound, "Not Found"), responder)
@@ -58,7 +58,7 @@ struct JSONGateway: Sendable {
     GatewayCall(route.form, call, request.body, responder, context).start()
   }
 
-  /// The gRPC metadata of a request: its credentials, and what it marks as metadata.
+  /// Returns the gRPC metadata of a request: `authorization`, `user-agent`, and the `grpc-metadata-` headers.
   private static func metadata(of request: HTTPRequest) -> Headers {
     var metadata: Headers = []
     let prefix = "grpc-metadata-"

@@ -1,21 +1,21 @@
 internal import Primitives
 
-/// The strings of a JSON text, written without escapes where they need none: `\u003d` is an equals sign.
+/// Removes unnecessary escapes from JSON strings, for example `\u003d` for an equals sign.
 ///
-/// Encoders escape what is safe as well (Gson `=`, .NET `+`, PHP `/`), and those for mail break base64 into lines. etcd
-/// reads all of that; the library that reads messages takes no escape in base64 but that of the slash.
+/// Some encoders escape safe characters (Gson `=`, .NET `+`, PHP `/`), and MIME encoders wrap Base64 in lines. etcd
+/// accepts all of these, but SwiftProtobuf accepts no escape in Base64 except for the slash.
 struct JSONStringNormalizer {
   private let text: Bytes
   private let bytesFields: Set<String>
   private var result: Bytes = []
   private var position = 0
-  /// The name that stands before the present value.
+  /// The key of the current value.
   private var field = ""
 
-  /// Rewrites a text; whether it is well formed is for its reader to see.
+  /// Normalizes a JSON document without validating it.
   ///
-  /// - Parameter bytesFields: the fields that hold base64: line ends in them are left out.
-  /// - Cost: a look for a backslash, and a copy if there is one.
+  /// Cost: a scan for a backslash, and a copy if there is one.
+  /// - Parameter bytesFields: the Base64 fields, from which line breaks are removed.
   static func plain(_ text: Bytes, bytesFields: Set<String>) -> Bytes {
     guard text.contains(backslash) else { return text }
     var strings = JSONStringNormalizer(text: text, bytesFields: bytesFields)
@@ -41,7 +41,7 @@ struct JSONStringNormalizer {
     result += text[position...]
   }
 
-  /// Where the closing quote of the string at `position` stands, or the text ends.
+  /// The index of the closing quote of the string at `position`, or the end of the input.
   private var endOfString: Int {
     var end = position
     while end < text.count, text[end] != Self.quote {
@@ -76,7 +76,7 @@ struct JSONStringNormalizer {
     }
   }
 
-  /// What the escape at a place stands for, 0 if that is of no interest, and its length.
+  /// Returns the character of the escape at an index, or 0 if it is irrelevant, and the escape's length.
   private func read(_ place: Int, end: Int) -> (character: UInt32, length: Int) {
     switch place + 1 < end ? text[place + 1] : 0 {
     case UInt8(ascii: "n"): return (0x0A, 2)

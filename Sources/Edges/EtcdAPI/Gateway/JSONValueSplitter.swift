@@ -1,17 +1,16 @@
 internal import HTTPTransport
 internal import Primitives
 
-/// The JSON values of a body, one after the other: a stream of requests is written like that.
+/// Splits a body into consecutive JSON values, which is how the gateway receives a request stream.
 ///
-/// Only where a value ends is found out here; whether it is well formed is seen by the one who reads it.
-/// Cost: each byte is looked at once.
+/// It only finds the boundaries, in one pass, and leaves validation to the decoder.
 struct JSONValueSplitter {
   private let body: Bytes
   private var position = 0
 
   init(_ body: Bytes) { self.body = body }
 
-  /// The next value; nil at the end. Throws if something stands there that begins no value or that does not end.
+  /// Returns the next value, or nil at the end. Throws if it is unterminated or not an object.
   mutating func next() throws(CallStatus) -> Bytes? {
     while position < body.count, Self.isSpace(body[position]) { position += 1 }
     guard position < body.count else { return nil }
@@ -45,7 +44,7 @@ struct JSONValueSplitter {
     throw CallStatus(.invalidArgument, "the request ends inside a JSON value")
   }
 
-  /// Goes on behind the closing quote.
+  /// Advances past the closing quote.
   private mutating func skipString() {
     while position < body.count {
       let byte = body[position]

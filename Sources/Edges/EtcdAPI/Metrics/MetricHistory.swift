@@ -1,13 +1,13 @@
 internal import Primitives
 
-/// Values of metrics at the last so many times.
+/// A bounded time series of recent metric samples.
 struct MetricHistory: Sendable {
-  /// Milliseconds, Unix time, rising.
+  /// The sample times in Unix milliseconds, ascending.
   private var times: [Int64] = []
-  /// A value for each of these times; not a number where a series was not there.
+  /// One value per sample time, or NaN where the series was absent.
   private var series: [String: [Double]] = [:]
 
-  /// Adds the values at a time. Where the clock has gone back, all before is forgotten.
+  /// Adds a sample. If the clock has gone backwards, the history is cleared.
   mutating func add(_ values: [String: Double], at time: Int64) {
     if let last = times.last, last >= time { self = MetricHistory() }
     for name in values.keys where series[name] == nil && series.count < EtcdLimits.recentSeries {
@@ -25,7 +25,7 @@ struct MetricHistory: Sendable {
 
   /// The samples after a time as JSON: `{"latest":…,"times":[…],"series":{NAME:[…],…},"current":{NAME:…,…}}`.
   ///
-  /// `latest` is the time of the last sample of all. A series whose values are all the same has that value in place of a list.
+  /// `latest` is the time of the newest sample. A constant series is encoded as a single value instead of an array.
   /// - Parameter current: values without a history.
   func text(after time: Int64, current: [String: Double]) -> String {
     let first = times.firstIndex { $0 > time } ?? times.count

@@ -3,10 +3,10 @@ internal import Primitives
 internal import Synchronization
 internal import Telemetry
 
-/// Remembers for half an hour what /metrics said of those things that people look at first. Whoever opens the page at `/`
-/// because something has gone wrong sees how it began; a page that counts from its own opening could not show that.
+/// Keeps half an hour of the most important metrics, so that an operator who opens the web page after an incident can
+/// see how it started.
 final class RecentMetrics: Sendable {
-  /// Metrics whose series are kept as they are; of histograms, how many there were and what they add up to.
+  /// Metrics that are sampled with their labels. For histograms, only the count and the sum are kept.
   private static let single: Set = [
     "etcd_debugging_mvcc_current_revision", "etcd_debugging_mvcc_events_total",
     "etcd_debugging_mvcc_keys_total", "etcd_debugging_mvcc_slow_watcher_total",
@@ -34,7 +34,7 @@ final class RecentMetrics: Sendable {
 
   init(_ metrics: MetricRegistry) { self.metrics = metrics }
 
-  /// Takes a sample every few seconds, for as long as somebody holds this.
+  /// Takes a sample every few seconds until this object is released.
   func follow() {
     Task { [weak self] in
       while self?.takeSample() != nil {
@@ -51,19 +51,20 @@ final class RecentMetrics: Sendable {
       at: Int64(now.tv_sec) * 1_000 + Int64(now.tv_nsec) / 1_000_000)
   }
 
-  /// Adds what /metrics said at a time.
+  /// Adds a sample from a Prometheus text exposition.
   func add(_ exposition: String, at time: Int64) {
     let values = Self.values(in: exposition)
     history.withLock { $0.add(values, at: time) }
   }
 
-  /// The samples after a time, as `MetricHistory` tells them.
+  /// Returns the samples after a time, in the JSON format of `MetricHistory`.
   func text(after time: Int64) -> String {
     history.withLock { $0 }
       .text(after: time, current: Self.values(in: metrics.exposition(of: Self.current)))
   }
 
-  /// The values of an exposition, by their series. By bytes: characters would take most of an idle member's time.
+  /// Parses an exposition into values by series. It works on bytes, because `Character` operations would dominate an
+  /// idle member's CPU time.
   private static func values(in exposition: String) -> [String: Double] {
     var values: [String: Double] = [:]
     for line in exposition.utf8.split(separator: UInt8(ascii: "\n"))
@@ -82,7 +83,7 @@ final class RecentMetrics: Sendable {
     return values
   }
 
-  /// A histogram's series without its labels, but for a bucket's bound, which is the last of them.
+  /// Returns a histogram series without its labels, except for `le`, which is always the last.
   private static func withoutLabels(
     _ series: Substring.UTF8View, _ name: Substring.UTF8View
   ) -> String {

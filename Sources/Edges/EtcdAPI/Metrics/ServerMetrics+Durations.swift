@@ -3,7 +3,7 @@ internal import Member
 internal import Synchronization
 internal import Telemetry
 
-// What etcd tells of requests and of compactions beside what gRPC's own metrics tell.
+// etcd's request and compaction metrics, in addition to the gRPC metrics.
 
 extension ServerMetrics {
   func registerRequests(in registry: MetricRegistry) {
@@ -41,7 +41,7 @@ extension ServerMetrics {
     ) { transport.methods["/etcdserverpb.KV/Range"].map { Self.outcomes(of: $0, []) } ?? [] }
   }
 
-  /// Whether a method has one request and one answer, about what is stored.
+  /// Returns whether a path is a unary method of the KV, Lease or Auth service.
   private static func isRequest(_ path: String) -> Bool {
     let services = ["KV/", "Lease/", "Auth/"].map { "/etcdserverpb." + $0 }
     return services.contains { path.hasPrefix($0) } && kind(of: path) == "unary"
@@ -51,13 +51,13 @@ extension ServerMetrics {
     String(path.split(separator: "/").last ?? "")
   }
 
-  /// The durations of calls that succeeded and of those that failed; nothing where there were none.
+  /// Returns the histograms of successful and failed calls, omitting empty ones.
   private static func outcomes(
     of method: MethodMetrics, _ labels: MetricRegistry.Labels
   ) -> [MetricRegistry.HistogramSample] {
     let (all, failed) = (method.durations, method.failedDurations)
     let failures = failed.counts
-    // Read one after the other: a call that ends meanwhile must not make a count negative.
+    // The two histograms are not read atomically, so clamp the difference at zero.
     let successes = zip(all.counts, failures).map { max(0, $0 - $1) }
     let outcomes = [
       ("false", failures, failed.sum), ("true", successes, max(0, all.sum - failed.sum)),

@@ -241,7 +241,7 @@ struct ServerMetrics {
       "grpc_server_handled_total", help: "Calls that ended, by status.", isCounter: true
     ) {
       Self.perMethod(transport) { labels, method in
-        // Success is shown from the start, so that its first rise is seen.
+        // Export the OK series from the start, so that its first increase is visible.
         method.handled.merging([.ok: 0]) { count, _ in count }.sorted {
           $0.key.rawValue < $1.key.rawValue
         }.map {
@@ -266,7 +266,7 @@ struct ServerMetrics {
     }
   }
 
-  /// By which dashboards tell streams from unary calls.
+  /// Returns a method's `grpc_type` label.
   static func kind(of path: String) -> String {
     switch path {
     case "/etcdserverpb.Watch/Watch", "/etcdserverpb.Lease/LeaseKeepAlive": "bidi_stream"

@@ -2,12 +2,12 @@ internal import HTTPTransport
 internal import NIOCore
 internal import Telemetry
 
-/// What the services count themselves: events that are rare beside requests for keys.
+/// The metrics that the services record themselves, for events that are rare compared with KV requests.
 struct ServiceCounters: Sendable {
   let leasesGranted = Counter()
   let leasesRenewed = Counter()
   let leasesRevoked = Counter()
-  /// Times to live as they were granted.
+  /// The granted lease TTLs.
   let leaseTimes = Histogram(firstBoundMicroseconds: 1_000_000)
   let hashes = Histogram(firstBoundMicroseconds: 10_000)
   let hashesOfRevisions = Histogram(firstBoundMicroseconds: 10_000)
@@ -66,8 +66,7 @@ struct ServiceCounters: Sendable {
     }
   }
 
-  /// What etcd tells of the loop that sends to watches: here a stream's connection takes what there is, response by
-  /// response.
+  /// etcd's metrics of the watch send loop, measured here for each response that a stream sends.
   private var watchLoop: [(String, String, Histogram)] {
     let prefix = "etcd_debugging_server_watch_send_loop_"
     return [
@@ -95,6 +94,6 @@ struct ServiceCounters: Sendable {
 }
 
 extension Histogram {
-  /// Counts the time since `begin`.
+  /// Records the time elapsed since `begin`.
   func observe(since begin: NIODeadline) { observe(nanoseconds: (.now() - begin).nanoseconds) }
 }

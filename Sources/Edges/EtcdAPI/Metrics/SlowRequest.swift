@@ -6,25 +6,24 @@ internal import Primitives
 internal import ReplicaCore
 internal import Telemetry
 
-/// A request that took longer than an operator wants to see, and where its time went.
+/// A request that exceeded the slow request threshold, with a breakdown of its latency.
 public struct SlowRequest: Sendable {
-  /// A part of the way, which begins where the one before ends.
+  /// One stage of the request. Each starts where the previous one ends.
   public struct Step: Hashable, Sendable {
-    /// What the time went by with.
     public enum Kind: String, Sendable, CaseIterable {
-      /// It was here, but the event loop had other things to do.
+      /// The request had arrived, but the event loop was busy.
       case receive
-      /// It waited for the replica, or a long read for a thread.
+      /// The request waited for the replica or for a reader thread.
       case queue
-      /// Its batch was written to the log and synced.
+      /// The request's batch was written to the log and synced.
       case log
-      /// Other members had not yet said that they have it; for a read, that the leader still leads.
+      /// The request waited for a quorum: to commit a write, or to confirm leadership for a read.
       case majority
-      /// It was carried out.
+      /// The write was applied to the store.
       case apply
-      /// It was read.
+      /// The keys were read from the store.
       case read
-      /// The answer waited for the event loop.
+      /// The response waited for the event loop.
       case answer
     }
 
@@ -34,27 +33,27 @@ public struct SlowRequest: Sendable {
 
   /// The method's path.
   public var path: String
-  /// Who asked: the client's address.
+  /// The client's address.
   public var remoteAddress: String
-  /// Nanoseconds from its arrival to its answer.
+  /// The latency from arrival to response.
   public var nanoseconds: Int64
-  /// What they went by with, in order; they add up.
+  /// The stages in order. They add up to `nanoseconds`.
   public var steps: [Step]
-  /// How many of them went by while the log was synced, in syncs of 5 ms or more; 0 for a read, which needs none.
+  /// The part of the latency spent in log syncs of 5 ms or more. Always 0 for reads.
   public var logSyncNanoseconds: Int64
-  /// What was asked for, in etcd's words and without values; nil where the path says it all.
+  /// A summary of the request in etcd's log format, without values. Nil if the path is enough.
   public var request: String?
 
-  /// Where most of the time went.
+  /// The stage that took longest.
   public var longest: Step.Kind? { steps.max { $0.nanoseconds < $1.nanoseconds }?.kind }
 }
 
-/// When a read passed the stages of its way.
+/// The times at which a read passed each stage.
 struct ReadTimings: Sendable {
   let operation: ReadOperation
-  /// Other members had confirmed that it may; nil if they were not asked.
+  /// When the ReadIndex round completed, or nil if none was needed.
   let confirmed: NIODeadline?
-  /// It had a thread of its own, and it was done; nil for a short one, on the event loop.
+  /// When a reader thread started and finished the read. Nil for short reads on the event loop.
   var begun: NIODeadline?
   var read: NIODeadline?
 
@@ -65,7 +64,7 @@ struct ReadTimings: Sendable {
 }
 
 extension APIContext {
-  /// Reports a write that took longer than an operator wants to see.
+  /// Reports a write if it was slow.
   func noteDuration(of call: ServerCall, _ steps: WriteTimings) {
     guard let now = endOfSlow(call) else { return }
     report(
@@ -77,7 +76,7 @@ extension APIContext {
       request: RequestSummary.describe(steps.command))
   }
 
-  /// Reports a read that took longer than an operator wants to see.
+  /// Reports a read if it was slow.
   func noteDuration(of call: ServerCall, _ steps: ReadTimings) {
     guard let now = endOfSlow(call) else { return }
     var ends: [(SlowRequest.Step.Kind, UInt64)] = []
@@ -88,7 +87,7 @@ extension APIContext {
     report(call, until: now, ends, request: RequestSummary.describe(steps.operation))
   }
 
-  /// The time if a call has taken too long.
+  /// Returns the current time if the call has exceeded the threshold.
   private func endOfSlow(_ call: ServerCall) -> UInt64? {
     let now = NIODeadline.now()
     let nanoseconds = (now - call.arrival).nanoseconds
@@ -112,8 +111,8 @@ extension APIContext {
     configuration.onSlowRequest(slow)
   }
 
-  /// The steps that end at some moments. Where two threads looked at the clock in another order than it went, a step
-  /// takes no time.
+  /// Converts end times to stage durations. Timestamps from different threads may be out of order, in which case a
+  /// stage gets zero.
   static func steps(
     from began: UInt64, _ ends: [(kind: SlowRequest.Step.Kind, end: UInt64)]
   ) -> [SlowRequest.Step] {
@@ -126,8 +125,8 @@ extension APIContext {
   }
 }
 
-/// What was asked for in a line, as etcd's log has it: keys, which may be long and hold anything, and how long values
-/// are, but never what they hold.
+/// Summarizes a request in one line, as etcd's log does: quoted and truncated keys and the sizes of values, but never
+/// the values.
 enum RequestSummary {
   static func describe(_ read: ReadOperation) -> String {
     switch read {
@@ -162,7 +161,7 @@ enum RequestSummary {
     let counts =
       "compare:\(transaction.comparisons.count) success:\(transaction.success.count) "
       + "failure:\(transaction.failure.count)"
-    // Most transactions are about one key.
+    // Most transactions involve only one key.
     let keys = transaction.comparisons.first?.keys ?? transaction.success.first?.keys
     return keys.map { "\(describe($0)) \(counts)" } ?? counts
   }
@@ -179,7 +178,7 @@ enum RequestSummary {
 }
 
 extension TransactionOperation.Step {
-  /// What the step is about; nil for a transaction of its own.
+  /// The keys of the operation, or nil for a nested transaction.
   fileprivate var keys: KeyRange? {
     switch self {
     case .range(let read): read.keys

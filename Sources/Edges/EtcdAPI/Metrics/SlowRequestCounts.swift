@@ -1,8 +1,8 @@
 internal import Synchronization
 internal import Telemetry
 
-/// Counts slow requests by their method and by the step that took longest, so that one sees at once whether the disk, the
-/// other members or the processors are to blame. There are as many kinds as methods and steps.
+/// Counts slow requests by method and by their longest stage, which shows whether the disk, the peers or the CPU are
+/// the cause. The methods and stages bound the cardinality.
 final class SlowRequestCounts: Sendable {
   private struct Kind: Hashable {
     var method: String

@@ -3,15 +3,15 @@ internal import HTTPTransport
 internal import Primitives
 internal import SwiftProtobuf
 
-/// Answers one `Election.Observe` call: each leader, and each value that it proclaims, in order. A client that does not
-/// read misses values in between, never the last.
+/// Serves one `Election.Observe` call: streams each leader and each proclaimed value in order. A slow client may miss
+/// intermediate values, but never the latest.
 final class ElectionObserver: @unchecked Sendable {
-  // Used on the call's event loop only.
+  // `@unchecked Sendable`: confined to the call's event loop.
   private let call: ServerCall
   private let inner: NestedCalls
   private let queueing: LockQueue
   private let context: APIContext
-  /// The newest state that could not be sent yet.
+  /// The latest response that could not be sent yet.
   private var waiting: V3electionpb_LeaderResponse?
 
   init(_ name: Bytes, _ call: ServerCall, _ methods: NestedMethods, _ context: APIContext) {
@@ -21,10 +21,10 @@ final class ElectionObserver: @unchecked Sendable {
     queueing = LockQueue(name, inner, context)
   }
 
-  /// Looks for the leader, and follows it.
+  /// Finds the current leader, and watches it.
   func start() {
     guard context.streams.add(call) else { return }
-    // Nobody may ever lead.
+    // The wait for a leader is unbounded, so the request must not hold up other requests' budget.
     guard call.awaitOthers() else { return call.finish(.tooManyRequests) }
     call.onWritable = {
       guard let last = self.waiting else { return }
@@ -46,7 +46,7 @@ final class ElectionObserver: @unchecked Sendable {
     }
   }
 
-  /// Sends what the leader says now, and then what it says until its key goes.
+  /// Sends the leader's current value, and then its updates until its key is deleted.
   private func follow(_ leader: Mvccpb_KeyValue, _ header: Etcdserverpb_ResponseHeader) {
     send(leader, header)
     let request = Etcdserverpb_WatchCreateRequest.with {
@@ -77,7 +77,7 @@ final class ElectionObserver: @unchecked Sendable {
     }
   }
 
-  /// Looks again, after the watch has ended; answers false for the watch's sake.
+  /// Looks up the leader again once the watch has ended. Returns false, which ends the watch.
   private func findAnew() -> Bool {
     call.execute { self.find() }
     return false

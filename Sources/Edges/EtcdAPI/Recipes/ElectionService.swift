@@ -72,7 +72,7 @@ struct ElectionService: Sendable {
     }
   }
 
-  /// Writes a leader's value, if it still leads.
+  /// Writes the leader's value, if it is still the leader.
   private func proclaim(
     _ leader: V3electionpb_LeaderKey, _ value: Bytes, _ inner: NestedCalls,
     _ body: @escaping (Etcdserverpb_ResponseHeader) -> Void
@@ -120,7 +120,7 @@ struct ElectionService: Sendable {
       $0.compare = [.isStill(request.leader)]
       $0.success = [.with { $0.requestDeleteRange = .with { $0.key = request.leader.key } }]
     }
-    // Whoever does not lead any more has resigned already.
+    // If the compare fails, the caller is no longer the leader, which counts as resigned.
     inner.ask(methods.transaction, change, as: Etcdserverpb_TxnResponse.self) { answer in
       call.answer(V3electionpb_ResignResponse.with { $0.header = answer.header })
     }
@@ -128,7 +128,7 @@ struct ElectionService: Sendable {
 }
 
 extension Etcdserverpb_Compare {
-  /// That a leader's key is the one that it was elected with.
+  /// Returns a compare that holds while the leader's key is the one with which it was elected.
   fileprivate static func isStill(_ leader: V3electionpb_LeaderKey) -> Self {
     .with {
       $0.key = leader.key

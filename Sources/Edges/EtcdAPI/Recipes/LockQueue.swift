@@ -7,20 +7,22 @@ internal import ReplicaCore
 internal import SwiftProtobuf
 internal import Synchronization
 
-/// How a caller stands in line for a name, by the layout that etcd's client libraries use, so that both may wait in one
-/// line: a key `NAME/LEASE` (the lease in hexadecimal) with the lease attached, and whose turn it is, is who has the
-/// lowest creation revision.
+/// One caller's entry in the wait queue of a lock or an election. It uses the key layout of etcd's client libraries, so
+/// that both can share a queue: a key `NAME/LEASE` (the lease ID in hexadecimal) with the lease attached. The key with
+/// the lowest create revision holds the lock.
 ///
-/// Waiting costs one watch; it ends with the call, which then takes the key away again unless it got through.
+/// Waiting costs one watch. If the call ends before it has acquired the lock, its key is deleted.
+///
+/// `@unchecked Sendable`: confined to the call's event loop.
 final class LockQueue: @unchecked Sendable {
-  /// A place in the line.
+  /// An entry in the queue.
   struct Place {
     var key: Bytes
-    /// The creation revision of the key: what orders the line, and a fencing token for who has got through.
+    /// The key's create revision, which orders the queue and serves as the holder's fencing token.
     var revision: Int64
-    /// The header of the transaction that took the place.
+    /// The response header of the transaction that enqueued the key.
     var header: Etcdserverpb_ResponseHeader
-    /// What the key held before, if it was there.
+    /// The key's previous value, if it already existed.
     var formerValue: Bytes?
     var isFirst: Bool
   }
@@ -38,13 +40,13 @@ final class LockQueue: @unchecked Sendable {
     prefix = name + [UInt8(ascii: "/")]
     self.inner = inner
     self.context = context
-    // The caller is kept by whatever it waits for, and lets go of this when it ends.
+    // The call retains this object through the closure, and releases it when it ends.
     inner.caller.onCancel = { _ in self.leave() }
   }
 
   deinit { if isWaiting { context.waitingCalls.subtract(1, ordering: .relaxed) } }
 
-  /// The lease to stand in line with: the caller's own, or a new one of a minute.
+  /// Calls `body` with the caller's lease or, if that is 0, with a new lease of one minute.
   func withLease(_ lease: Int64, _ body: @escaping (Int64) -> Void) {
     if lease != 0 { return body(lease) }
     inner.ask(
@@ -54,7 +56,7 @@ final class LockQueue: @unchecked Sendable {
     ) { body($0.id) }
   }
 
-  /// Takes the place of a lease, or finds that it has one.
+  /// Creates the queue key for a lease, or finds the existing one.
   func take(value: Bytes, lease: Int64, _ body: @escaping (Place) -> Void) {
     let key = prefix + Bytes(String(UInt64(bitPattern: lease), radix: 16).utf8)
     let first = Etcdserverpb_RequestOp.with { $0.requestRange = firstInLine }
@@ -78,12 +80,12 @@ final class LockQueue: @unchecked Sendable {
       $0.failure = [.with { $0.requestRange = .with { $0.key = .init(copying: key) } }, first]
     }
     isTaking = true
-    // An error ends the call as well, such as that of a token whose time was over before the turn came.
+    // Also clean up if the call fails, for example because its token has expired while it waited.
     inner.caller.onEnd = { self.leave() }
     inner.ask(inner.methods.transaction, request, as: Etcdserverpb_TxnResponse.self) { answer in
       self.isTaking = false
       if self.hasLeft {
-        // A key that stood there before belongs to another call.
+        // Delete the key only if this call created it.
         if answer.succeeded { self.remove(key, createdAt: answer.header.revision) }
         return
       }
@@ -96,7 +98,7 @@ final class LockQueue: @unchecked Sendable {
     }
   }
 
-  /// Waits until nobody stands before a place.
+  /// Waits until all earlier keys in the queue are gone.
   func wait(before place: Place, _ body: @escaping @Sendable () -> Void) {
     if !isWaiting {
       let count = context.waitingCalls.add(1, ordering: .relaxed).newValue
@@ -132,15 +134,15 @@ final class LockQueue: @unchecked Sendable {
         self.inner.caller.finish(CallStatus(.unknown, response.cancelReason))
         return false
       }
-      // What was compacted meanwhile is looked up anew.
+      // If a compaction has cancelled the watch, check the queue again.
       guard response.canceled || !response.events.isEmpty else { return true }
-      // Not from within the watch's own answer.
+      // Continue asynchronously, outside the watch's own callback.
       self.inner.caller.execute { body() }
       return false
     }
   }
 
-  /// The record that is first in the line now.
+  /// A request for the first key in the queue.
   var firstInLine: Etcdserverpb_RangeRequest {
     var request = Etcdserverpb_RangeRequest(prefix: prefix)
     request.sortOrder = .ascend
@@ -149,26 +151,26 @@ final class LockQueue: @unchecked Sendable {
     return request
   }
 
-  /// Answers the caller, who keeps the place.
+  /// Responds to the caller, which now holds the lock and keeps its key.
   func getThrough(with answer: some Message) {
     hasGotThrough = true
     inner.caller.answer(answer)
   }
 
-  /// Gives the place up: the caller has gone, gave up, or may no longer wait.
+  /// Leaves the queue, because the call was cancelled or has failed.
   private func leave() {
     if hasLeft || hasGotThrough { return }
     hasLeft = true
-    // A transaction that is on its way can't be taken back: what it writes is deleted when it has answered.
+    // A transaction in flight cannot be cancelled. Its key is deleted when it completes.
     if isTaking { return }
     inner.cancel()
     if let place { remove(place.key, createdAt: place.revision) }
   }
 
-  /// Deletes the key of a place, unless it has become another's.
+  /// Deletes a queue key, unless it has been re-created.
   ///
-  /// The member does it by itself: the caller was allowed to write the key, but its token may have ended since, and
-  /// the next in the line would wait until the lease is over.
+  /// The deletion uses the member's identity, because the caller's token may have expired. The next waiter would
+  /// otherwise be blocked until the lease expires.
   private func remove(_ key: Bytes, createdAt revision: Int64) {
     let keys = KeyRange(key)
     var removal = TransactionOperation()

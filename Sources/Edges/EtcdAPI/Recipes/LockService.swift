@@ -26,7 +26,7 @@ struct LockService: Sendable {
       queueing.take(value: [], lease: lease) { place in
         if place.isFirst { return Self.answer(queueing, place.key, place.header) }
         queueing.wait(before: place) {
-          // The lease may have run out while its owner waited, and then nothing is locked.
+          // The lease may have expired during the wait, in which case the lock is not held.
           let mine = Etcdserverpb_RangeRequest.with { $0.key = .init(copying: place.key) }
           inner.ask(methods.range, mine, as: Etcdserverpb_RangeResponse.self) { answer in
             if answer.kvs.isEmpty { return call.finish(.sessionExpired) }

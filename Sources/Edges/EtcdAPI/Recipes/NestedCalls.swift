@@ -3,7 +3,7 @@ internal import HTTPTransport
 internal import Primitives
 internal import SwiftProtobuf
 
-/// The methods that Lock and Election are made of.
+/// The methods from which Lock and Election are composed.
 struct NestedMethods: Sendable {
   let range: InProcessMethod
   let deleteRange: InProcessMethod
@@ -27,10 +27,9 @@ struct NestedMethods: Sendable {
   }
 }
 
-/// The calls that one call makes of other methods, with its caller's credentials: one after the other, and none any more
-/// once the caller has gone.
+/// Makes in-process calls on behalf of an outer call, with its credentials, one at a time until it is cancelled.
 ///
-/// Used on the caller's event loop only.
+/// `@unchecked Sendable`: confined to the outer call's event loop.
 final class NestedCalls: @unchecked Sendable {
   let caller: ServerCall
   let methods: NestedMethods
@@ -42,7 +41,7 @@ final class NestedCalls: @unchecked Sendable {
     self.methods = methods
   }
 
-  /// Makes a call of one message and one answer. `body` is not called after `cancel`.
+  /// Makes a unary call. An error fails the outer call. `body` is not called after `cancel`.
   func ask<Request: Message, Answer: Message>(
     _ method: InProcessMethod, _ request: Request, as type: Answer.Type,
     _ body: @escaping (Answer) -> Void
@@ -62,7 +61,7 @@ final class NestedCalls: @unchecked Sendable {
     call.sendOnly(message)
   }
 
-  /// Opens a watch and hands on what it sends, until `stop` is called or `body` answers false.
+  /// Opens a watch, and passes its responses to `body` until that returns false or `cancel` is called.
   func watch(
     _ request: Etcdserverpb_WatchCreateRequest,
     _ body: @escaping (Etcdserverpb_WatchResponse) -> Bool
@@ -71,7 +70,7 @@ final class NestedCalls: @unchecked Sendable {
     guard !isCancelled, let message = try? creation.serializedBytes() as Bytes else { return }
     let call = InProcessCall(methods.watch, InProcessCall.Origin(caller))
     call.onMessage = { [weak call] bytes in
-      // After the first answer that was enough, others may be on their way.
+      // Ignore responses that were already in flight when the watch was stopped.
       guard let call, self.current === call,
         let response = try? Etcdserverpb_WatchResponse(serializedBytes: bytes)
       else { return }
@@ -88,7 +87,7 @@ final class NestedCalls: @unchecked Sendable {
     call.send(message)
   }
 
-  /// Ends the call that is under way.
+  /// Cancels the running call, and prevents new ones.
   func cancel() {
     isCancelled = true
     let last = current
@@ -98,8 +97,8 @@ final class NestedCalls: @unchecked Sendable {
 }
 
 extension CallStatus {
-  /// The status as the caller of a method is told that is made of others: etcd passes the text on and loses the code,
-  /// except where the server itself can't go on.
+  /// The status for the outer call. Like etcd, it keeps the message but drops the code, except for server-side and
+  /// cancellation errors.
   fileprivate var fromWithin: CallStatus {
     switch code {
     case .unavailable, .resourceExhausted, .cancelled, .deadlineExceeded: self
@@ -110,7 +109,7 @@ extension CallStatus {
 }
 
 extension RangeReplaceableCollection where Element == UInt8 {
-  /// The bytes as generated messages hold them.
+  /// Copies bytes into the collection type that generated messages use.
   init(copying bytes: Bytes) {
     self.init()
     append(contentsOf: bytes)

@@ -8,8 +8,8 @@ internal import Primitives
 internal import ReplicaCore
 internal import SwiftProtobuf
 
-/// `etcdserverpb.Auth`, but for logging in, which has a file of its own. Changes are entries of the log; password
-/// hashes are made before, so that every member stores the same.
+/// `etcdserverpb.Auth`, except for `Authenticate`, which is in `Login`. Changes go through the log. Passwords are
+/// hashed before the proposal, so that all members store the same hash.
 struct AuthService: Sendable {
   let context: APIContext
 
@@ -46,7 +46,7 @@ struct AuthService: Sendable {
     }
   }
 
-  /// Has a change made, and answers with a message made after it.
+  /// Proposes a change, and builds the response after it is applied.
   private func change(
     _ change: AccessChange, _ call: ServerCall,
     _ response: @escaping @Sendable () -> some Message
@@ -119,7 +119,7 @@ struct AuthService: Sendable {
     }
   }
 
-  /// Hashes a password off the event loop, and goes on there.
+  /// Hashes a password on another thread, and calls `body` on the event loop.
   private func hashed(
     _ password: String, of user: AccessName, _ call: ServerCall,
     _ body: @escaping @Sendable (Bytes) -> Void
@@ -215,7 +215,7 @@ struct AuthService: Sendable {
 }
 
 extension CallStatus {
-  /// bcrypt would end at a zero byte, or ignore what follows 72 bytes: two passwords would then pass for one.
+  /// bcrypt stops at a zero byte and ignores everything after 72 bytes, so different passwords could match.
   fileprivate static let unusablePassword = CallStatus(
     .invalidArgument, "etcdserver: a password has at most 72 bytes, and no zero among them")
 }

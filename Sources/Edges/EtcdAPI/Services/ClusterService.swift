@@ -6,7 +6,7 @@ internal import ReplicaCore
 internal import SwiftProtobuf
 internal import Telemetry
 
-/// `etcdserverpb.Cluster`: the members and their URLs, and who joins, leaves and gains a vote.
+/// `etcdserverpb.Cluster`: lists and changes the membership.
 struct ClusterService: Sendable {
   let context: APIContext
 
@@ -18,8 +18,8 @@ struct ClusterService: Sendable {
     router.unary("/etcdserverpb.Cluster/MemberPromote", promote)
   }
 
-  /// In a call's metadata, with `true`: a learner is to get its vote as soon as it has caught up. Etcd's
-  /// message has no field for that.
+  /// If this metadata is `true`, the new learner is promoted as soon as it has caught up. etcd's request has no field
+  /// for that.
   static let promotionHeader = "keelson-promote-when-ready"
 
   private func add(_ request: Etcdserverpb_MemberAddRequest, _ call: ServerCall) {
@@ -79,7 +79,7 @@ struct ClusterService: Sendable {
     }
   }
 
-  /// Who wants the change; nil, and the call has ended, if it may not.
+  /// Authorizes a membership change and returns its author, or fails the call and returns nil.
   private func author(of call: ServerCall) -> CommandAuthor? {
     do throws(CallStatus) {
       return try context.access.author(of: .membership(.remove(.none)), for: call)
@@ -101,7 +101,7 @@ struct ClusterService: Sendable {
     }
   }
 
-  /// Whether a member can be reached there.
+  /// Returns whether the strings are valid advertise URLs.
   private static func areURLs(_ texts: [String]) -> Bool {
     (try? MemberURL.reachable(texts)) != nil
   }
@@ -110,7 +110,7 @@ struct ClusterService: Sendable {
     let answer: @Sendable () -> Void = {
       call.answer(
         Etcdserverpb_MemberListResponse.with {
-          // The list is no key's state, so its header has no revision, as in etcd.
+          // As in etcd, the header has no revision, because the member list is not part of the key space.
           $0.header = context.header(.zero).message
           $0.members = context.member.members.map(Etcdserverpb_Member.init)
         })

@@ -27,8 +27,8 @@ struct HealthService: Sendable {
     }
   }
 
-  /// Sends a service's state, and that of a member which does not serve yet again when it does. Then it holds until the
-  /// member stops, which ends the stream.
+  /// Sends a service's status, and polls until a member that is not serving becomes ready. The stream then stays open
+  /// until the member stops.
   private func tell(
     _ service: String, _ call: ServerCall,
     after last: Grpc_Health_V1_HealthCheckResponse.ServingStatus? = nil

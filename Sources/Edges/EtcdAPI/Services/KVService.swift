@@ -6,8 +6,8 @@ internal import NIOCore
 internal import Primitives
 internal import ReplicaCore
 
-/// `etcdserverpb.KV`: the hot path. Requests are decoded straight to operations and answers encoded
-/// straight from records.
+/// `etcdserverpb.KV`, the hot path. Requests are decoded directly into operations, and responses are encoded directly
+/// from records.
 struct KVService: Sendable {
   let context: APIContext
 
@@ -51,11 +51,10 @@ struct KVService: Sendable {
     }
   }
 
-  /// Runs something on a call's event loop.
+  /// Runs a closure on the call's event loop.
   private typealias Hop = (@escaping @Sendable () -> Void) -> Void
 
-  /// Answers with the records that were found, on the call's event loop. Where that takes long, a reader thread prepares the
-  /// answer, so that the loop is not held up.
+  /// Responds with a result. Called on the event loop, it moves the encoding of a large result to a reader thread.
   private func finish(
     _ call: ServerCall, _ result: some EncodedResult, _ header: ResponseHeader, records: Int
   ) {
@@ -68,17 +67,17 @@ struct KVService: Sendable {
       && context.runRead(ofRecords: records) {
         finish(call, result, header, inPieces: inPieces) { call.execute($0) }
       }
-    // What was done cannot be refused because readers are busy.
+    // A completed operation must not fail because the readers are busy, so encode here.
     if !isElsewhere { finish(call, result, header, inPieces: inPieces) { $0() } }
   }
 
-  /// Answers in one piece, or while the connection takes it if that is long, and hops to the call's event loop for that.
+  /// Encodes the response, or prepares to stream it if it is large, and sends it on the event loop through `hop`.
   private func finish(
     _ call: ServerCall, _ result: some EncodedResult, _ header: ResponseHeader, inPieces: Bool,
     on hop: Hop
   ) {
     let length = result.length(header)
-    // One that is too long is refused before anybody makes it.
+    // A response above the size limit takes this path too, and is rejected without being encoded.
     if length > (inPieces ? TransportLimits.wholeAnswerBytes : ProtocolLimits.answerBytes) {
       let answer = StreamedAnswer(
         result, header: header, length: length, elsewhere: context.runRead)
@@ -138,7 +137,7 @@ struct KVService: Sendable {
     read(.range(request.operation), isSerializable: request.isSerializable, call)
   }
 
-  /// Reads what this member has if that is enough, else what any has acknowledged.
+  /// Executes a serializable read locally, and a linearizable one after the read barrier.
   private func read(_ operation: ReadOperation, isSerializable: Bool, _ call: ServerCall) {
     if isSerializable { return read(operation, call) }
     let asksOthers = !context.member.servesReadsAlone
@@ -147,22 +146,20 @@ struct KVService: Sendable {
     }
   }
 
-  /// Reads one key as it is at present: by far the most frequent read, with nothing made on its way
-  /// but the answer.
+  /// The fast path for a single-key get, by far the most frequent read. It allocates only the response.
   private func answer(_ get: PlainGet, in message: Bytes, _ call: ServerCall) {
     let (record, revision) = context.member.store.get(message, in: get.key)
     if let record, record.lacksValue {
-      // The engine has to be asked, and an event loop does not wait for it.
+      // The value is on disk, and the event loop must not wait for the engine.
       return read(.range(RangeOperation(KeyRange(Bytes(message[get.key])))), call)
     }
     let header = context.header(revision)
     call.finish(count: record.length(header)) { record.append(header, to: &$0) }
   }
 
-  /// Reads at once if that is quick, else on a reader thread, so that nothing long holds up an
-  /// event loop.
+  /// Executes a cheap read on the event loop, and an expensive one on a reader thread.
   ///
-  /// - Parameter confirmed: when other members had confirmed that it may; nil if they were not asked.
+  /// - Parameter confirmed: when the ReadIndex round completed, or nil if none was needed.
   private func read(
     _ operation: ReadOperation, _ call: ServerCall, confirmed: NIODeadline? = nil
   ) {
@@ -173,7 +170,7 @@ struct KVService: Sendable {
       cost = try operation.cost(in: context.member.store)
     } catch {
       if error != .undecided { return call.finish(error) }
-      // Roles have changed while it waited for other members.
+      // The RBAC rules changed during the read barrier.
       return context.readRules(for: call, error) { read(operation, call, confirmed: confirmed) }
     }
     let inPieces = call.takesPieces
@@ -187,7 +184,7 @@ struct KVService: Sendable {
       context.onReaderThread(
         for: call, isLong: cost > APIContext.longRangeKeys, isBulk: cost > APIContext.bulkRangeKeys
       ) {
-        // Clients that ask again and again would otherwise keep the readers from everybody else.
+        // Skip cancelled calls, or clients that time out and retry would monopolize the readers.
         if abandonment.hasHappened { return }
         var steps = ReadTimings(operation, confirmed: confirmed)
         steps.begun = .now()
@@ -195,7 +192,7 @@ struct KVService: Sendable {
           steps.read = .now()
           call.execute { [steps] in
             context.noteDuration(of: call, steps)
-            // While a long read ran, the permission may have been taken back.
+            // The permission may have been revoked during a long read.
             var ongoingPermission = ongoingPermission
             do throws(CallStatus) { try context.access.renew(&ongoingPermission, for: call) } catch
             {
@@ -208,7 +205,7 @@ struct KVService: Sendable {
     }
   }
 
-  /// Reads, and hops to the call's event loop with the answer; without `hop` it is there already.
+  /// Executes a read and responds through `hop`. Without `hop`, the caller is on the event loop.
   private func answer(
     _ operation: ReadOperation, _ call: ServerCall, inPieces: Bool, on hop: Hop?
   ) {
@@ -283,7 +280,7 @@ struct KVService: Sendable {
     }
   }
 
-  /// Decodes a message, and turns what is wrong with it into what etcd's clients are told.
+  /// Decodes a request, converting errors to etcd's statuses.
   private func decoded<Operation>(
     _ message: Bytes,
     _ decode: (Bytes, Range<Int>) throws(RequestDecodingError) -> Operation
@@ -294,7 +291,7 @@ struct KVService: Sendable {
 }
 
 extension CallStatus {
-  /// A result of another kind than the command's: a fault of ours, told as such.
+  /// An internal error: the result does not match the command.
   static func mismatched(_ result: CommandResult) -> CallStatus {
     CallStatus(.internalError, "etcdserver: the command was answered with \(result)")
   }

@@ -2,29 +2,29 @@ internal import MVCC
 internal import Primitives
 internal import ReplicaCore
 
-/// What a write reports of many keys, but does not depend on.
+/// Moves the large reads of a write, which only affect its response, out of the apply path.
 ///
-/// Every member carries out what is in the log while nobody else reads or writes, and could not even tell others that it is
-/// there. So the log gets a command that only counts these keys. The member whose client has asked reads them afterwards, as
-/// they were at that moment: the count says which revision that is.
+/// Applying an entry blocks all reads and writes on every member, and even its heartbeats. So the logged command only
+/// counts these keys. The member that received the request reads them afterwards, at the revision that the count
+/// reports.
 struct LateReads: Sendable {
   private struct Read {
-    /// Where its count is among the results.
+    /// The index of the count among the transaction's results.
     let place: Int
     let range: RangeOperation
-    /// Nil for a range; else the keys that a deletion would have deleted a moment before: the step behind the count.
+    /// For a deletion, which follows its count, the keys as read just before the proposal. Nil for a range.
     var doomed: RangeResult?
   }
 
-  /// What the log gets.
+  /// The rewritten command to propose.
   private(set) var command: Command
   private let isDeletion: Bool
   private var success: [Read] = []
   private var failure: [Read] = []
 
-  /// Nil if the command has no such reads: those of a few keys are not worth it, and one between two writes sees what no
-  /// revision shows. It may take long.
-  /// - Throws: `noMemory` among others; then nothing has happened yet.
+  /// Rewrites a command, or returns nil if it has no reads to defer. Small reads are not worth it, and a read between
+  /// two writes sees a state that no revision has. May block.
+  /// - Throws: a store error such as `noMemory`, before anything is written.
   init?(of command: Command, in store: Store) throws(StoreError) {
     var transaction = TransactionOperation()
     switch command {
@@ -43,7 +43,7 @@ struct LateReads: Sendable {
     self.command = .store(.transaction(transaction))
   }
 
-  /// Puts counts in the place of reads.
+  /// Replaces the large reads in a branch with counts.
   private mutating func take(
     from steps: inout [TransactionOperation.Step], _ store: Store
   ) throws(StoreError) -> [Read] {
@@ -62,7 +62,7 @@ struct LateReads: Sendable {
         continue
       case .deleteRange(var deletion) where place == firstWrite:
         if store.keysRead(by: deletion) <= APIContext.shortRangeKeys { break }
-        // From the engine they would come one by one once they are deleted.
+        // Read the keys now: after the deletion, each would be a separate read from the engine.
         let range = RangeOperation(deletion.keys)
         reads.append(Read(place: counted.count, range: range, doomed: try store.range(range)))
         counted.append(.range(.count(of: deletion.keys)))
@@ -77,18 +77,18 @@ struct LateReads: Sendable {
     return reads
   }
 
-  /// What the client is answered, from the result of `command`. It may take long.
+  /// Builds the client's result from the result of `command`. May block.
   func complete(
     _ result: CommandResult, from store: Store
   ) throws(StoreError) -> CommandResult {
     guard case .store(.transaction(var transaction)) = result else { return result }
-    // From the last one on, since the count before a deletion goes.
+    // Iterate backwards, because removing the count before a deletion shifts later indexes.
     for read in (transaction.succeeded ? success : failure).reversed() {
       guard case .range(let count) = transaction.steps[read.place] else { continue }
       if let doomed = read.doomed {
         transaction.steps.remove(at: read.place)
         guard case .deleteRange(var deletion) = transaction.steps[read.place] else { continue }
-        // If nothing was written in between, these are they, whatever is compacted by now.
+        // If nothing was written in between, the prefetched records are exact, even after a compaction.
         deletion.previous =
           doomed.revision == count.revision
           ? doomed.records

@@ -66,13 +66,13 @@ struct LeaseService: Sendable {
     let subject: Subject?
     do throws(CallStatus) {
       try context.access.check(.login, for: call)
-      // How long a lease lasts tells nothing of its keys.
+      // The TTL alone reveals nothing about the lease's keys, so it needs no key permissions.
       subject = request.keys ? try context.subject(of: call) : nil
     } catch { return call.finish(error) }
     guard request.keys, !context.member.isLearner else {
       return timeToLive(of: lease, withKeys: request.keys, for: subject, call)
     }
-    // The leader tells the time, but the keys are this member's, which may be far behind.
+    // The TTL comes from the leader, but the keys are read locally, where they could be stale.
     context.afterReadBarrier(for: call) {
       timeToLive(of: lease, withKeys: true, for: subject, call)
     }
@@ -92,12 +92,12 @@ struct LeaseService: Sendable {
           let store = context.member.store
           let add: (Bytes) -> Bool = { key in answer.append { $0.appendBytesField(5, key) } }
           answer.append { status.append(lease, to: &$0) }
-          // Others should not wait for a look at many of them.
+          // Scan many keys incrementally, so that other requests are not blocked.
           return store.hasKeys(of: lease, moreThan: APIContext.shortRangeKeys)
             ? store.everyKey(of: lease, satisfies: add) : store.keys(of: lease).allSatisfy(add)
         }
       case .success(let status): answer(lease, status, call)
-      // A lease that is not there is no error here: etcd answers with -1.
+      // As in etcd, an unknown lease is not an error, but has a TTL of -1.
       case .failure(.store(.leaseNotFound)):
         answer(lease, LeaseStatus(grantedSeconds: 0, remainingSeconds: -1), call)
       case .failure(let error): call.execute { call.finish(CallStatus(error)) }
@@ -105,7 +105,7 @@ struct LeaseService: Sendable {
     }
   }
 
-  /// Answers with a `LeaseTimeToLiveResponse` without keys; any thread.
+  /// Sends a `LeaseTimeToLiveResponse` without keys. Thread-safe.
   private func answer(_ lease: LeaseID, _ status: LeaseStatus, _ call: ServerCall) {
     let header = context.header()
     var writer = ByteWriter(capacity: header.fieldSize + 32)
@@ -142,9 +142,8 @@ struct LeaseService: Sendable {
     }
   }
 
-  /// Answers with a list that may be very long: neither the replica's thread nor the event loop makes it, nor looks whether
-  /// the caller may see it.
-  /// - Parameter content: adds all to the answer; false if there was no memory.
+  /// Authorizes and builds a potentially very large list on a reader thread, and responds with it.
+  /// - Parameter content: appends the items, and returns false if the memory limit is reached.
   private func list(
     _ call: ServerCall, isLong: @escaping @Sendable () -> Bool,
     check: @escaping @Sendable () throws(AccessError) -> Void,
@@ -189,21 +188,20 @@ extension Store {
 }
 
 extension APIContext {
-  /// What decides about a call's requests; nil if nothing has to be decided.
+  /// Returns the call's subject, or nil if no authorization applies.
   fileprivate func subject(of call: ServerCall) throws(CallStatus) -> Subject? {
     access.isChecking ? try access.subject(of: call) : nil
   }
 }
 
-/// Memory for lists of leases and of their keys, over all calls: they are copies, unlike lists of keys with their values.
+/// Limits the memory of all lease and lease key lists. Unlike range responses, they are copies.
 final class LeaseAnswerMemory: Sendable {
   private let limit: Int
   private let taken = Atomic(0)
 
-  /// - Parameter limit: bytes for all of them together.
   init(limit: Int) { self.limit = limit }
 
-  /// Takes so many bytes; false, and nothing is taken, if there are not so many.
+  /// Reserves `count` bytes, or returns false.
   func take(_ count: Int) -> Bool {
     if taken.add(count, ordering: .relaxed).newValue <= limit { return true }
     giveBack(count)
@@ -213,15 +211,15 @@ final class LeaseAnswerMemory: Sendable {
   func giveBack(_ count: Int) { taken.subtract(count, ordering: .relaxed) }
 }
 
-/// An answer in pieces, each of which is let go of as soon as the connection has taken it.
+/// A response stored in chunks, each of which is released once it is sent.
 ///
-/// `@unchecked`: made by one thread, and then read on its call's event loop alone.
+/// `@unchecked Sendable`: created on one thread, and then confined to its call's event loop.
 final class LeaseAnswer: StreamedMessage, @unchecked Sendable {
   private static let pieceBytes = 65_536
 
   private(set) var count = 0
   private var writer = ByteWriter()
-  /// While the answer is read, the next one last.
+  /// In reverse order after `end`.
   private var pieces: [Bytes] = []
   private var offset = 0
   private let memory: LeaseAnswerMemory
@@ -230,14 +228,14 @@ final class LeaseAnswer: StreamedMessage, @unchecked Sendable {
 
   deinit { memory.giveBack(count) }
 
-  /// Appends something short; false if there is no memory for it.
+  /// Appends a small item. Returns false if the memory limit is reached.
   @discardableResult
   func append(_ body: (inout ByteWriter) -> Void) -> Bool {
     body(&writer)
     return writer.count < Self.pieceBytes || endPiece()
   }
 
-  /// Ends the answer, which is read from now on; false if there is no memory for the rest.
+  /// Finishes the response, so that it can be read. Returns false if the memory limit is reached.
   func end() -> Bool {
     defer { pieces.reverse() }
     return endPiece()
@@ -265,14 +263,15 @@ final class LeaseAnswer: StreamedMessage, @unchecked Sendable {
   }
 }
 
-/// One keep-alive stream: every request is a renewal, answered in the order in which renewals take effect.
+/// One keep-alive stream. Each request is a renewal, and responses are sent in the order in which the renewals take
+/// effect.
 private final class KeepAliveStream: @unchecked Sendable {
-  // Used on the call's event loop only.
+  // `@unchecked Sendable`: confined to the call's event loop.
   private let call: ServerCall
   private let context: APIContext
   private var pending = 0
   private var hasEnded = false
-  /// Whether a renewal waits for a reader thread: those behind it wait too.
+  /// Whether a renewal is being authorized on a reader thread, which blocks later ones.
   private var isDeciding = false
 
   init(_ call: ServerCall, _ context: APIContext) {
@@ -307,8 +306,8 @@ private final class KeepAliveStream: @unchecked Sendable {
     if status == .undecided { postpone(message, status) } else { call.finish(status) }
   }
 
-  /// Has a reader thread look at the keys of somebody else's lease that has many: only if they are very many one of those for
-  /// what takes seconds, since leases end while the stream waits.
+  /// Authorizes the renewal of another user's lease with many keys on a reader thread. It uses the long queue only for
+  /// very many keys, because leases may expire while the stream waits.
   private func decideElsewhere(
     _ message: Bytes, _ lease: LeaseID, _ subject: Subject, isLong: Bool = false
   ) {
@@ -351,7 +350,7 @@ private final class KeepAliveStream: @unchecked Sendable {
     }
   }
 
-  /// Has a renewal wait for the rules that decide about it: they have to be read first.
+  /// Retries a renewal after the RBAC rules have been refreshed.
   private func postpone(_ message: Bytes, _ status: CallStatus) {
     pending += 1
     isDeciding = true
@@ -365,12 +364,12 @@ private final class KeepAliveStream: @unchecked Sendable {
     }
   }
 
-  /// Lets renewals come again, unless there is another reason to hold them back.
+  /// Resumes reading, unless an authorization is pending or too many renewals are in flight.
   private func readOn() {
     if !isDeciding, pending < EtcdLimits.renewalsUnderWay { call.resumeReading() }
   }
 
-  /// Reads a `LeaseKeepAliveRequest`: as a rule its one field, else whatever it is.
+  /// Decodes a `LeaseKeepAliveRequest`, with a fast path for the usual single field.
   private func lease(in message: Bytes) -> Int64? {
     var reader = ByteReader(message)
     if let tag = try? reader.readTag(), tag == (1, 0), let id = try? reader.readVarint(),
@@ -388,7 +387,7 @@ private final class KeepAliveStream: @unchecked Sendable {
     case .success(let seconds):
       context.meters.leasesRenewed.add()
       answer(id, seconds: seconds)
-    // A lease that is gone is no error on this stream: etcd answers with a lifetime of 0.
+    // As in etcd, an unknown lease is not an error on this stream, but has a TTL of 0.
     case .failure(.store(.leaseNotFound)): answer(id, seconds: 0)
     case .failure(let error): call.finish(CallStatus(error))
     }
@@ -407,8 +406,7 @@ private final class KeepAliveStream: @unchecked Sendable {
 }
 
 extension Subject {
-  /// Throws what the client is told if the caller may not renew a lease; false if more than `most` keys would have to be
-  /// looked at to decide that.
+  /// Throws unless the caller may renew a lease. Returns false if deciding that would take more than `most` keys.
   fileprivate func mayRenew(
     _ lease: LeaseID, in store: Store, atMost most: Int
   ) throws(CallStatus) -> Bool {

@@ -7,14 +7,14 @@ internal import Primitives
 internal import ReplicaCore
 internal import SwiftProtobuf
 
-/// One `Authenticate` call: the password is compared off the event loop, and then a token is made. A simple one
-/// becomes an entry of the log, so that all members know it; a signed one needs no one to know it.
+/// One `Authenticate` call: verifies the password off the event loop, and issues a token. A simple token is replicated
+/// through the log, so that all members accept it. A signed token needs no replication.
 final class Login: Sendable {
   private let user: AccessName
   private let password: Bytes
   private let call: ServerCall
   private let context: APIContext
-  /// Users or roles may change while a password is compared; then it is compared again, but not for ever.
+  /// The verification is repeated up to this many times if users or roles change during it.
   private static let attemptsMax = 8
 
   init(_ request: Etcdserverpb_AuthenticateRequest, _ call: ServerCall, _ context: APIContext) {
@@ -34,7 +34,8 @@ final class Login: Sendable {
   private func compare(_ number: Int) {
     guard context.access.isEnabled else { return call.finish(.authenticationNotEnabled) }
     let (found, revision) = context.member.access.userAndRevision(user)
-    // Who does not exist, who has no password and who has another one are told the same, after the same work.
+    // An unknown user, a user without a password and a wrong password get the same error after the same work, to
+    // prevent user enumeration.
     context.authenticator.verify(
       password, against: found?.passwordHash, leastCost: context.access.hashCostMax,
       for: LoginSource(remoteAddress: call.peer.remoteAddress, user: user)
@@ -67,7 +68,7 @@ final class Login: Sendable {
     }
   }
 
-  /// On the thread that compared the password: signing takes as long.
+  /// Signs the token on the thread that verified the password, because signing is similarly slow.
   private func sign(checkedAt revision: AuthRevision, _ number: Int) {
     let token: Bytes
     do throws(IdentityError) {

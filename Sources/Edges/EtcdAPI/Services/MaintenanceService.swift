@@ -9,7 +9,7 @@ internal import ReplicaCore
 internal import SwiftProtobuf
 internal import Telemetry
 
-/// `etcdserverpb.Maintenance`, but for Snapshot, which has a file of its own.
+/// `etcdserverpb.Maintenance`. Snapshots are in `SnapshotStreamer`.
 struct MaintenanceService: Sendable {
   let context: APIContext
 
@@ -46,10 +46,10 @@ struct MaintenanceService: Sendable {
       })
   }
 
-  /// What is wrong, in etcd's words where it has any.
+  /// Returns the `errors` of a status response, with etcd's messages where it has them.
   private static func errors(_ status: MemberStatus) -> [String] {
     let noLeader = status.leader == .none ? [CallStatus.noLeader.message] : []
-    // Each as Go prints the message, the space at its end included.
+    // This is Go's text format of the message, including the trailing space.
     let alarms = status.alarms.map { "memberID:\($0.member.rawValue) alarm:\($0.kind.name) " }
     return noLeader + alarms + status.errors
   }
@@ -60,7 +60,7 @@ struct MaintenanceService: Sendable {
       do throws(CallStatus) { try context.access.check(.login, for: call) } catch {
         return call.finish(error)
       }
-      // Like etcd, whichever member is named.
+      // As in etcd, the request's member ID is ignored.
       let wanted = AlarmKind(request.alarm)
       answer(context.member.alarms.filter { wanted == nil || $0.kind == wanted }, call)
     case .activate: change(.activate, request, call)
@@ -118,7 +118,7 @@ struct MaintenanceService: Sendable {
     }
   }
 
-  /// Hashes the history up to a revision, and answers on the call's event loop.
+  /// Hashes the history up to a revision on a reader thread, and completes on the call's event loop.
   private func hash(
     at revision: Revision, for call: ServerCall, _ answer: @escaping @Sendable (StoreHash) -> Void
   ) {
@@ -149,8 +149,7 @@ struct MaintenanceService: Sendable {
     }
   }
 
-  /// Nobody is promised a way back that does not exist: what lies on disk is this release's own, and the way to etcd
-  /// of any version is a snapshot.
+  /// Rejects all downgrades. The on-disk format is Keelson's own, and the way back to any etcd version is a snapshot.
   private func downgrade(_ request: Etcdserverpb_DowngradeRequest, _ call: ServerCall) {
     switch request.action {
     case .validate, .enable:
@@ -162,7 +161,7 @@ struct MaintenanceService: Sendable {
     }
   }
 
-  /// `3.6` or `3.6.0`.
+  /// Returns whether a string has the form `3.6` or `3.6.0`.
   private static func isVersion(_ text: String) -> Bool {
     let parts = text.split(separator: ".", omittingEmptySubsequences: false)
     return (2...3).contains(parts.count) && parts.allSatisfy { UInt32($0) != nil }
@@ -183,7 +182,7 @@ struct MaintenanceService: Sendable {
 }
 
 extension AlarmKind {
-  /// As etcd's API has it.
+  /// The alarm's name in etcd's API.
   var name: String {
     switch self {
     case .noSpace: "NOSPACE"

@@ -1,13 +1,12 @@
 internal import HTTPTransport
 internal import Synchronization
 
-/// The calls that last until somebody ends them: a stopping server ends them at once, since waiting for them would
-/// be in vain.
+/// Tracks long-lived streams, so that a stopping server can end them instead of waiting for them.
 final class OpenStreams: Sendable {
   private struct Entry: Sendable {
-    /// Held until it ends. A weak reference would make each retain and release of the call a slow one.
+    /// A strong reference until the call ends. A weak one would slow down every retain and release of the call.
     var call: ServerCall
-    /// What it wants done on its event loop when users or roles have changed.
+    /// Runs on the call's event loop when users or roles have changed.
     var onAccessChange: (@Sendable () -> Void)?
   }
 
@@ -19,8 +18,8 @@ final class OpenStreams: Sendable {
 
   private let state = Mutex(State())
 
-  /// Takes note of a call until it ends; false, and the call has ended, if the server is stopping. On the call's event
-  /// loop, before its handlers are set.
+  /// Tracks a call until it ends. If the server is stopping, it fails the call and returns false. Call it on the event
+  /// loop, before setting the call's handlers.
   func add(_ call: ServerCall, onAccessChange: (@Sendable () -> Void)? = nil) -> Bool {
     if call.isFinished { return false }
     let number = state.withLock { state -> Int? in
@@ -38,38 +37,36 @@ final class OpenStreams: Sendable {
   }
 
   private func remove(_ number: Int) {
-    // The call is let go outside the lock.
+    // Release the call outside the lock.
     _ = state.withLock { $0.entries.removeValue(forKey: number) }
   }
 
-  /// The calls that are open.
   var count: Int { state.withLock { $0.entries.count } }
 
-  /// Whether the server is stopping.
   var isStopping: Bool { state.withLock { $0.isStopping } }
 
-  /// Lets calls look whether they are still allowed.
+  /// Makes the streams recheck their permissions.
   func accessChanged() {
     for entry in entries {
       if let body = entry.onAccessChange { entry.call.execute(body) }
     }
   }
 
-  /// Ends the calls whose clients would rather ask another member than wait for a leader.
+  /// Ends the streams whose clients require a leader, so that they can fail over.
   func endThoseThatRequireLeader() {
     for call in entries.map(\.call) {
       call.execute { if APIContext.requiresLeader(call) { call.finish(.noLeader) } }
     }
   }
 
-  /// Ends the calls that show what this member stores: it may be wrong.
+  /// Ends the streams that serve stored data, because the member is quarantined.
   func endThoseThatShowHistory() {
     for call in entries.map(\.call) {
       call.execute { if APIContext.showsHistory(call) { call.finish(.corrupt) } }
     }
   }
 
-  /// Ends the calls that are open, and from now on all that come.
+  /// Ends all streams, and rejects new ones.
   func endAll() {
     let ended = state.withLock { state in
       state.isStopping = true

@@ -4,16 +4,18 @@ internal import MVCC
 internal import Member
 internal import Primitives
 
-/// Answers one `RangeStream` call: chunks of a range at one revision, each read when the client has taken the
-/// one before, so that memory is that of a chunk and not of the result.
+/// Serves one `RangeStream` call: a range at one revision, in chunks that are read as the client consumes them, so that
+/// only one chunk is in memory.
 ///
-/// The first chunk has few keys, so that it comes soon; the following ones are sized by what the records
-/// weigh. Header, `more` and `count` come with the last chunk.
+/// The first chunk is small, for low latency, and later ones adapt to the size of the records. The header, `more` and
+/// `count` are in the last chunk.
+///
+/// `@unchecked Sendable`: each mutable property is confined as noted below.
 final class RangeStreamer: @unchecked Sendable {
   private let call: ServerCall
   private let context: APIContext
   private let operation: RangeOperation
-  // Used by one reader thread at a time; a new read starts only after the last one has answered.
+  // Used by one reader thread at a time. A read starts only after the previous one has completed.
   private var cursor: RangeCursor?
   private var chunkKeys = EtcdLimits.rangeStreamFirstKeys
 
@@ -26,13 +28,13 @@ final class RangeStreamer: @unchecked Sendable {
   // Used on the call's event loop only.
   private var ongoingPermission: Authorizer.OngoingPermission?
 
-  /// Reads and sends the first chunk, if the range may be read.
+  /// Authorizes the range, and sends the first chunk.
   func start() {
     do throws(CallStatus) {
       ongoingPermission = try context.access.allowOngoing(.read(operation.keys), for: call)
     } catch {
       if error != .undecided { return call.finish(error) }
-      // Roles have changed while it waited for other members.
+      // The RBAC rules changed during the read barrier.
       return context.readRules(for: call, error) { self.start() }
     }
     // All keys are counted first: at an older revision that may take seconds.
@@ -84,7 +86,7 @@ final class RangeStreamer: @unchecked Sendable {
     } else if call.isWritable {
       readChunk()
     } else {
-      // The call holds the streamer until the client has read on or gone away.
+      // The call retains the streamer until the client reads on or disconnects.
       call.onWritable = {
         self.call.onWritable = nil
         self.readChunk()

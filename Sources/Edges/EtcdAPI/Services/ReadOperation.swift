@@ -3,14 +3,14 @@ internal import MVCC
 internal import Primitives
 internal import Synchronization
 
-/// What is answered without the log: a range, or a transaction that writes nothing.
+/// An operation that bypasses the log: a range, or a read-only transaction.
 enum ReadOperation: Sendable {
   case range(RangeOperation)
   /// A `RangeStream` call that must be sorted, and so cannot be read in chunks.
   case sortedStream(RangeOperation)
   case transaction(TransactionOperation)
 
-  /// What the caller has to be allowed.
+  /// The permission that the caller needs.
   var demand: Authorizer.OngoingDemand {
     switch self {
     case .range(let range), .sortedStream(let range): .read(range.keys)
@@ -18,8 +18,8 @@ enum ReadOperation: Sendable {
     }
   }
 
-  /// About how many keys it will visit, and many if it may have to wait for the engine.
-  /// - Throws: what the client is told if it is a transaction that reads too much.
+  /// Estimates the number of keys that the read visits. The estimate is high if it may need the engine.
+  /// - Throws: if it is a transaction that reads too many keys.
   func cost(in store: Store) throws(CallStatus) -> Int {
     switch self {
     case .range(let range), .sortedStream(let range): return store.estimatedCost(of: range)
@@ -32,15 +32,15 @@ enum ReadOperation: Sendable {
   }
 }
 
-/// Whether a client has given up a call whose turn on a reader thread is still to come.
+/// Lets a reader thread check whether a queued call has been cancelled.
 final class Abandonment: Sendable {
   private let flag = Atomic<Bool>(false)
 
-  /// To be made on the call's event loop.
+  /// Must be called on the call's event loop.
   init(of call: ServerCall) {
     call.onCancel = { _ in self.flag.store(true, ordering: .relaxed) }
   }
 
-  /// Any thread.
+  /// Thread-safe.
   var hasHappened: Bool { flag.load(ordering: .relaxed) }
 }

@@ -4,10 +4,10 @@ internal import MVCC
 internal import Primitives
 internal import ReplicaCore
 
-// What a request must fulfil before it becomes a command, in the order in which etcd finds fault.
+// Request validation, in the same order as in etcd.
 
 extension RangeOperation {
-  /// Throws what etcd answers to a range that names no key.
+  /// Throws etcd's error if the key is empty.
   func check() throws(CallStatus) {
     if keys.key.isEmpty { throw .emptyKey }
   }
@@ -25,7 +25,7 @@ extension RangeOperation {
 }
 
 extension PutOperation {
-  /// Throws what etcd answers to a put without a key, or with what it says to ignore.
+  /// Throws etcd's error if the key is empty, or if an ignored value or lease is set.
   func check() throws(CallStatus) {
     if key.isEmpty { throw .emptyKey }
     if ignoresValue && !value.isEmpty { throw .valueProvided }
@@ -34,23 +34,23 @@ extension PutOperation {
 }
 
 extension DeleteRangeOperation {
-  /// Throws what etcd answers to a deletion that names no key.
+  /// Throws etcd's error if the key is empty.
   func check() throws(CallStatus) {
     if keys.key.isEmpty { throw .emptyKey }
   }
 }
 
 extension TransactionOperation {
-  /// Throws what etcd answers to a transaction that is too long or that writes a key twice.
+  /// Throws etcd's error if the transaction is invalid, has too many operations, or writes a key twice.
   ///
-  /// - Parameter limit: the most entries of a list; nested transactions have what their parent leaves over.
+  /// - Parameter limit: the limit of entries in a list. A nested transaction gets what its parent leaves.
   func check(limit: Int) throws(CallStatus) {
     try checkSteps(limit: limit)
     _ = try WrittenKeys(success)
     _ = try WrittenKeys(failure)
   }
 
-  /// The same, whatever keys it writes.
+  /// Like `check`, but without the check for duplicate keys.
   func checkSteps(limit: Int) throws(CallStatus) {
     let count = max(comparisons.count, success.count, failure.count)
     if count > limit { throw .tooManyOperations }
@@ -72,10 +72,9 @@ extension TransactionOperation.Step {
 }
 
 extension Command {
-  /// Throws if it looks at so many keys that all other writes would have to wait for it, or at more on disk than there is
-  /// memory for.
-  /// - Parameter mayTakeLong: false: on an event loop.
-  /// - Returns: about how many keys it looks at, and many if it takes long to tell what it reads from disk.
+  /// Throws if the command reads so many keys that it would stall other writes, or more from disk than fits in memory.
+  /// - Parameter mayTakeLong: false on an event loop.
+  /// - Returns: the estimated number of keys read. It is high if the memory check needs a reader thread.
   func checkReads(in store: Store, mayTakeLong: Bool = false) throws(CallStatus) -> Int {
     let most = EtcdLimits.keysReadByTransaction
     let count =
@@ -85,7 +84,7 @@ extension Command {
       default: 0
       }
     if count > most { throw .readsTooMuch(most) }
-    // Then a reader thread looks at the rest.
+    // The caller repeats the check on a reader thread.
     if !mayTakeLong, count > APIContext.shortRangeKeys { return count }
     guard case .store(let change) = self else { return count }
     let hasMemory = store.hasMemory(for: change, mayTakeLong: mayTakeLong)

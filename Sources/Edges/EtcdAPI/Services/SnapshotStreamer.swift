@@ -7,11 +7,12 @@ internal import SnapshotFile
 internal import Synchronization
 internal import Telemetry
 
-/// Answers one `Maintenance.Snapshot` call: etcd's snapshot file in chunks, each made when the client has
-/// taken those before, so that memory is that of a chunk and not of the database.
+/// Serves one `Maintenance.Snapshot` call: etcd's snapshot file, in chunks that are produced as the client consumes
+/// them, so that only one chunk is in memory.
 ///
-/// A snapshot keeps the engine from dropping history, so there are few at once, and a client that takes nothing for
-/// a while loses its own.
+/// A snapshot pins history in the engine, so their number is limited, and a stalled client's snapshot is aborted.
+///
+/// `@unchecked Sendable`: each mutable property is confined as noted below.
 final class SnapshotStreamer: @unchecked Sendable {
   private let call: ServerCall
   private let context: APIContext
@@ -42,7 +43,7 @@ final class SnapshotStreamer: @unchecked Sendable {
 
   deinit { if isCounted { context.openSnapshots.subtract(1, ordering: .relaxed) } }
 
-  /// The first chunk has everything written to the engine before.
+  /// Reads the next chunk. The first is a long read, because it writes all pending changes to the engine.
   private func readChunk(isFirst: Bool = false) {
     context.onReaderThread(for: call, isLong: isFirst, isBulk: true) {
       do {
@@ -81,7 +82,8 @@ final class SnapshotStreamer: @unchecked Sendable {
     }
   }
 
-  /// Goes on when the client has read on. Until then the call holds the streamer, but not for ever.
+  /// Continues when the stream is writable again, or aborts it after a timeout. The call retains the streamer until
+  /// then.
   private func awaitClient() {
     let timer = call.eventLoop?.scheduleTask(in: .seconds(EtcdLimits.snapshotStallSeconds)) {
       [call] in
@@ -98,7 +100,7 @@ final class SnapshotStreamer: @unchecked Sendable {
     call.onCancel = { _ in timer?.cancel() }
   }
 
-  /// An `etcdserverpb.SnapshotResponse`.
+  /// Encodes a chunk as an `etcdserverpb.SnapshotResponse`.
   private func encoded(_ chunk: Bytes) -> Bytes {
     let header = context.header()
     var writer = ByteWriter(capacity: chunk.count + header.fieldSize + 32)

@@ -2,9 +2,9 @@ internal import HTTPTransport
 internal import MVCC
 internal import Primitives
 
-/// What the watches of one event loop share. Used on that loop only.
+/// The state that the watches of one event loop share. `@unchecked Sendable`: confined to that loop.
 final class WatchLoop: @unchecked Sendable {
-  /// What a response with one event depends on.
+  /// The inputs that determine a single-event response.
   struct Key: Hashable {
     var header: ResponseHeader
     var watchID: Int64
@@ -12,7 +12,8 @@ final class WatchLoop: @unchecked Sendable {
     var hasPrevious: Bool
   }
 
-  /// The response that was written down last, until all have been told of its event.
+  /// The last encoded response, cached until the current fan-out ends. `@unchecked Sendable`: confined to the event
+  /// loop.
   private final class Last: @unchecked Sendable {
     var response: (key: Key, bytes: Bytes)?
   }
@@ -36,7 +37,7 @@ final class WatchLoop: @unchecked Sendable {
       isTurnOver: loop.isTurnOver)
   }
 
-  /// A response with one event: of a thousand equal ones the first is written down, and the others share its bytes.
+  /// Returns a single-event response, encoding it only once for consecutive watches with the same key.
   func response(_ key: Key, _ write: () -> Bytes) -> Bytes {
     if let last = last.response, last.key == key { return last.bytes }
     let response = write()

@@ -20,31 +20,32 @@ struct WatchService: Sendable {
   }
 }
 
-/// One gRPC stream of watches: pulls from its `WatchStream` whenever there is something to say and the client
-/// takes it, so that what a slow client costs is bounded by the transport's buffer.
+/// One gRPC stream of watches. It pulls from its `WatchStream` only while the call is writable, so the transport's
+/// buffer bounds the cost of a slow client.
 private final class WatchConnection: @unchecked Sendable {
-  // Used on the call's event loop only.
+  // `@unchecked Sendable`: the mutable state is confined to the call's event loop.
   private let call: ServerCall
   private let context: APIContext
   private let loop: WatchLoop
   private var stream: WatchStream?
   private var isReadingHistory = false
-  /// Whether the response that was sent last is to be continued. Clients join fragments that follow each other,
-  /// so no other answer may come between.
+  /// Whether the last response was a non-final fragment. Clients join consecutive fragments, so no other response may
+  /// come between.
   private var isInFragment = false
-  /// Whether a reader thread writes the next response down, or reads what decides about it. Nothing may overtake it.
+  /// Whether a reader thread is encoding the next response, or refreshing RBAC rules for it. No response may overtake
+  /// it.
   private var isEncoding = false
-  /// What each watch was permitted, for as long as it lasts.
+  /// The permission of each active watch.
   private var ongoingPermissions: [Int64: Authorizer.OngoingPermission] = [:]
-  /// What the audit log is told of each watch, for as long as it lasts.
+  /// The audit event of each active watch.
   private var audited: [Int64: any AuditedAnswer] = [:]
-  /// The state of users and roles that the watches were last checked against.
+  /// The auth generation against which the watches were last checked.
   private var generation: UInt64
-  /// Requests that arrived meanwhile; reading is paused, so they are few.
+  /// Requests that arrived during a fragment or an encoding. There are few, because reading is paused.
   private var deferred: [Bytes] = []
-  /// Bytes of events in a response that may be split.
+  /// The size limit for the events of a response that may be split.
   private static let responseBytes = 256 * 1024
-  /// The wait before history is asked for again, when too many reads wait already.
+  /// The retry delay for reading history when the reader queue is full.
   private static let retryDelay = TimeAmount.milliseconds(100)
 
   init(_ call: ServerCall, _ context: APIContext, _ loop: WatchLoop) {
@@ -57,7 +58,7 @@ private final class WatchConnection: @unchecked Sendable {
   func start() {
     guard context.streams.add(call, onAccessChange: { self.pump() }) else { return }
     stream = context.member.watches.openStream(in: loop.group) { self.pump() }
-    // The stream holds this until it is closed. However the call ends, that is told.
+    // The stream retains this object until it is closed. `onEnd` fires however the call ends.
     let onEnd = call.onEnd
     call.onEnd = {
       onEnd?()
@@ -65,7 +66,7 @@ private final class WatchConnection: @unchecked Sendable {
     }
     call.onMessage = { self.receive($0) }
     call.onWritable = { self.pump() }
-    // Clients see at once that the stream stands, as with etcd.
+    // Send the headers immediately, as etcd does, so that clients see that the stream is established.
     call.sendHeaders()
   }
 
@@ -103,14 +104,14 @@ private final class WatchConnection: @unchecked Sendable {
     pump()
   }
 
-  /// - Returns: false if it cannot be told yet whether the watch is allowed.
+  /// - Returns: false if the RBAC rules must be refreshed before the watch can be authorized.
   private func create(_ request: Etcdserverpb_WatchCreateRequest) -> Bool {
     guard let stream else { return true }
     var keys = KeyRange(Bytes(request.key), end: Bytes(request.rangeEnd))
     // An empty key with an end means "from the first key on", as etcd reads it.
     if keys.key.isEmpty { keys.key = [0] }
     let ongoingPermission: Authorizer.OngoingPermission
-    // The range as it is watched: an open end must not pass for a single key.
+    // Authorize the normalized range, so that an open-ended range cannot pass as a single key.
     do throws(CallStatus) {
       ongoingPermission = try context.access.allowOngoing(
         .permission(.keys(.watch, keys)), for: call)
@@ -142,7 +143,7 @@ private final class WatchConnection: @unchecked Sendable {
     return true
   }
 
-  /// Answers a creation that failed.
+  /// Responds to a create request that has failed.
   private func refuse(_ reason: String, _ revision: Revision) {
     send(-1, revision) {
       $0.appendBoolField(3, true)
@@ -151,12 +152,12 @@ private final class WatchConnection: @unchecked Sendable {
     }
   }
 
-  /// Cancels the watches that are no longer permitted. Nothing is pulled between a change of users and roles and
-  /// this, so no event that follows the change reaches who may not see it.
+  /// Cancels the watches whose permission was revoked. This runs before any further event is pulled, so no event after
+  /// the revocation is delivered.
   private func checkOngoingPermissions() {
     let present = context.access.generation
     if generation == present { return }
-    // In order, so that what the client is told does not depend on a hash.
+    // Sort, so that the order of the responses is deterministic.
     for id in ongoingPermissions.keys.sorted() {
       guard var ongoingPermission = ongoingPermissions[id] else { continue }
       do throws(CallStatus) {
@@ -196,7 +197,7 @@ private final class WatchConnection: @unchecked Sendable {
         let messages = deferred
         deferred = []
         for message in messages { receive(message) }
-        // Not before, or what the client sent later would overtake them.
+        // Resume only now, or later requests would overtake the deferred ones.
         if deferred.isEmpty { call.resumeReading() }
         continue
       }
@@ -223,18 +224,18 @@ private final class WatchConnection: @unchecked Sendable {
     }
   }
 
-  /// Sends events, unless their watch may not have them by what is in the store by then.
+  /// Sends events, or cancels their watch if it is no longer authorized for them.
   private func tell(
     _ events: [WatchEvent], of id: Int64, _ revision: Revision, isFragment: Bool,
     since begin: NIODeadline
   ) {
-    // What follows a fragment is of the same revision.
+    // Later fragments have the same revision as the first, which was already authorized.
     if !isInFragment, context.access.isChecking, var ongoingPermission = ongoingPermissions[id] {
       do throws(CallStatus) {
         try context.access.allow(events, by: &ongoingPermission, through: revision, for: call)
       } catch {
         if error != .undecided { return cancel(id, because: error) }
-        // Who calls is held to the present rules, and not only to those as of the events.
+        // Authorize against the current rules, not only those at the events' revision.
         return readRules(through: .zero) {
           self.tell(events, of: id, revision, isFragment: isFragment, since: begin)
         }
@@ -244,7 +245,7 @@ private final class WatchConnection: @unchecked Sendable {
     send(events, of: id, revision, isFragment: isFragment, since: begin)
   }
 
-  /// Has the rules read that decide about watches, and goes on after that.
+  /// Refreshes the RBAC rules on a reader thread, and then continues.
   private func readRules(
     through revision: Revision, then body: @escaping @Sendable () -> Void = {}
   ) {
@@ -261,14 +262,14 @@ private final class WatchConnection: @unchecked Sendable {
     if !isTaken { call.finish(.tooManyRequests) }
   }
 
-  /// Sends events; a reader thread looks through many of them, unless too much waits for one.
+  /// Sends events. A large batch is encoded on a reader thread, unless its queue is full.
   private func send(
     _ events: [WatchEvent], of id: Int64, _ revision: Revision, isFragment: Bool,
     since begin: NIODeadline
   ) {
     if events.count > APIContext.shortRangeKeys {
       isEncoding = true
-      // The reader thread lets go of the events, which takes long as well.
+      // The reader thread also releases the events, which is slow too.
       let count = events.count
       let encode: @Sendable () -> Void = {
         let response = self.response(events, of: id, revision, isFragment: isFragment)
@@ -287,7 +288,7 @@ private final class WatchConnection: @unchecked Sendable {
   /// A response with events.
   private enum Response: Sendable {
     case whole(Bytes)
-    /// A long one: however many clients have yet to read it, its events are in memory once.
+    /// A large response, whose events all slow clients share.
     case streamed(StreamedEvents)
   }
 
@@ -316,7 +317,7 @@ private final class WatchConnection: @unchecked Sendable {
         for event in shown { StreamedEvents.append(event, to: &writer) }
       }
     }
-    // More than one may be written down on a reader thread.
+    // Only single events use the loop's cache, because larger batches may be encoded on a reader thread.
     guard shown.count == 1, !isFragment, let only = shown.first else { return .whole(write()) }
     let key = WatchLoop.Key(
       header: context.header(revision), watchID: id, event: only.revision,
@@ -330,8 +331,7 @@ private final class WatchConnection: @unchecked Sendable {
     context.meters.watchEventsEach.observe(nanoseconds: duration / Int64(max(1, events)))
   }
 
-  /// Events without previous versions that are compacted: how long the store still has them differs from member to
-  /// member.
+  /// Removes compacted previous values from events, because members retain them for different times.
   private func withoutCompacted(_ events: [WatchEvent]) -> [WatchEvent] {
     guard events.contains(where: { $0.previous != nil }) else { return events }
     let floor = context.member.store.compactedRevision
@@ -341,7 +341,7 @@ private final class WatchConnection: @unchecked Sendable {
     }
   }
 
-  /// Has a reader thread read what the watches missed: one of those for what takes seconds, if it turns out to be that.
+  /// Reads missed events on a reader thread, moving to the long queue if the read turns out to be slow.
   private func readHistory(_ stream: WatchStream, mayTakeLong: Bool = false) {
     if isReadingHistory { return }
     isReadingHistory = true
@@ -356,7 +356,7 @@ private final class WatchConnection: @unchecked Sendable {
     let isTaken =
       mayTakeLong ? context.member.runLongRead(read) : context.member.runBulkRead(read)
     if isTaken { return }
-    // Very many streams want to read: this one waits, rather than make its client begin anew.
+    // The reader queue is full. Retry later instead of making the client reconnect.
     call.eventLoop?.scheduleTask(in: Self.retryDelay) { [weak self] in
       self?.isReadingHistory = false
       self?.pump()
@@ -381,7 +381,7 @@ private final class WatchConnection: @unchecked Sendable {
 }
 
 extension CallStatus {
-  /// The status as grpc-go prints it, which is how etcd tells why it refuses a watch.
+  /// The status in grpc-go's format, which etcd uses as a watch's cancel reason.
   fileprivate var asCancelReason: String {
     let name =
       switch code {
