@@ -1,40 +1,35 @@
 public import Primitives
 
-/// One request of one client, and what became of it.
+/// One client request and its outcome.
 public struct ClientOperation: Hashable, Sendable {
-  /// What was asked for.
   public enum Action: Hashable, Sendable {
-    /// The key's newest version, linearizably.
+    /// A linearizable read of a key.
     case read(Bytes)
-    /// Setting a key to a value that no other request writes, or deleting it (nil); with a guard only if the key
-    /// was last modified at that revision (0: if it does not exist).
+    /// A put of a unique value, or a deletion if nil. With `ifModifiedAt`, it runs only if that is the key's mod
+    /// revision (0 if the key does not exist).
     case write(Bytes, value: Bytes?, ifModifiedAt: Revision?)
   }
 
-  /// What is known of the result.
   public enum Outcome: Hashable, Sendable {
-    /// Nothing: it may have been carried out, or not, or may be yet.
+    /// The request may have been applied, or may still be.
     case unknown
-    /// It was not carried out, and will not be.
+    /// The request was not applied, and never will be.
     case refused
-    /// A read saw this version, or none, and said that the store was at a revision.
+    /// A read returned this version, or none, at a store revision.
     case read(RevisionHistory.Version?, at: Revision)
-    /// The write made a revision.
+    /// The write created this revision.
     case written(at: Revision)
-    /// A guard did not hold at a revision.
+    /// The write's condition did not hold at this revision.
     case unchanged(at: Revision)
   }
 
-  /// What was asked for.
   public var action: Action
-  /// When it was sent, on a clock that all clients share.
+  /// When the request was sent, on a clock that all clients share.
   public var begin: UInt64
-  /// When the answer came; the end of time if none did.
+  /// When the response arrived, or `.max` if none did.
   public var end: UInt64
-  /// What became of it.
   public var outcome: Outcome
 
-  /// Describes an operation.
   public init(_ action: Action, begin: UInt64, end: UInt64 = .max, outcome: Outcome) {
     self.action = action
     self.begin = begin
@@ -42,14 +37,13 @@ public struct ClientOperation: Hashable, Sendable {
     self.outcome = outcome
   }
 
-  /// The key.
   public var key: Bytes {
     switch action {
     case .read(let key), .write(let key, _, _): key
     }
   }
 
-  /// The revision that the answer showed.
+  /// The revision in the response.
   var revision: Revision? {
     switch outcome {
     case .unknown, .refused: nil
@@ -57,6 +51,6 @@ public struct ClientOperation: Hashable, Sendable {
     }
   }
 
-  /// Whether it is known to have made its revision.
+  /// Whether the write is known to have been applied.
   var isWritten: Bool { if case .written = outcome { true } else { false } }
 }

@@ -1,21 +1,19 @@
 internal import Primitives
 
-/// Whether what clients saw can be explained by one store that does one thing at a time.
+/// Checks that a history of client operations is linearizable.
 ///
-/// The store numbers its states, so no order has to be searched for: the revisions give it. What remains to be
-/// shown is that this order respects the clients' time (whatever was answered before a request was sent comes
-/// before it), and that every answer is the one of its place in it.
+/// Revisions give the order of operations, so no search is needed. It remains to check that this order respects real
+/// time (an operation that completed before another started comes first), and that each response matches its position.
 ///
-/// Cost: sorting the operations, and a binary search for each.
+/// Cost: a sort of the operations, and a search for each.
 public struct LinearizabilityChecker: Sendable {
-  /// What may happen to keys beside the operations that are checked.
+  /// What is known about writes other than the checked operations.
   public struct BackgroundWrites: Sendable {
-    /// What each revision wrote, where that is known: then every answer is checked exactly.
+    /// The changes of each revision, if known. With it, every response is checked exactly.
     public var history: RevisionHistory?
-    /// Whether keys may vanish by themselves: with leases that end.
+    /// Whether keys may disappear through lease expiry.
     public var keysVanish: Bool
 
-    /// Describes the surroundings.
     public init(history: RevisionHistory? = nil, keysVanish: Bool = false) {
       self.history = history
       self.keysVanish = keysVanish
@@ -24,14 +22,14 @@ public struct LinearizabilityChecker: Sendable {
 
   private let surroundings: BackgroundWrites
   private var versions: [Bytes: [(revision: Revision, value: Bytes?)]] = [:]
-  /// Writes of which nobody knows what became of them, by value, and keys that one of them may have deleted.
+  /// The puts with an unknown outcome, by value.
   private var openWrites: [Bytes: Int] = [:]
   private var openDeletions: Set<Bytes> = []
   private var violations: [Violation] = []
 
   private init(_ surroundings: BackgroundWrites) { self.surroundings = surroundings }
 
-  /// Checks operations, in any order; returns what cannot be explained, the first few of it.
+  /// Checks operations, given in any order, and returns the first few violations.
   public static func check(
     _ operations: [ClientOperation], in surroundings: BackgroundWrites = BackgroundWrites()
   ) -> [Violation] {
@@ -46,7 +44,7 @@ public struct LinearizabilityChecker: Sendable {
     if violations.count < 10 { violations.append(Violation(property, detail)) }
   }
 
-  // MARK: What was written when
+  // MARK: Collecting writes
 
   private mutating func collect(_ operations: [ClientOperation]) {
     var writers: [Revision: Bytes] = [:]
@@ -67,7 +65,7 @@ public struct LinearizabilityChecker: Sendable {
     for key in versions.keys { versions[key]?.sort { $0.revision < $1.revision } }
   }
 
-  /// A write whose outcome was never told, and whose value was read, was carried out.
+  /// A write with an unknown outcome was applied if a read returned its value.
   private mutating func addSeenWrites(_ operations: [ClientOperation]) {
     var seen: [Bytes: Revision] = [:]
     for operation in operations {
@@ -83,7 +81,7 @@ public struct LinearizabilityChecker: Sendable {
     }
   }
 
-  // MARK: The clients' time
+  // MARK: Real-time order
 
   private mutating func checkTime(_ operations: [ClientOperation]) {
     let byBegin = operations.indices.sorted { operations[$0].begin < operations[$1].begin }
@@ -113,7 +111,7 @@ public struct LinearizabilityChecker: Sendable {
     return versions[key]?.first { $0.value == value }?.revision
   }
 
-  // MARK: The answers
+  // MARK: Responses
 
   private mutating func checkAnswer(_ operation: ClientOperation) {
     switch (operation.action, operation.outcome) {

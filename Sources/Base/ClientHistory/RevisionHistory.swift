@@ -1,17 +1,14 @@
 public import Primitives
 
-/// What each revision of a store wrote: one answer to that, whichever member is asked.
+/// The changes of each revision of a store, which must be the same on every member.
 ///
-/// It is filled from members' stores or from a watch on everything, and all else is held against it.
+/// It is filled from members' stores or from a watch on all keys, and is the reference for all other checks.
 public struct RevisionHistory: Sendable {
-  /// One change of one key.
   public struct Change: Hashable, Sendable {
-    /// The key.
     public var key: Bytes
-    /// What it was set to; nil for a deletion.
+    /// The new value, or nil for a deletion.
     public var value: Bytes?
 
-    /// Describes a change.
     public init(key: Bytes, value: Bytes?) {
       self.key = key
       self.value = value
@@ -20,12 +17,9 @@ public struct RevisionHistory: Sendable {
 
   /// A key's value, and the revision that set it.
   public struct Version: Hashable, Sendable {
-    /// The value.
     public var value: Bytes
-    /// The revision that set it.
     public var modified: Revision
 
-    /// Describes a version.
     public init(value: Bytes, modified: Revision) {
       self.value = value
       self.modified = modified
@@ -39,8 +33,8 @@ public struct RevisionHistory: Sendable {
   private var writers: [Bytes: Revision] = [:]
   private let valuesAreUnique: Bool
 
-  /// An empty history that goes on after `base`. With `valuesAreUnique`, no two requests write the same value:
-  /// one that is set at two revisions was carried out twice.
+  /// Creates an empty history that starts after `base`. With `valuesAreUnique`, no two requests write the same value,
+  /// so a value that appears at two revisions was applied twice.
   public init(after base: Revision = Revision(1), valuesAreUnique: Bool = true) {
     self.base = base
     self.valuesAreUnique = valuesAreUnique
@@ -49,14 +43,14 @@ public struct RevisionHistory: Sendable {
   /// The newest revision that is known.
   public var last: Revision { Revision(base.rawValue + Int64(revisions.count)) }
 
-  /// What a revision wrote, in order; nil if it is not known.
+  /// Returns the changes of a revision in order, or nil if it is unknown.
   public func changes(_ revision: Revision) -> [Change]? {
     let place = Int(clamping: revision.rawValue - base.rawValue - 1)
     return revisions.indices.contains(place) ? revisions[place] : nil
   }
 
-  /// Takes what `source` says that a revision wrote, and says what is wrong with it, if anything is. Revisions
-  /// that lie behind a gap are not taken.
+  /// Adds the changes that `source` reports for a revision, and returns a violation if they are inconsistent. Revisions
+  /// after a gap are ignored.
   public mutating func add(
     _ changes: [Change], at revision: Revision, of source: @autoclosure () -> String
   ) -> Violation? {

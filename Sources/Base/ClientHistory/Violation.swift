@@ -1,6 +1,5 @@
-/// Something that must never be seen, and was.
+/// A violation of a safety or liveness property.
 public struct Violation: Error, Hashable, Sendable, CustomStringConvertible {
-  /// What is promised.
   public enum Property: String, Hashable, Sendable {
     case electionSafety = "election safety"
     case logMatching = "log matching"
@@ -11,16 +10,14 @@ public struct Violation: Error, Hashable, Sendable, CustomStringConvertible {
     case watch
     case leases
     case progress
-    /// The program itself refuses to go on where it should.
+    /// The program failed or refused to continue where it should have succeeded.
     case operation
   }
 
-  /// What was promised.
   public var property: Property
-  /// What was seen instead, for a person.
+  /// A human-readable description of the observed behavior.
   public var detail: String
 
-  /// Describes a violation.
   public init(_ property: Property, _ detail: String) {
     self.property = property
     self.detail = detail

@@ -1,26 +1,25 @@
 public import Primitives
 
-/// Whether a client that watches has had every event once, in order, and was never told to be further than that,
-/// from whichever members it came.
+/// Checks that a watch client receives every event exactly once and in order, and that no progress notification runs
+/// ahead of the events, even across reconnections to different members.
 public struct WatchChecker: Sendable {
-  /// Events that were taken.
+  /// The number of events received.
   public private(set) var events = 0
-  /// The last revision of which nothing is missing.
+  /// The last revision whose events have all been received.
   public private(set) var last: Revision
   private let from: Bytes
   private let end: Bytes?
-  /// Events of the revision behind `last` that have come.
+  /// The number of events received of the revision after `last`.
   private var partial = 0
 
-  /// A watch on the keys from `from` up to, and without, `end` (nil: all keys after it), of what happens after a
-  /// revision.
+  /// Checks a watch on the keys in `from..<end`, starting after a revision. A nil `end` means no upper bound.
   public init(after revision: Revision, from: Bytes = [], end: Bytes? = nil) {
     last = revision
     self.from = from
     self.end = end
   }
 
-  /// Takes an event that a revision made, and says what is wrong with it, if anything is.
+  /// Checks a received event, and returns a violation if it is not the expected one.
   public mutating func take(
     _ change: RevisionHistory.Change, at revision: Revision, in history: RevisionHistory
   ) -> Violation? {
@@ -45,7 +44,7 @@ public struct WatchChecker: Sendable {
     return nil
   }
 
-  /// The stream says that everything up to a revision has been sent.
+  /// Checks a progress notification, which claims that every event up to a revision has been sent.
   public mutating func take(
     progressAt revision: Revision, in history: RevisionHistory
   ) -> Violation? {
@@ -61,10 +60,10 @@ public struct WatchChecker: Sendable {
     return nil
   }
 
-  /// The stream ended; the next one begins behind `last`, and what was begun comes again.
+  /// Handles a reconnection. The new stream starts after `last`, so a partly received revision is sent again.
   public mutating func reconnect() { partial = 0 }
 
-  /// What was missed is gone: the client has listed everything at a revision, and goes on from there.
+  /// Handles a relist after a compaction: the client continues after the revision of its list.
   public mutating func begin(after revision: Revision) {
     last = revision
     partial = 0

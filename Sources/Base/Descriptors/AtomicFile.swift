@@ -1,22 +1,21 @@
 internal import Glibc
 
-/// A new file under a name that nobody can foresee, beside the one that it is to have when it is complete.
+/// A temporary file with an unpredictable name, next to the path that it is renamed to when complete.
 ///
-/// Under a name that is known beforehand, somebody else who may write the folder could have laid a link there, or a file
-/// of their own, and would get what is written.
+/// With a predictable name, another user with write access to the directory could plant a symlink or file there, and
+/// receive the contents.
 public struct AtomicFile: Sendable {
-  /// How the names of all such files end.
+  /// The suffix of all such files.
   public static let ending = ".part"
-  /// Where it lies.
   public let path: String
-  /// For its writer, who closes it.
+  /// The caller must close this descriptor.
   public let descriptor: Int32
 
   private static let attemptsMax = 16
 
-  /// Makes the file, empty, for its owner alone.
-  /// - Parameter stem: what its path begins with.
-  /// - Returns: nil if the system refused; `errno` has the reason.
+  /// Creates an empty file that only its owner can access.
+  /// - Parameter stem: the prefix of the path.
+  /// - Returns: nil on failure, with the reason in `errno`.
   public init?(stem: String) {
     for _ in 0..<Self.attemptsMax {
       let number = String(UInt64.random(in: .min ... .max), radix: 36)

@@ -1,10 +1,10 @@
 internal import Glibc
 public import Primitives
 
-/// What a file descriptor is asked for by those that write files of their own, or to a pipe or a terminal.
+/// Writing to a file descriptor: a small file, a pipe or a terminal.
 public enum Descriptor {
-  /// Writes all bytes, in as many steps as the system wants.
-  /// - Returns: false if the system refused; `errno` has the reason, and any part of the bytes may be written.
+  /// Writes all bytes, retrying after short writes and interruptions.
+  /// - Returns: false on failure, with the reason in `errno`. Some of the bytes may have been written.
   public static func write(_ bytes: Bytes, to descriptor: Int32) -> Bool {
     var position = 0
     while position < bytes.count {

@@ -1,11 +1,9 @@
-/// A moment on a clock that never goes back, in nanoseconds since an arbitrary start.
+/// A time on a monotonic clock, in nanoseconds since an arbitrary start.
 ///
-/// Moments of different processes do not compare.
+/// Times from different processes are not comparable.
 public struct MonotonicTime: Hashable, Comparable, Sendable {
-  /// Nanoseconds since the clock's start.
   public var nanoseconds: UInt64
 
-  /// Wraps a number of nanoseconds.
   @inlinable
   public init(nanoseconds: UInt64) { self.nanoseconds = nanoseconds }
 
@@ -14,7 +12,7 @@ public struct MonotonicTime: Hashable, Comparable, Sendable {
     left.nanoseconds < right.nanoseconds
   }
 
-  /// A later moment, or an earlier one if `duration` is negative; stops at the clock's start and end.
+  /// Adds a duration, which may be negative. Saturates at both ends of the clock's range.
   @inlinable
   public static func + (time: MonotonicTime, duration: Duration) -> MonotonicTime {
     let step = duration.saturatingNanoseconds
@@ -26,7 +24,7 @@ public struct MonotonicTime: Hashable, Comparable, Sendable {
     return MonotonicTime(nanoseconds: time.nanoseconds < back ? 0 : time.nanoseconds - back)
   }
 
-  /// A moment so many whole seconds later, none if they are negative; stops at the clock's end.
+  /// Adds seconds, treating a negative number as 0. Saturates at the end of the clock's range.
   @inlinable
   public func later(bySeconds seconds: Int64) -> MonotonicTime {
     let (step, isTooFar) = UInt64(max(0, seconds)).multipliedReportingOverflow(by: 1_000_000_000)
@@ -34,7 +32,7 @@ public struct MonotonicTime: Hashable, Comparable, Sendable {
     return MonotonicTime(nanoseconds: isTooFar || overflow ? .max : sum)
   }
 
-  /// What lies between two moments; negative if `right` is the later one.
+  /// Returns the duration between two times, which is negative if `right` is later.
   @inlinable
   public static func - (left: MonotonicTime, right: MonotonicTime) -> Duration {
     let magnitude =
@@ -46,23 +44,21 @@ public struct MonotonicTime: Hashable, Comparable, Sendable {
   }
 }
 
-/// A moment of the calendar: nanoseconds since the start of 1970, UTC. It may jump either way.
+/// A wall clock time, in nanoseconds since the Unix epoch. The wall clock may jump in either direction.
 public struct WallTime: Hashable, Comparable, Sendable {
-  /// Nanoseconds since 1970-01-01T00:00:00Z.
   public var nanoseconds: Int64
 
-  /// Wraps a number of nanoseconds.
   @inlinable
   public init(nanoseconds: Int64) { self.nanoseconds = nanoseconds }
 
-  /// Whole seconds since 1970, rounded down.
+  /// Seconds since the Unix epoch, rounded down.
   @inlinable
   public var seconds: Int64 {
     let (quotient, remainder) = nanoseconds.quotientAndRemainder(dividingBy: 1_000_000_000)
     return remainder < 0 ? quotient - 1 : quotient
   }
 
-  /// The time that lies a duration back; stops at the ends of the range.
+  /// Subtracts a duration. Saturates at both ends of the range.
   public func earlier(by duration: Duration) -> WallTime {
     let difference = Int128(nanoseconds) - Int128(duration.saturatingNanoseconds)
     return WallTime(nanoseconds: Int64(clamping: difference))
@@ -74,11 +70,11 @@ public struct WallTime: Hashable, Comparable, Sendable {
   }
 }
 
-/// Tells the time; safe from any thread.
+/// A thread-safe source of time.
 public protocol Clock: AnyObject, Sendable {
-  /// The time for measuring and for timeouts.
+  /// Returns the monotonic time, for measurements and timeouts.
   func now() -> MonotonicTime
-  /// The time for people; never for correctness.
+  /// Returns the wall clock time. Correctness must never depend on it.
   func wallTime() -> WallTime
 }
 

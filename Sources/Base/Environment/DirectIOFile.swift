@@ -20,9 +20,9 @@ package final class DirectIOFile: File, @unchecked Sendable {
   private let direct: any File
   private let layout: DirectIOLayout
   private let lock = Mutex<Void>(())
-  /// Aligned memory in which a piece is assembled.
+  /// An aligned buffer in which each direct write is assembled.
   private let buffer: UnsafeMutableRawBufferPointer
-  /// The offset at which direct writes must end.
+  /// The file size, which direct writes must not exceed.
   private var end: Int64
   /// The offset of the block whose current content is at the start of the buffer.
   private var bufferedBlock: Int64?
@@ -47,7 +47,7 @@ package final class DirectIOFile: File, @unchecked Sendable {
 
   package func write(_ bytes: UnsafeRawBufferPointer, at offset: Int64) throws(FileError) {
     try lock.withLock { _ throws(FileError) in
-      // Blocks beyond the end would make the file longer than what is written.
+      // Whole-block writes past the end would pad the file beyond the written data.
       if offset + Int64(bytes.count) > end {
         bufferedBlock = nil
         return unsafe try file.write(bytes, at: offset)

@@ -1,6 +1,6 @@
 internal import Primitives
 
-/// How a write of any offset and length is split into direct-I/O writes, its pieces.
+/// How a write of any offset and length is split into aligned direct-I/O writes, called pieces.
 public struct DirectIOLayout: Hashable, Sendable {
   /// The alignment of a direct write's offset, length and memory; a power of two.
   public let blockBytes: Int
@@ -11,7 +11,7 @@ public struct DirectIOLayout: Hashable, Sendable {
     package var splitsInsideBlocks = false
   #endif
 
-  /// Describes a layout; by default the one for production.
+  /// The defaults are those of production.
   public init(blockBytes: Int = FileAccess.directBlockBytes, pieceBytes: Int = 1 << 20) {
     invariant(blockBytes.nonzeroBitCount == 1, "blocks of \(blockBytes) bytes")
     invariant(
@@ -21,15 +21,15 @@ public struct DirectIOLayout: Hashable, Sendable {
     self.pieceBytes = pieceBytes
   }
 
-  /// Whether a file of this size takes direct writes. A partial last block would make the file grow.
+  /// Returns whether a file of this size supports direct writes. A partial last block would make the file grow.
   package func fits(fileBytes: Int64) -> Bool {
     fileBytes > 0 && fileBytes.isMultiple(of: Int64(blockBytes))
   }
 
-  /// How many of the `remaining` bytes at `offset` go into the next piece.
+  /// Returns how many of the `remaining` bytes at `offset` go into the next piece.
   ///
-  /// Only the last piece may end inside a block, because the rest of that block becomes zero. So a write that
-  /// repeats what the file holds changes none of these bytes, after whichever piece the process is killed.
+  /// Only the last piece may end inside a block, because the rest of that block is zeroed. So rewriting existing data
+  /// never changes it, even if the process is killed between pieces.
   func pieceLength(at offset: Int64, remaining: Int) -> Int {
     #if DEBUG || PLANTED_BUGS
       if splitsInsideBlocks { return min(remaining, pieceBytes - blockBytes) }

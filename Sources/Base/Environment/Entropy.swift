@@ -5,7 +5,7 @@ public protocol Entropy: AnyObject, Sendable {
 }
 
 extension Entropy {
-  /// A number from 0 up to, but not including, `bound`, each as likely as any other.
+  /// Returns a uniformly distributed integer in `0..<bound`.
   ///
   /// Multiplies instead of dividing, and draws again in the rare biased case (Lemire, "Fast Random
   /// Integer Generation in an Interval", 2019).

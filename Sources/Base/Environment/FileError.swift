@@ -1,4 +1,4 @@
-/// What a file system was asked to do when it failed.
+/// The file system operation that failed.
 public enum FileOperation: String, Hashable, Sendable {
   case open, read, write, preallocate, truncate, synchronize, size, rename, remove, list
   case createDirectory = "create directory"
@@ -6,14 +6,11 @@ public enum FileOperation: String, Hashable, Sendable {
   case lock
 }
 
-/// An operation on a path: what every file error names.
+/// An operation and its path, as reported in every file error.
 public struct FileAttempt: Hashable, Sendable, CustomStringConvertible {
-  /// What was tried.
   public var operation: FileOperation
-  /// On which file or directory.
   public var path: String
 
-  /// Names an operation and its path.
   public init(_ operation: FileOperation, _ path: String) {
     self.operation = operation
     self.path = path
@@ -26,7 +23,7 @@ public struct FileAttempt: Hashable, Sendable, CustomStringConvertible {
 public enum FileError: Error, Hashable, Sendable {
   /// The file or a directory on its path does not exist.
   case notFound(FileAttempt)
-  /// What should be a directory is none.
+  /// A path component is not a directory.
   case notDirectory(FileAttempt)
   /// A file that was to be created exists already.
   case alreadyExists(FileAttempt)
@@ -34,16 +31,14 @@ public enum FileError: Error, Hashable, Sendable {
   case noSpace(FileAttempt)
   /// The file system is mounted read-only.
   case readOnly(FileAttempt)
-  /// The process may not do this.
   case permissionDenied(FileAttempt)
   /// Another process, or another part of this one, holds the directory's lock.
   case locked(FileAttempt)
   /// The process, or the system, has too many files open.
   case tooManyOpenFiles(FileAttempt)
-  /// Anything else that the system reports, with its error number.
+  /// Any other system error, with its error number.
   case inputOutput(FileAttempt, errno: Int32)
 
-  /// What was tried, and on which path.
   public var attempt: FileAttempt {
     switch self {
     case .notFound(let attempt), .notDirectory(let attempt), .alreadyExists(let attempt),
@@ -56,7 +51,7 @@ public enum FileError: Error, Hashable, Sendable {
 }
 
 extension FileError: CustomStringConvertible {
-  /// What failed and what a person can do about it.
+  /// The failure and its remedy.
   public var description: String {
     switch self {
     case .notFound(let attempt):

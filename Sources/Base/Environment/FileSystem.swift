@@ -1,12 +1,10 @@
-/// How a file is opened.
 public enum FileAccess: Hashable, Sendable {
   /// An existing file, for reading.
   case read
   /// An existing file, for reading and writing.
   case readWrite
-  /// An existing file, for reading and for writes that leave no copy in the system's page cache, where the file
-  /// system lets them. What follows a write in its last block of `directBlockBytes`, as far as the file goes,
-  /// may become zero.
+  /// An existing file, for reading and for writes that bypass the page cache, if the file system supports that. A write
+  /// may zero the rest of its last block of `directBlockBytes`, up to the end of the file.
   case direct
   /// A new, empty file, for reading and writing; it must not exist.
   case create
@@ -15,28 +13,27 @@ public enum FileAccess: Hashable, Sendable {
   public static let directBlockBytes = 4_096
 }
 
-/// Files and directories, as far as durable storage needs them.
+/// The file and directory operations that durable storage needs.
 ///
-/// Every access of the storage layers goes through this protocol, so that a simulated disk can take its
-/// place. A new, renamed or removed file is durable only after `synchronizeDirectory` on its directory.
-/// Calls block, and are safe from any thread.
+/// The storage layers do all I/O through this protocol, so that a simulated disk can replace it. Creating, renaming or
+/// removing a file is durable only after `synchronizeDirectory` on its directory. Calls block, and are thread-safe.
 public protocol FileSystem: AnyObject, Sendable {
   /// Opens or creates a file.
   func open(_ path: String, _ access: FileAccess) throws(FileError) -> any File
 
-  /// Gives a file another name in one step, replacing a file that has it.
+  /// Renames a file atomically, replacing any file at the new path.
   func rename(_ path: String, to newPath: String) throws(FileError)
 
-  /// Removes a file's name; open handles stay usable.
+  /// Unlinks a file. Open handles stay usable.
   func remove(_ path: String) throws(FileError)
 
   /// The names of files and directories in a directory, without `.` and `..`, in bytewise order.
   func list(_ directory: String) throws(FileError) -> [String]
 
-  /// The bytes of a file.
+  /// Returns the size of a file in bytes.
   func size(of path: String) throws(FileError) -> Int64
 
-  /// Creates a directory, and those above it that are missing; one that exists is no error.
+  /// Creates a directory and any missing parents. An existing directory is not an error.
   ///
   /// Created directories are durable on return.
   func createDirectory(_ path: String) throws(FileError)
@@ -44,21 +41,21 @@ public protocol FileSystem: AnyObject, Sendable {
   /// Removes a directory that is empty.
   func removeDirectory(_ path: String) throws(FileError)
 
-  /// Makes the names in a directory durable.
+  /// Makes a directory's entries durable (fsync).
   func synchronizeDirectory(_ path: String) throws(FileError)
 
-  /// Keeps every other holder out of a directory until the lock is released.
+  /// Takes an exclusive lock on a directory.
   ///
   /// Throws `locked` at once if it is held, by another process or within this one.
   func lock(directory path: String) throws(FileError) -> any DirectoryLock
 }
 
-/// A file system that a simulation makes up: nobody from outside chooses what is written there.
+/// A simulated file system, whose contents no external client can choose.
 package protocol SimulatedFileSystem: FileSystem {}
 
-/// An open file; it closes when the last reference goes.
+/// An open file, which is closed on deinit.
 ///
-/// Reads and writes name their offset, and may run from several threads at once.
+/// Reads and writes take an explicit offset, and may run concurrently.
 public protocol File: AnyObject, Sendable {
   /// The path that the file was opened by.
   var path: String { get }
@@ -66,7 +63,7 @@ public protocol File: AnyObject, Sendable {
   /// Reads at `offset` until `buffer` is full or the file ends; returns the bytes read.
   func read(into buffer: UnsafeMutableRawBufferPointer, at offset: Int64) throws(FileError) -> Int
 
-  /// Writes all of `bytes` at `offset`; the file grows where it must. Not durable until synchronized.
+  /// Writes all of `bytes` at `offset`, extending the file if needed. Not durable until synced.
   func write(_ bytes: UnsafeRawBufferPointer, at offset: Int64) throws(FileError)
 
   /// Reserves space so that the file has at least `size` bytes, new ones reading as zero.
@@ -77,23 +74,21 @@ public protocol File: AnyObject, Sendable {
   /// Cuts or extends the file to `size` bytes, new ones reading as zero.
   func truncate(to size: Int64) throws(FileError)
 
-  /// The bytes of the file.
   func size() throws(FileError) -> Int64
 
   /// Makes the file's content, and the size needed to read it, durable.
   ///
-  /// After a failure nothing is known about any earlier write: the caller must not retry.
+  /// After a failure, the state of all earlier writes is unknown, so the caller must not retry.
   func synchronizeData() throws(FileError)
 }
 
-/// A lock on a directory, held until it is released or the last reference goes.
+/// A lock on a directory, held until `release` or deinit.
 public protocol DirectoryLock: AnyObject, Sendable {
-  /// Lets others in; a second call does nothing.
+  /// Releases the lock. Idempotent.
   func release()
 }
 
 extension FileSystem {
-  /// Whether a path names something.
   public func exists(_ path: String) throws(FileError) -> Bool {
     do {
       _ = try size(of: path)

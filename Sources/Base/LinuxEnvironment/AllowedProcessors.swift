@@ -1,14 +1,14 @@
-/// The processors that the process may run on, which its cpuset and whoever started it decide: sched_setaffinity(2).
+/// The CPUs that the process may run on, as set by its cpuset and affinity mask. See sched_setaffinity(2).
 enum AllowedProcessors {
-  /// How many there are; nil where the system does not say.
-  /// - Parameter read: what a file says; nil if it cannot be read.
+  /// Returns the number of allowed CPUs, or nil if it is unknown.
+  /// - Parameter read: returns a file's contents, or nil if it cannot be read.
   static func count(_ read: (String) -> String?) -> Int? {
     let name = "Cpus_allowed_list:"
     let status = (read("/proc/self/status") ?? "").split(separator: "\n")
     guard let line = status.first(where: { $0.hasPrefix(name) }),
       let online = read("/sys/devices/system/cpu/online")
     else { return nil }
-    // Processors that a machine could be given later are allowed as well.
+    // The mask also allows CPUs that could be hot-plugged later, so count only those that are online.
     let present = ranges(in: online[...])
     let count = ranges(in: line.dropFirst(name.count)).reduce(0) { count, allowed in
       count + present.reduce(0) { $0 + allowed.clamped(to: $1).count }
@@ -16,7 +16,7 @@ enum AllowedProcessors {
     return count > 0 ? count : nil
   }
 
-  /// A list such as `0-3,8`.
+  /// Parses a CPU list such as `0-3,8`.
   private static func ranges(in list: Substring) -> [Range<Int>] {
     list.split { ", \t\n".contains($0) }.compactMap { item in
       let ends = item.split(separator: "-").compactMap { Int($0) }

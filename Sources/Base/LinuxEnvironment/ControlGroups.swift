@@ -1,10 +1,10 @@
-/// What the control groups of the process give it: its own group of each hierarchy, and those above it as far as they can
-/// be seen. cgroups(7), proc_pid_mountinfo(5), and the kernel's cgroup-v2 and sched-bwc.
+/// The limits of the process's cgroup and its visible ancestors, in each hierarchy. See cgroups(7),
+/// proc_pid_mountinfo(5), and the kernel's cgroup-v2 and sched-bwc documents.
 struct ControlGroups {
-  /// What a file says; nil if it cannot be read.
+  /// Returns a file's contents, or nil if it cannot be read.
   let read: (String) -> String?
 
-  /// Processors by the quotas of processor time: `cpu.max` in version 2, two files in version 1.
+  /// The CPU quotas, in CPUs: from `cpu.max` in cgroup v2, and from the CFS quota and period in v1.
   var processors: [(amount: Double, source: String)] {
     let unified = folders(of: nil).compactMap { folder -> (Double, String)? in
       let file = folder + "/cpu.max"
@@ -22,7 +22,7 @@ struct ControlGroups {
     return unified + legacy
   }
 
-  /// Bytes of memory, those included from which on the kernel slows a group down.
+  /// The memory limits in bytes, including `memory.high`, above which the kernel throttles the group.
   var memory: [(amount: Int, source: String)] {
     let files =
       folders(of: nil).flatMap { [$0 + "/memory.max", $0 + "/memory.high"] }
@@ -32,7 +32,7 @@ struct ControlGroups {
     }
   }
 
-  /// Neither "max" nor -1 is a quota.
+  /// Converts a quota to CPUs. Returns nil for "max" and -1, which mean unlimited.
   private static func share(_ quota: Substring, of period: Substring) -> Double? {
     guard let quota = Int64(quota), let period = Int64(period), quota > 0, period > 0 else {
       return nil
@@ -44,14 +44,14 @@ struct ControlGroups {
     (read(file) ?? "").split { $0 == " " || $0 == "\n" }
   }
 
-  // MARK: Where the groups lie
+  // MARK: Locating cgroups
 
-  /// The folders of the process' group and of those above it, its own first.
-  /// - Parameter controller: of version 1; nil: the one hierarchy of version 2.
+  /// Returns the directories of the process's cgroup and its ancestors, innermost first.
+  /// - Parameter controller: a v1 controller, or nil for the unified v2 hierarchy.
   private func folders(of controller: String?) -> [String] {
     guard let group = group(in: controller) else { return [] }
     let mounts = mounts(of: controller)
-    // A container may see its group alone, under a path that begins there, or under one that the host knows it by.
+    // A container may see only its own cgroup, under either a namespaced path or the host's path.
     let mount = mounts.first { group.starts(with: $0.root) } ?? mounts.first
     guard let mount else { return [] }
     let inner = group.starts(with: mount.root) ? group.dropFirst(mount.root.count) : []
@@ -60,7 +60,7 @@ struct ControlGroups {
     }
   }
 
-  /// The path of the process' group: from a line such as `0::/path` in version 2, `4:cpu,cpuacct:/path` in version 1.
+  /// Returns the process's cgroup path, from a line such as `0::/path` in v2 or `4:cpu,cpuacct:/path` in v1.
   private func group(in controller: String?) -> [Substring]? {
     for line in (read("/proc/self/cgroup") ?? "").split(separator: "\n") {
       let parts = line.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)
@@ -73,7 +73,7 @@ struct ControlGroups {
     return nil
   }
 
-  /// Where a hierarchy is mounted, and which of its groups is seen there as the outermost: from lines such as
+  /// Returns the mount points of a hierarchy and the cgroup at the root of each, from lines such as
   /// `33 32 0:30 /root /sys/fs/cgroup/cpu rw,relatime - cgroup cgroup rw,cpu`.
   private func mounts(of controller: String?) -> [(root: [Substring], folder: String)] {
     (read("/proc/self/mountinfo") ?? "").split(separator: "\n").compactMap { line in

@@ -1,9 +1,8 @@
 public import Environment
 internal import Glibc
 
-/// The machine's clocks.
+/// The system's monotonic and real-time clocks.
 public final class LinuxClock: Clock {
-  /// The clocks have no state.
   public init() {}
 
   public func now() -> MonotonicTime {

@@ -2,19 +2,18 @@ public import Environment
 internal import Glibc
 internal import Synchronization
 
-/// Random numbers of the kernel, fit for secrets.
+/// Cryptographically secure random numbers from the kernel.
 public final class LinuxEntropy: Entropy {
-  /// Asking the kernel takes longer than most of what a number is for, so that all share what one call brings.
+  /// A shared buffer that amortizes the system call, which costs more than most uses of a random number.
   private static let reserve = Mutex(Reserve())
 
-  /// The source has no state of its own.
   public init() {}
 
   public func next() -> UInt64 { Self.reserve.withLock { $0.next() } }
 
-  /// Numbers that nobody has got yet.
+  /// Random numbers that have not been handed out yet.
   private struct Reserve {
-    /// As many as the kernel gives in one piece.
+    /// 256 bytes, the most that `getentropy` returns in one call.
     private var numbers = InlineArray<32, UInt64>(repeating: 0)
     private var left = 0
 
@@ -22,7 +21,7 @@ public final class LinuxEntropy: Entropy {
       if left == 0 { refill() }
       left -= 1
       let number = numbers[left]
-      // Whoever reads this memory later must not find it.
+      // Erase the number, so that a later memory disclosure cannot reveal it.
       numbers[left] = 0
       return number
     }

@@ -2,12 +2,12 @@ internal import Environment
 internal import Glibc
 internal import Synchronization
 
-/// A file descriptor that closes with its last reference.
+/// A file descriptor that is closed on deinit.
 final class LinuxFile: File {
   let path: String
   private let descriptor: Int32
 
-  /// Takes over an open descriptor.
+  /// Takes ownership of an open descriptor.
   init(path: String, descriptor: Int32) {
     self.path = path
     self.descriptor = descriptor
@@ -37,7 +37,7 @@ final class LinuxFile: File {
       let count = try retrying(FileAttempt(.write, path)) {
         unsafe pwrite(descriptor, rest.baseAddress, rest.count, off_t(offset) + done)
       }
-      // A write that takes nothing and reports nothing would otherwise loop for ever.
+      // A write that returns 0 without an error would otherwise loop forever.
       guard count > 0 else { throw .inputOutput(FileAttempt(.write, path), errno: EIO) }
       done += count
     }
@@ -47,7 +47,7 @@ final class LinuxFile: File {
     if try self.size() >= size { return }
     let attempt = FileAttempt(.preallocate, path)
     while true {
-      // Reports its error as a result, not through errno.
+      // `posix_fallocate` returns its error instead of setting errno.
       let number = posix_fallocate(descriptor, 0, off_t(size))
       if number == 0 { return }
       if number != EINTR { throw fileError(attempt, number) }
@@ -69,11 +69,11 @@ final class LinuxFile: File {
   }
 }
 
-/// A descriptor of a directory that is locked with `flock`, which ends with the process.
+/// A directory descriptor locked with `flock`. The kernel releases the lock when the process exits.
 final class LinuxDirectoryLock: DirectoryLock {
   private let descriptor: Mutex<Int32?>
 
-  /// Takes over a locked descriptor.
+  /// Takes ownership of a locked descriptor.
   init(descriptor: Int32) { self.descriptor = Mutex(descriptor) }
 
   deinit { release() }
@@ -81,7 +81,7 @@ final class LinuxDirectoryLock: DirectoryLock {
   func release() {
     descriptor.withLock {
       if let open = $0 {
-        // Not by closing alone: a child process between its fork and its exec still shares the lock.
+        // Unlock explicitly: a child process between fork and exec still shares the lock, so closing is not enough.
         flock(open, LOCK_UN)
         close(open)
       }

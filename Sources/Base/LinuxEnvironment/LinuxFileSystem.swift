@@ -1,9 +1,9 @@
 public import Environment
 internal import Glibc
 
-/// The file system of the machine.
+/// The real file system.
 ///
-/// Descriptors are closed on `exec`, interrupted calls are repeated, short writes completed.
+/// Descriptors are closed on `exec`, interrupted calls are retried, and short writes are completed.
 public final class LinuxFileSystem: FileSystem {
   // O_DIRECT, a macro that Swift does not import. Its value depends on the architecture.
   #if arch(arm64)
@@ -12,7 +12,6 @@ public final class LinuxFileSystem: FileSystem {
     private static let directFlag: Int32 = 0o40000
   #endif
 
-  /// The one file system; it has no state.
   public init() {}
 
   public func open(_ path: String, _ access: FileAccess) throws(FileError) -> any File {
@@ -30,7 +29,7 @@ public final class LinuxFileSystem: FileSystem {
     return file
   }
 
-  /// The same file with direct writes, if its size and its file system allow them.
+  /// Wraps a file to use direct writes, if its size and file system allow them.
   static func withDirectWrites(
     _ file: any File, _ layout: DirectIOLayout
   ) throws(FileError) -> any File {
@@ -83,7 +82,7 @@ public final class LinuxFileSystem: FileSystem {
     if made != 0 {
       switch number {
       case EEXIST:
-        // Something of that name exists; only a directory will do, and listing tells.
+        // The path exists. Listing it throws unless it is a directory.
         _ = try list(path)
         return
       case ENOENT where parent != path:
@@ -113,7 +112,7 @@ public final class LinuxFileSystem: FileSystem {
     let descriptor = try retrying(attempt) {
       unsafe Glibc.open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
     }
-    // The lock belongs to the open directory itself, so that a second open in this process conflicts too.
+    // An `flock` belongs to the open file description, so a second open in this process conflicts too.
     do {
       try retrying(attempt) { flock(descriptor, LOCK_EX | LOCK_NB) }
     } catch {

@@ -1,7 +1,7 @@
 internal import Glibc
 
 extension ResourceLimits {
-  /// Bytes of the process that lie in memory at present; 0 if that cannot be told. Cost: a small file.
+  /// The resident set size of the process in bytes, or 0 if unknown. Cost: reads one small file.
   public static var residentBytes: Int {
     // In pages: see proc(5), /proc/self/statm.
     let fields = (SystemFile.contents(of: "/proc/self/statm") ?? "").split(separator: " ")

@@ -1,26 +1,25 @@
 internal import Glibc
 
-/// What the process may have of its machine, which in a container is less than there is: the numbers of threads and the
-/// budgets for memory are derived from it.
+/// The CPU and memory limits of the process, including those of its container. Thread counts and memory budgets are
+/// derived from them.
 public struct ResourceLimits: Hashable, Sendable {
-  /// The processors that it can keep busy; a quota may give it a part of one.
+  /// The number of usable CPUs. A quota can make it fractional.
   public let processors: Double
-  /// What bounds them: a file of a control group, or in words.
+  /// The origin of the CPU limit: a cgroup file, or a description.
   public let processorsSource: String
-  /// Bytes of memory.
   public let memoryBytes: Int
-  /// What bounds them: a file of a control group, or in words.
+  /// The origin of the memory limit: a cgroup file, or a description.
   public let memorySource: String
 
-  /// As they are at the first look. Cost: some small files.
+  /// The limits at the time of first use. Cost: reads a few small files.
   public static let present = ResourceLimits(
     read: SystemFile.contents, machineProcessors: max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN))),
     memory: [(machineBytes, "the machine's memory")] + processLimits)
 
-  /// The least of what is known.
+  /// Takes the lowest of all known limits.
   /// - Parameters:
-  ///   - read: what a file says; nil if it cannot be read.
-  ///   - memory: bounds besides those of the groups; one at least.
+  ///   - read: returns a file's contents, or nil if it cannot be read.
+  ///   - memory: memory limits besides those of cgroups. Must not be empty.
   init(
     read: @escaping (String) -> String?, machineProcessors: Int,
     memory: [(amount: Int, source: String)]
@@ -36,18 +35,18 @@ public struct ResourceLimits: Hashable, Sendable {
     (memoryBytes, memorySource) = memory
   }
 
-  /// Bytes of memory of which budgets are parts. Of less than 1 GiB it is half: there, what every member needs besides is more.
+  /// The memory from which budgets are computed. Below 1 GiB it is half the limit, because fixed overhead dominates.
   public var budgetBytes: Int { memoryBytes < 1 << 30 ? memoryBytes / 2 : memoryBytes }
 
-  /// Bytes of memory for a store, unless somebody wants another share. Of less than 1 GiB it is an eighth: requests and answers
-  /// of many clients need the rest.
+  /// The store's default memory budget. Below 1 GiB it is only an eighth of the limit, to leave room for requests and
+  /// responses.
   public var storeBytes: Int { memoryBytes < 1 << 30 ? memoryBytes / 8 : memoryBytes / 2 }
 
-  /// Bytes of memory for values from disk in answers that clients have yet to read. Of less than 1 GiB it is a sixteenth, for the
-  /// same reason.
+  /// The memory budget for values read from disk for responses that clients have not yet received. Below 1 GiB it is
+  /// only a sixteenth of the limit.
   public var answerBytes: Int { memoryBytes < 1 << 30 ? memoryBytes / 16 : memoryBytes / 4 }
 
-  /// How many threads can be at work at once; a quota of one and a half processors has room for two.
+  /// The number of threads that can run in parallel. A quota of 1.5 CPUs allows two.
   public var threads: Int { max(1, Int(processors.rounded(.up))) }
 
   private static var machineBytes: Int {

@@ -1,7 +1,7 @@
 internal import Environment
 internal import Glibc
 
-/// The typed error for the error number that a system call left.
+/// Maps an errno value to a typed error.
 func fileError(_ attempt: FileAttempt, _ number: Int32) -> FileError {
   switch number {
   case ENOENT: .notFound(attempt)
@@ -15,7 +15,7 @@ func fileError(_ attempt: FileAttempt, _ number: Int32) -> FileError {
   }
 }
 
-/// Repeats a system call as long as a signal interrupts it; throws what else it reports.
+/// Retries a system call on EINTR, and throws any other error.
 @discardableResult
 func retrying<Result: SignedInteger>(
   _ attempt: FileAttempt, _ call: () -> Result

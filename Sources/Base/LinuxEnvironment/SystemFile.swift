@@ -2,17 +2,17 @@ internal import Glibc
 
 /// Reads files of /proc and /sys.
 enum SystemFile {
-  /// Beyond it a file is cut off.
+  /// The maximum number of bytes read from a file.
   private static let longest = 1 << 20
 
-  /// What a file says; nil if it cannot be read.
+  /// Returns a file's contents, or nil if it cannot be read.
   static func contents(of path: String) -> String? {
     let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else { return nil }
     defer { _ = close(descriptor) }
     var text: [UInt8] = []
     var piece = [UInt8](repeating: 0, count: 16_384)
-    // The kernel gives a page at a time, however much is asked for.
+    // The kernel returns one page per read, regardless of the buffer size.
     while text.count < longest {
       let count = unsafe piece.withUnsafeMutableBytes {
         unsafe read(descriptor, $0.baseAddress, $0.count)

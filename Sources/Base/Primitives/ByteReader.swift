@@ -1,4 +1,3 @@
-/// Why bytes could not be read.
 public enum DecodingError: Error, Hashable, Sendable {
   /// The bytes end inside a number, a field or a length.
   case truncated
@@ -6,16 +5,14 @@ public enum DecodingError: Error, Hashable, Sendable {
   case malformed
 }
 
-/// Reads numbers and bytes from the front of a buffer; hostile input ends in an error, never beyond the end.
+/// Reads integers and bytes from a buffer. Malformed input throws, and never causes a read past the end.
 public struct ByteReader: DecodingReader, Sendable {
-  /// What is read from.
   public let bytes: Bytes
-  /// The next byte to read.
+  /// The offset of the next byte.
   public private(set) var position: Int
-  /// Where to stop.
+  /// The offset at which reading stops.
   public let end: Int
 
-  /// Reads all of `bytes`.
   public init(_ bytes: Bytes) { self.init(bytes, in: 0..<bytes.count) }
 
   /// Reads a part of `bytes`, without copying it.
@@ -25,17 +22,14 @@ public struct ByteReader: DecodingReader, Sendable {
     end = range.upperBound
   }
 
-  /// The number of bytes left.
   public var remaining: Int { end - position }
 
-  /// Reads one byte.
   public mutating func readByte() throws(DecodingError) -> UInt8 {
     guard position < end else { throw .truncated }
     defer { position += 1 }
     return bytes[position]
   }
 
-  /// Reads a number, most significant byte first.
   @inlinable
   public mutating func readBigEndian<Number: FixedWidthInteger>(
     as type: Number.Type = Number.self
@@ -43,7 +37,6 @@ public struct ByteReader: DecodingReader, Sendable {
     Number(bigEndian: try readRaw())
   }
 
-  /// Reads a number, least significant byte first.
   @inlinable
   public mutating func readLittleEndian<Number: FixedWidthInteger>(
     as type: Number.Type = Number.self
@@ -59,12 +52,12 @@ public struct ByteReader: DecodingReader, Sendable {
     }
   }
 
-  /// Reads `count` bytes into an array of their own.
+  /// Reads `count` bytes into a new array.
   public mutating func readBytes(_ count: Int) throws(DecodingError) -> Bytes {
     Bytes(bytes[try readRange(count)])
   }
 
-  /// Passes `count` bytes and tells where they lie.
+  /// Skips `count` bytes and returns their range.
   public mutating func readRange(_ count: Int) throws(DecodingError) -> Range<Int> {
     guard count >= 0, count <= remaining else { throw .truncated }
     defer { position += count }

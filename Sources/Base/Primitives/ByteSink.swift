@@ -1,9 +1,6 @@
-/// Where an encoder puts bytes: a buffer that grows, or the memory of a message whose length is
-/// known.
+/// The destination of an encoder: a growable buffer, or preallocated memory for a message of known length.
 public protocol ByteSink {
-  /// Appends one byte.
   mutating func append(_ byte: UInt8)
-  /// Appends bytes as they are.
   mutating func append(_ bytes: UnsafeRawBufferPointer)
 }
 
@@ -55,8 +52,7 @@ extension ByteSink {
   }
 }
 
-/// Writes a message of known length into memory that is there already, so that no byte has to ask
-/// for room.
+/// Writes a message of known length into preallocated memory, so that appends never reallocate.
 @safe
 public struct MessageWriter: ByteSink {
   @usableFromInline let memory: UnsafeMutableRawBufferPointer
@@ -66,11 +62,9 @@ public struct MessageWriter: ByteSink {
   @inlinable
   public init(_ memory: UnsafeMutableRawBufferPointer) { unsafe self.memory = unsafe memory }
 
-  /// How many bytes are still to be written.
   @inlinable
   public var remaining: Int { unsafe memory.count &- position }
 
-  /// Appends one byte.
   @inlinable
   public mutating func append(_ byte: UInt8) {
     unsafe precondition(position < memory.count, "a message is longer than was said")
@@ -78,7 +72,6 @@ public struct MessageWriter: ByteSink {
     position &+= 1
   }
 
-  /// Appends bytes as they are.
   @inlinable
   public mutating func append(_ bytes: UnsafeRawBufferPointer) {
     unsafe precondition(bytes.count <= memory.count - position, "a message is longer than was said")

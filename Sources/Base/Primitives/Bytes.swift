@@ -1,11 +1,11 @@
 /// Keys, values, messages and log payloads.
 public typealias Bytes = [UInt8]
 
-/// The order of keys: bytewise, a prefix before what it begins.
+/// Returns whether `left` sorts before `right` in lexicographic byte order, which is the order of keys.
 @inlinable
 public func isOrdered(_ left: Bytes, before right: Bytes) -> Bool { compare(left, right) < 0 }
 
-/// Bytewise order as a sign: negative if `left` comes first, 0 if they are equal.
+/// Compares lexicographically: negative if `left` sorts first, 0 if they are equal, otherwise positive.
 @inlinable
 public func compare(_ left: Bytes, _ right: Bytes) -> Int {
   unsafe left.withUnsafeBytes { leftBytes in
@@ -13,7 +13,7 @@ public func compare(_ left: Bytes, _ right: Bytes) -> Int {
   }
 }
 
-/// Bytewise order as a sign: negative if `left` comes first, 0 if they are equal.
+/// Compares lexicographically: negative if `left` sorts first, 0 if they are equal, otherwise positive.
 @inlinable
 public func compare(_ left: UnsafeRawBufferPointer, _ right: UnsafeRawBufferPointer) -> Int {
   let shared = min(left.count, right.count)

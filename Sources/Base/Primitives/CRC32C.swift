@@ -15,7 +15,7 @@ public enum CRC32C {
     unsafe bytes.withUnsafeBytes { unsafe checksum($0, continuing: crc) }
   }
 
-  /// The checksum by tables alone, which processors without a CRC instruction use.
+  /// The table-driven implementation, used on CPUs without a CRC instruction.
   package static func portableChecksum(_ bytes: [UInt8], continuing crc: UInt32 = 0) -> UInt32 {
     unsafe bytes.withUnsafeBytes { unsafe keelson_crc32c_portable(crc, $0.baseAddress, $0.count) }
   }

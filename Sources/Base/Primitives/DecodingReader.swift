@@ -1,17 +1,14 @@
-/// What readers of encoded bytes have in common: varints, and the fields of protobuf.
+/// A byte reader that can decode varints and protobuf fields.
 public protocol DecodingReader {
-  /// The number of bytes left.
   var remaining: Int { get }
 
-  /// Reads one byte.
   mutating func readByte() throws(DecodingError) -> UInt8
 
-  /// Passes `count` bytes and tells where they lie.
+  /// Skips `count` bytes and returns their range.
   mutating func readRange(_ count: Int) throws(DecodingError) -> Range<Int>
 }
 
 extension DecodingReader {
-  /// Whether everything has been read.
   @inlinable public var isAtEnd: Bool { remaining <= 0 }
 
   /// Reads a base-128 varint of up to ten bytes.
@@ -36,7 +33,7 @@ extension DecodingReader {
     return (tag >> 3, UInt8(tag & 7))
   }
 
-  /// Reads the length of a protobuf field of wire type 2 and passes its content, telling where it lies.
+  /// Reads a length-delimited protobuf field (wire type 2), and returns the range of its contents.
   @inlinable
   public mutating func readLengthDelimited() throws(DecodingError) -> Range<Int> {
     let length = try readVarint()
@@ -44,7 +41,7 @@ extension DecodingReader {
     return try readRange(Int(length))
   }
 
-  /// Passes the content of a protobuf field that the reader does not know.
+  /// Skips the contents of an unknown protobuf field.
   @inlinable
   public mutating func skipField(wireType: UInt8) throws(DecodingError) {
     switch wireType {
@@ -57,13 +54,13 @@ extension DecodingReader {
   }
 }
 
-/// Reads memory that somebody else owns and keeps alive meanwhile: for what is read in passing, without a copy.
+/// Reads borrowed memory without copying it. The caller must keep the memory alive.
 @safe
 public struct UnownedByteReader: DecodingReader {
   @usableFromInline let bytes: UnsafeRawBufferPointer
   @usableFromInline var position = 0
 
-  /// Reads all of `bytes`, and must not be used after their loan has ended.
+  /// The reader must not outlive `bytes`.
   @unsafe @inlinable
   public init(_ bytes: UnsafeRawBufferPointer) { unsafe self.bytes = bytes }
 

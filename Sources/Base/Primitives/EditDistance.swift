@@ -1,12 +1,12 @@
-/// How far two words are apart: what a person who mistyped one may have meant.
+/// The edit distance between words, for suggesting corrections of typos.
 public enum EditDistance {
-  /// Bytes of each word that count: nobody mistypes a longer one, and what others send may have any length.
+  /// The number of bytes compared per word. It bounds the cost for untrusted input, and real typos are shorter.
   private static let bytesMax = 64
 
-  /// The fewest insertions, deletions, replacements and swaps of neighbouring bytes that turn one word into the
-  /// other, of which none touches the same place twice (optimal string alignment).
+  /// Returns the optimal string alignment distance: the fewest insertions, deletions, substitutions and adjacent
+  /// transpositions of bytes, editing no position twice.
   ///
-  /// Of each word the first 64 bytes count. Cost: the product of both lengths.
+  /// Only the first 64 bytes of each word are compared. Cost: the product of both lengths.
   public static func between(_ left: String, _ right: String) -> Int {
     let left = Array(left.utf8.prefix(bytesMax))
     let right = Array(right.utf8.prefix(bytesMax))

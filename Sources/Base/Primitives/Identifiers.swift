@@ -1,20 +1,16 @@
 /// A position in the replicated log, from 1; 0 stands for "before the first entry".
 public struct LogIndex: RawRepresentable, Hashable, Comparable, Sendable, CustomStringConvertible {
-  /// The position as a plain number.
   public var rawValue: UInt64
 
-  /// Wraps a plain number.
   @inlinable
   public init(rawValue: UInt64) { self.rawValue = rawValue }
 
-  /// Wraps a plain number.
   @inlinable
   public init(_ rawValue: UInt64) { self.rawValue = rawValue }
 
   /// Before the first entry.
   public static let zero = LogIndex(0)
 
-  /// The position after this one.
   @inlinable
   public var next: LogIndex { LogIndex(rawValue + 1) }
 
@@ -26,21 +22,17 @@ public struct LogIndex: RawRepresentable, Hashable, Comparable, Sendable, Custom
 
 /// A Raft term: the number of elections that were started, as far as a member knows; from 1.
 public struct Term: RawRepresentable, Hashable, Comparable, Sendable, CustomStringConvertible {
-  /// The term as a plain number.
   public var rawValue: UInt64
 
-  /// Wraps a plain number.
   @inlinable
   public init(rawValue: UInt64) { self.rawValue = rawValue }
 
-  /// Wraps a plain number.
   @inlinable
   public init(_ rawValue: UInt64) { self.rawValue = rawValue }
 
   /// Before the first election.
   public static let zero = Term(0)
 
-  /// The term after this one.
   @inlinable
   public var next: Term { Term(rawValue + 1) }
 
@@ -52,21 +44,17 @@ public struct Term: RawRepresentable, Hashable, Comparable, Sendable, CustomStri
 
 /// A revision of the store: it grows by one with every transaction that writes. An empty store is at 1.
 public struct Revision: RawRepresentable, Hashable, Comparable, Sendable, CustomStringConvertible {
-  /// The revision as a plain number, as it stands in etcd's messages.
   public var rawValue: Int64
 
-  /// Wraps a plain number.
   @inlinable
   public init(rawValue: Int64) { self.rawValue = rawValue }
 
-  /// Wraps a plain number.
   @inlinable
   public init(_ rawValue: Int64) { self.rawValue = rawValue }
 
-  /// "None given" in requests; no write has it.
+  /// Means "unspecified" in requests. No write has this revision.
   public static let zero = Revision(0)
 
-  /// The revision after this one.
   @inlinable
   public var next: Revision { Revision(rawValue + 1) }
 
@@ -76,14 +64,11 @@ public struct Revision: RawRepresentable, Hashable, Comparable, Sendable, Custom
   public var description: String { String(rawValue) }
 }
 
-/// One write inside a transaction: the transaction's revision and the write's place in it, from 0.
+/// Identifies one write: its transaction's revision, and its index within the transaction, from 0.
 public struct SubRevision: Hashable, Comparable, Sendable, CustomStringConvertible {
-  /// The revision of the transaction.
   public var main: Revision
-  /// The place of the write among those of its transaction, from 0.
   public var sub: Int64
 
-  /// Names one write of a transaction.
   @inlinable
   public init(main: Revision, sub: Int64) {
     self.main = main
@@ -98,20 +83,16 @@ public struct SubRevision: Hashable, Comparable, Sendable, CustomStringConvertib
   public var description: String { "\(main).\(sub)" }
 }
 
-/// A lease; 0 stands for "no lease".
+/// A lease ID. 0 means no lease.
 public struct LeaseID: RawRepresentable, Hashable, Comparable, Sendable, CustomStringConvertible {
-  /// The lease as a plain number, as it stands in etcd's messages.
   public var rawValue: Int64
 
-  /// Wraps a plain number.
   @inlinable
   public init(rawValue: Int64) { self.rawValue = rawValue }
 
-  /// Wraps a plain number.
   @inlinable
   public init(_ rawValue: Int64) { self.rawValue = rawValue }
 
-  /// No lease.
   public static let none = LeaseID(0)
 
   @inlinable
@@ -121,16 +102,12 @@ public struct LeaseID: RawRepresentable, Hashable, Comparable, Sendable, CustomS
   public var description: String { hexadecimal(UInt64(bitPattern: rawValue)) }
 }
 
-/// A member of the cluster.
 public struct MemberID: RawRepresentable, Hashable, Comparable, Sendable, CustomStringConvertible {
-  /// The member as a plain number, as it stands in etcd's messages.
   public var rawValue: UInt64
 
-  /// Wraps a plain number.
   @inlinable
   public init(rawValue: UInt64) { self.rawValue = rawValue }
 
-  /// Wraps a plain number.
   @inlinable
   public init(_ rawValue: UInt64) { self.rawValue = rawValue }
 
@@ -144,16 +121,12 @@ public struct MemberID: RawRepresentable, Hashable, Comparable, Sendable, Custom
   public var description: String { String(rawValue, radix: 16) }
 }
 
-/// A cluster.
 public struct ClusterID: RawRepresentable, Hashable, Sendable, CustomStringConvertible {
-  /// The cluster as a plain number, as it stands in etcd's messages.
   public var rawValue: UInt64
 
-  /// Wraps a plain number.
   @inlinable
   public init(rawValue: UInt64) { self.rawValue = rawValue }
 
-  /// Wraps a plain number.
   @inlinable
   public init(_ rawValue: UInt64) { self.rawValue = rawValue }
 
@@ -161,7 +134,7 @@ public struct ClusterID: RawRepresentable, Hashable, Sendable, CustomStringConve
   public var description: String { String(rawValue, radix: 16) }
 }
 
-/// A number as sixteen lower-case hexadecimal digits.
+/// Formats an integer as sixteen lower-case hexadecimal digits.
 public func hexadecimal(_ number: UInt64) -> String {
   let digits = String(number, radix: 16)
   return String(repeating: "0", count: 16 - digits.count) + digits

@@ -1,7 +1,7 @@
-/// Ends the process, in every build, when a condition that the program relies on does not hold.
+/// Traps, in every build configuration, if a condition does not hold.
 ///
-/// Built on `fatalError`, because `precondition` loses its message in release builds. One condition a call,
-/// with the values in the message.
+/// It uses `fatalError`, because `precondition` loses its message in release builds. Check one condition per call, and
+/// include the values in the message.
 @inlinable
 public func invariant(
   _ condition: @autoclosure () -> Bool,

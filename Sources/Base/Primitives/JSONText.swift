@@ -1,7 +1,7 @@
-/// Strings as JSON text, RFC 8259, section 7.
+/// JSON string encoding (RFC 8259, section 7).
 public enum JSONText {
   /// A string in quotes, with everything escaped that JSON requires.
-  /// - Parameter escapesMarkup: whether `<`, `>`, `&` and two line ends of Unicode are escaped as well, as Go does.
+  /// - Parameter escapesMarkup: whether to also escape `<`, `>`, `&`, U+2028 and U+2029, as Go does.
   public static func quoted(_ text: String, escapesMarkup: Bool = false) -> String {
     var result = "\""
     for scalar in text.unicodeScalars {

@@ -1,30 +1,26 @@
-/// The keys that a request names, in etcd's convention.
+/// A key range in etcd's `key` and `range_end` convention.
 public struct KeyRange: Hashable, Sendable {
-  /// The first key.
   public var key: Bytes
-  /// Empty: `key` alone. A single zero byte: every key from `key` on. Else: every key from `key` up to, and
-  /// without, `end`.
+  /// The exclusive upper bound. Empty means only `key`, and a single zero byte means no upper bound.
   public var end: Bytes
 
-  /// Names keys; by default a single one.
+  /// The default `end` gives a single key.
   public init(_ key: Bytes, end: Bytes = []) {
     self.key = key
     self.end = end
   }
 
-  /// Whether the range names a single key.
   public var isSingleKey: Bool { end.isEmpty }
 
-  /// Whether the range has no upper end.
+  /// Whether the range has no upper bound.
   public var isOpen: Bool { end.count == 1 && end[0] == 0 }
 
-  /// The key before which the range ends, or nil where it has no end; for a single key its successor.
+  /// The exclusive upper bound, or nil if there is none. For a single key, it is the key's successor.
   public var upperBound: Bytes? {
     if isSingleKey { return key + [0] }
     return isOpen ? nil : end
   }
 
-  /// Whether the range names `other`.
   public func contains(_ other: Bytes) -> Bool {
     if isSingleKey { return key == other }
     if isOrdered(other, before: key) { return false }

@@ -1,8 +1,7 @@
 /// One entry of the replicated log.
 public struct LogEntry: Hashable, Sendable {
-  /// What an entry's payload is.
   public enum Kind: UInt8, Hashable, Sendable {
-    /// No payload: what a new leader appends so that earlier terms' entries can be committed.
+    /// A no-op that a new leader appends, so that entries of earlier terms can be committed.
     case empty = 0
     /// A command for the state machine.
     case command = 1
@@ -10,16 +9,13 @@ public struct LogEntry: Hashable, Sendable {
     case membership = 2
   }
 
-  /// Where the entry stands.
   public var index: LogIndex
   /// The term of the leader that appended it.
   public var term: Term
-  /// What the payload is.
   public var kind: Kind
   /// The encoded command or membership change.
   public var payload: Bytes
 
-  /// Describes one entry.
   public init(index: LogIndex, term: Term, kind: Kind, payload: Bytes) {
     self.index = index
     self.term = term
@@ -28,17 +24,15 @@ public struct LogEntry: Hashable, Sendable {
   }
 }
 
-/// What a member must not forget: "persistent state on all servers", figure 2 of the Raft paper, and the
-/// commit index as far as it was known.
+/// A member's durable Raft state: "persistent state on all servers" in figure 2 of the Raft paper, plus the last known
+/// commit index.
 public struct HardState: Hashable, Sendable {
-  /// The latest term that the member has seen.
   public var term: Term
-  /// Whom it voted for in that term.
+  /// The candidate that the member voted for in `term`.
   public var votedFor: MemberID
-  /// The highest entry that it knows to be committed.
+  /// The highest index known to be committed.
   public var commit: LogIndex
 
-  /// Describes a hard state; by default that of a member that has seen nothing.
   public init(term: Term = .zero, votedFor: MemberID = .none, commit: LogIndex = .zero) {
     self.term = term
     self.votedFor = votedFor

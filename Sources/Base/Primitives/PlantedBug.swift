@@ -1,7 +1,6 @@
-/// Faults that a test build can be told to have, so that it is proven that the tests would find them.
+/// Deliberate bugs that a test build can enable, to prove that the tests detect them.
 ///
-/// Builds without `DEBUG` or `PLANTED_BUGS`, shipped ones among them, do not contain the code that could
-/// turn one on.
+/// Builds without `DEBUG` or `PLANTED_BUGS`, including release builds, do not contain the code that enables them.
 public enum PlantedBug: String, CaseIterable, Hashable, Sendable {
   /// A sync of the log is skipped, and reported as done.
   case skippedSync = "skipped-sync"
@@ -9,37 +8,36 @@ public enum PlantedBug: String, CaseIterable, Hashable, Sendable {
   case oldTermCommit = "old-term-commit"
   /// A member that restarts forgets whom it voted for.
   case forgottenVote = "forgotten-vote"
-  /// A leader serves a read without asking a majority.
+  /// A leader serves a read without confirming its leadership with a quorum.
   case unconfirmedRead = "unconfirmed-read"
   /// A leader counts its own log before it is durable.
   case earlyOwnCount = "early-own-count"
-  /// A follower takes entries without comparing what lies before them.
+  /// A follower appends entries without checking the term of the preceding entry.
   case uncheckedAppend = "unchecked-append"
-  /// The log is cut before the engine's flush completed.
+  /// The log is truncated before the engine's flush has completed.
   case earlyCut = "early-cut"
-  /// The applied index reaches the engine in a batch of its own, behind what was applied.
+  /// The applied index is written to the engine in a separate batch, after the data.
   case splitAppliedIndex = "split-applied-index"
-  /// Now and then a watch is not told of an event.
+  /// Some watch events are dropped.
   case droppedWatchEvent = "dropped-watch-event"
-  /// A leader that leads again goes by the lease times of its earlier term.
+  /// A re-elected leader keeps the lease deadlines of its earlier term.
   case oldLeaseClock = "old-lease-clock"
-  /// A member that has forgotten what it promised votes as if nothing had happened.
+  /// A member that has lost its state votes as if it had not.
   case forgetfulVoter = "forgetful-voter"
-  /// It is noted that a write of the log was synced before it was.
+  /// A sync mark is written before the log write that it covers is synced.
   case earlyMark = "early-mark"
-  /// A member with a new disk votes as the one that it was when the cluster began.
+  /// An initial member with a new disk votes as if it were its original instance.
   case newDiskVoter = "new-disk-voter"
   /// A leader commits its own removal before the others can know of it, and stops after an election timeout.
   case hastyDeparture = "hasty-departure"
-  /// A lease is renewed without regard to the remainder that is on its way into the log.
+  /// A lease is renewed without regard to an in-flight checkpoint.
   case unnotedRemainder = "unnoted-remainder"
-  /// What an older segment has left in a file of the log is taken for a later write if it merely looks like the header of
-  /// one.
+  /// Stale data in a recycled segment is taken for a later write if it merely resembles a record header.
   case trustedHeader = "trusted-header"
-  /// The first segment of a log has no salt, so that values of clients can pass for its records.
+  /// The first log segment has no salt, so client values can be mistaken for records.
   case saltlessLog = "saltless-log"
 
-  /// A follower says of what it had a deposed leader propose that it was not done.
+  /// A follower reports that a proposal forwarded to a deposed leader was not applied, although its outcome is unknown.
   case deniedForward = "denied-forward"
   /// An initial member with a new disk refuses members that joined later, so they cannot stop its bootstrap.
   case blindBootstrap = "blind-bootstrap"
@@ -50,7 +48,7 @@ public enum PlantedBug: String, CaseIterable, Hashable, Sendable {
   /// A direct write is split inside a block, so recovery zeroes acknowledged bytes until it writes the next piece.
   case unalignedPieces = "unaligned-pieces"
 
-  /// Whether this build can have any.
+  /// Whether this build can enable planted bugs.
   public static var isPossible: Bool {
     #if DEBUG || PLANTED_BUGS
       true

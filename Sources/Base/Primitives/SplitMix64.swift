@@ -1,12 +1,10 @@
-/// Random numbers that a seed determines: splitmix64 (Steele, Lea and Flood, "Fast Splittable Pseudorandom Number
-/// Generators", 2014). Not fit for secrets.
+/// A seeded pseudorandom generator: splitmix64 (Steele, Lea and Flood, "Fast Splittable Pseudorandom Number
+/// Generators", 2014). Not cryptographically secure.
 public struct SplitMix64: RandomNumberGenerator, Sendable {
   private var state: UInt64
 
-  /// Begins the sequence of `seed`.
   public init(seed: UInt64) { state = seed }
 
-  /// The next number.
   public mutating func next() -> UInt64 {
     state &+= 0x9E37_79B9_7F4A_7C15
     var mixed = state
@@ -15,6 +13,6 @@ public struct SplitMix64: RandomNumberGenerator, Sendable {
     return mixed ^ (mixed >> 31)
   }
 
-  /// A number from 0 up to, but not including, `bound`; small bounds have hardly any bias.
+  /// Returns an integer in `0..<bound`. The modulo bias is negligible for small bounds.
   public mutating func next(below bound: Int) -> Int { Int(next() % UInt64(bound)) }
 }

@@ -3,13 +3,11 @@
 /// A bootstrap, a restore and `--force-new-cluster` each start a new timeline. The cluster ID cannot serve for this: it
 /// is derived from URLs, so an emptied cluster gets the same one again.
 public struct TimelineID: RawRepresentable, Hashable, Sendable, LosslessStringConvertible {
-  /// The identity as a plain number.
   public var rawValue: UInt64
 
-  /// Wraps a plain number.
   public init(rawValue: UInt64) { self.rawValue = rawValue }
 
-  /// Parses the form of `description`, and no other.
+  /// Parses exactly the format of `description`.
   public init?(_ text: String) {
     guard let number = UInt64(text, radix: 16) else { return nil }
     rawValue = number

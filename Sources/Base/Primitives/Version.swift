@@ -1,9 +1,9 @@
-/// The versions that Keelson goes by.
+/// The version numbers that Keelson reports.
 public enum Version {
   /// This release of Keelson.
   public static let keelson = "0.2.0"
-  /// The level of the etcd v3 API that is served: what version probes read.
+  /// The version of the etcd v3 API that is served, as reported to version probes.
   public static let etcdAPI = "3.7.1"
-  /// The same, as the cluster's version: no patch level.
+  /// The etcd cluster version, which is `etcdAPI` with a patch level of 0.
   public static let etcdCluster = "3.7.0"
 }

@@ -1,8 +1,7 @@
 internal import Environment
 
-/// A call of a simulated disk that is to fail.
+/// A fault to inject into a call of a simulated disk.
 public struct DiskFault: Hashable, Sendable {
-  /// Whether the fault goes away.
   public enum Duration: Hashable, Sendable {
     /// Only that call fails.
     case once
@@ -10,19 +9,18 @@ public struct DiskFault: Hashable, Sendable {
     case forGood
   }
 
-  /// What the failing call reports.
   public enum Kind: Hashable, Sendable {
     /// The disk is full; only calls that need space fail.
     case noSpace
-    /// The device reports an error (EIO); a failing write may leave a part, a failing sync loses writes.
+    /// An I/O error (EIO). A failed write may be partial, and a failed sync loses the unsynced writes.
     case inputOutput
     /// The file system turned read-only; only calls that change something fail.
     case readOnly
-    /// The power goes during the call: it and all that follow fail, what it was to write or rename may
-    /// have got through or not, and `crash` decides. Always for good.
+    /// Power fails during the call. It and all later calls fail, and `crash` decides whether its write or rename took
+    /// effect. Always permanent.
     case powerLoss
-    /// The process is killed before the call: it and all that follow fail without any effect, and nothing that was
-    /// written is lost. Always for good.
+    /// The process is killed before the call. It and all later calls fail without effect, and no written data is lost.
+    /// Always permanent.
     case kill
   }
 
@@ -36,14 +34,10 @@ public struct DiskFault: Hashable, Sendable {
 
   /// Which call fails, from 1.
   public var call: Int
-  /// For how long.
   public var duration: Duration
-  /// How.
   public var kind: Kind
-  /// What `call` counts.
   public var counting: Counting
 
-  /// Describes a fault.
   public init(call: Int, duration: Duration, kind: Kind, counting: Counting = .allCalls) {
     self.call = call
     self.duration = duration
@@ -65,7 +59,7 @@ public struct DiskFault: Hashable, Sendable {
     }
   }
 
-  /// The error that a call reports, or nil if the fault does not touch it.
+  /// Returns the error for a call, or nil if this kind of fault does not affect it.
   func error(for attempt: FileAttempt) -> FileError? {
     switch kind {
     case .inputOutput: return .inputOutput(attempt, errno: 5)

@@ -1,24 +1,21 @@
 public import Environment
 
-/// What is going to happen in a simulation, in the order of time; what was planned first comes first where
-/// times are equal.
+/// A simulation's scheduled events in time order. Events with equal times keep their scheduling order.
 ///
-/// Cost: logarithmic, in moves of three words: what is planned stays in its place meanwhile.
+/// Cost: O(log n) moves of three-word heap entries. Payloads are never moved.
 public struct EventQueue<Payload> {
   private var heap = EventHeap()
   private var payloads: [Payload?] = []
   private var freePlaces: [Int32] = []
 
-  /// Nothing planned.
   public init() {}
 
-  /// How much is planned.
   public var count: Int { heap.count }
 
-  /// When the next thing happens; nil if nothing is planned.
+  /// The time of the next event, or nil if the queue is empty.
   public var nextTime: MonotonicTime? { heap.first?.time }
 
-  /// Plans something.
+  /// Schedules an event.
   public mutating func plan(_ payload: Payload, at time: MonotonicTime) {
     let place: Int32
     if let free = freePlaces.popLast() {
@@ -31,7 +28,7 @@ public struct EventQueue<Payload> {
     heap.insert(time, place: place)
   }
 
-  /// Takes the next thing, and when it happens; nil if nothing is planned.
+  /// Removes and returns the next event and its time, or nil if the queue is empty.
   public mutating func next() -> (time: MonotonicTime, payload: Payload)? {
     guard let first = heap.removeFirst() else { return nil }
     freePlaces.append(first.place)
@@ -40,11 +37,11 @@ public struct EventQueue<Payload> {
   }
 }
 
-/// The order of what is planned: a binary heap that knows times and places only.
+/// A binary min-heap of event times and payload slots.
 struct EventHeap {
   struct Planned {
     var time: MonotonicTime
-    /// How many things were planned before.
+    /// The insertion sequence number, which breaks ties.
     var order: UInt64
     var place: Int32
 

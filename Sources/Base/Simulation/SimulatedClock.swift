@@ -1,7 +1,7 @@
 public import Environment
 internal import Synchronization
 
-/// A clock that moves only when it is told to.
+/// A clock that advances only manually.
 public final class SimulatedClock: Clock {
   private struct Times: Sendable {
     var monotonic: MonotonicTime
@@ -10,7 +10,7 @@ public final class SimulatedClock: Clock {
 
   private let times: Mutex<Times>
 
-  /// A clock that stands at the given times; by default one second after its start, on 2026-01-01.
+  /// By default, the monotonic time is one second and the wall clock is at 2026-01-01.
   public init(
     now: MonotonicTime = MonotonicTime(nanoseconds: 1_000_000_000),
     wallTime: WallTime = WallTime(nanoseconds: 1_767_225_600_000_000_000)
@@ -22,7 +22,7 @@ public final class SimulatedClock: Clock {
 
   public func wallTime() -> WallTime { times.withLock { $0.wall } }
 
-  /// Lets time pass on both clocks; `duration` must not be negative.
+  /// Advances both clocks. `duration` must not be negative.
   public func advance(by duration: Duration) {
     let step = duration.saturatingNanoseconds
     precondition(step >= 0, "time does not go back")
@@ -32,7 +32,7 @@ public final class SimulatedClock: Clock {
     }
   }
 
-  /// Sets the calendar forward or, if `duration` is negative, back; the monotonic clock stands still.
+  /// Steps the wall clock forwards or backwards, without changing the monotonic clock.
   public func jump(by duration: Duration) {
     times.withLock { $0.wall.nanoseconds &+= duration.saturatingNanoseconds }
   }

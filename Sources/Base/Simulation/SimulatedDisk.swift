@@ -1,15 +1,15 @@
 public import Environment
 internal import Synchronization
 
-/// A disk in memory that behaves as badly as disks may, and always alike for the same seed.
+/// An in-memory disk with fault injection, deterministic for a given seed.
 ///
-/// What was not synced may be lost at `crash`, torn at sectors, or reordered; names that were not synced
-/// may be lost or stay. Bits can be flipped, space can run out, and any call can be made to fail. A process
-/// crash, which loses nothing, is simulated by dropping what uses the disk and calling `detach`; the fault `kill`
-/// places it between two calls. Each piece of a direct write is a call of its own.
+/// At `crash`, unsynced writes may be lost, torn at sector boundaries or reordered, and unsynced directory entries may
+/// be lost. Bits can be flipped, space can run out, and any call can be made to fail. To simulate a process crash,
+/// which loses nothing, drop the disk's users and call `detach`; the `kill` fault places such a crash between two
+/// calls. Each piece of a direct write is a separate call.
 public final class SimulatedDisk: SimulatedFileSystem {
   private struct State {
-    /// The first one is the root directory's; those of directories hold nothing.
+    /// Inode 0 is the root directory. The inodes of directories have no contents.
     var inodes = [SimulatedInode()]
     var tree = SimulatedTree()
     /// Directories that are locked.
@@ -22,7 +22,7 @@ public final class SimulatedDisk: SimulatedFileSystem {
     var skipsSyncs = false
   }
 
-  /// Bytes that reach the platter together.
+  /// The unit of atomic writes.
   public let sectorBytes: Int
   private let directIO: DirectIOLayout
   private let state = Mutex(State())
@@ -38,10 +38,10 @@ public final class SimulatedDisk: SimulatedFileSystem {
 
   // MARK: Faults
 
-  /// The calls so far, on the disk and all its files. Until an injected fault strikes, only those that it counts.
+  /// The number of calls on the disk and its files. Until an injected fault fires, only the calls that it counts.
   public var calls: Int { state.withLock { $0.calls } }
 
-  /// Makes a call fail, or none; calls are counted anew.
+  /// Injects a fault, or clears it if nil, and resets the call counter.
   public func inject(_ fault: DiskFault?) {
     state.withLock {
       $0.fault = fault
@@ -49,7 +49,7 @@ public final class SimulatedDisk: SimulatedFileSystem {
     }
   }
 
-  /// Whether the power went during a call, and `crash` has to decide what is left.
+  /// Whether power failed during a call, so that `crash` must decide what survives.
   public var hasLostPower: Bool { hasStruck(.powerLoss) }
 
   /// Whether the process was killed before a call. `detach` and `crash` may both follow.
@@ -62,16 +62,16 @@ public final class SimulatedDisk: SimulatedFileSystem {
     }
   }
 
-  /// The bytes that all files together may take; beyond, writes throw `noSpace`.
+  /// Limits the total size of all files. Writes beyond it throw `noSpace`.
   public func setCapacity(_ bytes: Int) { state.withLock { $0.capacity = bytes } }
 
-  /// What every call fails with once the power is gone: the process is over, and learns nothing of what the disk holds.
+  /// The errno of every call after a power loss or kill. The process is considered dead, and must learn nothing of the
+  /// disk.
   static let isGone: Int32 = 19  // ENODEV
 
-  /// Turns the file system read-only, or back.
   public func setReadOnly(_ isReadOnly: Bool) { state.withLock { $0.isReadOnly = isReadOnly } }
 
-  /// Whether syncs of files are reported as done and do nothing: what no checker may miss.
+  /// Makes file syncs succeed without effect, a bug that every checker must detect.
   public func setSkipsSyncs(_ skipsSyncs: Bool) { state.withLock { $0.skipsSyncs = skipsSyncs } }
 
   /// Flips a bit of a file at rest.
@@ -82,7 +82,7 @@ public final class SimulatedDisk: SimulatedFileSystem {
     }
   }
 
-  /// Makes a part of a file unreadable, as by a sector that is lost (EIO), or all of it readable again.
+  /// Makes a byte range of a file unreadable, like a bad sector (EIO). Nil makes the whole file readable again.
   public func setUnreadable(_ part: Range<Int>?, of path: String) {
     state.withLock { state in
       guard let inode = state.tree.inode(at: path) else { return }
@@ -90,8 +90,8 @@ public final class SimulatedDisk: SimulatedFileSystem {
     }
   }
 
-  /// Loses power: open files are unusable, locks are free, and of what was not synced a part is lost that
-  /// `seed` determines.
+  /// Simulates a power loss: open files become unusable, locks are released, and `seed` determines which unsynced data
+  /// is lost.
   public func crash(seed: UInt64) {
     let entropy = SeededEntropy(seed: seed)
     state.withLock { state in
@@ -108,18 +108,18 @@ public final class SimulatedDisk: SimulatedFileSystem {
     }
   }
 
-  /// What a disk held at some time, with everything that was written by then.
+  /// A point-in-time copy of a disk, including its unsynced writes.
   public struct Image: Sendable {
     fileprivate let inodes: [SimulatedInode]
     fileprivate let tree: SimulatedTree
   }
 
-  /// What the disk holds now; for a disk that nobody uses.
+  /// Returns a copy of the disk, which must not be in use.
   public func image() -> Image {
     state.withLock { Image(inodes: $0.inodes, tree: $0.tree) }
   }
 
-  /// Sets the disk back to what it held; whatever is open is unusable.
+  /// Rolls the disk back to an image. Open files become unusable.
   public func restore(_ image: Image) {
     state.withLock { state in
       state.inodes = image.inodes
@@ -128,7 +128,7 @@ public final class SimulatedDisk: SimulatedFileSystem {
     detach()
   }
 
-  /// Ends the process that uses the disk: open files are unusable and locks free, but nothing is lost.
+  /// Simulates a process exit: open files become unusable and locks are released, but nothing is lost.
   public func detach() {
     state.withLock {
       $0.locks.removeAll()
@@ -136,7 +136,7 @@ public final class SimulatedDisk: SimulatedFileSystem {
     }
   }
 
-  /// The content of a file, or nil if there is none; counts as no call.
+  /// Returns a file's contents, or nil if it does not exist. Does not count as a call.
   public func content(of path: String) -> [UInt8]? {
     state.withLock { state in
       guard let inode = state.tree.inode(at: path), !state.tree.isDirectory(inode) else {
@@ -146,7 +146,7 @@ public final class SimulatedDisk: SimulatedFileSystem {
     }
   }
 
-  /// Replaces the content of a file, durably; creates it if needed, and counts as no call.
+  /// Durably replaces a file's contents, creating it if needed. Does not count as a call.
   public func setContent(_ bytes: [UInt8], of path: String) {
     state.withLock { state in
       let names = SimulatedTree.names(of: path)
@@ -272,11 +272,11 @@ public final class SimulatedDisk: SimulatedFileSystem {
     }
   }
 
-  // MARK: The calls of files
+  // MARK: File operations
 
-  /// Runs a call on an open file, unless it is to fail or the file was open at a crash.
+  /// Runs a call on an open file, unless a fault fires or the file was opened before a crash.
   ///
-  /// `growingTo` is the size that the file will have at least.
+  /// `growingTo` is the minimum size of the file after the call.
   func access<Result>(
     _ attempt: FileAttempt, inode: Int, epoch: Int, growingTo size: Int = 0,
     onFailure: (inout SimulatedInode) -> Void = { _ in },
@@ -344,11 +344,11 @@ public final class SimulatedDisk: SimulatedFileSystem {
 
   // MARK: Names
 
-  /// What Linux answers (EISDIR, ENOTEMPTY).
+  /// Linux error numbers: EISDIR and ENOTEMPTY.
   private static let isDirectory: Int32 = 21
   private static let notEmpty: Int32 = 39
 
-  /// The directory that a path names.
+  /// Returns the inode of a directory.
   private static func directory(
     _ state: State, _ path: String, _ attempt: FileAttempt
   ) throws(FileError) -> Int {
@@ -357,7 +357,7 @@ public final class SimulatedDisk: SimulatedFileSystem {
     return inode
   }
 
-  /// Where a path's last name belongs.
+  /// Returns the parent directory's inode and the last component of a path.
   private static func place(
     _ state: State, _ path: String, _ attempt: FileAttempt
   ) throws(FileError) -> (directory: Int, name: String) {
@@ -369,7 +369,7 @@ public final class SimulatedDisk: SimulatedFileSystem {
     return (directory, name)
   }
 
-  /// Makes the directories of a path that are missing, durably; nil if one of them is a file.
+  /// Durably creates the missing directories of a path. Returns nil if a component is a file.
   private static func makeDirectories(_ state: inout State, _ names: ArraySlice<String>) -> Int? {
     var directory = SimulatedTree.root
     for place in names.indices {

@@ -1,6 +1,6 @@
 internal import Environment
 
-/// A file of a simulated disk: what is on the platter, and what is in memory only.
+/// A file of a simulated disk, with its durable and its cached contents.
 struct SimulatedInode {
   /// A write that was not synced.
   enum Change {
@@ -8,13 +8,13 @@ struct SimulatedInode {
     case size(Int)
   }
 
-  /// What reads return.
+  /// The contents that reads return.
   var content: [UInt8] = []
-  /// What the device cannot return.
+  /// The byte range whose reads fail.
   var unreadable = 0..<0
-  /// What is sure to be there after a crash.
+  /// The contents that are guaranteed to survive a crash.
   private(set) var durable: [UInt8] = []
-  /// What changed since, in order.
+  /// The unsynced changes, in order.
   private(set) var changes: [Change] = []
 
   mutating func write(_ bytes: [UInt8], at offset: Int) {
@@ -32,25 +32,24 @@ struct SimulatedInode {
     changes.removeAll()
   }
 
-  /// After a failed sync the system forgets that the changes were ever to be written: what reads return is
-  /// not what is on the platter, and a later sync that succeeds does not bring it there.
+  /// Simulates a failed fsync, after which the kernel marks the pages clean. Reads still return the changes, but a
+  /// later successful sync does not make them durable.
   mutating func loseChanges() { changes.removeAll() }
 
-  /// Flips one bit, of what reads return and of what is on the platter.
+  /// Flips one bit in both the cached and the durable contents.
   mutating func flip(bit: Int, at offset: Int) {
     if offset < content.count { content[offset] ^= 1 << UInt8(bit) }
     if offset < durable.count { durable[offset] ^= 1 << UInt8(bit) }
   }
 
-  /// Decides what is left after a crash: each sector of each unsynced write got through, or did not, in
-  /// whatever order the device chose.
+  /// Simulates a power loss, in which each sector of each unsynced write independently survives or is lost.
   mutating func crash(sectorBytes: Int, chance: (UInt64) -> UInt64) {
     // Some crashes lose all, some keep all, most tear.
     let mood = chance(4)
     for change in changes {
       switch change {
       case .size:
-        // Sizes are the file system's own and come back in order, or not at all.
+        // Size changes are file system metadata: each survives whole or is lost.
         if mood == 0 || (mood > 1 && chance(2) == 0) { continue }
         Self.apply(change, to: &durable)
       case .bytes(let offset, let bytes):

@@ -1,22 +1,19 @@
 public import Environment
 public import Primitives
 
-/// A network that loses, delays, duplicates and reorders, and whose links fail each way by itself: it
-/// decides when a message arrives, if it does. The messages themselves stay with the simulation.
+/// A network that drops, delays, duplicates and reorders messages, and whose links can fail in one direction. It only
+/// decides whether and when a message arrives; the simulation holds the messages.
 public struct SimulatedNetwork {
-  /// How bad the network is.
+  /// The fault rates and latencies of the network.
   public struct Conditions: Hashable, Sendable {
-    /// Of a thousand messages, how many are lost.
     public var lossPerMille: Int
-    /// Of a thousand messages, how many arrive twice.
     public var duplicatesPerMille: Int
-    /// Of a thousand messages, how many are late by up to `stragglerDelay`.
+    /// The share of messages that are delayed by up to `stragglerDelay`.
     public var stragglersPerMille: Int
-    /// The least time that a message takes.
+    /// The minimum latency.
     public var delay: Duration
-    /// What comes on top, at random: what reorders messages.
+    /// The maximum random extra latency, which reorders messages.
     public var jitter: Duration
-    /// How late a straggler is at most.
     public var stragglerDelay: Duration
 
     /// A network that loses nothing.
@@ -24,7 +21,6 @@ public struct SimulatedNetwork {
       lossPerMille: 0, duplicatesPerMille: 0, stragglersPerMille: 0, delay: .microseconds(200),
       jitter: .microseconds(300), stragglerDelay: .zero)
 
-    /// Describes a network.
     public init(
       lossPerMille: Int, duplicatesPerMille: Int, stragglersPerMille: Int, delay: Duration,
       jitter: Duration, stragglerDelay: Duration
@@ -38,23 +34,19 @@ public struct SimulatedNetwork {
     }
   }
 
-  /// A way from one member to another.
+  /// A one-way link between two members.
   public struct Link: Hashable, Sendable {
-    /// Who sends.
     public var from: MemberID
-    /// Who receives.
     public var to: MemberID
 
-    /// Names a way.
     public init(from: MemberID, to: MemberID) {
       self.from = from
       self.to = to
     }
   }
 
-  /// How bad the network is at present.
   public var weather = Conditions.calm
-  /// Messages that were lost, that arrived twice and that were late.
+  /// The numbers of messages that were lost, duplicated and delayed.
   public private(set) var lost = 0
   public private(set) var duplicated = 0
   public private(set) var late = 0
@@ -62,19 +54,18 @@ public struct SimulatedNetwork {
   private var cut: Set<Link> = []
   private let entropy: any Entropy
 
-  /// A calm network without cuts.
+  /// Creates a network with calm conditions and no partitions.
   public init(entropy: any Entropy) { self.entropy = entropy }
 
-  /// Whether a way is open.
   public func isOpen(_ link: Link) -> Bool { !cut.contains(link) }
 
-  /// Closes a way; the other direction stays as it is.
+  /// Cuts a link in one direction only.
   public mutating func cut(_ link: Link) { cut.insert(link) }
 
-  /// Opens all ways.
+  /// Restores all links.
   public mutating func heal() { cut = [] }
 
-  /// When a message sent now arrives: not at all, once, or twice.
+  /// Returns the arrival times of a message sent now: none, one, or two for a duplicate.
   public mutating func arrivals(on link: Link, now: MonotonicTime) -> [MonotonicTime] {
     if cut.contains(link) || happens(weather.lossPerMille) {
       lost += 1

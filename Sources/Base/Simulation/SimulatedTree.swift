@@ -1,9 +1,8 @@
-/// The names of a simulated disk's files and directories: those that reads find, and those that are on the platter.
+/// The directory tree of a simulated disk, with its visible and its durable entries.
 ///
-/// Files and directories are known by the numbers of their inodes, so that to rename a directory is one change,
-/// whatever lies in it.
+/// Entries refer to inode numbers, so renaming a directory is one change regardless of its contents.
 struct SimulatedTree {
-  /// What one call does to names, all of it or nothing: an inode of nil takes a name away.
+  /// The atomic changes of one call to directory entries. A nil inode removes the entry.
   private struct Change {
     var entries: [(directory: Int, name: String, inode: Int?)]
   }
@@ -13,17 +12,16 @@ struct SimulatedTree {
 
   /// The entries of each directory.
   private var directories: [Int: [String: Int]] = [root: [:]]
-  /// The same as far as it is sure to be there after a crash.
+  /// The entries that are guaranteed to survive a crash.
   private var durable: [Int: [String: Int]] = [root: [:]]
-  /// What changed since, in order.
+  /// The unsynced changes, in order.
   private var changes: [Change] = []
 
   // MARK: Reading
 
-  /// The names that a path is made of.
+  /// Splits a path into its components.
   static func names(of path: String) -> [String] { path.split(separator: "/").map(String.init) }
 
-  /// What a path names.
   func inode(at path: String) -> Int? { inode(at: Self.names(of: path)[...]) }
 
   func inode(at names: ArraySlice<String>) -> Int? {
@@ -37,12 +35,12 @@ struct SimulatedTree {
 
   func isDirectory(_ inode: Int) -> Bool { directories[inode] != nil }
 
-  /// The names in a directory, in bytewise order; nil if it is none.
+  /// Lists a directory in bytewise order. Returns nil if the inode is not a directory.
   func list(_ directory: Int) -> [String]? {
     directories[directory]?.keys.sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
   }
 
-  /// All that can be reached, in ascending order.
+  /// All reachable inodes, in ascending order.
   var inodes: [Int] {
     var found = [Self.root]
     var next = 0
@@ -55,12 +53,12 @@ struct SimulatedTree {
 
   // MARK: Changing
 
-  /// Gives an inode a name in a directory, or takes the name away.
+  /// Links an inode into a directory, or removes the entry if `inode` is nil.
   mutating func set(_ name: String, in directory: Int, to inode: Int?) {
     change(Change(entries: [(directory, name, inode)]))
   }
 
-  /// Gives what has a name another one, in one step.
+  /// Renames an entry atomically.
   mutating func move(
     _ name: String, in directory: Int, to newName: String, in newDirectory: Int
   ) {
@@ -68,7 +66,7 @@ struct SimulatedTree {
     change(Change(entries: [(directory, name, nil), (newDirectory, newName, inode)]))
   }
 
-  /// Makes an empty directory of an inode that has no name yet.
+  /// Turns an unlinked inode into an empty directory.
   mutating func makeDirectory(_ inode: Int) {
     directories[inode] = [:]
     durable[inode] = [:]
@@ -83,10 +81,10 @@ struct SimulatedTree {
     for entry in change.entries { directories[entry.directory]?[entry.name] = entry.inode }
   }
 
-  // MARK: The platter
+  // MARK: Durability
 
-  /// Makes the names in a directory durable, and with them whatever they cannot be without: what happened before in
-  /// the directories from which something was moved.
+  /// Makes a directory's entries durable, along with the changes that they depend on: earlier changes in the other
+  /// directory of a rename.
   mutating func synchronize(_ directory: Int) {
     var concerned = [directory]
     var written = Set<Int>()
@@ -102,7 +100,7 @@ struct SimulatedTree {
     changes = changes.indices.filter { !written.contains($0) }.map { changes[$0] }
   }
 
-  /// Loses power: the names of each directory come back in the order of their changes, up to some point.
+  /// Simulates a power loss, in which a prefix of each directory's unsynced changes survives.
   mutating func crash(chance: (UInt64) -> UInt64) {
     var kept: [Int: Int] = [:]
     for change in changes {

@@ -1,8 +1,8 @@
 internal import Synchronization
 
-/// Counts observations in buckets by their size, in seconds as Prometheus has them.
+/// A histogram of durations, exposed in seconds for Prometheus.
 ///
-/// Buckets double from the first bound; an observation costs a count of leading zeroes and two atomic additions.
+/// Bucket bounds double from the first one. An observation costs a leading-zero count and two atomic additions.
 public final class Histogram: Sendable {
   /// The number of finite buckets.
   public static let bucketCount = 14
@@ -19,14 +19,12 @@ public final class Histogram: Sendable {
   private let cells = Cells(counts: (0...Histogram.bucketCount).map { _ in Cell() })
   private let firstBoundMicroseconds: Int64
 
-  /// An empty histogram.
-  ///
-  /// - Parameter firstBoundMicroseconds: the upper bound of the first bucket; each further one doubles it.
+  /// - Parameter firstBoundMicroseconds: the upper bound of the first bucket. Each further bound is twice the previous
+  ///   one.
   public init(firstBoundMicroseconds: Int64 = 1_000) {
     self.firstBoundMicroseconds = firstBoundMicroseconds
   }
 
-  /// Counts one observation.
   public func observe(nanoseconds: Int64) {
     cells.nanoseconds.wrappingAdd(nanoseconds, ordering: .relaxed)
     let bound = firstBoundMicroseconds * 1_000
@@ -38,7 +36,7 @@ public final class Histogram: Sendable {
     cells.counts[bucket].count.wrappingAdd(1, ordering: .relaxed)
   }
 
-  /// Observations up to each bound, cumulative as Prometheus has them; the last is all of them.
+  /// The cumulative count for each bound, as Prometheus expects. The last one, without a bound, is the total.
   var cumulative: [(bound: Double?, count: Int64)] {
     var sum: Int64 = 0
     return cells.counts.enumerated().map { bucket, cell in
@@ -48,9 +46,9 @@ public final class Histogram: Sendable {
     }
   }
 
-  /// What has been counted so far, with labels.
+  /// Returns a labeled snapshot of the histogram.
   ///
-  /// - Parameter unitsPerSecond: 1 for seconds, as Prometheus has them; 1,000 for metrics that count milliseconds.
+  /// - Parameter unitsPerSecond: 1 for metrics in seconds, 1,000 for metrics in milliseconds.
   public func sample(
     labels: MetricRegistry.Labels, unitsPerSecond: Double = 1
   ) -> MetricRegistry.HistogramSample {

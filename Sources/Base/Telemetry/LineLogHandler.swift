@@ -3,11 +3,10 @@ internal import Glibc
 public import Logging
 internal import Primitives
 
-/// How log lines look.
 public enum LogFormat: String, Sendable {
   /// One JSON object a line: `level`, `ts`, `caller`, `msg`, and the metadata beside them.
   case json
-  /// Columns for people: time, level, caller, message, metadata.
+  /// Human-readable columns: time, level, caller, message, metadata.
   case console
 }
 
@@ -30,7 +29,7 @@ public struct LineLogHandler: LogHandler {
     logLevel = level
   }
 
-  /// Logs to a file, which may be put aside when it is full.
+  /// Logs to a file, which may be rotated.
   public init(file: LogFile, format: LogFormat = .json, level: Logger.Level = .info) {
     output = .file(file)
     self.format = format
@@ -70,7 +69,7 @@ public struct LineLogHandler: LogHandler {
     return line + "}"
   }
 
-  /// Whether a text is a JSON number as it stands: digits, at most 15, perhaps with a sign.
+  /// Returns whether a string can be emitted as a JSON number: an optionally signed integer of at most 15 digits.
   private func isNumber(_ text: String) -> Bool {
     let digits = text.hasPrefix("-") ? text.dropFirst() : text[...]
     guard !digits.isEmpty, digits.count <= 15, digits.allSatisfy({ $0.isASCII && $0.isNumber })
@@ -85,7 +84,7 @@ public struct LineLogHandler: LogHandler {
     return "\(Timestamp.now())\t\(name(level))\t\(caller)\t\(onOneLine(message))\(extra)"
   }
 
-  /// A text in which nothing ends the line or moves a terminal's cursor: some come from clients.
+  /// Escapes control characters, so that strings from clients cannot inject lines or terminal sequences.
   private func onOneLine(_ text: String) -> String {
     let isPlain = text.unicodeScalars.allSatisfy { $0.properties.generalCategory != .control }
     return isPlain ? text : text.debugDescription
@@ -102,9 +101,9 @@ public struct LineLogHandler: LogHandler {
   }
 }
 
-/// Times as logs carry them.
+/// Timestamps for logs.
 public enum Timestamp {
-  /// The present time in UTC, to the microsecond: `2026-01-02T15:04:05.123456Z`.
+  /// Returns the current time in UTC with microseconds: `2026-01-02T15:04:05.123456Z`.
   public static func now() -> String {
     var moment = timespec()
     unsafe clock_gettime(CLOCK_REALTIME, &moment)
@@ -117,8 +116,7 @@ public enum Timestamp {
     return "\(date)T\(time).\(padded(moment.tv_nsec / 1_000, 6))Z"
   }
 
-  /// The present time to the millisecond, without what file names had better not have:
-  /// `2026-01-02T15-04-05.123`.
+  /// Returns the current time with milliseconds, in a form that is safe in file names: `2026-01-02T15-04-05.123`.
   static func forFileName(usesLocalTime: Bool) -> String {
     var moment = timespec()
     unsafe clock_gettime(CLOCK_REALTIME, &moment)

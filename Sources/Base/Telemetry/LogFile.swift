@@ -2,18 +2,18 @@ internal import Descriptors
 internal import Glibc
 internal import Synchronization
 
-/// When a log file is put aside, and how long what was put aside is kept.
+/// When a log file is rotated, and how long rotated files are kept.
 public struct LogRotation: Sendable, Hashable {
-  /// Bytes from which on a file is put aside; above 0.
+  /// The size at which a file is rotated. Must be positive.
   public var maxBytes: Int
-  /// Days that files are kept; 0: for ever.
+  /// The number of days that rotated files are kept. 0 means forever.
   public var maxAgeDays: Int
-  /// Files that are kept; 0: all.
+  /// The number of rotated files that are kept. 0 means all.
   public var maxBackups: Int
-  /// Whether the names of files that were put aside have local times instead of UTC's.
+  /// Whether the names of rotated files use local time instead of UTC.
   public var usesLocalTime: Bool
 
-  /// Describes a rotation; the defaults are etcd's.
+  /// The defaults match etcd's.
   public init(
     maxBytes: Int = 100 * 1_048_576, maxAgeDays: Int = 0, maxBackups: Int = 0,
     usesLocalTime: Bool = false
@@ -25,25 +25,25 @@ public struct LogRotation: Sendable, Hashable {
   }
 }
 
-/// A file that log lines are added to, and that is put aside when it is full: `store.log` becomes
-/// `store-2026-01-02T15-04-05.123.log`, as etcd names them.
+/// An append-only log file with optional rotation. As in etcd, `store.log` is rotated to
+/// `store-2026-01-02T15-04-05.123.log`.
 public final class LogFile: Sendable {
   private struct State {
     var descriptor: Int32
     var bytes: Int
-    /// Whether the last line has no end: a crash or a full disk has cut it off.
+    /// Whether the last line lacks its newline, after a crash or a full disk.
     var isTorn: Bool
   }
 
   private let path: String
   private let rotation: LogRotation?
-  /// What others than the owner may do with new files.
+  /// The permissions of new files.
   private let mode: mode_t
   private let state: Mutex<State>
 
-  /// Opens a file, or makes it.
-  /// - Parameter isPrivate: whether a new file is for its owner alone, and not for the group.
-  /// - Returns: nil if that cannot be done; `errno` says why.
+  /// Opens or creates a file.
+  /// - Parameter isPrivate: whether a new file is readable only by its owner, and not by the group.
+  /// - Returns: nil on failure, with the reason in `errno`.
   public convenience init?(
     _ path: String, rotation: LogRotation? = nil, isPrivate: Bool = false
   ) {
@@ -59,8 +59,7 @@ public final class LogFile: Sendable {
     self.state = Mutex(state)
   }
 
-  /// The standard output, which is never put aside.
-  /// - Returns: nil if there is none.
+  /// Returns a log on standard output, which is never rotated. Nil if standard output is closed.
   public static func standardOutput() -> LogFile? {
     let descriptor = dup(1)
     return descriptor < 0 ? nil : LogFile("", nil, 0, state(of: descriptor))
@@ -68,9 +67,9 @@ public final class LogFile: Sendable {
 
   deinit { _ = state.withLock { close($0.descriptor) } }
 
-  /// Adds a line, or several, which never are in two files. What the disk does not take is lost: a log must not stop a
-  /// store.
-  /// - Returns: whether the disk has taken all of it.
+  /// Appends one or more lines, which are never split across files. Lines that cannot be written are dropped, because
+  /// logging must not stop the store.
+  /// - Returns: whether everything was written.
   @discardableResult
   public func write(_ lines: [UInt8]) -> Bool {
     state.withLock { state in
@@ -93,7 +92,7 @@ public final class LogFile: Sendable {
     return descriptor < 0 ? nil : state(of: descriptor)
   }
 
-  /// What there is behind a descriptor.
+  /// Reads the size of an open file, and whether its last line is incomplete.
   private static func state(of descriptor: Int32) -> State {
     var state = State(descriptor: descriptor, bytes: 0, isTorn: false)
     var information = stat()
@@ -101,7 +100,7 @@ public final class LogFile: Sendable {
       return state
     }
     state.bytes = Int(information.st_size)
-    // The descriptor itself is for writing alone.
+    // The descriptor is write-only, so reopen the file for reading.
     let reader = unsafe Glibc.open("/proc/self/fd/\(descriptor)", O_RDONLY | O_CLOEXEC)
     if reader < 0 { return state }
     defer { close(reader) }
@@ -111,12 +110,12 @@ public final class LogFile: Sendable {
     return state
   }
 
-  /// Goes on in the old file if a new one can't be made.
+  /// Rotates the file. Keeps the old file if a new one cannot be created.
   private func rotate(_ rotation: LogRotation, _ state: inout State) {
     let (folder, stem, ending) = parts
     let time = Timestamp.forFileName(usesLocalTime: rotation.usesLocalTime)
     let aside = "\(folder)\(stem)-\(time)\(ending)"
-    // Two within a millisecond: the file goes on a little longer.
+    // If the last rotation was in the same millisecond, keep using the file for now.
     guard unsafe access(aside, F_OK) != 0, unsafe rename(path, aside) == 0 else { return }
     guard let new = Self.open(path, mode) else {
       _ = unsafe rename(aside, path)
@@ -127,7 +126,7 @@ public final class LogFile: Sendable {
     removeOld(rotation)
   }
 
-  /// The path as its folder with a slash, the name up to the ending, and the ending with its dot.
+  /// The directory with its trailing slash, the base name, and the extension with its dot.
   private var parts: (folder: String, stem: String, ending: String) {
     let start = path.lastIndex(of: "/").map { path.index(after: $0) } ?? path.startIndex
     let name = path[start...]
@@ -145,14 +144,14 @@ public final class LogFile: Sendable {
       let name = unsafe withUnsafePointer(to: &entry.pointee.d_name) { name in
         unsafe String(cString: UnsafeRawPointer(name).assumingMemoryBound(to: CChar.self))
       }
-      // The time has 23 characters: nobody else's files are touched.
+      // Require a timestamp of exactly 23 characters, so that unrelated files are not deleted.
       if name.hasPrefix(stem + "-"), name.hasSuffix(ending),
         name.utf8.count == stem.utf8.count + 1 + 23 + ending.utf8.count
       {
         found.append(name)
       }
     }
-    // The names have their times: the newest comes first.
+    // The names contain timestamps, so this sorts the newest first.
     found.sort(by: >)
     var information = stat()
     let oldest = time(nil) - rotation.maxAgeDays * 86_400

@@ -13,7 +13,7 @@ public final class MetricRegistry: Sendable {
     case collectedHistograms(@Sendable () -> [HistogramSample])
   }
 
-  /// A histogram as it stands, with its labels.
+  /// A labeled snapshot of a histogram.
   public struct HistogramSample {
     var labels: Labels
     var bounds: [Double]
@@ -21,9 +21,9 @@ public final class MetricRegistry: Sendable {
     var sum: Double
 
     /// - Parameters:
-    ///   - bounds: upper bounds of the buckets, rising.
-    ///   - counts: observations in each bucket and, as the last, beyond all of them.
-    ///   - sum: all observations together.
+    ///  - bounds: the upper bounds of the buckets, ascending.
+    ///   - counts: the observations in each bucket, followed by those above all bounds.
+    ///   - sum: the sum of all observations.
     public init(labels: Labels, bounds: [Double], counts: [Int], sum: Double) {
       self.labels = labels
       self.bounds = bounds
@@ -46,7 +46,6 @@ public final class MetricRegistry: Sendable {
 
   private let families = Mutex<[Family]>([])
 
-  /// No metrics yet.
   public init() {}
 
   /// Adds a counter that the caller increments.
@@ -63,9 +62,9 @@ public final class MetricRegistry: Sendable {
     add(name, help, "histogram", labels, .histogram(histogram))
   }
 
-  /// Adds a number that is asked for at each exposition.
+  /// Adds a metric whose value is computed at each scrape.
   ///
-  /// - Parameter isCounter: whether it only grows.
+  /// - Parameter isCounter: whether it is a counter instead of a gauge.
   public func computed(
     _ name: String, help: String, labels: Labels = [], isCounter: Bool = false,
     _ value: @escaping @Sendable () -> Double
@@ -73,9 +72,9 @@ public final class MetricRegistry: Sendable {
     add(name, help, isCounter ? "counter" : "gauge", labels, .computed(value))
   }
 
-  /// Adds numbers that are asked for at each exposition, labels included: for series that come and go.
+  /// Adds a metric whose series, including their labels, are collected at each scrape.
   ///
-  /// - Parameter isCounter: whether they only grow.
+  /// - Parameter isCounter: whether it is a counter instead of a gauge.
   public func collected(
     _ name: String, help: String, isCounter: Bool = false,
     _ values: @escaping @Sendable () -> [(labels: Labels, value: Double)]
@@ -83,7 +82,7 @@ public final class MetricRegistry: Sendable {
     add(name, help, isCounter ? "counter" : "gauge", [], .collected(values))
   }
 
-  /// Adds histograms that are asked for at each exposition, labels included.
+  /// Adds a histogram whose series, including their labels, are collected at each scrape.
   public func collectedHistograms(
     _ name: String, help: String, _ values: @escaping @Sendable () -> [HistogramSample]
   ) {
@@ -121,8 +120,8 @@ public final class MetricRegistry: Sendable {
     return result
   }
 
-  /// Every metric with its present value, ordered by name.
-  /// - Parameter names: the metrics that are wanted; nil: all.
+  /// Renders the metrics with their current values, sorted by name.
+  /// - Parameter names: the metrics to include, or nil for all.
   public func exposition(of names: Set<String>? = nil) -> String {
     let snapshot = families.withLock { $0 }.sorted { $0.name < $1.name }
     var text = ""

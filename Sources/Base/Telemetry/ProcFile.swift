@@ -2,7 +2,7 @@ internal import Glibc
 
 /// Reads files of /proc and /sys.
 enum ProcFile {
-  /// What a file of the system says, up to 64 KiB; nothing if it cannot be read.
+  /// Returns up to 64 KiB of a file's contents, or an empty string if it cannot be read.
   static func contents(of path: String) -> String {
     let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else { return "" }

@@ -1,8 +1,7 @@
 internal import Glibc
 
-/// What Prometheus' client libraries tell of a process, read from /proc as proc(5) describes it.
+/// The standard Prometheus process metrics, read from /proc. See proc(5).
 public enum ProcessMetrics {
-  /// Adds the process' metrics to a registry.
   public static func register(in registry: MetricRegistry) {
     let ticks = Double(sysconf(Int32(_SC_CLK_TCK)))
     let page = Double(sysconf(Int32(_SC_PAGESIZE)))
@@ -26,7 +25,7 @@ public enum ProcessMetrics {
     registry.computed("process_start_time_seconds", help: "When the process began, Unix time.") {
       start
     }
-    // Under Prometheus' names and under etcd's.
+    // Register these under both the standard Prometheus names and etcd's names.
     for name in ["process_open_fds", "os_fd_used"] {
       registry.computed(name, help: "Open file descriptors.") { Double(openFiles()) }
     }
@@ -43,7 +42,7 @@ public enum ProcessMetrics {
       ? Double(limit.rlim_cur) : 0
   }
 
-  /// What stands behind the command's name in /proc/self/stat, from the state (field 3, here 0) on.
+  /// Returns the fields of /proc/self/stat after the command name. Index 0 is the state, field 3 in proc(5).
   private static func statFields() -> [Double] {
     let text = ProcFile.contents(of: "/proc/self/stat")
     guard let end = text.lastIndex(of: ")") else { return [] }
@@ -63,13 +62,12 @@ public enum ProcessMetrics {
     defer { unsafe _ = closedir(directory) }
     var count = 0
     while unsafe readdir(directory) != nil { count += 1 }
-    // Without ".", ".." and the descriptor that reads the directory.
+    // Exclude ".", ".." and the descriptor that reads the directory.
     return max(0, count - 3)
   }
 }
 
 extension Array {
-  /// The element, or nil where the array is shorter.
   fileprivate subscript(safe index: Int) -> Element? {
     indices.contains(index) ? self[index] : nil
   }

@@ -39,7 +39,7 @@ size_t keelson_heap_loose_bytes(void) { return mallinfo2().fsmblks; }
 void keelson_heap_trim(void) { malloc_trim(0); }
 
 void *keelson_heap_reserve(size_t bytes) {
-  // Volatile, or the compiler leaves out an allocation that nobody uses.
+  // Volatile, or the compiler would optimize away the unused allocation.
   void *volatile room = malloc(bytes);
   void *end = malloc(64);
   free(room);

@@ -5,8 +5,8 @@
 #include <resolv.h>
 #include <string.h>
 
-/// Asks the system's name servers for the SRV records of a name, as /etc/resolv.conf says. Returns the length of the
-/// answer, cut to the buffer; or a negative number of netdb.h: -HOST_NOT_FOUND, -TRY_AGAIN, -NO_RECOVERY, -NO_DATA.
+/// Queries the SRV records of a name, as configured in /etc/resolv.conf. Returns the length of the response, truncated
+/// to the buffer, or a negated netdb.h error: -HOST_NOT_FOUND, -TRY_AGAIN, -NO_RECOVERY or -NO_DATA.
 static inline int keelson_ask_services(const char *name, unsigned char *answer, int capacity) {
   struct __res_state state;
   memset(&state, 0, sizeof state);
@@ -18,15 +18,15 @@ static inline int keelson_ask_services(const char *name, unsigned char *answer, 
   return problem > 0 ? -problem : -NO_RECOVERY;
 }
 
-/// How many records of any kind the answer section of an answer has; negative if it is none.
+/// Returns the number of records in the answer section of a DNS response, or a negative number if it is malformed.
 static inline int keelson_answer_count(const unsigned char *answer, int length) {
   ns_msg message;
   if (ns_initparse(answer, length, &message) != 0) return -1;
   return ns_msg_count(message, ns_s_an);
 }
 
-/// Reads one record of an answer. Returns 1 for an SRV record, 0 for one of another kind, negative for one that
-/// cannot be read. `fields` takes priority, weight and port, `target` the name in text, ended by a zero.
+/// Parses one record of the answer section. Returns 1 for an SRV record, 0 for another type, and a negative number if
+/// it is malformed. `fields` receives the priority, weight and port, and `target` the NUL-terminated name.
 static inline int keelson_service_at(
     const unsigned char *answer, int length, int place, unsigned short fields[3],
     char target[NS_MAXDNAME]) {

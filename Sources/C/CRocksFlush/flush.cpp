@@ -31,8 +31,8 @@ void keelson_rocksdb_flush(rocksdb_t *database, rocksdb_column_family_handle_t *
 }
 
 void keelson_rocksdb_yield_compactions(void) {
-  // RocksDB itself lowers its threads to the very last priority only, where a busy machine would starve them. A
-  // thread of a pool lowers itself, and one that is there already does so again without harm.
+  // RocksDB can only lower its threads to the very lowest priority, at which a busy machine would starve them. So
+  // schedule a job in which the pool's thread lowers its own priority. Repeating that is harmless.
   auto lower = [](void *) { setpriority(PRIO_PROCESS, 0, 10); };
   rocksdb::Env::Default()->Schedule(lower, nullptr, rocksdb::Env::Priority::LOW);
 }

@@ -1,6 +1,6 @@
 #include "page.h"
 
-// The compiler takes the file as it is. As an array in Swift it would cost ten seconds of each build.
+// Embed the file directly. As a Swift array literal, it would add ten seconds to each build.
 #pragma clang diagnostic ignored "-Wc23-extensions"
 static const uint8_t page[] = {
 #embed "overview.html"

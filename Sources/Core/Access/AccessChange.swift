@@ -1,44 +1,40 @@
 public import Primitives
 
-/// A change of users, roles or of whether they count.
+/// A change to users or roles, or to whether authentication is enabled.
 public enum AccessChange: Hashable, Sendable {
-  /// Permissions count from now on.
   case enable
-  /// Everybody may do everything again.
   case disable
-  /// Adds a user; without a hash one that is known by certificate alone.
+  /// Adds a user. Without a password hash, the user can authenticate only with a certificate.
   case addUser(AccessName, passwordHash: Bytes?)
   case deleteUser(AccessName)
-  /// Sets a new password; a user without one stays without.
+  /// Sets a new password. Has no effect on a user that was created without one.
   case changePassword(AccessName, passwordHash: Bytes)
   case grantRole(AccessName, to: AccessName)
   case revokeRole(AccessName, from: AccessName)
   case addRole(AccessName)
-  /// Deletes a role, and takes it from all users.
+  /// Deletes a role and revokes it from all users.
   case deleteRole(AccessName)
   case grantPermission(KeyPermission, to: AccessName)
-  /// Takes back the permission for exactly these keys.
+  /// Revokes the permission for exactly this key range.
   case revokePermission(KeyRange, from: AccessName)
 }
 
-/// What a change touched: what its owner must store, and whose tokens are void.
+/// The effects of a change: what the caller must persist, and which tokens to invalidate.
 public struct AccessOutcome: Hashable, Sendable {
-  /// Users that were made, changed or deleted, in order.
+  /// The users that were created, changed or deleted, sorted.
   public internal(set) var users: [AccessName] = []
-  /// Roles that were made, changed or deleted.
+  /// The roles that were created, changed or deleted.
   public internal(set) var roles: [AccessName] = []
-  /// Whether the auth revision, or whether permissions count, has changed.
+  /// Whether the auth revision changed, or authentication was enabled or disabled.
   public internal(set) var hasNewRevision = false
-  /// Whose tokens no longer count.
   public internal(set) var voidTokens = VoidTokens.none
 
-  /// Whose tokens no longer count.
+  /// The tokens that a change invalidates.
   public enum VoidTokens: Hashable, Sendable {
     case none
     case of(AccessName)
     case all
   }
 
-  /// Whether nothing was changed.
   public var isEmpty: Bool { !hasNewRevision && users.isEmpty && roles.isEmpty }
 }

@@ -1,18 +1,18 @@
 internal import Primitives
 
-/// Users, roles, and the decisions that follow from them. Pure: the same changes in the same order make the same
-/// state on every member.
+/// Users, roles and the permissions derived from them. Deterministic: the same changes in the same order produce the
+/// same state on every member.
 public struct AccessState: Sendable {
-  /// Whether permissions count.
+  /// Whether authentication is enabled.
   public private(set) var isEnabled: Bool
-  /// Rises with every change of users and roles, and when authentication is switched off.
+  /// Increases with every change to users or roles, and when authentication is disabled.
   public private(set) var revision: AuthRevision
   private var usersByName: [AccessName: User] = [:]
   private var rolesByName: [AccessName: Role] = [:]
-  /// What each user may do; kept in step with users and roles.
+  /// The merged permissions of each user, updated whenever users or roles change.
   private var grantsByUser: [AccessName: EffectivePermissions] = [:]
 
-  /// A state as it was stored; without arguments that of a new store.
+  /// Restores a persisted state. The default arguments give the state of a new store.
   public init(
     isEnabled: Bool = false, revision: AuthRevision = .first, users: [User] = [],
     roles: [Role] = []
@@ -23,42 +23,39 @@ public struct AccessState: Sendable {
     for user in users { put(user) }
   }
 
-  // MARK: What there is
+  // MARK: Queries
 
-  /// The users' names, in order.
+  /// The user names, sorted.
   public var userNames: [AccessName] { usersByName.keys.sorted() }
 
-  /// The roles' names, in order.
+  /// The role names, sorted.
   public var roleNames: [AccessName] { rolesByName.keys.sorted() }
 
-  /// A user, or nil.
   public func user(_ name: AccessName) -> User? { usersByName[name] }
 
-  /// A role, or nil.
   public func role(_ name: AccessName) -> Role? { rolesByName[name] }
 
-  /// All that a user may do; nil if there is no such user.
+  /// Returns the user's merged permissions, or nil if the user does not exist.
   public func grants(_ user: AccessName) -> EffectivePermissions? { grantsByUser[user] }
 
-  /// What decides about a caller's requests, as of now. Cost: a lookup by name.
+  /// Returns a snapshot of the caller's permissions. Cost: one lookup by name.
   public func subject(_ caller: Caller?) -> Subject {
     guard isEnabled else { return Subject(caller: caller, grants: nil, revision: nil) }
     return Subject(
       caller: caller, grants: caller.flatMap { grantsByUser[$0.user] }, revision: revision)
   }
 
-  /// Throws unless `caller` may do what is demanded.
+  /// Throws unless `caller` has the required permission.
   public func check(_ demand: RequiredPermission, by caller: Caller?) throws(AccessError) {
     try subject(caller).check(demand)
   }
 
   // MARK: Changes
 
-  /// Carries out a change.
+  /// Applies a change.
   ///
-  /// Cost: for a change of a role, one pass over its permissions for each user who has it; nothing is made anew
-  /// for others.
-  /// - Throws: why not; nothing was changed then.
+  /// Cost: changing a role recomputes the permissions only of the users that have the role.
+  /// - Throws: if the change is rejected. The state is then unchanged.
   public mutating func apply(_ change: AccessChange) throws(AccessError) -> AccessOutcome {
     var outcome = AccessOutcome()
     switch change {
@@ -80,7 +77,7 @@ public struct AccessState: Sendable {
       outcome.voidTokens = .of(name)
     case .grantRole(let role, let name):
       guard var user = usersByName[name] else { throw .userNotFound }
-      // The role root needs not be made to be granted.
+      // The root role can be granted without being created first.
       if role != .root, rolesByName[role] == nil { throw .roleNotFound }
       if user.grant(role) { commit(user, &outcome) }
     case .revokeRole(let role, let name): try revokeRole(role, from: name, &outcome)
@@ -107,7 +104,7 @@ public struct AccessState: Sendable {
     guard let root = usersByName[.root] else { throw .noRootUser }
     guard root.isRoot else { throw .noRootRole }
     isEnabled = true
-    // As in etcd, switching on changes no user and no role, so the revision stays.
+    // As in etcd, enabling authentication changes no user or role, so the revision stays the same.
     outcome.hasNewRevision = true
     outcome.voidTokens = .all
   }
@@ -178,7 +175,7 @@ public struct AccessState: Sendable {
 }
 
 extension KeyRange {
-  /// Whether the range can be granted: it names a key, and does not end before it begins.
+  /// Whether the range can be granted: its key is not empty, and its end is after its start.
   fileprivate var isGrantable: Bool {
     if key.isEmpty { return false }
     return isSingleKey || isOpen || isOrdered(key, before: end)

@@ -1,37 +1,36 @@
 public import Primitives
 
-/// A call of the etcd API, as an audit log tells of it: who wants what, and never a value, a password or a token.
+/// An etcd API call as the audit log records it. It never includes values, passwords or tokens.
 public struct AuditedCall: Sendable {
-  /// The method: `/package.Service/Method`.
+  /// The gRPC method, as `/package.Service/Method`.
   public var path: String
-  /// What the request names, such as keys, leases and users, in its order.
+  /// The keys, leases, users and so on that the request refers to, in request order.
   public var names: [(field: String, text: Bytes)] = []
-  /// What it does with which keys, in its order.
+  /// The operations and their key ranges, in request order.
   public var uses: [(use: KeyUse, keys: KeyRange)] = []
-  /// Who calls; empty if he has not said so; nil if his proof does not count.
+  /// The user name: empty if the client sent no credentials, nil if they are invalid.
   public var user: String?
-  /// The groups that are written in his certificate.
+  /// The groups in the client certificate.
   public var groups: [String] = []
-  /// Where the call comes from, as `HOST:PORT`.
+  /// The client's address, as `HOST:PORT`.
   public var address = ""
-  /// What the client's program calls itself.
+  /// The client's user agent.
   public var program = ""
 
-  /// Describes a call that names nothing yet.
   public init(path: String) { self.path = path }
 }
 
-/// An audit log that is told of calls.
+/// An audit log for etcd API calls.
 public protocol CallAudit: Sendable {
-  /// Takes note of a call that begins. It must not block.
-  /// - Returns: what is to be told of the answer; nil if the log wants nothing of this call.
+  /// Records the start of a call. Must not block.
+  /// - Returns: the object that records the response, or nil if the call is not audited.
   func begin(_ call: AuditedCall) -> (any AuditedAnswer)?
 }
 
-/// A call that an audit log tells of. Its answer has ended when this is let go.
+/// Records the response of an audited call. Releasing this object marks the response as complete.
 public protocol AuditedAnswer: AnyObject, Sendable {
-  /// Takes note of an answer: of its end, or of its beginning if it lasts.
-  /// - Parameter code: as HTTP has it.
-  /// - Parameter message: why the call is refused; empty if it is not.
+  /// Records the end of a response, or the start of a long-running one.
+  /// - Parameter code: the equivalent HTTP status code.
+  /// - Parameter message: why the call was rejected, or empty.
   func answer(_ code: Int, _ message: String)
 }

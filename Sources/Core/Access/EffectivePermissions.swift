@@ -1,17 +1,13 @@
 internal import Primitives
 
-/// All that a user may do, merged from the user's roles: made when they change, so that a decision is a search in
-/// sorted intervals and allocates nothing.
+/// A user's permissions, merged from all of the user's roles. They are recomputed when roles change, so that a check is
+/// an allocation-free search in sorted intervals.
 public final class EffectivePermissions: Sendable {
-  /// Whether everything is allowed.
   public let isRoot: Bool
-  /// The keys that may be read.
   public let readable: KeySet
-  /// The keys that may be written.
   public let writable: KeySet
-  /// What is allowed beside keys.
   public let maintenance: MaintenancePermission
-  /// The roles, in order.
+  /// The user's roles, sorted.
   public let roles: [AccessName]
 
   init(_ user: User, role: (AccessName) -> Role?) {

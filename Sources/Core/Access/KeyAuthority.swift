@@ -1,21 +1,18 @@
 public import Primitives
 
-/// What is done with keys. Users' permissions know reading and writing alone; other rules tell more apart.
+/// An operation on keys. etcd permissions distinguish only reads and writes; an external authorizer needs more detail.
 public enum KeyUse: Hashable, Sendable {
-  /// Reads keys with their values.
   case read
-  /// Follows what becomes of keys.
   case watch
-  /// Has a write of the same key depend on its revision.
+  /// Compares a key's revision as a precondition for writing the same key.
   case condition
   /// Writes one key.
-  /// - Parameter isThere: whether the key is there before; nil if nobody knows.
-  /// - Parameter value: what is written; nil if the value stays.
+  /// - Parameter isThere: whether the key already exists, or nil if unknown.
+  /// - Parameter value: the new value, or nil if the value is unchanged.
   case write(isThere: Bool?, value: Bytes?)
-  /// Deletes keys, or has them go with a lease.
+  /// Deletes keys, directly or through a lease.
   case delete
 
-  /// Whether nothing changes.
   var isReading: Bool {
     switch self {
     case .read, .watch, .condition: true
@@ -24,36 +21,37 @@ public enum KeyUse: Hashable, Sendable {
   }
 }
 
-/// Decides what one caller may do with keys for which other rules count than users' permissions.
+/// Authorizes one caller's access to a key range that is governed by other rules than etcd permissions.
 public protocol KeyAuthority: Sendable {
-  /// The keys that it decides about.
+  /// The key range that this authorizer governs.
   var keys: KeyRange { get }
 
-  /// Whether the caller may use some of its keys so; nil if that cannot be told now. It may run under the store's lock.
+  /// Returns whether the caller may perform `use` on `keys`, or nil if that cannot be decided yet. May be called with
+  /// the store lock held.
   func allows(_ use: KeyUse, of keys: KeyRange) -> Bool?
 }
 
-/// Where such decisions come from.
+/// Provides a key authorizer for each caller, from cached rules.
 public protocol KeyAuthoritySource: Sendable {
-  /// The keys that are decided about.
+  /// The key range that the authorizers govern.
   var keys: KeyRange { get }
 
-  /// Whether every change of the rules up to a revision counts; false if reading them may take long. Cheap enough for an
-  /// event loop.
+  /// Returns whether the cached rules include all changes up to `revision`; false if a refresh may be slow. Cheap
+  /// enough for an event loop.
   func isUpToDate(through revision: Revision) -> Bool
 
-  /// Reads what has changed up to a revision. It may take long, and wait for the engine.
-  /// - Returns: false if that cannot be read.
+  /// Loads rule changes up to `revision`. May be slow and block on the engine.
+  /// - Returns: false if the changes could not be read.
   func refresh(through revision: Revision) -> Bool
 
-  /// Decides about a caller by the rules that are known.
-  /// - Parameter user: empty if nobody knows who calls.
+  /// Returns an authorizer for a caller, based on the cached rules.
+  /// - Parameter user: empty for an unauthenticated caller.
   func authority(over user: String, in groups: [String]) -> any KeyAuthority
 }
 
 extension KeyRange {
-  /// The part of the range that lies in another one, and what lies before and behind that. A range that ends before it
-  /// begins counts as its first key.
+  /// Splits this range into the part inside another range and the parts outside it. An inverted range is treated as its
+  /// first key.
   package func divided(by place: KeyRange) -> (inside: KeyRange?, outside: [KeyRange]) {
     if isSingleKey || !isOpen && !isOrdered(key, before: end) {
       return place.contains(key) ? (self, []) : (nil, [self])

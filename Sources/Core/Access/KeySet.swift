@@ -1,19 +1,19 @@
 public import Primitives
 
-/// A set of keys made of ranges: overlapping and touching ones are merged, so that a lookup is a binary search.
+/// A set of key ranges. Overlapping and adjacent ranges are merged, so a lookup is a binary search.
 public struct KeySet: Hashable, Sendable {
   private struct Interval: Hashable, Sendable {
     var start: Bytes
-    /// The key before which it ends, or nil where it has no end.
+    /// The exclusive upper bound, or nil if unbounded.
     var end: Bytes?
 
     func reaches(_ key: Bytes) -> Bool { end.map { !isOrdered($0, before: key) } ?? true }
   }
 
-  /// In ascending order; they neither overlap nor touch.
+  /// Sorted, and neither overlapping nor adjacent.
   private var intervals: [Interval] = []
 
-  /// The keys that some ranges name; one that ends before it begins names none. Cost: O(n log n).
+  /// Creates the union of the ranges. Inverted ranges are empty. Cost: O(n log n).
   public init(_ ranges: [KeyRange]) {
     var all: [Interval] = []
     for range in ranges {
@@ -24,18 +24,16 @@ public struct KeySet: Hashable, Sendable {
     for interval in all { append(interval) }
   }
 
-  /// Whether there is no key in it.
   public var isEmpty: Bool { intervals.isEmpty }
 
-  /// Whether a key is in the set. Cost: O(log n) comparisons.
+  /// Cost: O(log n) comparisons.
   public func contains(_ key: Bytes) -> Bool {
     guard let place = place(of: key) else { return false }
     return intervals[place].end.map { isOrdered(key, before: $0) } ?? true
   }
 
-  /// Whether every key that a range names is in the set: an interval must lie in one merged interval as a whole,
-  /// also where it reads no key at all. A range that ends before it begins needs its first key, as in etcd.
-  /// Cost: O(log n) comparisons, and no allocation.
+  /// Returns whether the whole range lies within one merged interval, regardless of which keys exist. As in etcd, an
+  /// inverted range requires only its first key. Cost: O(log n) comparisons, no allocation.
   public func covers(_ range: KeyRange) -> Bool {
     if range.isSingleKey { return contains(range.key) }
     guard contains(range.key), let place = place(of: range.key) else { return false }
@@ -62,7 +60,7 @@ public struct KeySet: Hashable, Sendable {
     for interval in right { append(interval) }
   }
 
-  /// The last interval that begins at or before a key.
+  /// Returns the index of the last interval that starts at or before `key`.
   private func place(of key: Bytes) -> Int? {
     var (low, high) = (0, intervals.count)
     while low < high {
@@ -72,7 +70,7 @@ public struct KeySet: Hashable, Sendable {
     return low > 0 ? low - 1 : nil
   }
 
-  /// Adds an interval that begins no earlier than those that are there.
+  /// Appends an interval, which must not start before any existing interval.
   private mutating func append(_ interval: Interval) {
     guard let last = intervals.last, last.reaches(interval.start) else {
       intervals.append(interval)

@@ -1,30 +1,29 @@
 internal import Primitives
 
-/// What root can let other roles do beside keys.
+/// Maintenance operations that root can delegate to other roles.
 ///
-/// etcd's API knows permissions on keys alone, so a right is expressed as one: on the single key
-/// `keelson.dev/maintenance/NAME`. Only exactly that key counts. A permission on an interval, even on all keys,
-/// gives no right, so no grant that was made for data ever reaches further than data.
+/// The etcd API has only key permissions, so each operation is granted as a permission on the single key
+/// `keelson.dev/maintenance/NAME`. A permission on a range, even on all keys, grants none of them, so access to data
+/// never implies maintenance rights.
 public struct MaintenancePermission: OptionSet, Hashable, Sendable {
   public let rawValue: UInt8
 
   public init(rawValue: UInt8) { self.rawValue = rawValue }
 
-  /// Compacting the history; needs write.
+  /// Compaction. Requires write permission.
   public static let compact = MaintenancePermission(rawValue: 1)
-  /// Taking a snapshot, which holds every key and every password's hash; needs read.
+  /// Taking a snapshot, which contains every key and password hash. Requires read permission.
   public static let snapshot = MaintenancePermission(rawValue: 2)
-  /// Asking for space to be reclaimed; needs write.
+  /// Defragmentation. Requires write permission.
   public static let defragment = MaintenancePermission(rawValue: 4)
-  /// Raising and clearing alarms; needs write.
+  /// Raising and clearing alarms. Requires write permission.
   public static let alarm = MaintenancePermission(rawValue: 8)
-  /// Hashing the history, to compare members; needs read.
+  /// Hashing the history, to compare members. Requires read permission.
   public static let hash = MaintenancePermission(rawValue: 16)
 
-  /// What the keys that stand for rights begin with.
   public static let keyPrefix = "keelson.dev/maintenance/"
 
-  /// The names under which rights are granted, and whether a right changes something.
+  /// The name under which each right is granted, and whether it requires write permission.
   public static let named: [(name: String, right: MaintenancePermission, changes: Bool)] = [
     ("alarm", .alarm, true), ("compact", .compact, true), ("defragment", .defragment, true),
     ("hash", .hash, false), ("snapshot", .snapshot, false),
@@ -37,7 +36,7 @@ public struct MaintenancePermission: OptionSet, Hashable, Sendable {
       }
     )
 
-  /// The rights that a permission gives: none but for the reserved keys.
+  /// Returns the right that a key permission grants. Only the reserved keys grant any.
   static func given(by permission: KeyPermission) -> MaintenancePermission {
     guard permission.keys.isSingleKey, let entry = byKey[permission.keys.key] else { return [] }
     let isAllowed = entry.changes ? permission.kind.allowsWrite : permission.kind.allowsRead

@@ -1,17 +1,15 @@
 public import Primitives
 
-/// Who asks for something: somebody that a password, a token or a certificate has proved to be a user.
+/// A client that has authenticated with a password, a token or a certificate.
 public struct Caller: Hashable, Sendable {
-  /// The user; one that does not exist has no permission.
+  /// A user that does not exist has no permissions.
   public var user: AccessName
-  /// The auth revision for which the proof holds: the present one where the proof was checked just now, the one
-  /// that a token names where it is written in it.
+  /// The auth revision at which the credentials were valid: the current one if they were just verified, or the one
+  /// embedded in a token.
   public var revision: AuthRevision
-  /// The keys about which was decided before the request became an entry of the log, by other rules than users'
-  /// permissions; nil if there are none.
+  /// The key range that an external authorizer checked before the request was proposed to the log, if any.
   public var decidedKeys: KeyRange?
 
-  /// Names who asks.
   public init(user: AccessName, revision: AuthRevision, decidedKeys: KeyRange? = nil) {
     self.user = user
     self.revision = revision
@@ -19,45 +17,43 @@ public struct Caller: Hashable, Sendable {
   }
 }
 
-/// What one part of a request needs its caller to be allowed.
+/// The permission that one part of a request requires.
 public enum RequiredPermission: Hashable, Sendable {
-  /// To be anybody who has logged in.
+  /// Any authenticated user.
   case login
-  /// To have the role root.
+  /// The root role.
   case root
-  /// To have the role root, or a right that was granted.
+  /// The root role, or a delegated maintenance right.
   case maintenance(MaintenancePermission)
-  /// To use all of these keys so.
+  /// Permission for an operation on every key of a range.
   case keys(KeyUse, KeyRange)
-  /// To see what roles a user has: the user's own affair, or root's.
+  /// Reading a user's roles, which that user and root may do.
   case seeUser(AccessName)
-  /// To see what a role allows: for those who have the role, or root.
+  /// Reading a role's permissions, which holders of the role and root may do.
   case seeRole(AccessName)
 
-  /// To read all of these keys.
   public static func read(_ keys: KeyRange) -> RequiredPermission { .keys(.read, keys) }
 }
 
-/// Why something is refused. Each has its gRPC status and text at the edge.
+/// An authentication or authorization failure. The API layer maps each case to a gRPC status and message.
 public enum AccessError: Error, Hashable, Sendable {
-  /// Nobody has logged in, and authentication is on; or a user's name is missing.
+  /// Authentication is enabled and the caller is unauthenticated, or a user name is empty.
   case userEmpty
-  /// The user may not do this.
   case permissionDenied
-  /// Users or roles have changed since the caller was checked.
+  /// Users or roles have changed since the caller was authenticated.
   case revisionOld
-  /// The rules that decide are being read.
+  /// The external authorizer is still loading its rules.
   case undecided
-  /// Authentication is off.
+  /// Authentication is disabled.
   case notEnabled
-  /// Name or password is wrong, or the user is gone.
+  /// The name or password is wrong, or the user was deleted.
   case authenticationFailed
-  /// Authentication cannot be switched on without a user root.
+  /// Authentication cannot be enabled without a root user.
   case noRootUser
-  /// Authentication cannot be switched on while the user root has no role root.
+  /// Authentication cannot be enabled unless the root user has the root role.
   case noRootRole
-  /// While authentication is on, the user root, the role root and their tie must stay; or a permission's keys
-  /// end before they begin.
+  /// The change would remove the root user, the root role or their binding while authentication is enabled, or a
+  /// permission's key range is invalid.
   case invalidManagement
   case userExists
   case userNotFound
@@ -66,6 +62,6 @@ public enum AccessError: Error, Hashable, Sendable {
   case roleNotFound
   /// The user does not have the role.
   case roleNotGranted
-  /// The role has no permission for exactly these keys.
+  /// The role has no permission for exactly this key range.
   case permissionNotGranted
 }

@@ -1,25 +1,20 @@
 public import Primitives
 
-/// What a role lets its users do with some keys.
+/// A role's permission on a key range.
 public struct KeyPermission: Hashable, Sendable {
-  /// What is allowed; the raw values are etcd's.
+  /// The raw values match etcd's.
   public enum Kind: UInt8, CaseIterable, Hashable, Sendable {
     case read = 0
     case write = 1
     case readWrite = 2
 
-    /// Whether reading is allowed.
     public var allowsRead: Bool { self != .write }
-    /// Whether writing is allowed.
     public var allowsWrite: Bool { self != .read }
   }
 
-  /// What is allowed.
   public var kind: Kind
-  /// The keys.
   public var keys: KeyRange
 
-  /// Describes a permission.
   public init(_ kind: Kind, _ keys: KeyRange) {
     self.kind = kind
     self.keys = keys
@@ -28,19 +23,18 @@ public struct KeyPermission: Hashable, Sendable {
 
 /// A named set of permissions.
 public struct Role: Hashable, Sendable {
-  /// What it is called.
   public let name: AccessName
-  /// The permissions, in order of their keys; each range of keys occurs once.
+  /// Sorted by key range. Each range occurs once.
   public private(set) var permissions: [KeyPermission]
 
-  /// Describes a role; of permissions for the same keys the last one counts.
+  /// If several permissions have the same key range, the last one wins.
   public init(name: AccessName, permissions: [KeyPermission] = []) {
     self.name = name
     self.permissions = []
     for permission in permissions { grant(permission) }
   }
 
-  /// Allows something; what was allowed for exactly these keys is replaced.
+  /// Adds a permission, replacing any existing one for exactly the same key range.
   mutating func grant(_ permission: KeyPermission) {
     let place = permissions.firstIndex { !Self.isOrdered($0.keys, before: permission.keys) }
     guard let place else { return permissions.append(permission) }
@@ -51,7 +45,7 @@ public struct Role: Hashable, Sendable {
     }
   }
 
-  /// Takes back what is allowed for exactly these keys; false if there is nothing.
+  /// Removes the permission for exactly this key range. Returns false if there is none.
   mutating func revoke(_ keys: KeyRange) -> Bool {
     guard let place = permissions.firstIndex(where: { $0.keys == keys }) else { return false }
     permissions.remove(at: place)

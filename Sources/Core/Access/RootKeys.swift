@@ -1,22 +1,20 @@
 public import Primitives
 
-/// Keys under which members keep what makes anybody any user of their Kubernetes API: its authority, and the keys of tokens.
+/// The keys that store the Kubernetes API's CA and token signing keys. Access to them allows impersonating any
+/// Kubernetes user.
 public enum RootKeys {
-  /// What they begin with.
   public static let all = KeyRange.prefix(Bytes("/keelson/kubernetes/".utf8))
   /// The keys that hold secrets. The CA is written first, but is missing while an operator replaces it.
   public static let secrets = ["authority", "token-keys"].map { all.key + Bytes($0.utf8) }
 
-  /// For what they take root, whatever roles allow.
+  /// Which operations on these keys require root, regardless of other roles.
   public enum Protection: Sendable {
-    /// For nothing.
     case none
-    /// For writing one: whoever put an authority there before members look for theirs would have its key.
+    /// Writes. A client that planted a CA before the members created theirs would know its private key.
     case writing
-    /// For everything.
     case all
 
-    /// Whether a demand takes root for that.
+    /// Returns whether the request requires root at this protection level.
     func covers(_ demand: RequiredPermission) -> Bool {
       guard case .keys(let use, let keys) = demand else { return false }
       switch (self, use) {
@@ -26,7 +24,7 @@ public enum RootKeys {
     }
   }
 
-  /// Whether some of them lie in a range.
+  /// Returns whether `keys` overlaps the protected prefix.
   public static func lie(in keys: KeyRange) -> Bool {
     if keys.isSingleKey { return all.contains(keys.key) }
     return all.contains(keys.key) || keys.contains(all.key)

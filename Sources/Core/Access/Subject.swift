@@ -1,15 +1,15 @@
 internal import Primitives
 
-/// A caller with all that decides what the caller may do, taken from the state at one moment: checks need no lock.
+/// A caller with a snapshot of its permissions, so that checks need no lock.
 public struct Subject: Sendable {
-  /// Who asks, if anybody has logged in.
+  /// Nil if the client is unauthenticated.
   public let caller: Caller?
   private let grants: EffectivePermissions?
-  /// The auth revision of that moment; nil while authentication is off.
+  /// The auth revision of the snapshot, or nil while authentication is disabled.
   private let revision: AuthRevision?
-  /// For what the keys of `RootKeys` take root here. Entries of the log are decided without that.
+  /// Which operations on `RootKeys` require root. Checks during log apply do not use this protection.
   public var rootKeys = RootKeys.Protection.none
-  /// Decides about some keys in place of permissions.
+  /// Replaces etcd permissions for its key range.
   private var authority: (any KeyAuthority)?
 
   init(caller: Caller?, grants: EffectivePermissions?, revision: AuthRevision?) {
@@ -18,29 +18,29 @@ public struct Subject: Sendable {
     self.revision = revision
   }
 
-  /// The same caller, for whom other rules count wherever `authority` decides.
+  /// Returns a copy that uses the external authorizer for that authorizer's key range.
   public func held(to authority: any KeyAuthority) -> Subject {
     var subject = self
     subject.authority = authority
     return subject
   }
 
-  /// Whether nothing needs to be checked: authentication is off, and no other rules count.
+  /// Whether checks can be skipped: authentication is disabled and there is no external authorizer.
   public var isUnrestricted: Bool { revision == nil && authority == nil }
 
-  /// Whether other rules count for some keys.
   public var hasAuthority: Bool { authority != nil }
 
-  /// Whether users or roles have changed since the caller's proof was made: it may name a user of then.
+  /// Whether users or roles have changed since the caller authenticated, so that its name may refer to a former user.
   public var isOutdated: Bool {
     guard let revision, let caller else { return false }
     return caller.revision < revision
   }
 
-  /// Throws unless what is demanded is allowed. Cost: a search in sorted intervals, without allocations.
+  /// Throws unless the caller has the required permission. Cost: an allocation-free search in sorted intervals.
   ///
-  /// - Throws: `userEmpty`, `permissionDenied`, and for keys `revisionOld` and `undecided`. Entries of the log are decided
-  ///   so on every member of every release; whoever takes a proof from outside looks at `isOutdated` as well.
+  /// - Throws: `userEmpty` or `permissionDenied`, and for keys also `revisionOld` or `undecided`. Members of every
+  ///   release apply log entries with exactly this check. Code that accepts client credentials must also check
+  ///   `isOutdated`.
   public func check(_ demand: RequiredPermission) throws(AccessError) {
     guard let others = authority?.keys ?? caller?.decidedKeys,
       case .keys(let use, let keys) = demand, !(grants?.isRoot ?? false)
@@ -59,7 +59,7 @@ public struct Subject: Sendable {
       if caller.user.isEmpty { throw .userEmpty }
     }
     guard let grants else {
-      // Other rules may know somebody who is no user.
+      // The external authorizer may accept callers that are not etcd users.
       if demand == .login, hasAuthority || caller.decidedKeys != nil { return }
       throw .permissionDenied
     }
@@ -72,7 +72,7 @@ public struct Subject: Sendable {
   private func checkAuthority(_ use: KeyUse, _ keys: KeyRange) throws(AccessError) {
     guard let caller, !caller.user.isEmpty else { throw .userEmpty }
     if let revision, caller.revision < revision { throw .revisionOld }
-    // Without one it was asked before the entry was written.
+    // Without an authorizer, the request was already authorized before it was proposed.
     guard let authority else { return }
     guard let isAllowed = authority.allows(use, of: keys) else { throw .undecided }
     if !isAllowed { throw .permissionDenied }

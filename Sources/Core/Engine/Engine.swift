@@ -1,7 +1,6 @@
 public import Primitives
 
-/// The parts of an engine's key space; each key belongs to one. The raw value is the first byte of its keys on
-/// disk.
+/// A partition of the engine's key space. The raw value is the first byte of its keys on disk.
 public enum Table: UInt8, CaseIterable, Hashable, Sendable {
   /// One record for each write that is not yet compacted, by revision.
   case records = 0x10
@@ -11,36 +10,33 @@ public enum Table: UInt8, CaseIterable, Hashable, Sendable {
   case meta = 0x30
 }
 
-/// Why an engine could not do what it was asked to.
 public enum EngineError: Error, Hashable, Sendable {
-  /// What is stored fails its checks. `detail` names the file where the engine knows it.
+  /// Stored data fails its integrity checks. `detail` names the file if it is known.
   case corrupt(detail: String)
   /// The disk is full.
   case noSpace(detail: String)
-  /// Any other refusal of the operating system or of the engine's library.
+  /// Any other error from the operating system or the storage library.
   case failed(detail: String)
-  /// The directory belongs to another process.
+  /// Another process has locked the directory.
   case locked(detail: String)
 }
 
-/// Changes that an engine makes together or not at all, in order.
+/// Changes that an engine applies atomically and in order.
 ///
-/// Keys and values lie one behind the other in one buffer: a change costs a copy of its bytes and no allocation of
-/// its own. There is no range deletion, because reads of RocksDB ignore them (`RocksSettings.makeReadOptions`).
+/// Keys and values are stored contiguously in one buffer, so a change costs a copy but no allocation of its own. There
+/// is no range deletion, because RocksDB reads are set to ignore them (`RocksSettings.makeReadOptions`).
 public struct EngineBatch: Sendable {
-  /// One change.
   public enum Change: Sendable {
     case put(Table, key: Bytes, value: Bytes)
     case delete(Table, key: Bytes)
   }
 
-  /// What is done with the two parts of an entry: a key and a value, or a key and nothing.
   enum Kind: UInt8 {
     case put
     case delete
   }
 
-  /// A change whose parts lie in `bytes`: behind the table's byte the key up to `middle`, then the rest.
+  /// The offsets of a change in `bytes`: the table byte at `start`, the key up to `middle`, the value up to `end`.
   struct Entry {
     let kind: Kind
     let table: Table
@@ -52,10 +48,8 @@ public struct EngineBatch: Sendable {
   private(set) var entries: [Entry] = []
   private(set) var bytes: Bytes = []
 
-  /// No changes yet.
   public init() {}
 
-  /// Whether there is nothing to do.
   public var isEmpty: Bool { entries.isEmpty }
 
   /// Bytes of keys and values in the batch.
@@ -73,18 +67,16 @@ public struct EngineBatch: Sendable {
     }
   }
 
-  /// Makes room for more changes at once; `extraBytes` are those of their keys and values.
+  /// Reserves capacity for more changes, whose keys and values total `extraBytes`.
   public mutating func reserve(_ extraChanges: Int, extraBytes: Int) {
     entries.reserveCapacity(entries.count + extraChanges)
     bytes.reserveCapacity(bytes.count + extraBytes + extraChanges)
   }
 
-  /// Sets a key.
   public mutating func put(_ table: Table, key: Bytes, value: Bytes) {
     unsafe value.withUnsafeBytes { unsafe put(table, key: key, value: $0) }
   }
 
-  /// Sets a key to a value that is lent.
   public mutating func put(_ table: Table, key: Bytes, value: UnsafeRawBufferPointer) {
     let (start, middle) = begin(table, key)
     unsafe bytes.append(contentsOf: value)
@@ -97,7 +89,6 @@ public struct EngineBatch: Sendable {
     add(.delete, table, start, middle)
   }
 
-  /// Appends another batch's changes.
   public mutating func append(_ other: EngineBatch) {
     let shift = bytes.count
     bytes.append(contentsOf: other.bytes)
@@ -109,7 +100,7 @@ public struct EngineBatch: Sendable {
     }
   }
 
-  /// Forgets all changes and keeps the memory.
+  /// Removes all changes, keeping the capacity.
   public mutating func removeAll() {
     entries.removeAll(keepingCapacity: true)
     bytes.removeAll(keepingCapacity: true)
@@ -128,77 +119,70 @@ public struct EngineBatch: Sendable {
   }
 }
 
-/// An engine's state at one moment, readable while later batches go in. It ends when it is released.
+/// A point-in-time view of an engine, unaffected by later batches. It is released on deinit.
 public protocol EngineSnapshot: AnyObject, Sendable {
-  /// The value of a key, or nil.
   func value(_ table: Table, _ key: Bytes) throws(EngineError) -> Bytes?
 
-  /// Lends each key from `from` up to, and without, `to` (nil: the table's end) with its value, in ascending
-  /// order, until `body` answers false.
+  /// Calls `body` with each key in `from..<to` and its value, in ascending order, until `body` returns false. A nil
+  /// `to` means the end of the table.
   func visit(_ table: Table, from: Bytes, to: Bytes?, _ body: EngineVisitor) throws(EngineError)
 }
 
-/// Sees a key and its value, which are lent for as long as the call takes; false ends the visit.
+/// Receives a key and its value, which are valid only during the call. Returns false to stop the iteration.
 public typealias EngineVisitor = (
   _ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer
 ) -> Bool
 
-/// An ordered key-value store that survives crashes at some state it was in: not always the last, but never
-/// one between batches' halves, and never one older than the last completed `flush`.
+/// An ordered key-value store. After a crash it recovers to a batch boundary that is no older than the last completed
+/// `flush`.
 ///
-/// Reads may come from any thread, batches and flushes from one thread at a time. The caller keeps a log that
-/// brings the engine forward again, so single batches are not synced.
+/// Reads may come from any thread, batches and flushes from one thread at a time. Batches are not synced individually,
+/// because the caller replays its log after a crash.
 public protocol Engine: AnyObject, Sendable {
   /// Applies a batch: visible to reads that start afterwards; durable only after the next `flush`.
   func apply(_ batch: EngineBatch) throws(EngineError)
 
-  /// The value of a key, or nil.
   func value(_ table: Table, _ key: Bytes) throws(EngineError) -> Bytes?
 
-  /// Lends each key from `from` up to, and without, `to` (nil: the table's end) with its value, in ascending
-  /// order, until `body` answers false. It sees one state of the engine.
+  /// Calls `body` with each key in `from..<to` and its value, in ascending order, until `body` returns false. A nil
+  /// `to` means the end of the table. The iteration sees a consistent snapshot.
   func visit(_ table: Table, from: Bytes, to: Bytes?, _ body: EngineVisitor) throws(EngineError)
 
-  /// Pins the present state for reading.
   func snapshot() throws(EngineError) -> any EngineSnapshot
 
-  /// Makes everything that was applied before the call durable, and returns when it is.
+  /// Blocks until everything that was applied before the call is durable.
   func flush() throws(EngineError)
 
-  /// Gives space that deletions left back to the file system, within a table's range of keys (nil: its ends).
-  /// It may take long, and batches and new snapshots wait for it; run it off the request path.
+  /// Returns the space of deleted keys in a range to the file system. Nil bounds mean the ends of the table. This can
+  /// be slow and blocks batches and new snapshots, so run it off the request path.
   func reclaim(_ table: Table, from: Bytes?, to: Bytes?) throws(EngineError)
 
-  /// Has the same done soon, on the engine's own threads, for deletions from `from` to `to` that have been flushed. It
-  /// returns at once.
+  /// Schedules a background `reclaim` of the flushed deletions from `from` to `to`, and returns immediately.
   func reclaimSoon(_ table: Table, from: Bytes, to: Bytes) throws(EngineError)
 
-  /// The parts in which a table is stored, in the order of their first keys: a part is what the engine rewrites when one of
-  /// its keys is deleted. What is not flushed may be missing.
+  /// Returns the units in which a table is stored, sorted by first key. Unflushed data may be missing.
   func parts(of table: Table) throws(EngineError) -> [ReclaimUnit]
 
-  /// Bytes of the engine's files, or of its contents where it has none.
+  /// The size of the engine's files in bytes, or of its contents if it has no files.
   var sizeOnDisk: Int64 { get }
 
   /// Whether the engine was opened without changing its files, and rejects writes until `enableWrites`.
   var isReadOnly: Bool { get }
 
-  /// Ends read-only mode, which may rewrite and delete files. No snapshot may exist.
+  /// Leaves read-only mode, which may rewrite and delete files. No snapshot may exist.
   func enableWrites() throws(EngineError)
 
-  /// Flushes nothing; ends reads that are under way, and snapshots, and releases files and memory. Calls that
-  /// follow throw, and a second `close` does nothing.
+  /// Aborts reads in progress, invalidates snapshots, and releases files and memory, without flushing. Later calls
+  /// throw, and a second `close` does nothing.
   func close()
 }
 
-/// What an engine rewrites at once.
+/// The unit that an engine rewrites when one of its keys is deleted, such as an SST file.
 public struct ReclaimUnit: Hashable, Sendable {
-  /// The first key in it.
+  /// The smallest key in the unit.
   public let first: Bytes
-  /// Bytes that it takes.
   public let byteCount: Int64
 
-  /// Describes a part.
   public init(first: Bytes, byteCount: Int64) {
     self.first = first
     self.byteCount = byteCount
@@ -206,8 +190,7 @@ public struct ReclaimUnit: Hashable, Sendable {
 }
 
 extension EngineSnapshot {
-  /// Passes each key from `from` up to, and without, `to` (nil: the table's end) in ascending order, until
-  /// `body` answers false. Keys and values are copied out.
+  /// Like `visit`, but passes copies of the keys and values.
   public func scan(
     _ table: Table, from: Bytes, to: Bytes?, _ body: (_ key: Bytes, _ value: Bytes) -> Bool
   ) throws(EngineError) {
@@ -222,8 +205,7 @@ extension Engine {
   /// Does nothing, for engines without a read-only mode.
   public func enableWrites() throws(EngineError) {}
 
-  /// Passes each key from `from` up to, and without, `to` (nil: the table's end) in ascending order, until
-  /// `body` answers false. Keys and values are copied out.
+  /// Like `visit`, but passes copies of the keys and values.
   public func scan(
     _ table: Table, from: Bytes, to: Bytes?, _ body: (_ key: Bytes, _ value: Bytes) -> Bool
   ) throws(EngineError) {

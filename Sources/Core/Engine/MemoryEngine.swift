@@ -1,25 +1,25 @@
 public import Primitives
 internal import Synchronization
 
-/// The engine in memory: for tests and for simulation.
+/// An in-memory engine for tests and simulation.
 ///
-/// It has what the engine on disk has: a flushed state, and batches that only a later flush makes durable.
-/// `crash(keeping:)` takes it back to any batch boundary since the last completed flush, which is what an engine
-/// without a log of its own may do. `flush()` completes at once; a simulator calls `beginFlush()` and
-/// `completeFlush()` instead, with whatever it likes in between.
+/// Like the on-disk engine, it has a flushed state, and batches that become durable only with a later flush.
+/// `crash(keeping:)` rolls back to any batch boundary since the last completed flush, as an engine without a
+/// write-ahead log may do. `flush()` completes immediately; a simulator calls `beginFlush()` and `completeFlush()`
+/// instead, to interleave other events.
 public final class MemoryEngine: Engine {
-  /// What an engine is asked to do, for faults that a test plans.
+  /// The kinds of operation into which a test can inject faults.
   public enum Call: Hashable, Sendable {
     case apply, read, flush, reclaim
   }
 
   private struct State {
     var tables = Tables()
-    /// What the last completed flush made durable.
+    /// The contents as of the last completed flush.
     var flushed = Tables()
-    /// What was applied since then, in order.
+    /// The batches applied since the last completed flush, in order.
     var unflushed: [EngineBatch] = []
-    /// How many of those batches the flush that is under way covers.
+    /// The number of unflushed batches that the flush in progress covers.
     var flushing: Int?
     var fault: (@Sendable (Call) -> EngineError?)?
     var isClosed = false
@@ -28,10 +28,9 @@ public final class MemoryEngine: Engine {
 
   private let state = Mutex(State())
 
-  /// An empty engine.
   public init() {}
 
-  /// Opens again what another engine left, which is closed: what it had flushed. Its fault stays.
+  /// Reopens the flushed contents of a closed engine, keeping its fault injector.
   public init(reopening last: MemoryEngine, isReadOnly: Bool = false) {
     let (flushed, fault) = last.state.withLock { state in
       invariant(state.isClosed, "an engine is opened twice")
@@ -71,12 +70,11 @@ public final class MemoryEngine: Engine {
     completeFlush()
   }
 
-  /// Nothing to give back: the memory of what was deleted is free already.
+  /// Only runs fault injection: the memory of deleted keys is already free.
   public func reclaim(_ table: Table, from: Bytes?, to: Bytes?) throws(EngineError) {
     try call(.reclaim) { _ in }
   }
 
-  /// As `reclaim`.
   public func reclaimSoon(_ table: Table, from: Bytes, to: Bytes) throws(EngineError) {
     try reclaim(table, from: from, to: to)
   }
@@ -85,7 +83,7 @@ public final class MemoryEngine: Engine {
     try call(.read) { $0.tables[table].parts }
   }
 
-  /// Bytes of the keys and values that are stored.
+  /// The total size of the stored keys and values.
   public var sizeOnDisk: Int64 { state.withLock { $0.tables.byteCount } }
 
   public var isReadOnly: Bool { state.withLock { $0.isReadOnly } }
@@ -94,21 +92,20 @@ public final class MemoryEngine: Engine {
 
   public func close() { state.withLock { $0.isClosed = true } }
 
-  /// Whether it takes no more calls.
   public var isClosed: Bool { state.withLock { $0.isClosed } }
 
-  // MARK: What a simulator does to it
+  // MARK: Simulation controls
 
   /// Batches that a crash may lose.
   public var unflushedBatches: Int { state.withLock { $0.unflushed.count } }
 
-  /// Starts a flush of what has been applied so far. It is durable when `completeFlush` has been called, not
-  /// before; one that was started and not completed is extended.
+  /// Starts a flush of everything applied so far, which becomes durable with `completeFlush`. Extends a flush that is
+  /// already in progress.
   public func beginFlush() throws(EngineError) {
     try call(.flush) { $0.flushing = $0.unflushed.count }
   }
 
-  /// Completes the flush that was started, and does nothing if none was or a crash came between.
+  /// Completes the flush in progress. Does nothing if none was started, or if a crash intervened.
   public func completeFlush() {
     state.withLock { state in
       guard let count = state.flushing else { return }
@@ -123,9 +120,8 @@ public final class MemoryEngine: Engine {
     }
   }
 
-  /// Takes the engine back to the last completed flush and `keeping` batches after it (at most
-  /// `unflushedBatches`), and opens it again; what it then holds is durable. Snapshots from before keep their
-  /// state. The fault stays.
+  /// Rolls back to the last completed flush plus `keeping` batches (at most `unflushedBatches`), makes that state
+  /// durable, and reopens the engine. Existing snapshots and the fault injector are unaffected.
   public func crash(keeping: Int = 0) {
     state.withLock { state in
       invariant(
@@ -139,8 +135,8 @@ public final class MemoryEngine: Engine {
     }
   }
 
-  /// Asks `fault` before every call from now on: an error that it answers is thrown, and the call changes
-  /// nothing. Nil ends that.
+  /// Installs a fault injector, or removes it if nil. It runs before every operation. If it returns an error, the
+  /// operation throws that error and has no effect.
   public func setFault(_ fault: (@Sendable (Call) -> EngineError?)?) {
     state.withLock { $0.fault = fault }
   }
@@ -157,7 +153,6 @@ public final class MemoryEngine: Engine {
   }
 }
 
-/// One state of a `MemoryEngine`.
 private final class MemorySnapshot: EngineSnapshot {
   private let tables: Tables
 

@@ -2,7 +2,6 @@ internal import CRocksDB
 internal import CRocksFlush
 internal import Primitives
 
-/// How a database is opened.
 enum RocksOpenMode {
   /// For writing; a missing database is created.
   case create
@@ -12,17 +11,17 @@ enum RocksOpenMode {
   case readWrite
 }
 
-/// An open database and its column families. It lives inside a `RocksHandle`.
+/// An open database and its column families, owned by a `RocksHandle`.
 ///
-/// Records have a family of their own, so that flushed files hold nothing but records in the order of revisions:
-/// files that do not overlap are moved to the first level as they are, and no record is written twice.
+/// Records have their own column family, so flushed files contain only records, in revision order. Such files do not
+/// overlap, so RocksDB moves them to level 1 without rewriting them.
 @unsafe
 struct RocksDatabase {
-  /// The family of all tables but the records.
+  /// The column family of all tables except `records`.
   static let stateFamily = "state"
 
   let pointer: OpaquePointer
-  /// RocksDB's default family.
+  /// RocksDB's default column family.
   private let records: OpaquePointer
   private let state: OpaquePointer
 
@@ -61,12 +60,11 @@ struct RocksDatabase {
     unsafe rocksdb_close(pointer)
   }
 
-  /// Where a table lies.
   func family(_ table: Table) -> OpaquePointer {
     unsafe table == .records ? records : state
   }
 
-  /// Makes everything that was written durable, in all families in one step.
+  /// Flushes all column families atomically.
   func flush(_ directory: String) throws(EngineError) {
     var message: UnsafeMutablePointer<CChar>?
     let families: [OpaquePointer?] = unsafe [records, state]
@@ -74,25 +72,25 @@ struct RocksDatabase {
     if unsafe message != nil { throw RocksError.during(unsafe takeMessage(message), directory) }
   }
 
-  /// A number that RocksDB keeps for the whole database, by its name; 0 if it has none.
+  /// Returns a database-wide integer property, or 0 if it does not exist.
   func number(_ property: String) -> Int64 {
     var number: UInt64 = 0
     guard unsafe rocksdb_property_int(pointer, property, &number) == 0 else { return 0 }
     return Int64(clamping: number)
   }
 
-  /// The sum of a number that RocksDB keeps for each family, by its name.
+  /// Returns the sum of an integer property over the column families.
   func sum(_ property: String) -> Int64 {
     var sum: Int64 = 0
     for table in [Table.records, .meta] {
-      // Some numbers, such as the files of a level, exist only as text.
+      // Some properties, such as the number of files at a level, are available only as strings.
       let text = unsafe rocksdb_property_value_cf(pointer, family(table), property)
       sum += Int64(unsafe takeMessage(text)) ?? 0
     }
     return sum
   }
 
-  /// The files whose first key belongs to a table, in the order of those keys.
+  /// Returns the SST files whose first key belongs to `table`, sorted by that key.
   func files(of table: Table) -> [ReclaimUnit] {
     guard let files = unsafe rocksdb_livefiles(pointer) else { return [] }
     defer { unsafe rocksdb_livefiles_destroy(files) }

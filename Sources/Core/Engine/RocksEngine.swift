@@ -3,70 +3,61 @@ internal import Glibc
 public import Primitives
 internal import Synchronization
 
-/// The engine over RocksDB, with RocksDB's own log switched off: the caller's log is durable already.
+/// The RocksDB engine. RocksDB's write-ahead log is disabled, because the caller's log is already durable.
 ///
-/// Without that log RocksDB survives a crash at the state of its last completed flush, its own or one that
-/// `flush()` asked for, and a batch never lies in two flushes: its two column families, the records' and that of
-/// everything else, are flushed in one step. A table is the first byte of the key.
+/// After a crash, RocksDB recovers to its last completed flush, whether automatic or requested with `flush()`. The two
+/// column families (records, and everything else) are flushed atomically, so a batch never spans two flushes. The first
+/// byte of a key identifies its table.
 ///
-/// A full disk is thrown as `.noSpace` by the calls that met it and by those after it, until RocksDB finds, within
-/// about five seconds of there being space again, that it can go on.
+/// When the disk is full, calls throw `.noSpace` until RocksDB resumes, within about five seconds of space being freed.
 public final class RocksEngine: Engine {
-  /// How values are packed in the files.
   public enum Compression: Int32, Sendable {
     case none = 0
     case lz4 = 4
   }
 
-  /// What an engine is opened with.
   public struct Options: Sendable {
-    /// Bytes of writes that gather in memory before they are flushed. Up to three times as much may wait.
+    /// The size at which a memtable is flushed. Up to three memtables may be held in memory.
     public var memtableBytes = 32 << 20
-    /// Bytes of decoded blocks that are kept for reads.
     public var blockCacheBytes = 64 << 20
-    /// Flushed files that gather before they are merged into the first level.
+    /// The number of level-0 files that triggers a compaction into level 1.
     public var level0Files = 4
-    /// Bytes of one file of the first level. A merge rewrites the last one: with 16 MiB a put of 1 KiB costs
-    /// 2.5 µs of processor in all, with 64 MiB 4.3.
+    /// The target size of a level-1 file. A compaction rewrites the last file: a 1 KiB put costs 2.5 µs of CPU time in
+    /// total with 16 MiB, and 4.3 µs with 64 MiB.
     public var fileBytes = 16 << 20
-    /// Bytes of the first level, beyond which its files are merged into the next; by default never, in practice.
+    /// The size of level 1 beyond which it is compacted into level 2. The default is never reached in practice.
     public var levelBytes = 64 << 30
     /// Threads for flushes and compactions.
     public var backgroundJobs = 2
-    /// How values are packed.
     public var compression = Compression.none
 
-    /// The defaults, which were measured with records of 1 KiB.
+    /// The defaults were tuned with records of 1 KiB.
     public init() {}
   }
 
-  /// What an engine has done and has under way.
   public struct Statistics: Hashable, Sendable {
     /// Calls of `flush` that completed.
     public var flushes = 0
-    /// Seconds that callers of `flush` waited, in all.
+    /// The total time that callers of `flush` waited.
     public var flushSeconds = 0.0
-    /// Batches that were applied.
     public var batches = 0
-    /// Bytes in memory that are not flushed.
     public var memtableBytes: Int64 = 0
-    /// Flushed files that are not merged into a level.
     public var level0Files = 0
-    /// Bytes that compaction still has to rewrite, as RocksDB estimates them.
+    /// RocksDB's estimate of the bytes that compaction still has to rewrite.
     public var pendingCompactionBytes: Int64 = 0
     /// Errors of background flushes and compactions.
     public var backgroundErrors = 0
   }
 
   private struct Writer {
-    /// The batch in RocksDB's form; its memory is used again, unless that is much.
+    /// The RocksDB write batch. Its memory is reused unless it has grown large.
     var batch = Self.makeBatch()
 
     private static func makeBatch() -> UInt {
       UInt(bitPattern: unsafe rocksdb_writebatch_create())
     }
 
-    /// Empties the batch. A long one would keep its memory until the engine is closed.
+    /// Empties the batch. A large batch is replaced, or it would hold its memory until the engine is closed.
     mutating func clear() {
       let present = unsafe OpaquePointer(bitPattern: batch)
       var length = 0
@@ -88,11 +79,11 @@ public final class RocksEngine: Engine {
   private let writer = Mutex(Writer())
   private let counters = Mutex(Statistics())
 
-  /// Opens the database in `directory`, and creates it if it is missing; its parent must exist.
+  /// Opens the database in `directory`, creating it if it is missing. The parent directory must exist.
   ///
-  /// For new directories only: RocksDB takes a database without its file `CURRENT` for a missing one, and deletes its
-  /// tables. Throws `.locked` if another process, or another engine of this one, has it open; `.corrupt`, naming the
-  /// file, if it is damaged; `.noSpace` if less than a mebibyte is free. Cost: milliseconds, and one read of each file's index.
+  /// Use this only for new directories: RocksDB treats a database without a `CURRENT` file as missing, and deletes its
+  /// tables. Throws `.locked` if the database is already open in any process, `.corrupt` with the file name if it is
+  /// damaged, and `.noSpace` if less than 1 MiB is free. Cost: milliseconds, and one read of each file's index.
   public init(directory: String, options: Options = Options()) throws(EngineError) {
     try Self.makeDirectory(directory)
     try Self.checkSpace(directory)
@@ -173,7 +164,7 @@ public final class RocksEngine: Engine {
     let first = [table.rawValue] + (from ?? [])
     let limit = to.map { [table.rawValue] + $0 } ?? [table.rawValue + 1]
     guard isOrdered(first, before: limit) else { return }
-    // The compaction starts with a flush if the range overlaps a memtable, and does not report when that is over.
+    // The compaction starts with a flush if the range overlaps a memtable, and does not report when that flush ends.
     try unsafe withoutWriters { (database, settings) throws(EngineError) in
       let before = unsafe database.number("rocksdb.background-errors")
       unsafe withCharacters(first) { start, startLength in
@@ -183,7 +174,7 @@ public final class RocksEngine: Engine {
             endLength)
         }
       }
-      // RocksDB does not say how a compaction went; its counter of errors does.
+      // The C API returns no status for a compaction, so check the error counter.
       if unsafe database.number("rocksdb.background-errors") != before {
         throw .failed(detail: "\(directory): a compaction failed")
       }
@@ -215,7 +206,7 @@ public final class RocksEngine: Engine {
     return size ?? 0
   }
 
-  /// What the engine has done and has under way. Cost: a few microseconds.
+  /// Cost: a few microseconds.
   public var statistics: Statistics {
     var statistics = counters.withLock { $0 }
     try? unsafe handle.use { (database, _) throws(EngineError) in
@@ -230,14 +221,14 @@ public final class RocksEngine: Engine {
 
   public func close() { handle.close() }
 
-  /// Runs a call that can flush.
+  /// Runs an operation that can flush, with writers locked out.
   private func withoutWriters(
     _ body: (RocksDatabase, RocksSettings) throws(EngineError) -> Void
   ) throws(EngineError) {
     try writer.withLock { (_) throws(EngineError) in try unsafe handle.use(body) }
   }
 
-  /// Copies the changes from the batch's buffer, where keys already bear their table's byte.
+  /// Copies the changes from the batch's buffer, where keys already have their table prefix.
   private static func add(
     _ batch: EngineBatch, to target: OpaquePointer?, of database: RocksDatabase
   ) {
@@ -261,7 +252,7 @@ public final class RocksEngine: Engine {
 
   private static func makeDirectory(_ directory: String) throws(EngineError) {
     if unsafe mkdir(directory, 0o700) == 0 {
-      // The entry in the parent has to survive a power loss as well.
+      // The directory entry in the parent must also survive a power loss.
       let parent = unsafe open(directory + "/..", O_RDONLY | O_DIRECTORY | O_CLOEXEC)
       defer { if parent >= 0 { Glibc.close(parent) } }
       if parent >= 0, fsync(parent) == 0 { return }
@@ -273,7 +264,7 @@ public final class RocksEngine: Engine {
     throw .failed(detail: "\(directory): \(reason)")
   }
 
-  /// RocksDB writes a few small files when it opens, and ends the process if its own log is refused.
+  /// Checks for free space: RocksDB writes a few small files on open, and aborts if it cannot write its info log.
   private static func checkSpace(_ directory: String) throws(EngineError) {
     var space = statvfs()
     guard unsafe statvfs(directory, &space) == 0 else { return }

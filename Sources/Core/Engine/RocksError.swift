@@ -1,10 +1,10 @@
 internal import Primitives
 
-/// What RocksDB's messages mean. It reports errors as text alone; the first words are the kind of its status.
+/// Classifies RocksDB errors. The C API reports them only as strings, which start with the status code.
 enum RocksError {
   static let closed = EngineError.failed(detail: "the engine is closed")
 
-  /// An error of a read, a write, a flush or a compaction.
+  /// Classifies an error from a read, write, flush or compaction.
   static func during(_ message: String, _ directory: String) -> EngineError {
     let detail = "\(directory): \(message)"
     if message.hasPrefix("Corruption") || message.hasPrefix("Checksum") {
@@ -18,9 +18,9 @@ enum RocksError {
     return .failed(detail: detail)
   }
 
-  /// An error of opening. In a directory that held a database, a missing file and an unknown format are damage.
+  /// Classifies an error from opening. In an existing database, a missing file or an unknown format means corruption.
   static func opening(_ message: String, _ directory: String, existed: Bool) -> EngineError {
-    // Where a table is missing RocksDB looks for its name in LevelDB, and complains of that.
+    // If a table file is missing, RocksDB falls back to the LevelDB file name and reports that one.
     let detail = "\(directory): \(message.replacing(".ldb:", with: ".sst:"))"
     if message.contains("/LOCK:") || message.contains("lock hold by current process") {
       return .locked(detail: detail)
@@ -35,13 +35,13 @@ enum RocksError {
 }
 
 extension EngineError {
-  /// Whether the disk does not return what RocksDB reads: such an error, if it lasts, is damage. One of a write is not: what
-  /// is stored may be sound.
+  /// Whether this is an I/O error on a read, which means data loss if it persists. After a write error, the stored data
+  /// may still be intact.
   public var isLostContent: Bool {
     guard case .failed(let detail) = self, let status = detail.firstRange(of: "IO error: ") else {
       return false
     }
-    // RocksDB says what it did, with which file, and why that failed, in the words of the system: those of EIO, ENODATA,
+    // The message consists of the operation, the file and the `strerror` string. These are the strings of EIO, ENODATA,
     // EBADMSG, EILSEQ and EUCLEAN.
     let parts = detail[status.upperBound...].split(separator: ": ")
     let isRead = ["read", "stat a file", "opendir"].contains { parts.first?.contains($0) == true }

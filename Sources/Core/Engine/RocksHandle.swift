@@ -3,15 +3,15 @@ internal import Glibc
 internal import Primitives
 internal import Synchronization
 
-/// An open RocksDB database, and the promise that nothing of it is used after, or still open at, its closing.
+/// Owns an open RocksDB database, and ensures that nothing is in use when it closes or is used afterwards.
 ///
-/// RocksDB ends the process when it is closed while an iterator is alive, and reads freed memory when it is used
-/// afterwards. So every use runs inside `use`, which `close` waits for; pinned states are registered and end with the
-/// database. The lock prefers readers: a use inside another one, as from a scan's body, does not deadlock.
+/// RocksDB aborts if it is closed while an iterator is alive, and reads freed memory if it is used after closing. So
+/// every access runs inside `use`, which `close` waits for, and pinned states are registered and destroyed with the
+/// database. The lock prefers readers, so a nested `use`, such as from a scan's callback, does not deadlock.
 @safe
 final class RocksHandle: @unchecked Sendable {
   private let lock: UnsafeMutablePointer<pthread_rwlock_t>
-  /// Nil once closed; changed under the write lock alone.
+  /// Nil once closed. Modified only under the write lock.
   private var database: RocksDatabase?
   private let settings: RocksSettings
   private let pins = Mutex<[ObjectIdentifier: PinnedState]>([:])
@@ -35,7 +35,7 @@ final class RocksHandle: @unchecked Sendable {
     unsafe lock.deallocate()
   }
 
-  /// Whether `close` has begun: long reads end early.
+  /// Whether `close` has been called. Long reads then stop early.
   var isClosing: Bool { closing.load(ordering: .relaxed) }
 
   var isReadOnly: Bool { readOnly.load(ordering: .relaxed) }
@@ -62,7 +62,7 @@ final class RocksHandle: @unchecked Sendable {
     return try unsafe body(database, settings)
   }
 
-  /// Pins the present state until `release` or `close`. Nobody may write meanwhile.
+  /// Pins the current state until `release` or `close`. No write may run during this call.
   func pin(_ directory: String) throws(EngineError) -> PinnedState {
     try unsafe use { (database, _) throws(EngineError) in
       let pin = try unsafe PinnedState(database, directory)
@@ -71,14 +71,14 @@ final class RocksHandle: @unchecked Sendable {
     }
   }
 
-  /// Releases a state; nothing happens if the database has been closed since.
+  /// Releases a pinned state. Does nothing if the database has been closed.
   func release(_ pin: PinnedState) {
     unsafe pthread_rwlock_rdlock(lock)
     defer { unsafe pthread_rwlock_unlock(lock) }
     pins.withLock { $0.removeValue(forKey: ObjectIdentifier(pin)) }?.end()
   }
 
-  /// Ends long reads and reclaims, waits for every use, and closes. Later calls do nothing.
+  /// Cancels long reads and manual compactions, waits for all accesses to finish, and closes. Idempotent.
   func close() {
     closing.store(true, ordering: .relaxed)
     unsafe pthread_rwlock_rdlock(lock)

@@ -2,7 +2,7 @@ internal import CRocksDB
 internal import Glibc
 internal import Primitives
 
-/// Reads of an open database, at one set of read options. It lives inside a `RocksHandle.use`.
+/// Reads from an open database with fixed read options. Valid only inside `RocksHandle.use`.
 @unsafe
 struct RocksReader {
   private let database: RocksDatabase
@@ -32,7 +32,7 @@ struct RocksReader {
     return unsafe copied(start, length)
   }
 
-  /// Lends a table's records until `body` answers false; `options` bound the range above.
+  /// Iterates over a table until `body` returns false. The read options supply the upper bound.
   func visit(_ table: Table, from first: Bytes, _ body: EngineVisitor) throws(EngineError) {
     let family = unsafe database.family(table)
     guard let iterator = unsafe rocksdb_create_iterator_cf(database.pointer, options, family) else {
@@ -45,7 +45,7 @@ struct RocksReader {
     }
   }
 
-  /// Lends what an iterator finds from a key on, until `body` answers false.
+  /// Seeks the iterator to `first` and iterates until `body` returns false.
   static func walk(
     _ iterator: OpaquePointer, from first: Bytes, _ directory: String, _ body: EngineVisitor
   ) throws(EngineError) {
@@ -70,7 +70,6 @@ struct RocksReader {
 }
 
 extension RocksHandle {
-  /// Visits a range of a table.
   func visit(
     _ table: Table, from: Bytes, to: Bytes?, _ directory: String, _ body: EngineVisitor
   ) throws(EngineError) {
@@ -81,9 +80,9 @@ extension RocksHandle {
     try unsafe use { (database, _) throws(EngineError) in
       let options = unsafe RocksSettings.makeReadOptions()
       defer { unsafe rocksdb_readoptions_destroy(options) }
-      // What is read in passing would push out what is read again and again.
+      // A scan would evict frequently read blocks from the cache.
       unsafe rocksdb_readoptions_set_fill_cache(options, 0)
-      // RocksDB keeps the pointer to the limit: it lives in memory of its own until the scan has ended.
+      // RocksDB keeps the pointer to the upper bound, so it needs stable memory until the scan ends.
       let limitCopy = UnsafeMutablePointer<CChar>.allocate(capacity: limit.count)
       defer { unsafe limitCopy.deallocate() }
       for (place, byte) in limit.enumerated() { unsafe limitCopy[place] = CChar(bitPattern: byte) }
@@ -97,7 +96,7 @@ extension RocksHandle {
   }
 }
 
-/// A key as it lies on disk, in memory that is used again.
+/// Returns the key with its table prefix, built in a reusable buffer.
 func prefixed(_ table: Table, _ key: Bytes, _ scratch: inout Bytes) -> Bytes {
   scratch.removeAll(keepingCapacity: true)
   scratch.append(table.rawValue)

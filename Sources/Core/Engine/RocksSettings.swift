@@ -2,12 +2,12 @@ internal import CRocksDB
 internal import Glibc
 internal import Primitives
 
-/// RocksDB's options for records that are written once, in order, and for a caller who has a log already.
+/// RocksDB options, tuned for records that are written once and in order, by a caller that has its own log.
 @safe
 final class RocksSettings: @unchecked Sendable {
-  /// Of the database, and of the records' family.
+  /// The options of the database and of the records' column family.
   let options: OpaquePointer
-  /// Of the family of everything else.
+  /// The options of the column family for all other tables.
   let stateOptions: OpaquePointer
   let write: OpaquePointer
   let read: OpaquePointer
@@ -16,7 +16,7 @@ final class RocksSettings: @unchecked Sendable {
 
   private static let stateMemtableBytes = 8 << 20
 
-  /// Whether a directory holds a database, however damaged.
+  /// Returns whether a directory contains a database, even a damaged one.
   static func isDatabase(_ directory: String) -> Bool {
     unsafe access(directory + "/CURRENT", F_OK) == 0
   }
@@ -25,7 +25,7 @@ final class RocksSettings: @unchecked Sendable {
     unsafe cache = rocksdb_cache_create_lru(chosen.blockCacheBytes)
     unsafe options = try Self.databaseOptions(chosen, cache)
     unsafe stateOptions = try Self.databaseOptions(chosen, cache)
-    // Applied indices and leases are small and mostly replace each other.
+    // Applied indexes and leases are small, and mostly overwrite each other.
     unsafe rocksdb_options_set_write_buffer_size(
       stateOptions, min(chosen.memtableBytes, Self.stateMemtableBytes))
     unsafe write = rocksdb_writeoptions_create()
@@ -33,7 +33,7 @@ final class RocksSettings: @unchecked Sendable {
     unsafe read = Self.makeReadOptions()
     unsafe compact = rocksdb_compactoptions_create()
     unsafe rocksdb_compactoptions_set_exclusive_manual_compaction(compact, 0)
-    // Rewrites the lowest level too, where deletions that a snapshot kept alive may lie, but no file twice.
+    // Also compacts the bottommost level, which may hold tombstones that a snapshot kept alive, but no file twice.
     unsafe rocksdb_compactoptions_set_bottommost_level_compaction(compact, 3)
   }
 
@@ -46,7 +46,7 @@ final class RocksSettings: @unchecked Sendable {
     unsafe rocksdb_cache_destroy(cache)
   }
 
-  /// The options that every read needs; the caller destroys them.
+  /// Creates the options that every read needs. The caller must destroy them.
   static func makeReadOptions() -> OpaquePointer {
     let options: OpaquePointer = unsafe rocksdb_readoptions_create()
     unsafe rocksdb_readoptions_set_verify_checksums(options, 1)
@@ -63,8 +63,8 @@ final class RocksSettings: @unchecked Sendable {
       let options = unsafe rocksdb_options_create()
     else { throw .failed(detail: "RocksDB gave no options") }
     defer { unsafe rocksdb_options_destroy(base) }
-    // Only as text: RocksDB would flush when it is closed, and the caller says when to flush. And where the disk is slower
-    // than it, it waits after each of the pieces below, so that the log's sync finds no long queue.
+    // These options can be set only from a string. The first leaves it to the caller when to flush. The second makes
+    // RocksDB wait for each `bytes_per_sync` on a slow disk, so that the log's fsync finds no long I/O queue.
     var message: UnsafeMutablePointer<CChar>?
     unsafe rocksdb_get_options_from_string(
       base, "avoid_flush_during_shutdown=true;strict_bytes_per_sync=true", options, &message)
@@ -72,7 +72,7 @@ final class RocksSettings: @unchecked Sendable {
       unsafe rocksdb_options_destroy(options)
       throw .failed(detail: unsafe takeMessage(message))
     }
-    // What a batch changes in several families becomes durable in one step, whoever asks for the flush.
+    // Makes a batch's changes to several column families durable atomically, whatever triggers the flush.
     unsafe rocksdb_options_set_atomic_flush(options, 1)
     unsafe rocksdb_options_set_paranoid_checks(options, 1)
     unsafe setMemory(options, chosen)
@@ -85,7 +85,7 @@ final class RocksSettings: @unchecked Sendable {
   private static func setMemory(_ options: OpaquePointer, _ chosen: RocksEngine.Options) {
     unsafe rocksdb_options_set_write_buffer_size(options, chosen.memtableBytes)
     unsafe rocksdb_options_set_max_write_buffer_number(options, 3)
-    // There is one writer: what serves several at once costs it time.
+    // There is only one writer, and support for concurrent writers would slow it down.
     unsafe rocksdb_options_set_allow_concurrent_memtable_write(options, 0)
     unsafe rocksdb_options_set_enable_write_thread_adaptive_yield(options, 0)
     unsafe rocksdb_options_set_max_background_jobs(options, Int32(chosen.backgroundJobs))
@@ -95,28 +95,28 @@ final class RocksSettings: @unchecked Sendable {
     unsafe rocksdb_options_set_compression(options, chosen.compression.rawValue)
     unsafe rocksdb_options_set_level0_file_num_compaction_trigger(
       options, Int32(chosen.level0Files))
-    // Compactions yield to requests. Files that wait for them do not overlap, so that many cost reads nothing.
+    // Compactions yield to requests, so level-0 files can pile up. They do not overlap, so reads are not slowed down.
     unsafe rocksdb_options_set_level0_slowdown_writes_trigger(options, 100)
     unsafe rocksdb_options_set_level0_stop_writes_trigger(options, 200)
     unsafe rocksdb_options_set_target_file_size_base(options, UInt64(chosen.fileBytes))
     unsafe rocksdb_options_set_max_bytes_for_level_base(options, UInt64(chosen.levelBytes))
-    // Records come in order, so a flushed file overlaps the first level's last file alone, and deeper levels
-    // would save nothing.
+    // Records arrive in order, so a flushed file overlaps only the last file of level 1, and deeper levels would not
+    // help.
     unsafe rocksdb_options_set_level_compaction_dynamic_level_bytes(options, 0)
   }
 
   private static func setFiles(_ options: OpaquePointer) {
-    // Every table stays open: a damaged one is found at the start, and no read opens a file.
+    // Keep all table files open, so that damage is detected at startup and reads never open a file.
     unsafe rocksdb_options_set_max_open_files(options, -1)
     unsafe rocksdb_options_set_keep_log_file_num(options, 4)
     unsafe rocksdb_options_set_max_log_file_size(options, 4 << 20)
-    // Fatal errors only: RocksDB ends the process when a line for its own log follows one that a full disk
-    // refused. What went wrong comes back from the calls.
+    // Log only fatal errors: RocksDB aborts when it writes to its info log after a write failed on a full disk. Other
+    // errors are returned by the calls.
     unsafe rocksdb_options_set_info_log_level(options, 4)
     unsafe rocksdb_options_set_max_manifest_file_size(options, 16 << 20)
     unsafe rocksdb_options_set_stats_dump_period_sec(options, 0)
     unsafe rocksdb_options_set_stats_persist_period_sec(options, 0)
-    // Writes out steadily rather than all at the end, where the log's sync would wait for it.
+    // Sync incrementally. One large sync at the end of a file would delay the log's fsync.
     unsafe rocksdb_options_set_bytes_per_sync(options, 1 << 20)
   }
 

@@ -3,9 +3,9 @@ internal import Glibc
 internal import Primitives
 internal import Synchronization
 
-/// One state of a RocksDB database. It ends with the database at the latest.
+/// A point-in-time view of a RocksDB database. It becomes invalid when the database closes.
 ///
-/// One read at a time: the body of a visit must not read the same state.
+/// Not reentrant: the callback of a visit must not read the same snapshot.
 final class RocksSnapshot: EngineSnapshot {
   private let pin: PinnedState
   private let handle: RocksHandle
@@ -45,11 +45,11 @@ final class RocksSnapshot: EngineSnapshot {
   }
 }
 
-/// What keeps one state of a database: an iterator over each family.
+/// Pins one state of a database by holding an iterator over each column family.
 ///
-/// A snapshot of RocksDB would keep it as well. But when one is released, RocksDB rewrites each file of the lowest level that
-/// it has not merged before, to clean it of sequence numbers. Records are never merged, so that would be the whole store, and
-/// the log's sync would wait for the disk meanwhile.
+/// A RocksDB snapshot would do the same. But when one is released, RocksDB rewrites every bottommost file that it has
+/// never compacted, to zero its sequence numbers. Records are never compacted, so that would rewrite the whole store
+/// and delay the log's fsync.
 ///
 /// `@unchecked`: the iterators are used under the lock.
 @safe
@@ -59,12 +59,12 @@ final class PinnedState: @unchecked Sendable {
   private let state: OpaquePointer
   private let turn = Mutex<Void>(())
 
-  /// Pins what is there. The families belong together if nobody writes meanwhile.
+  /// Pins the current state. The column families are consistent only if no write runs during this call.
   init(_ database: RocksDatabase, _ directory: String) throws(EngineError) {
     let options = unsafe RocksSettings.makeReadOptions()
-    // What is read in passing would push out what is read again and again.
+    // A scan would evict frequently read blocks from the cache.
     unsafe rocksdb_readoptions_set_fill_cache(options, 0)
-    // Files that only this state still needs are removed by another thread than the one that releases it.
+    // Delete obsolete files on a background thread, not on the thread that releases this state.
     unsafe rocksdb_readoptions_set_background_purge_on_iterator_cleanup(options, 1)
     let records = unsafe rocksdb_create_iterator_cf(
       database.pointer, options, database.family(.records))
@@ -78,14 +78,14 @@ final class PinnedState: @unchecked Sendable {
     unsafe self.state = state
   }
 
-  /// Lets go of the state; it must not be read afterwards.
+  /// Destroys the iterators. The state must not be read afterwards.
   func end() {
     unsafe rocksdb_iter_destroy(records)
     unsafe rocksdb_iter_destroy(state)
     unsafe rocksdb_readoptions_destroy(options)
   }
 
-  /// Lends keys as they lie on disk, from one up to, and without, another, until `body` answers false.
+  /// Iterates over the table-prefixed keys in `first..<limit` until `body` returns false.
   func visit(
     _ table: Table, from first: Bytes, to limit: Bytes, _ directory: String, _ body: EngineVisitor
   ) throws(EngineError) {

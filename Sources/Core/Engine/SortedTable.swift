@@ -1,7 +1,6 @@
 internal import Primitives
 
-/// Keys and values in the keys' order, in chunks of bounded length: a value that is cheap to copy, because a
-/// copy shares every chunk until one of the two changes it.
+/// A sorted map, stored in chunks of bounded length. Copies are cheap, because each chunk is copy-on-write.
 ///
 /// Cost: a search is two binary searches; an insertion moves at most `chunkLength` entries, none when keys
 /// arrive in order.
@@ -18,7 +17,7 @@ struct SortedTable: Sendable {
   /// Bytes of keys and values.
   private(set) var byteCount: Int64 = 0
 
-  /// The chunks.
+  /// One reclaim unit for each chunk.
   var parts: [ReclaimUnit] {
     chunks.map { chunk in
       let keyBytes = chunk.keys.reduce(0) { $0 + $1.count }
@@ -28,14 +27,13 @@ struct SortedTable: Sendable {
     }
   }
 
-  /// The value of a key, or nil.
   func value(_ key: Bytes) -> Bytes? {
     let (chunk, slot) = position(of: key)
     guard chunk < chunks.count, chunks[chunk].keys[slot] == key else { return nil }
     return chunks[chunk].values[slot]
   }
 
-  /// Lends the entries from `from` up to, and without, `to` (nil: the end), until `body` answers false.
+  /// Iterates over the entries in `from..<to` until `body` returns false. A nil `to` means no upper bound.
   func visit(from: Bytes, to: Bytes?, _ body: EngineVisitor) {
     var (chunk, slot) = position(of: from)
     while chunk < chunks.count {
@@ -53,7 +51,6 @@ struct SortedTable: Sendable {
     }
   }
 
-  /// Sets a key.
   mutating func put(_ key: Bytes, _ value: Bytes) {
     let (chunk, slot) = position(of: key)
     if chunk == chunks.count {
@@ -85,7 +82,7 @@ struct SortedTable: Sendable {
     }
   }
 
-  /// Where the first key lies that is not before `key`; the chunk is `chunks.count` if there is none.
+  /// Returns the position of the first key that is not less than `key`. The chunk is `chunks.count` if there is none.
   private func position(of key: Bytes) -> (chunk: Int, slot: Int) {
     var low = 0
     var high = chunks.count

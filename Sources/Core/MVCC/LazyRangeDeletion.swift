@@ -1,23 +1,23 @@
 internal import Primitives
 
-/// A deletion of many keys that has happened and is still being written down.
+/// A large deletion that has taken effect, but whose tombstones are still being written.
 ///
-/// Nobody finds the keys any more from its revision on. But history, watches and the engine need a tombstone for each, in
-/// the order of the keys, and a million of them take seconds: they are made a leaf of the index at a time, so that nobody
-/// waits for more. What is written meanwhile lies behind, and watches and the engine get it after them.
+/// The keys are invisible from the deletion's revision on. History, watches and the engine still need a tombstone for
+/// each key, in key order, and a million tombstones take seconds. They are created one index leaf at a time, to bound
+/// lock hold times. Watches and the engine receive later writes only after these tombstones.
 ///
-/// `@unchecked`: the store's lock guards it until it is complete; then it does not change any more.
+/// `@unchecked`: guarded by the store lock until complete, and immutable afterwards.
 final class LazyRangeDeletion: @unchecked Sendable {
-  /// What it deletes in one leaf.
+  /// The keys deleted in one leaf.
   struct Part {
     let keys: KeyIndex.DeletedKeys
-    /// The place of the first key among the changes of its transaction.
+    /// The sub-revision of the first key's tombstone.
     let firstPlace: Int64
-    /// The changes, from when they were made until they are filed; nil before.
+    /// The events, from when the tombstones are created until they are enqueued. Otherwise nil.
     var changes: [WatchEvent]?
   }
 
-  /// Where its tombstones belong among those of other writes.
+  /// The gaps reserved for this deletion in the compaction queues.
   struct Places {
     let superseded: PlaceholderQueue<StoreState.Superseded>.Gap
     let tombstones: PlaceholderQueue<Record>.Gap
@@ -25,21 +25,21 @@ final class LazyRangeDeletion: @unchecked Sendable {
 
   /// The revision of its transaction.
   let revision: Revision
-  /// What the leaves of the index know it by.
+  /// The ID by which index leaves refer to this deletion.
   let number: UInt32
   let places: Places
-  /// The keys of the lease that ended with it: to let go of them takes long, and is left to who frees this.
+  /// The key index of the revoked lease, if any. Freeing it is slow, so it is deferred until this object is released.
   let leased: LeaseTable.Index?
-  /// Its place among the recent changes, once the transaction is over.
+  /// The gap reserved in the recent changes, set when the transaction commits.
   fileprivate(set) var recentPlace: RecentRecords.Gap?
   fileprivate(set) var parts: [Part]
-  /// The first part that is not filed.
+  /// The first part that is not yet enqueued.
   fileprivate(set) var next = 0
-  /// The tombstones that are filed, for the engine. In a queue, whose growth does not move a million of them.
+  /// The enqueued tombstones, for the engine. A chunked queue grows without copying its elements.
   fileprivate(set) var records = ChunkedQueue<Record>()
-  /// Bytes of their stored forms.
+  /// The stored size of `records`.
   fileprivate(set) var byteCount = 0
-  /// Whether every tombstone is filed.
+  /// Whether all tombstones are enqueued.
   fileprivate(set) var isComplete = false
 
   fileprivate init(
@@ -61,13 +61,13 @@ final class LazyRangeDeletion: @unchecked Sendable {
 extension StoreState {
   // MARK: Deleting
 
-  /// Deletes all live keys of a range in the transaction under way, and tells how many there were.
+  /// Deletes all live keys of a range in the current transaction, and returns their number.
   mutating func deleteMany(_ keys: KeyRange) -> Int {
     let number = nextDeletion
     return begin(index.delete(from: keys.key, to: keys.upperBound, by: number))
   }
 
-  /// Deletes all keys of a lease that ends, in the transaction under way.
+  /// Deletes all keys of a revoked lease in the current transaction.
   mutating func deleteMany(_ leased: LeaseTable.Index) {
     let number = nextDeletion
     let count = begin(index.delete(leased.records, by: number), leased: leased)
@@ -92,8 +92,7 @@ extension StoreState {
     return count
   }
 
-  /// Passes the changes of the transaction that ends on to where watches look, and keeps places for those that are to
-  /// come.
+  /// Appends the committing transaction's events to the recent changes, reserving gaps for its pending tombstones.
   mutating func placeDeletions(in recent: RecentRecords) {
     var start = 0
     for (place, deletion) in begun {
@@ -108,12 +107,12 @@ extension StoreState {
 
   // MARK: Writing tombstones
 
-  /// Has the index hold nothing about a key but records: before it is written. Cost: up to a leaf's tombstones.
+  /// Writes any pending tombstones in the leaf of `key`. Must precede a write to the key. Cost: up to one leaf.
   mutating func settle(_ key: Bytes) {
     if let leaf = index.leafWithDeferredTombstones(of: key) { writeTombstones(of: leaf) }
   }
 
-  /// The deletion that owes some of a leaf's tombstones.
+  /// Returns the pending deletion that a leaf refers to.
   private func deletion(_ deletionPart: KeyIndex.Node.DeletionPart) -> LazyRangeDeletion {
     guard let deletion = deletions.first(where: { $0.number == deletionPart.number }) else {
       fatalError(
@@ -123,7 +122,7 @@ extension StoreState {
     return deletion
   }
 
-  /// Whether a version that a pending deletion has deleted was gone at a revision.
+  /// Returns whether a record with a pending tombstone was already deleted at revision `pin`.
   func isDeleted(_ slot: Int, in leaf: KeyIndex.Node, by pin: Revision) -> Bool {
     if let last = deletions.last, last.revision <= pin { return true }
     var next: KeyIndex.Node.DeletionPart? = leaf.deletion
@@ -136,7 +135,7 @@ extension StoreState {
     fatalError("invariant violated: no deletion owes the tombstone of a deleted version")
   }
 
-  /// Makes the tombstones that a leaf owes.
+  /// Creates all pending tombstones of a leaf.
   private mutating func writeTombstones(of leaf: KeyIndex.Node) {
     var next: KeyIndex.Node.DeletionPart? = leaf.deletion
     while let deletionPart = next {
@@ -170,8 +169,8 @@ extension StoreState {
     deletion.parts[part].changes = changes
   }
 
-  /// Writes and files `count` tombstones, or some more, of the oldest deletion that lacks any. Tells whether there may be
-  /// more to do.
+  /// Creates and enqueues about `count` tombstones of the oldest pending deletion. Returns whether more work may
+  /// remain.
   mutating func fileTombstones(_ count: Int, in recent: RecentRecords) -> Bool {
     guard let deletion = deletions.first, let recentPlace = deletion.recentPlace else {
       return false

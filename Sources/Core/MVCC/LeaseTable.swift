@@ -1,17 +1,17 @@
 internal import Primitives
 
-/// The leases and the keys that hang on them.
+/// The leases and their attached keys.
 struct LeaseTable: Sendable {
-  /// The keys of a lease that has many, in their order and with their newest versions.
+  /// The keys of a lease with many keys, sorted and with their newest records.
   ///
-  /// `@unchecked`: the store's lock guards it.
+  /// `@unchecked`: guarded by the store lock.
   final class Index: @unchecked Sendable {
     var records = KeyIndex()
   }
 
   /// The keys of one lease.
   private enum Keys: Sendable {
-    /// Never iterated in an order that shows.
+    /// The iteration order of the set must never be observable.
     case few(Set<Bytes>)
     case many(Index)
   }
@@ -22,27 +22,25 @@ struct LeaseTable: Sendable {
   }
 
   private var entries: [LeaseID: Entry] = [:]
-  /// Keys beyond which a lease has an index of them, so that its end can delete them quickly.
+  /// The number of keys above which a lease gets its own index, so that revoking it is fast.
   private let indexedBeyond: Int
 
   init(indexedBeyond: Int) { self.indexedBeyond = indexedBeyond }
 
   var count: Int { entries.count }
 
-  /// A lease, or nil.
   subscript(_ id: LeaseID) -> Lease? { entries[id]?.lease }
 
   func contains(_ id: LeaseID) -> Bool { entries[id] != nil }
 
-  /// All leases, in order of their identifiers.
+  /// All leases, sorted by ID.
   var sorted: [Lease] { entries.values.map(\.lease).sorted { $0.id < $1.id } }
 
   mutating func insert(_ lease: Lease) { entries[lease.id] = Entry(lease: lease) }
 
-  /// Forgets a lease.
   mutating func remove(_ id: LeaseID) { entries[id] = nil }
 
-  /// Notes what a lease has left; answers the lease if it exists.
+  /// Sets a lease's remaining TTL, and returns the lease if it exists.
   mutating func setRemaining(_ id: LeaseID, seconds: Int64) -> Lease? {
     entries[id]?.lease.remainingSeconds = seconds
     return entries[id]?.lease
@@ -50,16 +48,17 @@ struct LeaseTable: Sendable {
 
   // MARK: Keys
 
-  /// Hangs a key, by its newest version, on that version's lease; one that does not exist, in data from elsewhere, is
-  /// passed over. `isNew`: it did not hang there before. Answers all keys of a lease that has become one of many: it needs
-  /// an index.
+  /// Attaches a key's newest record to the record's lease. An unknown lease, which imported data may refer to, is
+  /// ignored.
+  /// - Parameter isNew: whether the key was not attached to this lease before.
+  /// - Returns: all keys of the lease if it has grown large enough to need an index.
   mutating func attach(_ record: Record, isNew: Bool) -> Set<Bytes>? {
     guard let place = entries.index(forKey: record.lease) else { return nil }
     switch entries.values[place].keys {
     case .many(let index): index.records.insert(record)
     case .few(var keys):
       if !isNew { return nil }
-      // So that the set is changed where it is.
+      // Drop the table's reference, so that the set is mutated in place.
       entries.values[place].keys = .few([])
       keys.insert(record.key)
       entries.values[place].keys = .few(keys)
@@ -68,10 +67,8 @@ struct LeaseTable: Sendable {
     return nil
   }
 
-  /// Gives a lease an index of its keys.
   mutating func setIndex(_ index: Index, of id: LeaseID) { entries[id]?.keys = .many(index) }
 
-  /// Takes a key off a lease.
   mutating func detach(_ key: Bytes, from id: LeaseID) {
     guard id != .none, let place = entries.index(forKey: id) else { return }
     switch entries.values[place].keys {
@@ -83,15 +80,15 @@ struct LeaseTable: Sendable {
     }
   }
 
-  /// The keys of a lease that has, or had, many; nil for one with few.
+  /// Returns the key index of a lease that has, or once had, many keys. Otherwise nil.
   func index(of id: LeaseID) -> Index? {
     if case .many(let index) = entries[id]?.keys { index } else { nil }
   }
 
-  /// The keys of a lease in their order.
+  /// Returns the keys of a lease, sorted.
   func keys(of id: LeaseID) -> [Bytes] { keys(of: id, from: [], atMost: .max).keys }
 
-  /// The same from one key on, and the key to go on from where a lease with many has more than `bound`.
+  /// Returns a page of a lease's keys and the key to resume from. A lease without an index returns all of its keys.
   func keys(of id: LeaseID, from: Bytes, atMost bound: Int) -> (keys: [Bytes], next: Bytes?) {
     switch entries[id]?.keys {
     case nil: return ([], nil)
@@ -111,7 +108,8 @@ struct LeaseTable: Sendable {
     }
   }
 
-  /// Whether something holds for each key of a lease; it is asked in no particular order, and nil if there are many.
+  /// Returns whether all keys of a lease satisfy a predicate, tested in no particular order. Nil if the lease has an
+  /// index.
   func everyKey(of id: LeaseID, satisfies isTrue: (Bytes) -> Bool) -> Bool? {
     switch entries[id]?.keys {
     case nil: true
@@ -120,7 +118,7 @@ struct LeaseTable: Sendable {
     }
   }
 
-  /// Whether a key hangs on a lease.
+  /// Returns whether a key is attached to a lease.
   func holds(_ key: Bytes, of id: LeaseID) -> Bool {
     switch entries[id]?.keys {
     case nil: false

@@ -1,19 +1,17 @@
 public import Primitives
 
-/// Who belongs to a Raft group, and who of them votes: "cluster configuration" in section 6 of the
-/// Raft paper.
+/// The voters and learners of a Raft group: the "cluster configuration" of section 6 of the Raft paper.
 public struct Configuration: Hashable, Sendable {
   /// The members whose votes and logs count, in ascending order.
   public let voters: [MemberID]
-  /// The members that receive the log and count for nothing, in ascending order.
+  /// The non-voting members, which only receive the log, in ascending order.
   public let learners: [MemberID]
-  /// The instances that count, as far as they are recorded: what others of the same members say does not.
+  /// The recorded instance of each member. Responses from other instances of that member are ignored.
   public let instances: [MemberID: MemberInstance]
 
-  /// The configuration of a member that joins and has not heard yet who belongs to the group.
+  /// The configuration of a joining member that has not yet received one.
   public static let unknown = Configuration(voters: [])
 
-  /// Describes a group; the order of the arguments does not matter.
   public init(
     voters: [MemberID], learners: [MemberID] = [], instances: [MemberID: MemberInstance] = [:]
   ) {
@@ -28,27 +26,24 @@ public struct Configuration: Hashable, Sendable {
   /// How many voters make a majority.
   public var quorum: Int { voters.count / 2 + 1 }
 
-  /// Voters and learners.
   public var members: [MemberID] { voters + learners }
 
-  /// Whether a member's vote and log count.
   public func isVoter(_ member: MemberID) -> Bool { voters.contains(member) }
 
-  /// Whether what an instance of a member says counts: no other is recorded.
+  /// Returns whether an instance of a member is current, meaning that no other instance is recorded for it.
   public func counts(_ instance: MemberInstance, of member: MemberID) -> Bool {
     if instances.isEmpty { return true }
     return instances[member].map { $0 == instance } ?? true
   }
 
-  /// Whether a member receives the log, with a vote or without.
+  /// Returns whether a member is a voter or a learner.
   public func contains(_ member: MemberID) -> Bool {
     voters.contains(member) || learners.contains(member)
   }
 
-  /// The highest index that a majority of the voters has reached, given what each has reached; 0 where
-  /// nobody votes.
+  /// Returns the highest index that a quorum of voters has reached, or 0 if there are no voters.
   ///
-  /// Cost: a sort of as many numbers as there are voters; with one voter, none.
+  /// Cost: sorts one index per voter, unless there is only one voter.
   public func quorumIndex(_ reached: (MemberID) -> LogIndex) -> LogIndex {
     if voters.count == 1 { return reached(voters[0]) }
     if voters.isEmpty { return .zero }

@@ -1,107 +1,103 @@
 public import Primitives
 
-/// What happens to a Raft node.
+/// An input to a Raft node.
 public enum Event: Sendable {
-  /// A fixed share of the election timeout has passed.
+  /// One tick of the logical clock, a fixed fraction of the election timeout.
   case tick
-  /// Stand for election now, without waiting for the timeout.
+  /// Start an election now, without waiting for the timeout.
   case campaign
   /// A message for this member arrived.
   case message(Message)
-  /// Entries to append, where `acceptsProposals`: without an index and a term, which the node gives.
+  /// Entries to append. Allowed only if `acceptsProposals`. The node assigns their indexes and term.
   case propose([ProposedEntry])
-  /// Everything that `persist` effects up to this one asked for is durable.
+  /// All `persist` effects up to this number are durable.
   case persisted(PersistNumber)
   /// The state machine has applied every entry up to `through`.
   case applied(through: LogIndex)
-  /// The membership change at an entry has been applied: who belongs to the group now. Before
-  /// `applied` for that entry.
+  /// A membership change was applied, giving this configuration. Must precede `applied` for that entry.
   case reconfigured(Configuration)
-  /// A read that must see every write acknowledged before it, by any member.
+  /// A linearizable read, which must see every write that any member has acknowledged before it.
   case read(ReadID)
-  /// Hand the leadership to another voter, if this member leads; to this one: keep it after all.
+  /// Transfer leadership to another voter, if this member leads. Naming this member aborts a transfer.
   case transfer(to: MemberID)
-  /// The entries that a `load` effect asked for, in order, or as many as fitted.
+  /// The entries that a `load` effect requested, in order, or as many of them as fit.
   case loaded(for: MemberID, [LogEntry])
-  /// The log was cut: entries up to this one, all applied, are no longer in it.
+  /// The log was truncated up to and including this entry, which must have been applied.
   case truncated(through: LogIndex)
-  /// A `sendSnapshot` ended; nil where it failed, else the last entry of what was sent.
+  /// A `sendSnapshot` finished. `last` is the snapshot's last index, or nil if it failed.
   case snapshotSent(to: MemberID, last: LogIndex?)
-  /// The snapshot that `install` named is in place and durable, and the log begins after it.
+  /// The snapshot of an `install` effect is installed and durable, and the log starts after it.
   case installed(SnapshotMetadata)
-  /// What was sent to a member lately may be lost.
+  /// Recent messages to a member may have been lost.
   case unreachable(MemberID)
-  /// Another member takes nothing from this one any more, since it has applied this one's removal.
+  /// Another member rejects this member's messages, because it has applied this member's removal.
   case removalKnown(by: MemberID)
-  /// A member that a `memberLostState` effect named has no vote any more, and that is applied.
+  /// The demotion of a member reported by `memberLostState` has been applied.
   case demoted(MemberID, MemberInstance)
-  /// The instance of a member that a `memberLostState` effect named is recorded as its first, and that is applied. Of
-  /// two voters, it is enough that the other has never taken part.
+  /// The instance reported by `memberLostState` has been recorded and applied as the member's first. With two voters,
+  /// it is enough that the other has never participated.
   case admitted(MemberID, MemberInstance)
 }
 
-/// An entry that has no place in the log yet.
+/// An entry that has no index or term yet.
 public struct ProposedEntry: Hashable, Sendable {
-  /// What the payload is.
   public var kind: LogEntry.Kind
   /// The encoded command or membership change.
   public var payload: Bytes
 
-  /// Describes a proposed entry.
   public init(kind: LogEntry.Kind = .command, payload: Bytes) {
     self.kind = kind
     self.payload = payload
   }
 }
 
-/// What a Raft node asks its surroundings to do, in the order given.
+/// An action that the node's owner must perform, in the order given.
 ///
-/// Nothing that promises durability is ever in `send` before that is reported: votes, requests for
-/// votes and append answers stay inside the node, behind the `persist` that makes them true, and come
-/// out as `send` when `persisted` reports it. A crash forgets them together with what they promised.
+/// A message that depends on durable state (a vote, a vote request or an append response) is held in the node until
+/// `persisted` reports that state, and only then appears in `send`. A crash loses the message together with the state.
 public enum Effect: Hashable, Sendable {
   /// Send at once, in any order.
   case send([Message])
-  /// Make this durable, after all earlier `persist` effects, and report that with `persisted`. What
-  /// follows in the list need not wait for it.
+  /// Make this durable, after all earlier `persist` effects, and report it with `persisted`. Later effects need not
+  /// wait.
   case persist(Persist)
-  /// Hand committed, locally durable entries up to `through` to the state machine, in order; report
-  /// membership changes among them with `reconfigured`, and the end with `applied`.
+  /// Apply the committed, locally durable entries up to `through`, in order. Report each membership change with
+  /// `reconfigured`, and completion with `applied`.
   case apply(through: LogIndex)
-  /// Read entries from the log for a member that lags, up to `through` or `maxBytes` of payload, at
-  /// least one, and give them back with `loaded`.
+  /// Read log entries for a lagging follower, up to `through` or `maxBytes` of payload but at least one entry, and
+  /// return them with `loaded`.
   case load(for: MemberID, from: LogIndex, through: LogIndex, maxBytes: Int)
-  /// Send a member the applied state, and report the end with `snapshotSent`: the log no longer has what
-  /// it needs. On arrival, whole and verified, it is a `snapshot` message of the sender's term.
+  /// Send a snapshot to a member whose next entries are no longer in the log, and report completion with
+  /// `snapshotSent`. The receiver passes the complete, verified snapshot to its node as a `snapshot` message with the
+  /// sender's term.
   case sendSnapshot(to: MemberID)
-  /// Replace state and log by the snapshot that just arrived, and report that with `installed`.
+  /// Replace the state machine and log with the received snapshot, and report it with `installed`.
   case install(SnapshotMetadata)
   /// These reads may run as soon as the state machine has applied `at`.
   case serveReads([ReadID], at: LogIndex)
-  /// These reads cannot be confirmed: there is no leader, or it changed. They may be asked again.
+  /// These reads cannot be confirmed, because there is no leader or the leader changed. They may be retried.
   case refuseReads([ReadID])
-  /// A member may have lost what it had promised. If it ran before, take its vote away, and report that with
-  /// `demoted`; if not, record its instance, and report `admitted`. It is told again until then.
+  /// A member may have lost its durable state. If it has participated before, demote it to a learner and report
+  /// `demoted`. Otherwise record its instance and report `admitted`. The effect repeats until then.
   case memberLostState(MemberID, MemberInstance)
-  /// A member speaks out of a memory whose place another one has taken, and was told so. Once for each instance, from
-  /// each leader.
+  /// A member runs on an instance that a newer one has replaced, and has been notified. Each leader emits this once per
+  /// instance.
   case superseded(MemberID, MemberInstance)
-  /// This member has lost what it promised: the node does nothing more, and the member must begin anew, as one that
-  /// has forgotten.
+  /// This member has lost durable state. The node stops, and the member must be reinitialized as a recovering member.
   case lostOwnState(StateLoss)
-  /// Two members know different entries to be committed: more of them have lost their memory than the group bears.
-  /// Neither follows the other there; a person must decide.
+  /// Two members have committed different entries at an index, so more members lost their state than the group
+  /// tolerates. Neither overwrites the other; an operator must intervene.
   case contradiction(with: MemberID, at: LogIndex)
 }
 
-/// How a member finds out that it has lost what it promised.
+/// How a member detected that it has lost durable state.
 public enum StateLoss: Hashable, Sendable, CustomStringConvertible {
-  /// Its log lacks an entry that it has acknowledged: an older copy of its data.
+  /// The log lacks an entry that the member has acknowledged, so the data is an older copy.
   case lostEntry(EntryID, last: EntryID)
-  /// Another instance of it has taken its place since.
+  /// A newer instance of the member has replaced this one.
   case superseded
 
-  /// What was found, as a part of a line for a person.
+  /// The finding, as a clause for a log message.
   public var description: String {
     switch self {
     case .lostEntry(let entry, let last):
@@ -113,24 +109,22 @@ public enum StateLoss: Hashable, Sendable, CustomStringConvertible {
   }
 }
 
-/// What must become durable together.
+/// Changes that must become durable atomically.
 public struct Persist: Hashable, Sendable {
-  /// What `persisted` reports.
+  /// The number to report with `persisted`.
   public var number: PersistNumber
-  /// First drop the log's entries from here on, if given.
+  /// If set, first drop the log's entries from this index on.
   public var truncateFrom: LogIndex?
-  /// Then append these of the node's `entries`, if any.
+  /// The range of the node's `entries` to append after the truncation.
   public var entries: ClosedRange<LogIndex>?
-  /// And the hard state, if it has changed.
+  /// The hard state, if it has changed.
   public var hardState: HardState?
 }
 
-/// The number of a `persist` effect; later ones are higher.
+/// The sequence number of a `persist` effect, starting at 1.
 public struct PersistNumber: RawRepresentable, Hashable, Comparable, Sendable {
-  /// The number, from 1.
   public var rawValue: UInt64
 
-  /// Wraps a plain number.
   public init(rawValue: UInt64) { self.rawValue = rawValue }
 
   public static func < (left: PersistNumber, right: PersistNumber) -> Bool {
@@ -138,11 +132,9 @@ public struct PersistNumber: RawRepresentable, Hashable, Comparable, Sendable {
   }
 }
 
-/// What the owner of a node knows a read by.
+/// An ID for a read, chosen by the node's owner.
 public struct ReadID: RawRepresentable, Hashable, Sendable {
-  /// A number of the owner's choice.
   public var rawValue: UInt64
 
-  /// Wraps a plain number.
   public init(rawValue: UInt64) { self.rawValue = rawValue }
 }

@@ -1,68 +1,61 @@
 public import Primitives
 
-/// What one member says to another, or to itself once something that it promises is durable.
+/// A message between members. A candidate also sends its own vote to itself, once the vote is durable.
 public struct Message: Hashable, Sendable {
-  /// What is said.
   public enum Content: Hashable, Sendable {
-    /// "Vote for me in the message's term": RequestVote in figure 2 of the Raft paper.
+    /// RequestVote in figure 2 of the Raft paper.
     case voteRequest(VoteRequest)
-    /// The answer to a request for a vote.
     case voteResponse(VoteResponse)
-    /// "These entries follow that one": AppendEntries.
+    /// AppendEntries in figure 2 of the Raft paper.
     case append(AppendRequest)
-    /// The answer to `append`.
     case appendResponse(AppendResponse)
-    /// "I lead": keeps elections away, and asks for the confirmation of a round of reads. `acknowledged` is the last
-    /// entry that the receiver has said to hold, in this term: one that lacks it has lost part of its log.
+    /// Asserts leadership, and asks the follower to confirm a round of reads. `acknowledged` is the last entry that the
+    /// follower acknowledged in this term. A follower that lacks it has lost part of its log.
     case heartbeat(commit: LogIndex, round: HeartbeatRound, acknowledged: EntryID)
-    /// "You do", as of that round.
+    /// Confirms the sender of the heartbeat as leader for that round.
     case heartbeatResponse(round: HeartbeatRound)
-    /// A whole snapshot has arrived, verified, from the leader: InstallSnapshot, as the last of its parts.
+    /// InstallSnapshot, delivered once the leader's whole snapshot has been received and verified.
     case snapshot(SnapshotMetadata)
-    /// "From which entry on may I serve the reads that wait here?" It `confirms` that the receiver leads, as of when
-    /// it was sent, unless the sender has forgotten what it promised.
+    /// A follower's ReadIndex request. With `confirms`, it also confirms the receiver's leadership at the time of
+    /// sending. A recovering member does not set that.
     case readRequest(ReadContext, confirms: Bool)
-    /// "Once you have applied this entry."
+    /// The response to `readRequest`: the reads may be served once `index` is applied.
     case readResponse(ReadContext, index: LogIndex)
-    /// "Stand for election now": the end of a transfer of leadership.
+    /// Tells the transferee to start an election now (TimeoutNow), which completes a leadership transfer.
     case campaignNow
-    /// "Your term is over": the answer to what a leader of an earlier term says.
+    /// Tells the leader of an earlier term that there is a newer term.
     case deposed
-    /// "Whether I promised something before this instance, I do not know, so my vote must not count": the answer of a
-    /// member without proof to everything that a leader says.
+    /// A recovering member's response to any message from a leader: earlier instances may have voted or acknowledged
+    /// entries, so this one's vote must not count.
     case lostState(MemberInstance)
-    /// "Your vote does not count any more, as of that entry: take the snapshot."
+    /// Tells a recovering member that it was demoted as of that index, and can install a snapshot.
     case demoted(MemberInstance, at: LogIndex)
-    /// "No earlier instance of yours is known: from now on you count."
+    /// Tells a recovering member that no earlier instance of it is recorded, so it may participate.
     case admitted(MemberInstance)
-    /// "I am one of those that the cluster begins with, and have promised nothing." Who is not `isNormal` waits for the
-    /// answer of others.
+    /// Announces an initial member that has neither voted nor acknowledged entries. Unless `isNormal`, the sender is
+    /// still waiting for the other members' responses.
     case bootstrap(isNormal: Bool)
-    /// "The cluster has begun": who has no data waits for its leader.
+    /// Tells a member without data that the cluster is already bootstrapped, so it must wait for a leader.
     case hasBegun
-    /// "That instance of yours is over: another one had taken its place when I had applied so much."
+    /// Tells a member that its instance had been replaced by another, as of the sender's applied index.
     case superseded(MemberInstance, at: LogIndex)
-    /// "I was the leader, and leave: the change that removes me is committed."
+    /// Sent by a removed leader: the entry that removes it is committed.
     case removalNotice(EntryID)
-    /// "I know, and will know after a crash."
+    /// Acknowledges that a removal notice is durable.
     case removalNoticeAcknowledged(LogIndex)
-    /// "Where your log has another entry, or none, this one is committed."
+    /// Reports that the sender has committed an entry at this index that conflicts with the receiver's log.
     case contradicts(LogIndex)
   }
 
-  /// Who says it.
   public var from: MemberID
-  /// To whom; it may be the sender.
+  /// May be the sender itself.
   public var to: MemberID
-  /// The sender's term when the message was made; a request for a pre-vote, and its granting, have the
-  /// term that the election would have.
+  /// The sender's term. Pre-vote requests and granted pre-votes carry the term of the proposed election instead.
   public var term: Term
-  /// What is said.
   public var content: Content
-  /// The memory out of which the sender speaks; unknown where an earlier release does.
+  /// The ID of the sender's data directory. Unknown if the sender runs an earlier release.
   public var instance: MemberInstance
 
-  /// Describes a message.
   public init(
     from: MemberID, to: MemberID, term: Term, content: Content,
     instance: MemberInstance = .unknown
@@ -75,18 +68,16 @@ public struct Message: Hashable, Sendable {
   }
 }
 
-/// A request for a vote.
 public struct VoteRequest: Hashable, Sendable {
   /// The last entry of the candidate's log.
   public var last: EntryID
-  /// Whether it only asks what the answer would be: section 9.6 of Ongaro's dissertation.
+  /// Whether this is a pre-vote, which changes no state (section 9.6 of Ongaro's dissertation).
   public var isPreVote: Bool
-  /// Whether the leader asked for this election, so that hearing from it is no reason to refuse.
+  /// Whether the leader requested this election, so that voters must not reject it for having a live leader.
   public var isTransfer: Bool
   /// The last entry that the candidate knows to be committed.
   public var committed: EntryID
 
-  /// Describes a request.
   public init(
     last: EntryID, isPreVote: Bool = false, isTransfer: Bool = false,
     committed: EntryID = .zero
@@ -98,16 +89,12 @@ public struct VoteRequest: Hashable, Sendable {
   }
 }
 
-/// The answer to a request for a vote.
 public struct VoteResponse: Hashable, Sendable {
-  /// Whether the vote is given.
   public var isGranted: Bool
-  /// Whether it was only asked what the answer would be.
   public var isPreVote: Bool
-  /// The last entry that the one who answers knows to be committed.
+  /// The last entry that the voter knows to be committed.
   public var committed: EntryID
 
-  /// Describes an answer.
   public init(isGranted: Bool, isPreVote: Bool = false, committed: EntryID = .zero) {
     self.isGranted = isGranted
     self.isPreVote = isPreVote
@@ -115,19 +102,17 @@ public struct VoteResponse: Hashable, Sendable {
   }
 }
 
-/// Entries on their way to a follower.
+/// An AppendEntries request.
 public struct AppendRequest: Hashable, Sendable {
   /// The entry before the first of `entries`.
   public var previous: EntryID
-  /// The entries, in order; none to find out where the follower's log agrees.
+  /// The entries, in order. May be empty, to probe where the follower's log matches.
   public var entries: [LogEntry]
   /// The leader's commit index.
   public var commit: LogIndex
-  /// How often the leader has begun anew to feed this follower: what a rejection repeats, so that late
-  /// ones are known.
+  /// The leader's `Progress.attempt`. A rejection echoes it, so that stale rejections can be recognized.
   public var attempt: UInt32
 
-  /// Describes a request.
   public init(previous: EntryID, entries: [LogEntry], commit: LogIndex, attempt: UInt32 = 0) {
     self.previous = previous
     self.entries = entries
@@ -136,21 +121,19 @@ public struct AppendRequest: Hashable, Sendable {
   }
 }
 
-/// What became of entries.
 public enum AppendResponse: Hashable, Sendable {
-  /// The follower's log agrees with the leader's up to here, and is durable.
+  /// The follower's log matches the leader's up to this index, and is durable.
   case accepted(LogIndex)
   /// The follower does not have the entry `previous`; `hint` is the last one of its log that the leader
   /// may have.
   case rejected(previous: LogIndex, hint: EntryID, attempt: UInt32)
 }
 
-/// A round of heartbeats that confirms reads; rounds of one term are in order.
+/// The number of a heartbeat round that confirms reads. It increases within a term.
 public struct HeartbeatRound: RawRepresentable, Hashable, Comparable, Sendable {
-  /// The round as a plain number, from 1; 0 asks for nothing.
+  /// Starts at 1. Round 0 confirms nothing.
   public var rawValue: UInt64
 
-  /// Wraps a plain number.
   public init(rawValue: UInt64) { self.rawValue = rawValue }
 
   public static func < (left: HeartbeatRound, right: HeartbeatRound) -> Bool {
@@ -158,27 +141,24 @@ public struct HeartbeatRound: RawRepresentable, Hashable, Comparable, Sendable {
   }
 }
 
-/// One memory of a member: a number that is drawn when its data directory is made, and again when it has to begin
-/// anew. No two are the same, so a member that has lost what it promised is known by it.
+/// The random ID of a member's data directory, chosen when the directory is created or reinitialized. A changed ID
+/// shows that the member has lost its votes and log (ADR 15).
 public struct MemberInstance: RawRepresentable, Hashable, Sendable, CustomStringConvertible {
-  /// The instance as a plain number; 0: not known.
+  /// 0 means unknown.
   public var rawValue: UInt64
 
-  /// Wraps a plain number.
   public init(rawValue: UInt64) { self.rawValue = rawValue }
 
-  /// That of a member which has not said it.
+  /// The instance of a member that has not reported one.
   public static let unknown = MemberInstance(rawValue: 0)
 
   /// Sixteen hexadecimal digits.
   public var description: String { hexadecimal(rawValue) }
 }
 
-/// Reads that a follower forwarded together; no two lives of a member use the same.
+/// The ID of a batch of reads that a follower forwarded. IDs are not reused across restarts.
 public struct ReadContext: RawRepresentable, Hashable, Sendable {
-  /// The context as a plain number.
   public var rawValue: UInt64
 
-  /// Wraps a plain number.
   public init(rawValue: UInt64) { self.rawValue = rawValue }
 }

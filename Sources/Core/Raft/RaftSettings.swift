@@ -1,31 +1,31 @@
 internal import Primitives
 
-/// Times and bounds of a node.
+/// The timeouts and limits of a Raft node.
 public struct RaftSettings: Hashable, Sendable {
-  /// Ticks without a leader after which a follower stands for election: this many, and at random up to
-  /// as many again less one. As long, a member that hears from a leader refuses others its vote.
+  /// The minimum election timeout. The actual timeout is random in `electionTicks..<2 * electionTicks`. A member that
+  /// has heard from a leader within this time also rejects vote requests.
   public var electionTicks: Int
   /// Ticks between two heartbeats of a leader.
   public var heartbeatTicks: Int
-  /// Bytes of payload in one message; an entry that is longer travels alone.
+  /// The maximum payload per append message. A larger entry is sent alone.
   public var appendBytes: Int
-  /// Messages with entries under way to one follower. Beyond: the rest waits in the log.
+  /// The maximum number of unacknowledged appends per follower. Further entries wait in the log.
   public var inFlightMessages: Int
-  /// Bytes of entries under way to one follower. Beyond: the rest waits in the log.
+  /// The maximum size of unacknowledged entries per follower. Further entries wait in the log.
   public var inFlightBytes: Int
-  /// Bytes of entries that a leader has appended and not committed. Beyond: it takes no proposals.
+  /// The maximum size of a leader's uncommitted entries. Further proposals are rejected.
   public var uncommittedBytes: Int
-  /// Bytes of durable entries kept in memory for followers. Beyond: they are read from the log.
+  /// The maximum size of durable entries cached in memory for followers. Older ones are read from the log.
   public var windowBytes: Int
-  /// Bytes of entries that are read from the log at once for one follower, so that nobody waits for long meanwhile.
+  /// The maximum size of one log read for a follower, which bounds how long a step blocks.
   public var loadBytes: Int
-  /// Reads that wait for a confirmation. Beyond: they are refused.
+  /// The maximum number of reads awaiting confirmation. More are rejected.
   public var waitingReads: Int
 
-  /// Bytes of entries under way to one follower. Beyond: what is not in memory is not read for it.
+  /// The in-flight size above which no more entries are read from disk for a follower.
   var loadedBytes: Int { 4 * loadBytes }
 
-  /// Describes a node; by default as etcd has it, ten heartbeats to an election timeout.
+  /// The defaults match etcd's: ten heartbeats per election timeout.
   public init(
     electionTicks: Int = 10, heartbeatTicks: Int = 1, appendBytes: Int = RaftLimits.raftAppendBytes,
     inFlightMessages: Int = RaftLimits.raftInFlightMessages,

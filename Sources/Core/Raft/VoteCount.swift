@@ -1,8 +1,7 @@
 internal import Primitives
 
-/// The votes that a candidate, or one that asks first, has received.
+/// The votes that a candidate or pre-candidate has received.
 struct VoteCount: Sendable {
-  /// What they amount to.
   enum Outcome {
     case won, lost, open
   }
@@ -10,13 +9,13 @@ struct VoteCount: Sendable {
   private var granting: [MemberID] = []
   private var refusing: [MemberID] = []
 
-  /// Counts a member's first answer.
+  /// Records a member's vote. Later votes from the same member are ignored.
   mutating func add(_ member: MemberID, isGranted: Bool) {
     if granting.contains(member) || refusing.contains(member) { return }
     if isGranted { granting.append(member) } else { refusing.append(member) }
   }
 
-  /// What they amount to among the voters of a configuration.
+  /// Returns the outcome among the voters of a configuration.
   func outcome(_ configuration: Configuration) -> Outcome {
     if configuration.hasQuorum(granting.contains) { return .won }
     return configuration.hasQuorum(refusing.contains) ? .lost : .open

@@ -3,7 +3,7 @@ internal import Raft
 internal import WriteAheadLog
 
 extension WriteAheadLog {
-  /// The terms of all entries, as Raft keeps them. Cost: a look at each entry's place in memory.
+  /// The terms of all entries, in Raft's representation. Cost: one in-memory lookup per entry.
   var terms: TermRuns {
     var runs = TermRuns(after: EntryID(index: base.index, term: base.term))
     while runs.lastIndex < lastIndex {

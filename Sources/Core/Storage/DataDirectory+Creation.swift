@@ -4,9 +4,9 @@ public import Primitives
 internal import Raft
 public import ReplicaCore
 
-/// What a member's directory begins with at its first start.
+/// Initializing a data directory at a member's first start.
 extension DataDirectory {
-  /// Begins a cluster. Every member that it is begun with makes the same one of it for itself.
+  /// Bootstraps a new cluster. Each initial member creates the same state independently.
   public func begin(_ cluster: ClusterState, as member: MemberID) throws(StorageError) {
     try create(Identity(cluster: cluster.cluster, member: member)) { engine in
       var batch = EngineBatch()
@@ -16,10 +16,10 @@ extension DataDirectory {
     }
   }
 
-  /// Adds a cluster that begins to what a member's engine begins with.
+  /// Writes the initial state of a new cluster to a batch.
   ///
-  /// - Parameter revision: the store's.
-  /// - Returns: the entry behind which the log begins.
+  /// - Parameter revision: the store's revision.
+  /// - Returns: the entry after which the log starts.
   public static func put(
     beginning cluster: ClusterState, at revision: Revision, into batch: inout EngineBatch
   ) -> (appliedIndex: LogIndex, term: Term) {
@@ -27,8 +27,8 @@ extension DataDirectory {
       ClusterTable.bootstrap(cluster, term: .zero, into: &batch)
       return (.zero, .zero)
     }
-    // Behind an entry that is in nobody's log, so that whoever joins later gets this state, and the others of now, who
-    // have it, the log.
+    // Start after an entry that is in no log. Members that join later then get this state as a snapshot, while the
+    // initial members, which already have it, need only the log.
     let begin = ClusterTable.bootstrapEntry
     ClusterTable.bootstrap(founding: cluster, into: &batch)
     batch.put(
@@ -36,7 +36,7 @@ extension DataDirectory {
     return (begin.index, begin.term)
   }
 
-  /// Joins a cluster that knows this member.
+  /// Initializes the directory to join a cluster to which this member has been added.
   public func join(_ cluster: ClusterState, as member: MemberID) throws(StorageError) {
     let instance = drawInstance()
     try create(Identity(cluster: cluster.cluster, member: member), instance: instance) { engine in

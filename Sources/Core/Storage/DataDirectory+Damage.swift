@@ -3,53 +3,52 @@ internal import Environment
 internal import Primitives
 public import ReplicaCore
 
-/// What a member's directory goes through when its log or its engine is damaged and others hold what it has lost.
+/// Recovering from a corrupt log or engine when other members have the data.
 ///
-/// `member/cluster` is a copy of who belongs to the cluster, for when the engine cannot say it any more. Beginning
-/// anew is noted in `member/anew` first, and gone through again at the next start if it was interrupted. What was
-/// there before lies in `damaged` until the others' snapshot is in place: it may be the last that is left.
+/// `member/cluster` is a copy of the member list, in case the engine becomes unreadable. A reinitialization is first
+/// recorded in `member/anew`, and the next start resumes it if it was interrupted. The old data stays in `damaged`
+/// until a snapshot is installed, because it may be the last copy.
 extension DataDirectory {
   private static let clusterName = "cluster"
   private static let anewName = "anew"
   static let damagedName = "damaged"
-  /// Bytes of the copy: a bound for what is read.
+  /// The maximum size of the member list file that is read.
   private static let clusterBytes = 1 << 20
 
   private var damagedLogPath: String {
     separateLog.map { $0 + "/" + Self.damagedName } ?? memberPath + "/\(Self.damagedName)/log"
   }
-  /// Where a damaged member's engine and log wait for the snapshot of the others.
+  /// The directory that holds the corrupt engine and log until a snapshot is installed.
   var damagedPath: String { memberPath + "/" + Self.damagedName }
 
-  /// Where they are removed.
+  /// The name to which that directory is renamed before it is deleted.
   private var obsoletePath: String { memberPath + "/damaged.old" }
 
-  // MARK: Who belongs to the cluster
+  // MARK: The member list
 
-  /// Keeps a copy of who belongs to the cluster, if it is another than the one there.
+  /// Saves a copy of the member list if it has changed.
   public func noteCluster(_ cluster: ClusterState) throws(StorageError) {
     if cluster.members.isEmpty || notedCluster() == cluster { return }
     try write(cluster, to: Self.clusterName)
   }
 
-  /// The copy; nil if there is none that can be read.
+  /// Returns the saved member list, or nil if it is missing or unreadable.
   public func notedCluster() -> ClusterState? { try? read(Self.clusterName) }
 
-  // MARK: Beginning anew
+  // MARK: Reinitialization
 
-  /// Lays damaged log and engine aside, and begins again with an empty log and an engine that says so: as a member
-  /// that has forgotten what it promised, and knows whom to ask.
+  /// Moves the corrupt log and engine aside, and creates an empty log and the engine of a recovering member.
   func reinitialize(_ cluster: ClusterState) throws(StorageError) {
     try noteReinitialization(cluster)
     try resumeReinitialization()
   }
 
-  /// Has the next start begin anew.
+  /// Marks the directory to be reinitialized at the next start.
   public func noteReinitialization(_ cluster: ClusterState) throws(StorageError) {
     try write(cluster, to: Self.anewName)
   }
 
-  /// Goes through the steps of a beginning that was interrupted; nothing if there was none.
+  /// Performs a pending reinitialization, if there is one.
   func resumeReinitialization() throws(StorageError) {
     let cluster: ClusterState
     do throws(FileError) {
@@ -88,10 +87,10 @@ extension DataDirectory {
     }
   }
 
-  /// Moves all of the log, and then the engines, to where they wait for the others' snapshot.
+  /// Moves the log, and then the engines, into the `damaged` directory.
   ///
-  /// Once an engine lies there, everything has been moved: what is found in the usual places then was made since, by a
-  /// beginning that was interrupted or a member that never got the snapshot, and holds nothing.
+  /// Once an engine is there, the move is complete. Any files in the usual locations were then created later, by an
+  /// interrupted reinitialization or a member that never received a snapshot, and contain no data.
   private func layAside(_ current: String) throws(FileError) {
     let aside = damagedPath + "/engine"
     let isDone = try files.exists(aside)
@@ -100,7 +99,7 @@ extension DataDirectory {
     try files.createDirectory(damagedLogPath)
     for name in try files.list(logPath) where name != Self.damagedName {
       let newPath = "\(damagedLogPath)/\(name)"
-      // What lies there already is older, and held more.
+      // A file that is already there is older, and has more data.
       let hasOlder = try files.exists(newPath)
       if isDone || hasOlder {
         try files.remove("\(logPath)/\(name)")
@@ -125,12 +124,12 @@ extension DataDirectory {
     try files.synchronizeDirectory(damagedPath)
   }
 
-  /// Removes what was laid aside, once the member has its snapshot from the others.
+  /// Deletes the corrupt data, once the member has installed a snapshot.
   public func removeDamaged() {
     do throws(FileError) {
       try removeObsolete()
       guard try files.exists(damagedPath) else { return }
-      // In one step: what is half removed must not pass for what was laid aside.
+      // Rename first, so that a partly deleted directory is not mistaken for the saved data.
       try files.rename(damagedPath, to: obsoletePath)
       try files.synchronizeDirectory(memberPath)
       try removeObsolete()
@@ -149,7 +148,7 @@ extension DataDirectory {
     try files.synchronizeDirectory(memberPath)
   }
 
-  /// Notes what a replica that was opened, or that goes on with others' snapshot, makes superfluous or known.
+  /// After a replica has opened or installed a snapshot, deletes obsolete corrupt data and saves the member list.
   public func note(startOf replica: Replica) {
     if !replica.isRecovering { removeDamaged() }
     // A disk that is full must not keep a member from starting.
@@ -170,7 +169,7 @@ extension DataDirectory {
     }
   }
 
-  /// What a file says about the cluster; nil if there is none, or if it is damaged.
+  /// Reads a cluster state file. Returns nil if it is missing or corrupt.
   private func read(_ name: String) throws(FileError) -> ClusterState? {
     let bytes: Bytes
     do throws(FileError) {

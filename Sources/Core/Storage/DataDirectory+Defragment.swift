@@ -3,10 +3,9 @@ internal import Environment
 internal import MVCC
 
 extension DataDirectory {
-  /// Rewrites the files of the engine in use, of a member that does not run, without what was overwritten or deleted
-  /// in them.
+  /// Defragments the engine of a stopped member, rewriting its files without overwritten or deleted data.
   ///
-  /// - Returns: bytes of the engine's files before and after.
+  /// - Returns: the size of the engine's files before and after.
   public func reclaim() throws(StorageError) -> (before: Int64, after: Int64) {
     let lock = try lock()
     defer { lock.release() }
@@ -21,7 +20,7 @@ extension DataDirectory {
     defer { engine.close() }
     let before = engine.sizeOnDisk
     do throws(StoreError) {
-      // Which versions compaction has dropped, only a store knows.
+      // Only a loaded store knows which versions compaction has dropped.
       var configuration = StoreConfiguration()
       configuration.wholeLoadBytes = -1
       let store = try Store(engine: engine, configuration: configuration)

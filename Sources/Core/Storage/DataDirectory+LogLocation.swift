@@ -1,7 +1,7 @@
 internal import Environment
 internal import WriteAheadLog
 
-/// Tells a wrong `--wal-dir` from a lost log.
+/// Distinguishes a wrong `--wal-dir` from a lost log.
 ///
 /// A repair must not follow a wrong flag: it would replace the files of an unrelated directory, and the same mistake on
 /// all members would leave no member with data. So a member with a separate log has the empty file
@@ -33,7 +33,7 @@ extension DataDirectory {
   static let separateLogAdvice =
     "check --wal-dir, and that its volume is mounted. If the log is lost: " + replacementAdvice
 
-  /// The names in the log's directory; none if it does not exist.
+  /// Lists the log directory. Returns nothing if it does not exist.
   func logNames() throws(StorageError) -> [String] {
     do throws(FileError) { return try files.list(logPath) } catch {
       if case .notFound = error { return [] }

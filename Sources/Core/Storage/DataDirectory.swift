@@ -5,15 +5,13 @@ public import Raft
 internal import ReplicaCore
 public import WriteAheadLog
 
-/// A member's place on disk: `member/log`, `member/engine` and `member/version` below the data
-/// directory.
+/// A member's data directory, with `member/log`, `member/engine` and `member/version`.
 ///
-/// A new one is built as `member.new` and renamed, so that whatever is called `member` is complete.
+/// A new member is built in `member.new` and then renamed, so a directory called `member` is always complete.
 public struct DataDirectory: Sendable {
-  /// The version of this layout.
   public static let formatVersion = 1
 
-  /// What a separate log's directory holds beside the log until the member is complete.
+  /// A marker file in a separate log directory, present until the member is completely created.
   private static let incompleteName = "keelson-member-incomplete"
 
   /// The remedy for a member that cannot repair itself.
@@ -21,14 +19,11 @@ public struct DataDirectory: Sendable {
     "if the other members have a quorum, delete this member's data and start it again; if not, restore it from a "
     + "snapshot (keelsonctl snapshot restore)"
 
-  /// Which member a directory belongs to: what `member/version` says.
+  /// The member that a directory belongs to, as stored in `member/version`.
   public struct Identity: Hashable, Sendable {
-    /// The cluster.
     public var cluster: ClusterID
-    /// The member.
     public var member: MemberID
 
-    /// Names a member.
     public init(cluster: ClusterID, member: MemberID) {
       self.cluster = cluster
       self.member = member
@@ -38,22 +33,18 @@ public struct DataDirectory: Sendable {
     var text: String { "keelson-member \(DataDirectory.formatVersion)\n\(cluster)\n\(member)\n" }
   }
 
-  /// Where it lies.
   public let path: String
-  /// Where the log lies, if not below the data directory.
+  /// The log directory (`--wal-dir`), if it is outside the data directory.
   public let separateLog: String?
-  /// What it lies on.
   public let files: any FileSystem
-  /// Opens its engines.
   let engineStore: any EngineFactory
-  /// Draws its numbers: instances, and what nobody can guess for a log's checksums.
+  /// The source of instance IDs and log checksum salts.
   let entropy: any Entropy
   private let layout: LogConfiguration
 
-  /// Names a data directory; nothing is read or made.
+  /// Does not access the file system.
   ///
-  /// - Parameters:
-  ///   - layout: how new files of the log are laid out; its salt is drawn for each.
+  /// - Parameter layout: the configuration of new log files. Its salt is replaced with a random one.
   public init(
     _ path: String, separateLog: String? = nil,
     layout: LogConfiguration = LogConfiguration(salt: 0),
@@ -67,24 +58,21 @@ public struct DataDirectory: Sendable {
     self.entropy = entropy
   }
 
-  /// Where everything lies that belongs to the member.
   public var memberPath: String { path + "/member" }
-  /// Which engine is in use.
   public var engines: EngineDirectories {
     EngineDirectories(memberPath: memberPath, files: files)
   }
-  /// Where the log lies.
   public var logPath: String { separateLog ?? memberPath + "/log" }
   private var newMemberPath: String { path + "/member.new" }
 
-  /// How a log is laid out that is made or opened now.
+  /// Returns the log configuration with a fresh random salt.
   func drawLayout() -> LogConfiguration {
     var layout = layout
     layout.salt = entropy.next()
     return layout
   }
 
-  /// Makes the directory if it is missing, and keeps other processes out of it.
+  /// Creates the directory if it is missing, and locks it against other processes.
   public func lock() throws(StorageError) -> any DirectoryLock {
     do throws(FileError) {
       try files.createDirectory(path)
@@ -95,7 +83,7 @@ public struct DataDirectory: Sendable {
     }
   }
 
-  /// Whose directory this is, or nil if it holds no member yet.
+  /// Returns the member that the directory belongs to, or nil if it has none yet.
   public func identity() throws(StorageError) -> Identity? {
     let version = memberPath + "/version"
     let bytes: Bytes
@@ -103,8 +91,7 @@ public struct DataDirectory: Sendable {
       guard try files.list(path).contains("member") else { return nil }
       bytes = try files.open(version, .read).read(4_096, at: 0)
     } catch {
-      // A `member` without a version is, for example, etcd's own: it must not be mistaken for
-      // nothing.
+      // A `member` directory without a version file may be etcd's, and must not be treated as empty.
       if case .notFound = error { throw stranger }
       throw .file(reason: "\(error)")
     }
@@ -130,8 +117,8 @@ public struct DataDirectory: Sendable {
     return .damaged(reason: "\(memberPath)/version is missing; \(Self.replacementAdvice)")
   }
 
-  /// Makes a member: `fill` writes what the engine begins with, and answers with the log's
-  /// beginning. Whose it is may follow from that.
+  /// Creates a member. `fill` writes the engine's initial contents, and returns the entry after which the log starts.
+  /// `identity` is evaluated afterwards, so it may depend on `fill`.
   public func create(
     _ identity: @autoclosure () -> Identity, instance: MemberInstance? = nil,
     fill: (any Engine) throws -> (appliedIndex: LogIndex, term: Term)
@@ -163,8 +150,8 @@ public struct DataDirectory: Sendable {
     try finishCreation()
   }
 
-  /// Takes a directory for the log that must be empty, or hold what an interrupted creation left. Until the member is
-  /// complete, a file says that what is beside it belongs to nobody.
+  /// Claims a separate log directory, which must be empty or left over from an interrupted creation. Until the member
+  /// is complete, a marker file shows that the directory's contents may be discarded.
   private func claim(_ separateLog: String) throws(FileError) {
     try files.createDirectory(separateLog)
     let names = try files.list(separateLog)
@@ -180,8 +167,8 @@ public struct DataDirectory: Sendable {
     try files.synchronizeDirectory(separateLog)
   }
 
-  /// Makes durable what names say at a start. An earlier process may have ended because it could not do that, and what
-  /// follows removes whatever they do not name.
+  /// Syncs the directory entries at startup. An earlier process may have exited because that sync failed, and the
+  /// startup goes on to delete whatever those entries do not refer to.
   func synchronizeNames() throws(StorageError) {
     do throws(FileError) {
       try files.synchronizeDirectory(path)
@@ -191,7 +178,7 @@ public struct DataDirectory: Sendable {
     }
   }
 
-  /// Notes that a separate log belongs to the member, which is complete.
+  /// Removes the marker file from a separate log directory, once the member is complete.
   func finishCreation() throws(StorageError) {
     guard let separateLog else { return }
     let path = separateLog + "/" + Self.incompleteName

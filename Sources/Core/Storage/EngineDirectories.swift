@@ -1,12 +1,12 @@
 internal import Environment
 internal import Primitives
 
-/// Which of a member's directories is its engine.
+/// Tracks which of a member's engine directories is in use.
 ///
-/// At first there is `engine` alone. A snapshot that another member sends is built beside it, in `engine.1`, `engine.2`
-/// and so on; `engine.arrived` names it, whole, before the log begins behind it, `engine.current` once the member goes
-/// on with it. Each of the two is replaced in one step, and nothing that one of them names is removed; directories that
-/// neither names are left over, and removed at the next start.
+/// Initially there is only `engine`. Received snapshots are built next to it, in `engine.1`, `engine.2` and so on. The
+/// file `engine.arrived` names a complete snapshot before the log is reset to it, and `engine.current` names it once
+/// the member has switched. Both files are replaced atomically. Directories that neither names are deleted at the next
+/// start.
 public struct EngineDirectories: Sendable {
   private static let current = "engine.current"
   private static let arrived = "engine.arrived"
@@ -17,7 +17,8 @@ public struct EngineDirectories: Sendable {
   /// The name of the directory in use.
   public func currentName() throws(StorageError) -> String { try read(Self.current) ?? "engine" }
 
-  /// The name of the snapshot behind which the log may begin already, and which is not in use yet.
+  /// Returns the directory of a received snapshot that is not in use yet, but to which the log may already have been
+  /// reset.
   func arrivedName() throws(StorageError) -> String? {
     guard let name = try read(Self.arrived), try name != currentName() else { return nil }
     do throws(FileError) { return try files.exists(path(name)) ? name : nil } catch {
@@ -25,10 +26,9 @@ public struct EngineDirectories: Sendable {
     }
   }
 
-  /// Where an engine of that name lies.
   public func path(_ name: String) -> String { memberPath + "/" + name }
 
-  /// The name of a directory that does not exist yet, and that nothing names, for a snapshot that begins to arrive.
+  /// Returns an unused directory name for an incoming snapshot.
   func freshName() throws(StorageError) -> String {
     let named = [try read(Self.current), try read(Self.arrived)].compactMap(\.self)
     do throws(FileError) {
@@ -41,10 +41,10 @@ public struct EngineDirectories: Sendable {
     }
   }
 
-  /// Notes durably which snapshot, whole and durable itself, the log is about to begin behind.
+  /// Durably records the complete, durable snapshot to which the log is about to be reset.
   func noteArrival(of name: String) throws(StorageError) { try write(name, to: Self.arrived) }
 
-  /// Notes durably that no snapshot waits to be put in place.
+  /// Durably records that no snapshot is waiting to be installed.
   func forgetArrival() throws(StorageError) {
     do throws(FileError) {
       guard try files.exists(path(Self.arrived)) else { return }
@@ -55,10 +55,10 @@ public struct EngineDirectories: Sendable {
     }
   }
 
-  /// Notes durably that the member goes on with a snapshot.
+  /// Durably switches to the named engine.
   func makeCurrent(_ name: String) throws(StorageError) { try write(name, to: Self.current) }
 
-  /// Removes what is not in use: at a start, when a snapshot that arrived is in use or will never be.
+  /// Deletes unused engine directories at startup, after any received snapshot has been installed or rejected.
   func removeLeftovers() throws(StorageError) {
     let current = try currentName()
     try forgetArrival()
@@ -74,7 +74,7 @@ public struct EngineDirectories: Sendable {
     try files.list(memberPath).filter(Self.isDirectoryName)
   }
 
-  /// Says why there is no engine if the directory in use does not exist; nil if it does.
+  /// Returns an error message if the named engine directory is missing, or nil if it exists.
   func describeMissing(_ name: String) throws(StorageError) -> String? {
     let names: [String]
     do throws(FileError) { names = try directoryNames() } catch { throw .file(reason: "\(error)") }
@@ -85,7 +85,7 @@ public struct EngineDirectories: Sendable {
       + "write \(names[0]) into that file"
   }
 
-  /// Removes one directory that is not in use any more.
+  /// Deletes an engine directory that is no longer in use.
   public func remove(_ name: String) { try? files.removeTree(path(name)) }
 
   private func read(_ file: String) throws(StorageError) -> String? {

@@ -1,8 +1,8 @@
 public import Engine
 
-/// Opens engines that lie in directories of the data directory's file system.
+/// Creates and opens engines in directories of the data directory's file system.
 ///
-/// An engine's directory holds all of it: whoever renames or removes that directory does it to the engine.
+/// An engine is entirely contained in its directory, so renaming or deleting the directory does the same to the engine.
 public protocol EngineFactory: AnyObject, Sendable {
   /// Creates a directory with an empty, writable engine. Its parent must exist.
   func create(_ path: String) throws(EngineError) -> any Engine

@@ -2,7 +2,7 @@ public import Environment
 public import Primitives
 
 extension FileSystem {
-  /// Replaces a file's content in one step, durably.
+  /// Replaces a file's contents atomically and durably.
   public func replace(_ directory: String, _ name: String, with bytes: Bytes) throws(FileError) {
     let path = directory + "/" + name
     let new = path + ".new"
@@ -14,7 +14,7 @@ extension FileSystem {
     try synchronizeDirectory(directory)
   }
 
-  /// Removes a directory and what it holds, if it exists.
+  /// Removes a directory recursively, if it exists.
   public func removeTree(_ path: String) throws(FileError) {
     let names: [String]
     do throws(FileError) { names = try list(path) } catch {
@@ -29,7 +29,7 @@ extension FileSystem {
         try remove(entry)
       }
     }
-    // Somebody may have put a file there meanwhile: it is left to whoever finds it.
+    // Ignore a failure: another process may have added a file in the meantime.
     try? removeDirectory(path)
   }
 }

@@ -6,15 +6,15 @@ public import Raft
 public import ReplicaCore
 internal import Synchronization
 
-/// A snapshot that another member sends, built beside the engine in use.
+/// A snapshot being received from another member, built next to the engine in use.
 public final class IncomingRaftSnapshot: Sendable {
-  /// Why a chunk was not taken.
+  /// Why a chunk or the snapshot was rejected.
   public enum Refusal: Error, Hashable, Sendable {
-    /// The snapshot was abandoned: another one takes its place.
+    /// The snapshot was abandoned in favor of another one.
     case abandoned
     /// The snapshot ends before its last chunk.
     case incomplete
-    /// The chunk cannot be taken.
+    /// The chunk is out of order or corrupt, or the engine failed.
     case transfer(RaftSnapshotError)
   }
 
@@ -23,18 +23,16 @@ public final class IncomingRaftSnapshot: Sendable {
     var isWhole = false
   }
 
-  /// Who sends it.
   public let sender: MemberID
-  /// What it is.
   public let metadata: SnapshotMetadata
   /// The name of its directory.
   let name: String
-  /// For the replica that goes on with it.
+  /// The random seed of the replica that is created when this snapshot is installed.
   let seed: UInt64
   private let engines: EngineDirectories
   private let state: Mutex<State>
 
-  /// Makes an empty engine.
+  /// Creates an empty engine to receive the snapshot.
   public init(
     from sender: MemberID, metadata: SnapshotMetadata, in directory: DataDirectory
   ) throws(StorageError) {
@@ -51,12 +49,11 @@ public final class IncomingRaftSnapshot: Sendable {
     }
   }
 
-  /// The engine, once everything is in it; nil before.
+  /// The engine, or nil until the snapshot is complete.
   public var engine: (any Engine)? {
     state.withLock { $0.isWhole ? $0.builder?.engine : nil }
   }
 
-  /// Takes the next chunk.
   public func append(_ chunk: RaftSnapshotChunk) throws(Refusal) {
     try state.withLock { (state) throws(Refusal) in
       guard let builder = state.builder else { throw .abandoned }
@@ -64,7 +61,7 @@ public final class IncomingRaftSnapshot: Sendable {
     }
   }
 
-  /// Ends the snapshot behind its last chunk, with which it is durable.
+  /// Marks the snapshot as complete. The last chunk has already made it durable.
   public func finish() throws(Refusal) {
     try state.withLock { (state) throws(Refusal) in
       guard let builder = state.builder else { throw .abandoned }
@@ -73,12 +70,12 @@ public final class IncomingRaftSnapshot: Sendable {
     }
   }
 
-  /// Drops what has arrived so far; what is whole belongs to the member.
+  /// Discards an incomplete snapshot. A complete one now belongs to the member, and is kept.
   public func abandon() {
     if !state.withLock({ $0.isWhole }) { discard() }
   }
 
-  /// Drops the snapshot, whole or not.
+  /// Discards the snapshot, even if it is complete.
   public func discard() {
     let builder = state.withLock { $0.builder.take() }
     guard let builder else { return }
@@ -87,18 +84,18 @@ public final class IncomingRaftSnapshot: Sendable {
   }
 }
 
-// MARK: Taking its place
+// MARK: Installing
 
 extension IncomingRaftSnapshot {
-  /// Offers the snapshot, which is whole, to the replica; drops it if that has no use for it.
+  /// Offers the complete snapshot to the replica, and discards it if the replica does not need it.
   ///
-  /// Which snapshot it is has to be durable before the log begins behind it, and of several that have arrived only this
-  /// one may be named then: whoever starts the member after a crash in between goes on with what is named.
+  /// The snapshot's name must be durable before the log is reset to it, and it must be the only one recorded: after a
+  /// crash, the next start installs the recorded snapshot.
   ///
-  /// It is worth something only if it comes from the leader of the replica's term: then it is as if the leader's last
-  /// word about it had arrived just now.
-  /// - Returns: whether `effects` have the replica's `replaceState`, which `takePlace` is to follow.
-  /// - Throws: the snapshot could not be named, and is dropped.
+  /// The snapshot is used only if its sender is the replica's current leader. It is then delivered as a message of that
+  /// term.
+  /// - Returns: whether `effects` contains `installSnapshot`, in which case the caller must switch the replica to it.
+  /// - Throws: if the snapshot's name could not be recorded. The snapshot is then discarded.
   public func offer(
     to replica: Replica, at now: MonotonicTime, into effects: inout [ReplicaEffect]
   ) throws(StorageError) -> Bool {
@@ -115,7 +112,8 @@ extension IncomingRaftSnapshot {
       content: .snapshot(metadata))
     replica.step(.messages([message], now), into: &effects)
     let isTaken = effects.contains { if case .installSnapshot = $0 { true } else { false } }
-    // The log had all that is in it; or it failed, and the next start finds out how far it came.
+    // The replica did not need the snapshot. If it failed instead, the next start determines how far the installation
+    // got.
     if !isTaken, !replica.hasFailed {
       try engines.forgetArrival()
       discard()
@@ -123,10 +121,10 @@ extension IncomingRaftSnapshot {
     return isTaken
   }
 
-  /// Puts the snapshot in the place of the replica's, whose log begins behind it already.
+  /// Switches the store to this snapshot. The replica's log must already have been reset to it.
   ///
-  /// - Returns: the replica that goes on, to be started, and the name of the engine that is not in use any more.
-  /// - Throws: `StorageError`, `StoreError` or `ReplicaError`; the next start of the member finishes the exchange.
+  /// - Returns: the new replica, which must be started, and the name of the engine that is no longer in use.
+  /// - Throws: `StorageError`, `StoreError` or `ReplicaError`. The member's next start completes the switch.
   public func takePlace(of replica: Replica) throws -> (replica: Replica, lastEngine: String) {
     guard let engine else { throw Refusal.incomplete }
     let last = try engines.currentName()

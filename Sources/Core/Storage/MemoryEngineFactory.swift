@@ -3,18 +3,17 @@ public import Environment
 internal import Primitives
 internal import Synchronization
 
-/// Engines in memory that lie in directories of a file system: for tests and for simulation.
+/// In-memory engines that are tied to directories of a file system, for tests and simulation.
 ///
-/// A file in each directory says which engine it is. So the engine goes where its directory goes, and is lost with it.
-/// What an engine had not flushed when it was closed is gone when it is opened again.
+/// A file in each directory identifies its engine, so the engine is renamed and deleted with the directory. Unflushed
+/// data is lost when an engine is closed and reopened.
 public final class MemoryEngineFactory: EngineFactory {
   private static let fileName = "engine-number"
 
   private let files: any FileSystem
-  /// The last opening of each engine, by its number.
+  /// The most recently opened instance of each engine, indexed by engine number.
   private let engines = Mutex<[MemoryEngine]>([])
 
-  /// Engines on a file system.
   public init(on files: any FileSystem) { self.files = files }
 
   public func create(_ path: String) throws(EngineError) -> any Engine {
@@ -55,8 +54,7 @@ public final class MemoryEngineFactory: EngineFactory {
     return engines.withLock { $0[number] }
   }
 
-  /// Ends the process that uses the engines: each keeps what it had flushed and, as `chance` decides, some of the
-  /// batches behind that.
+  /// Simulates a process crash: each engine keeps its flushed state and a number of later batches chosen by `chance`.
   public func crash(chance: (_ below: UInt64) -> UInt64) {
     for engine in engines.withLock({ $0 }) where !engine.isClosed {
       engine.crash(keeping: Int(chance(UInt64(engine.unflushedBatches) + 1)))
@@ -64,12 +62,12 @@ public final class MemoryEngineFactory: EngineFactory {
     }
   }
 
-  /// What the engines, which are closed, have durably.
+  /// Returns a copy of the durable state of the engines, which must be closed.
   public func image() -> [MemoryEngine] {
     engines.withLock { $0.map { MemoryEngine(reopening: $0) } }
   }
 
-  /// Sets the engines, which are closed, back to what they had, as their disk is.
+  /// Rolls the closed engines back to an image, to match a restored disk.
   public func restore(_ image: [MemoryEngine]) {
     for engine in image { engine.close() }
     engines.withLock { $0 = image }

@@ -2,7 +2,7 @@ public import Engine
 public import MVCC
 public import WriteAheadLog
 
-/// Why a data directory could not be made, read or opened.
+/// Why a data directory could not be created, read or opened.
 public enum StorageError: Error, Hashable, Sendable {
   /// A later release wrote the directory.
   case newerFormat(directory: String, version: Int)
@@ -12,15 +12,13 @@ public enum StorageError: Error, Hashable, Sendable {
   case notEmpty(directory: String)
   /// The directory is etcd's.
   case ofEtcd(directory: String)
-  /// What is stored is damaged; `reason` names the file.
+  /// Stored data is corrupt. `reason` names the file.
   case damaged(reason: String)
-  /// The file system refused.
+  /// A file system operation failed.
   case file(reason: String)
 
-  /// What the store's refusal means for whoever opens it.
   public init(_ error: StoreError) { self.init(EngineError(error)) }
 
-  /// What the engine's refusal means for whoever opens it.
   public init(_ error: EngineError) {
     switch error {
     case .corrupt(let detail):
@@ -35,7 +33,6 @@ public enum StorageError: Error, Hashable, Sendable {
     }
   }
 
-  /// What the log's refusal means for whoever opens the data directory.
   public init(_ error: LogError, directory: String) {
     switch error {
     case .damaged: self = .damaged(reason: "\(error)")
@@ -49,7 +46,6 @@ public enum StorageError: Error, Hashable, Sendable {
 }
 
 extension EngineError {
-  /// What the store's refusal says of its engine.
   init(_ error: StoreError) {
     switch error {
     case .corrupt(let detail): self = .corrupt(detail: detail)

@@ -6,48 +6,46 @@ public import Raft
 internal import ReplicaCore
 public import WriteAheadLog
 
-/// What lies in a data directory, open.
+/// The opened contents of a data directory.
 public struct OpenedStorage {
-  /// The store, in the engine that is in use.
   public let store: Store
-  /// The log, which goes on where the store ends, or reaches back before that.
+  /// The log, which starts no later than the entry after the store's applied index.
   public let log: WriteAheadLog
-  /// The number of the data directory.
+  /// The ID of the data directory.
   public let instance: MemberInstance
 }
 
-/// A log that is being read while something else is done.
+/// A log scan that may run in the background.
 public protocol PendingLogRead: Sendable {
-  /// Waits until the log is read, and hands it over. Once.
+  /// Waits for the scan and returns its result. Call it only once.
   func take() throws(LogError) -> ScannedLog
 
-  /// Waits until the log is read, and lets go of it, the lock on its directory included.
+  /// Waits for the scan and discards its result, releasing the log directory's lock.
   func drop()
 }
 
-/// Opens what lies in a data directory, and first finishes what a crash interrupted: beginning anew, and putting a
-/// snapshot in place that another member sent. Where log or engine is damaged and others hold what is lost, it begins
-/// anew without. Otherwise damage is an error, and no file has been changed.
+/// Opens a data directory, first completing any reinitialization or snapshot installation that a crash interrupted. If
+/// the log or engine is corrupt and other members have the data, the member is reinitialized. Otherwise corruption is
+/// an error, and no file is changed.
 public struct StorageOpener {
-  /// What was found damaged.
+  /// A report of corruption.
   public struct Damage: Hashable, Sendable {
     /// The file or directory.
     public var file: String
-    /// Where in the file, if that is known.
+    /// The offset in the file, if known.
     public var offset: Int64?
-    /// What is wrong.
     public var reason: String
   }
 
-  /// What an operator may want to know.
+  /// An event to report to the operator.
   public enum Notice: Hashable, Sendable {
-    /// An unfinished write at the log's end was cut off; nothing in it had been acknowledged.
+    /// A torn write at the end of the log was truncated. Nothing in it had been acknowledged.
     case tornTail(TornTail)
-    /// The member begins anew; what it had is kept in the directory named.
+    /// The member is being reinitialized. Its old data is kept in the named directory.
     case beginsAnew(Damage, kept: String)
   }
 
-  /// Reads a log on a thread of its own, or at once.
+  /// Starts a log scan, on another thread or inline.
   public typealias ReadLog = (
     @escaping @Sendable () throws(LogError) -> ScannedLog
   ) -> any PendingLogRead
@@ -85,25 +83,21 @@ public struct StorageOpener {
 
   private let directory: DataDirectory
   private let member: MemberID
-  /// Whether there may be others that hold what is lost here.
+  /// Whether corrupt data may be recovered from other members.
   public var mayAskOthers = true
-  /// What the log is read and written through.
+  /// The file system through which the log is accessed.
   public var logFiles: any FileSystem
-  /// How a store in an engine is set up.
   public var storeConfiguration: (any Engine) -> StoreConfiguration = { _ in StoreConfiguration() }
-  /// How the log is read while the engine is opened.
+  /// Runs the log scan while the engine is being opened.
   public var readLog: ReadLog = { ImmediateLogRead($0) }
-  /// Takes what an operator may want to know.
   public var notify: (Notice) -> Void = { _ in }
 
-  /// Describes how to open the directory of a member.
   public init(_ directory: DataDirectory, member: MemberID) {
     self.directory = directory
     self.member = member
     logFiles = directory.files
   }
 
-  /// Opens everything.
   public func open() throws(StorageError) -> OpenedStorage {
     try directory.synchronizeNames()
     try directory.checkLogLocation()
@@ -124,7 +118,7 @@ public struct StorageOpener {
     do throws(Failure) { return try attempt() } catch { throw error.refusal }
   }
 
-  /// Reads and checks engine and log, and only then changes either. Finishes an interrupted exchange of the engine.
+  /// Validates the engine and the log before changing either. Completes an interrupted snapshot installation.
   private func attempt() throws(Failure) -> (Store, WriteAheadLog) {
     let current: String
     let arrived: String?
@@ -133,7 +127,7 @@ public struct StorageOpener {
       (current, arrived) = (
         try directory.engines.currentName(), try directory.engines.arrivedName()
       )
-      // Beside the engine: a log waits for the disk, an engine for the processors.
+      // Scan the log in parallel with loading the engine: the scan is disk-bound, and the load is CPU-bound.
       if try directory.logNames().contains(where: ScannedLog.isLogFile) {
         pendingLog = beginReadingLog()
       }
@@ -150,7 +144,7 @@ public struct StorageOpener {
         engine.store.engine.close()
         engine = try loadEngine(arrived)
       }
-      // An engine that has lost its newest data may name members of long ago.
+      // An engine that has lost its newest data may have an outdated member list.
       if firstIndex > engine.store.appliedIndex.next { engine.cluster = nil }
       try check(log, startingAt: firstIndex, fits: engine)
       return (engine.store, try enableWrites(engine, log, isCurrent: engine.name == current))
@@ -223,11 +217,11 @@ public struct StorageOpener {
     return log
   }
 
-  /// Begins anew if others hold what is lost; throws what to do if not.
+  /// Reinitializes the member if other members have the data. Otherwise throws an error with advice.
   private func reinitialize(
     _ damage: Damage, _ refusal: StorageError, _ cluster: ClusterState?
   ) throws(StorageError) {
-    // Whoever is alone, or is to be, has nobody to ask.
+    // A member that is alone, or is being forced into a new cluster, cannot recover from others.
     let isAlone = cluster.map { $0.members.map(\.id) == [member] } ?? false
     if !mayAskOthers || isAlone { throw refusal }
     switch DamageRepair.repair(for: member, in: cluster) {
@@ -239,8 +233,8 @@ public struct StorageOpener {
     try directory.reinitialize(cluster)
   }
 
-  /// Loads an engine. What the disk does not return is read once more: an error that does not come again has lost
-  /// nothing, and one that does is damage.
+  /// Loads an engine, retrying once after a read error. A transient error has lost nothing; a repeated one is
+  /// corruption.
   private func loadEngine(_ name: String) throws(Failure) -> LoadedEngine {
     let path = directory.engines.path(name)
     let missing: String?
@@ -262,7 +256,7 @@ public struct StorageOpener {
   private func load(_ name: String, at path: String) throws(EngineError) -> LoadedEngine {
     let engine = try directory.engineStore.openReadOnly(path)
     do throws(EngineError) {
-      // The store reads only its own part of this table.
+      // Scan the whole meta table to detect corruption: the store reads only its own keys.
       try engine.scan(.meta, from: [], to: nil) { _, _ in true }
       let cluster = try Self.cluster(in: engine, at: path)
       do throws(StoreError) {
@@ -285,7 +279,7 @@ public struct StorageOpener {
       let cluster = try ClusterTable.load(engine).state
       return cluster.members.isEmpty ? nil : cluster
     } catch {
-      // Every engine has it from its first flush on.
+      // Every engine has a cluster state from its first flush on.
       if error == .noClusterState { throw .corrupt(detail: "\(path) holds no cluster state") }
       return nil
     }
@@ -300,7 +294,7 @@ public struct StorageOpener {
   }
 }
 
-/// A log that is read when it is asked for.
+/// Scans the log on the calling thread when the result is requested.
 private struct ImmediateLogRead: PendingLogRead {
   private let read: @Sendable () throws(LogError) -> ScannedLog
 

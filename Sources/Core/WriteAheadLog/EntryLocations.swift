@@ -1,13 +1,13 @@
 internal import Primitives
 
-/// Where an entry's record begins, how long its payload is, and its term.
+/// An entry's record offset, payload length and term.
 struct EntryPosition: Hashable {
   var offset: UInt32
   var length: UInt32
   var term: Term
 }
 
-/// The entries that one segment holds; those that a later truncation dropped are not among them.
+/// The entries in one segment, excluding those that a later truncation dropped.
 struct EntryRange: Hashable {
   /// The first entry, if there are any.
   var firstIndex = LogIndex(1)
@@ -18,24 +18,19 @@ struct EntryRange: Hashable {
   var endIndex: LogIndex { LogIndex(firstIndex.rawValue + UInt64(positions.count)) }
 }
 
-/// What the log contains, in memory: 16 bytes for each entry.
+/// The in-memory index of the log, at 16 bytes per entry.
 struct EntryLocations: Hashable {
   /// The entry before the first one kept.
   private(set) var base: LogIndex
-  /// That entry's term.
   private(set) var baseTerm: Term
-  /// The last entry.
   private(set) var lastIndex: LogIndex
-  /// That entry's term.
   private(set) var lastTerm: Term
-  /// The latest hard state.
   var hardState: HardState
-  /// The entries that change the membership, in order: few, and asked for at each start.
+  /// The indexes of the membership changes, in order. They are few, and are needed at each start.
   private(set) var membershipEntries: [LogIndex] = []
-  /// One range for each segment; in an open log, the last one is that of the buffer.
+  /// One range per segment. In an open log, an extra last range describes the write buffer.
   private(set) var ranges: [EntryRange] = []
 
-  /// An empty log.
   init(base: LogIndex, baseTerm: Term, hardState: HardState) {
     self.base = base
     self.baseTerm = baseTerm
@@ -44,10 +39,10 @@ struct EntryLocations: Hashable {
     lastTerm = baseTerm
   }
 
-  /// What follows goes into the next segment.
+  /// Starts the range of the next segment.
   mutating func beginRange() { ranges.append(EntryRange()) }
 
-  /// Notes an entry, which must be the next one, in the last range.
+  /// Adds the next entry to the last range.
   mutating func append(_ position: EntryPosition, kind: LogEntry.Kind) {
     lastIndex = lastIndex.next
     lastTerm = position.term
@@ -57,7 +52,7 @@ struct EntryLocations: Hashable {
     ranges[range].positions.append(position)
   }
 
-  /// Moves the last range's entries into the one before it, `offset` bytes further.
+  /// Moves the last range's entries into the previous range, adding `offset` to their offsets.
   mutating func mergeLastRange(at offset: Int) {
     let last = ranges.count - 1
     if ranges[last].positions.isEmpty { return }
@@ -70,7 +65,7 @@ struct EntryLocations: Hashable {
     ranges[last].positions.removeAll(keepingCapacity: true)
   }
 
-  /// Inserts a range for a new segment before that of the buffer.
+  /// Inserts a range for a new segment, before the write buffer's range.
   mutating func insertRange() { ranges.insert(EntryRange(), at: ranges.count - 1) }
 
   /// Drops the entries from `index` on; `previousTerm` is the term of the entry before.
@@ -94,7 +89,7 @@ struct EntryLocations: Hashable {
     }
   }
 
-  /// Forgets the first range if all its entries lie at or before `index`; tells whether it did.
+  /// Drops the first range if all its entries are at or before `index`. Returns whether it did.
   mutating func dropFirstRange(through index: LogIndex) -> Bool {
     guard let first = ranges.first else { return false }
     if let last = first.positions.last {
@@ -109,7 +104,7 @@ struct EntryLocations: Hashable {
     return true
   }
 
-  /// Where an entry stands: its range and its position.
+  /// Returns the range and position of an entry.
   func find(_ index: LogIndex) -> (range: Int, position: EntryPosition)? {
     guard index > base, index <= lastIndex else { return nil }
     for range in ranges.indices.reversed() where !ranges[range].positions.isEmpty {
@@ -121,14 +116,14 @@ struct EntryLocations: Hashable {
     return nil
   }
 
-  /// The term of an entry, or of the one before the first; nil outside.
+  /// Returns the term of an entry or of the base, or nil for any other index.
   func term(at index: LogIndex) -> Term? {
     if index == base { return baseTerm }
     if index == lastIndex { return lastTerm }
     return find(index)?.position.term
   }
 
-  /// Takes in a segment's whole batches, in order, into the last range; on contradiction, where and why.
+  /// Replays a segment's complete batches into the last range. Returns the offset and reason of any inconsistency.
   mutating func replay(
     _ bytes: UnsafeRawBufferPointer, through end: Int, seed: UInt32, verifying: Bool = true
   ) -> (offset: Int, reason: String)? {
@@ -163,7 +158,7 @@ struct EntryLocations: Hashable {
       hardState = HardState(
         term: record.term, votedFor: MemberID(UInt64(littleEndian: vote)), commit: record.index)
     case .truncation:
-      // It may go back to before the first segment kept: what it drops was in segments that are gone.
+      // A truncation may reach back before the first remaining segment, into segments that have been deleted since.
       guard record.index > .zero, record.index <= lastIndex else {
         return "a truncation from \(record.index) follows entry \(lastIndex)"
       }

@@ -1,30 +1,29 @@
 public import Primitives
 
-/// How a log is laid out.
 public struct LogConfiguration: Hashable, Sendable {
-  /// Bytes of a segment file; from 512 bytes to 1 GiB. The first one of a log has at most
-  /// 4 MiB, and a batch that is longer gets a segment of its own.
+  /// The size of a segment file, from 512 bytes to 1 GiB. A log's first segment is at most 4 MiB, and a larger batch
+  /// gets a segment of its own.
   public var segmentBytes: Int
-  /// Bytes of buffered records at which `append` writes and syncs by itself.
+  /// The buffer size at which `append` writes and syncs automatically.
   public var batchBytes: Int
-  /// Files that are kept for reuse; more are removed.
+  /// The number of retired segment files that are kept for reuse.
   public var spareSegments: Int
-  /// A number that clients cannot guess, drawn by the owner each time it opens the log.
+  /// A random value that clients cannot guess, chosen by the owner each time it opens the log.
   ///
-  /// It goes into the checksums of new segments, so that no stored value can pass for a log record.
+  /// It seeds the checksums of new segments, so that a stored value cannot be mistaken for a log record.
   public var salt: UInt64
-  /// Whether it is noted beside the segments how far they are synced; only where syncs do what they say.
+  /// Whether to write sync marks. Enable this only if syncs are really durable.
   public var keepsMarks: Bool
   #if DEBUG || PLANTED_BUGS
-    /// A fault for tests to find.
+    /// A deliberate bug that tests must detect.
     package var plantedBug: PlantedBug?
   #endif
 
-  /// Bytes of a segment file in production.
+  /// The segment size in production.
   public static let usualSegmentBytes = 64 * 1024 * 1024
 
-  /// Describes a layout; by default the one for production. The salt has no default, because a log without one works
-  /// as well, until somebody stores what passes for its records.
+  /// The defaults are those of production. The salt has no default, because a missing salt would go unnoticed until a
+  /// client stored a forged record.
   public init(
     segmentBytes: Int = Self.usualSegmentBytes, batchBytes: Int = LogLimits.logBatchBytes,
     spareSegments: Int = 2, salt: UInt64, keepsMarks: Bool = true
@@ -36,7 +35,7 @@ public struct LogConfiguration: Hashable, Sendable {
     self.keepsMarks = keepsMarks
   }
 
-  /// Whether a fault was planted; never outside of tests.
+  /// Returns whether a deliberate bug is enabled. Always false outside test builds.
   func has(_ bug: PlantedBug) -> Bool {
     #if DEBUG || PLANTED_BUGS
       plantedBug == bug
@@ -46,26 +45,23 @@ public struct LogConfiguration: Hashable, Sendable {
   }
 }
 
-/// An unfinished write that opening cut off: nothing in it was ever acknowledged.
+/// An incomplete write that was truncated on open. Nothing in it was acknowledged.
 public struct TornTail: Hashable, Sendable {
   /// The segment file.
   public var file: String
-  /// Where the unfinished write begins.
+  /// The offset of the incomplete write.
   public var offset: Int64
-  /// How many bytes were cut.
+  /// The number of bytes truncated.
   public var bytes: Int64
 }
 
-/// What opening a log found.
+/// The state of a log after it was opened.
 public struct LogRecovery: Hashable, Sendable {
   /// The first entry kept; one past the last if there is none.
   public var firstIndex: LogIndex
-  /// The last entry.
   public var lastIndex: LogIndex
-  /// The hard state.
   public var hardState: HardState
-  /// The segment files in use.
+  /// The number of segment files in use.
   public var segments: Int
-  /// The unfinished write that was cut, if there was one.
   public var tornTail: TornTail?
 }

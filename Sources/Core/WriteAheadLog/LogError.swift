@@ -3,26 +3,26 @@ public import Primitives
 
 /// Why the log could not be opened, read or written.
 public enum LogError: Error, Hashable, Sendable {
-  /// Acknowledged content is lost or changed: the log must not be used, and nothing was repaired.
+  /// Acknowledged data is lost or corrupt. The log must not be used, and nothing was repaired.
   case damaged(file: String, offset: Int64, reason: String)
   /// A later release wrote the log.
   case newerFormat(file: String, version: UInt32)
   /// Another process, or another part of this one, has the log open.
   case locked(directory: String)
-  /// There is no room; what was being written is not acknowledged, and the log takes nothing more.
+  /// The disk is full. The pending write is not acknowledged, and the log accepts no more writes.
   case noSpace(FileError)
-  /// The file system failed; after a write or a sync, the log takes nothing more.
+  /// A file system operation failed. If it was a write or a sync, the log accepts no more writes.
   case file(FileError)
   /// An earlier write or sync failed, so what is on disk is unknown until the log is opened again.
   case failed(earlier: String)
-  /// An entry was asked for that lies before the first one kept.
+  /// The requested entry has been truncated from the front of the log.
   case dropped(LogIndex, firstKept: LogIndex)
   /// A log was to be created in a directory that has one.
   case notEmpty(directory: String)
 }
 
 extension LogError: CustomStringConvertible {
-  /// What happened and what a person can do about it.
+  /// The failure and its remedy.
   public var description: String {
     switch self {
     case .damaged(let file, let offset, let reason):
@@ -43,7 +43,6 @@ extension LogError: CustomStringConvertible {
     }
   }
 
-  /// The log's error for one of the file system.
   init(_ error: FileError, directory: String) {
     switch error {
     case .locked: self = .locked(directory: directory)

@@ -1,13 +1,13 @@
 internal import Environment
 
-/// Work for a log that any thread may do beside it, once.
+/// A background task for a log. It may run on any thread, once.
 public enum LogMaintenance: Sendable {
-  /// Makes the next segment ready.
+  /// Preallocates the next segment.
   case segment(SegmentPreallocation)
-  /// Notes how far the log is synced.
+  /// Writes the sync mark.
   case mark(SyncMarkWrite)
 
-  /// Does the work; blocks for as long as the disk needs.
+  /// Runs the task, blocking on disk I/O.
   public func run() {
     switch self {
     case .segment(let preparation): preparation.run()
@@ -16,13 +16,13 @@ public enum LogMaintenance: Sendable {
   }
 }
 
-/// A mark of what is synced, to be written beside the log's segments.
+/// A pending write of a sync mark.
 public struct SyncMarkWrite: Sendable {
   let mark: SyncMark
   let file: SyncMarkFile
 
-  /// Writes it, unless the log has written a later one meanwhile.
+  /// Writes the mark, unless the log has written a later one in the meantime.
   ///
-  /// A failure is not reported: the log has all that the mark would name, and whatever is left of it is true.
+  /// Failures are ignored: the log itself is intact, and any earlier mark remains valid.
   public func run() { try? file.write(mark) }
 }

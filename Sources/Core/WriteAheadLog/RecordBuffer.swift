@@ -1,23 +1,22 @@
 internal import Primitives
 
-/// Records that wait to be written, as they will stand in the file.
+/// Records that await writing, in their on-disk format.
 @safe
 final class RecordBuffer {
   private var memory: UnsafeMutableRawBufferPointer
-  /// Bytes of all records.
+  /// The total size of the records.
   private(set) var count = 0
 
   init() { unsafe memory = .allocate(byteCount: 65_536, alignment: 8) }
 
   deinit { unsafe memory.deallocate() }
 
-  /// What has been appended.
   var bytes: UnsafeRawBufferPointer { unsafe UnsafeRawBufferPointer(rebasing: memory[..<count]) }
 
-  /// Forgets all records; the memory is kept for the next.
+  /// Removes all records, keeping the memory.
   func removeAll() { count = 0 }
 
-  /// Appends a record without its checksums and batch; `seal` adds them. Returns where it begins.
+  /// Appends a record and returns its offset. `seal` fills in the checksums and the batch number.
   func append(
     _ kind: RecordHeader.Kind, entryKind: UInt8 = 0, index: LogIndex, term: Term,
     payload: UnsafeRawBufferPointer
@@ -41,7 +40,7 @@ final class RecordBuffer {
     return start
   }
 
-  /// Makes one batch of all records: numbers them, marks the last and adds the checksums.
+  /// Seals the records as one batch: sets their batch number, flags the last one, and computes the checksums.
   func seal(batch: UInt32, seed: UInt32) {
     var offset = 0
     while offset < count {

@@ -1,8 +1,8 @@
 public import Environment
 public import Primitives
 
-/// A log whose files were read and checked, and whose directory is locked, but in which nothing was changed yet: so
-/// that it can be read before it is known how far it must reach.
+/// A log that has been locked, read and validated, but not yet modified. This allows the scan to run before the
+/// engine's applied index is known.
 public struct ScannedLog: Sendable {
   let directory: SegmentDirectory
   let recovery: SegmentRecovery
@@ -26,7 +26,7 @@ public struct ScannedLog: Sendable {
     }
   }
 
-  /// Whether a file of this name shows that its directory holds a log, or has held one.
+  /// Returns whether a file name shows that its directory contains, or once contained, a log.
   public static func isLogFile(_ name: String) -> Bool {
     Segment.sequence(ofName: name) != nil || name == SyncMarkFile.name
   }
@@ -34,7 +34,8 @@ public struct ScannedLog: Sendable {
   /// The first entry kept, or one past the last if there is none; nil if the directory holds no segment.
   public var firstIndex: LogIndex? { recovery.segments.isEmpty ? nil : recovery.contents.base.next }
 
-  /// Throws `damaged` if the log ends before its own commit, or before an entry that is known to have been durable.
+  /// Throws `damaged` if the log ends before its own commit index, or before an entry that is known to have been
+  /// durable.
   public func checkReaches(_ durableMark: LogIndex) throws(LogError) {
     do { try recovery.checkReaches(durableMark) } catch {
       throw LogError(unknown: error, directory: directory.path)
@@ -43,7 +44,7 @@ public struct ScannedLog: Sendable {
 }
 
 extension LogError {
-  /// What went wrong where files are read and decoded.
+  /// Converts an untyped error from reading or decoding files.
   init(unknown error: any Error, directory: String) {
     switch error {
     case let error as LogError: self = error

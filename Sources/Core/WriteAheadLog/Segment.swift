@@ -6,9 +6,9 @@ struct Segment {
   let header: SegmentHeader
   let seed: UInt32
   let file: any File
-  /// The size of the file: where records must end.
+  /// The size of the file, which records must not exceed.
   let capacity: Int
-  /// Where the last batch ends and the next one goes.
+  /// The offset after the last batch.
   var end = SegmentHeader.byteCount
   /// The number of batches written.
   var batches: UInt32 = 0
@@ -36,7 +36,7 @@ struct Segment {
   }
 }
 
-/// The directory of a log: makes segment files, and keeps old ones for reuse.
+/// The log directory, which creates segment files and recycles old ones.
 struct SegmentDirectory {
   static let firstSegmentBytes = 4 * 1024 * 1024
 
@@ -68,7 +68,7 @@ struct SegmentDirectory {
     try fileSystem.list(path).compactMap { Segment.sequence(ofName: $0) }.sorted()
   }
 
-  /// Removes unfinished files and finds those that may be reused.
+  /// Deletes incomplete files, and collects the reusable ones.
   mutating func tidy() throws(FileError) {
     spares = []
     for name in try fileSystem.list(path) {
@@ -87,17 +87,17 @@ struct SegmentDirectory {
     }
   }
 
-  /// Notes that a file of zeroes is ready.
+  /// Adds the preallocated zero-filled file to the spares.
   mutating func addPrepared() {
     if !spares.contains(SegmentPreallocation.readyName) {
       spares.append(SegmentPreallocation.readyName)
     }
   }
 
-  /// Makes a durable segment file with room for `batchBytes` of records.
+  /// Creates a durable segment file with room for `batchBytes` of records.
   ///
-  /// The header is synced under another name, so that a segment with a proper name always has one.
-  /// The first segment of a log is zeroed at once; it is small, so that a new member starts quickly.
+  /// The header is synced under a temporary name, so a file with a segment name always has a header. A log's first
+  /// segment is zero-filled immediately, and is small so that a new member starts quickly.
   mutating func makeSegment(
     _ header: SegmentHeader, batchBytes: Int, isFirst: Bool = false
   ) throws(FileError) -> Segment {
@@ -121,7 +121,7 @@ struct SegmentDirectory {
         try file.preallocate(Int64(capacity))
         if isFirst { try SegmentPreallocation.writeZeroes(file, bytes: capacity, syncing: false) }
       } catch {
-        // Leaves no half-made file behind on a full disk; opening would remove it as well.
+        // Do not leave a partial file on a full disk. The next open would remove it too.
         try? fileSystem.remove(source)
         throw error
       }
@@ -130,7 +130,7 @@ struct SegmentDirectory {
     try file.synchronizeData()
     try fileSystem.rename(source, to: target)
     try fileSystem.synchronizeDirectory(path)
-    // Opened again, so that errors name the file as it is called now.
+    // Reopen the file, so that errors report its new name.
     let named = try fileSystem.open(target, .direct)
     return Segment(header: header, file: named, capacity: capacity)
   }
@@ -142,13 +142,13 @@ struct SegmentDirectory {
     return spares.isEmpty ? nil : spares.removeFirst()
   }
 
-  /// Takes a segment out of the log, durably, and keeps its file if it may be reused.
+  /// Durably removes a segment from the log, keeping its file as a spare if possible.
   mutating func retire(_ sequence: UInt64, capacity: Int) throws(FileError) {
     let name = Segment.name(sequence)
     if capacity == configuration.segmentBytes, spares.count < configuration.spareSegments {
       let spare = hexadecimal(sequence) + Segment.spareEnding
       try fileSystem.rename(pathOf(name), to: pathOf(spare))
-      // Before the file is overwritten, the old name must be gone for good.
+      // The rename must be durable before the file is overwritten.
       try fileSystem.synchronizeDirectory(path)
       spares.append(spare)
     } else {

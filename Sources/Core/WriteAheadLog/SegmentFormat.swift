@@ -13,24 +13,24 @@ struct SegmentHeader: Hashable {
 
   /// The format of the records.
   var version = formatVersion
-  /// Whether the log begins anew with this segment, whatever segments there are before it.
+  /// Whether the log restarts with this segment, which makes all earlier segments obsolete.
   var isReset: Bool
-  /// Whether the file held an older segment, whose records may still lie behind this one's.
+  /// Whether the file was recycled, so that an older segment's records may follow this segment's.
   var isRecycled: Bool
-  /// The place of the segment in the log, from 1; never used twice. It is the segment's generation.
+  /// The segment's sequence number, or generation. It starts at 1 and is never reused.
   var sequence: UInt64
-  /// What clients cannot guess of the checksums.
+  /// A random value that makes the checksums unguessable for clients.
   var salt: UInt64
   /// The last entry before this segment.
   var previousIndex: LogIndex
-  /// That entry's term.
+  /// The term of `previousIndex`.
   var previousTerm: Term
-  /// The durable hard state when the segment was made.
+  /// The durable hard state when the segment was created.
   var hardState: HardState
-  /// Where the records of the segment before this one end.
+  /// The end offset of the previous segment's records.
   var previousEnd: UInt64
 
-  /// What every checksum in the segment continues from: it binds records to their generation.
+  /// The initial value of every checksum in the segment. It binds records to their generation.
   var seed: UInt32 {
     var writer = ByteWriter(capacity: 16)
     writer.appendLittleEndian(salt)
@@ -38,7 +38,6 @@ struct SegmentHeader: Hashable {
     return CRC32C.checksum(writer.bytes)
   }
 
-  /// The header as it is written.
   func encoded() -> Bytes {
     var writer = ByteWriter(capacity: Self.byteCount)
     writer.appendLittleEndian(Self.magic)
@@ -58,16 +57,16 @@ struct SegmentHeader: Hashable {
     return writer.bytes
   }
 
-  /// What the first bytes of a file are.
+  /// The result of parsing a header.
   enum Reading: Hashable {
     case header(SegmentHeader)
     case newer(version: UInt32)
-    /// The beginning of a header and nothing after it: the file was being made.
+    /// The header is incomplete, because the file was still being created.
     case unfinished
     case damaged(String)
   }
 
-  /// Reads the header of a segment file, of which `bytes` is the beginning.
+  /// Parses the header at the start of `bytes`.
   static func read(_ bytes: Bytes) -> Reading {
     guard bytes.count >= byteCount, bytes[byteCount - 1] != 0 else { return .unfinished }
     var reader = ByteReader(bytes)
@@ -100,27 +99,26 @@ struct SegmentHeader: Hashable {
   }
 }
 
-/// The 40 bytes before a record's payload; records begin at multiples of 8 and are padded with zeroes.
+/// The 40 bytes before a record's payload. Records are 8-byte aligned and zero-padded.
 ///
-/// Two checksums: with the header's own, a damaged payload still tells where its record stands, and the
-/// search for later records never runs a checksum over a length that it cannot trust.
+/// The header has its own checksum, so a record with a corrupt payload can still be located, and the search for later
+/// records never checksums a length that it cannot trust.
 struct RecordHeader: Hashable {
   static let byteCount = 40
 
-  /// What a record says.
   enum Kind: UInt8 {
-    /// An entry; the payload is the entry's.
+    /// A log entry and its payload.
     case entry = 1
-    /// A hard state: `index` is the commit, and the payload is the vote, 8 bytes.
+    /// A hard state. `index` is the commit index, and the payload is the 8-byte vote.
     case hardState = 2
-    /// Entries from `index` on do not count; `term` is that of the entry before.
+    /// Discards the entries from `index` on. `term` is the term of the preceding entry.
     case truncation = 3
   }
 
   var payloadChecksum: UInt32
   /// Bytes of the payload, without padding.
   var length: UInt32
-  /// The number of the write that the record belongs to, from 1 in each segment.
+  /// The number of the batch that the record belongs to, from 1 in each segment.
   var batch: UInt32
   var index: LogIndex
   var term: Term

@@ -2,11 +2,10 @@ internal import Environment
 internal import Primitives
 internal import Synchronization
 
-/// Work that makes the next segment ready: a file of zeroes, written and synced ahead of its use.
+/// A task that prepares the next segment: a zero-filled file, written and synced ahead of its use.
 ///
-/// Space that was only reserved costs the file system a change of metadata at the first write to each
-/// part, and so about 40 % more for each sync; space that was written does not. The log works on meanwhile,
-/// and does without if this is not done in time.
+/// With space that is only reserved, the first write to each extent changes file system metadata, which makes each sync
+/// about 40% slower. The log keeps running during the task, and creates the segment itself if the task is late.
 public final class SegmentPreallocation: Sendable {
   private enum State: Sendable { case idle, running, done, failed }
 
@@ -18,7 +17,7 @@ public final class SegmentPreallocation: Sendable {
   private let directory: String
   private let fileSystem: any FileSystem
   private let bytes: Int
-  /// Keeps other processes out until the work has ended, even if the log is closed before.
+  /// Holds the directory lock until the task finishes, even if the log is closed earlier.
   private let lock: any DirectoryLock
   private let state = Mutex(State.idle)
 
@@ -29,9 +28,9 @@ public final class SegmentPreallocation: Sendable {
     self.lock = lock
   }
 
-  /// Does the work, on any thread, once; blocks for as long as the disk needs for a segment.
+  /// Runs the task once, on any thread, blocking while the segment is written.
   ///
-  /// A failure is not reported here: the log then makes the file itself, and meets the failure there.
+  /// Failures are not reported here. The log then creates the file itself, and reports the failure if it recurs.
   public func run() {
     let starts = state.withLock { state in
       guard state == .idle else { return false }
@@ -53,14 +52,12 @@ public final class SegmentPreallocation: Sendable {
     }
   }
 
-  /// Whether the file is ready.
   var isDone: Bool { state.withLock { $0 == .done } }
-  /// Whether the work has ended without a file.
   var hasFailed: Bool { state.withLock { $0 == .failed } }
 
-  /// Writes zeroes; with `syncing`, syncs slice by slice, so that the log's own syncs wait for little.
+  /// Writes zeroes. With `syncing`, syncs after each slice, so that the log's own syncs are not delayed for long.
   static func writeZeroes(_ file: any File, bytes: Int, syncing: Bool) throws(FileError) {
-    // Where the device takes them from without a copy.
+    // Aligned, so that direct I/O needs no copy.
     let zeroes = UnsafeMutableRawBufferPointer.allocate(
       byteCount: min(bytes, sliceBytes), alignment: FileAccess.directBlockBytes)
     defer { unsafe zeroes.deallocate() }

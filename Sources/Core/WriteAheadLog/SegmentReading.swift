@@ -2,22 +2,22 @@ internal import Environment
 internal import Primitives
 
 extension FileError {
-  /// Whether the device or its file system has lost what it held; other errors say nothing about that.
+  /// Whether the error means that the device or file system has lost data.
   var isLostContent: Bool {
     guard case .inputOutput(_, let number) = self else { return false }
-    // As Linux numbers them: EIO; ENODATA, a sector that cannot be read; EBADMSG and EILSEQ, a checksum below the file;
-    // EUCLEAN, the file system's own structure.
+    // Linux error numbers: EIO, ENODATA (unreadable sector), EBADMSG and EILSEQ (checksum failure in a lower layer),
+    // and EUCLEAN (file system corruption).
     return [5, 61, 74, 84, 117].contains(number)
   }
 }
 
 extension File {
-  /// Reads a part of a segment; one that the device cannot return is `damaged`, like one that it returns changed.
+  /// Reads part of a segment. Unreadable data is reported as `damaged`, like corrupt data.
   func readSegment(_ count: Int, at offset: Int64) throws(LogError) -> Bytes {
     do {
       return try read(count, at: offset)
     } catch {
-      // An error that does not come again has lost nothing.
+      // An error that does not recur is not data loss.
       guard error.isLostContent, let place = firstUnreadable(count, at: offset) else {
         throw .file(error)
       }
@@ -25,8 +25,7 @@ extension File {
     }
   }
 
-  /// Reads all of a segment, and keeps it up to the last part that is not zero: fresh memory for the rest would take most of
-  /// the time.
+  /// Reads a segment without its trailing all-zero chunks. Allocating memory for them would take most of the time.
   func readWithoutZeroes(_ size: Int) throws(LogError) -> Bytes {
     var end = size
     while end > 0 {
@@ -41,11 +40,11 @@ extension File {
 
   private static var partBytes: Int { 1 << 20 }
 
-  /// The first block that cannot be read.
+  /// Returns the offset of the first unreadable block.
   private func firstUnreadable(_ count: Int, at offset: Int64) -> Int64? {
     var place = offset
     let end = offset + Int64(count)
-    // Each attempt at a bad sector may take the device seconds.
+    // Start with large reads, because each attempt at a bad sector can take seconds.
     var step = 1 << 20
     while place < end {
       if let bytes = try? read(min(step, Int(end - place)), at: place) {

@@ -1,20 +1,18 @@
 internal import Environment
 internal import Primitives
 
-/// Reads the segments of a log, decides what is whole, torn or damaged, and only then cuts what is torn.
+/// Reads a log's segments, classifies their data as intact, torn or corrupt, and only then truncates a torn write.
 struct SegmentRecovery {
   private let directory: SegmentDirectory
-  /// The segments to go on with.
+  /// The live segments.
   private(set) var segments: [Segment] = []
-  /// What they contain.
   private(set) var contents = EntryLocations(base: .zero, baseTerm: .zero, hardState: HardState())
-  /// The unfinished write at the end, if there is one.
   private(set) var tornTail: TornTail?
   /// Where the last batch of the last segment begins.
   private var lastBatch = SegmentHeader.byteCount
-  /// Segments from before a reset.
+  /// The segments that a later reset made obsolete.
   private var superseded: [UInt64] = []
-  /// The last segment, if its making was not finished.
+  /// The last segment, if its creation was interrupted.
   private var unfinished: UInt64?
 
   init(directory: SegmentDirectory) { self.directory = directory }
@@ -71,7 +69,7 @@ struct SegmentRecovery {
       ? try file.readWithoutZeroes(Int(size)) : try file.readSegment(Int(size), at: 0)
     var scan = self.scan(bytes, header, next: next)
     if scan.rest != .nothing, bytes.count < size {
-      // A record may end with zeroes that were left out.
+      // A record may end in zeroes that were not read.
       bytes = try file.readSegment(Int(size), at: 0)
       scan = self.scan(bytes, header, next: next)
     }
@@ -86,7 +84,7 @@ struct SegmentRecovery {
     case .nothing: break
     case .damaged(let offset, let reason): throw damage(file.path, offset, reason)
     case .torn(let until):
-      // The next segment says where this one should have ended.
+      // The next segment's header is checked against where this segment ends.
       if next != nil { break }
       guard unfinished == nil else {
         throw damage(file.path, scan.end, "a record is not whole, but a later segment was begun")
@@ -111,7 +109,7 @@ struct SegmentRecovery {
     }
   }
 
-  /// Checks that a segment goes on where the one before ended.
+  /// Checks that a segment continues where the previous one ended.
   private mutating func takeHeader(_ header: SegmentHeader, _ path: String) throws {
     guard let last = segments.last else {
       contents = EntryLocations(
@@ -133,7 +131,7 @@ struct SegmentRecovery {
     contents.hardState = header.hardState
   }
 
-  /// Checks that nothing is missing that was durable, as the commit and the caller's mark tell.
+  /// Checks that the log reaches its own commit index and the caller's durable index.
   func checkReaches(_ durableMark: LogIndex) throws {
     let mark = max(durableMark, contents.hardState.commit)
     if contents.lastIndex >= mark { return }
@@ -145,7 +143,7 @@ struct SegmentRecovery {
       "the log ends with entry \(contents.lastIndex), but entry \(mark) was durable")
   }
 
-  /// Checks that the log reaches as far as it was noted to be synced, if that was noted of this log.
+  /// Checks that the log reaches the sync mark, if the mark belongs to this log.
   func checkReaches(_ mark: SyncMark) throws {
     guard let last = segments.last else {
       throw damage(directory.path, 0, "there is no log, but segment \(mark.sequence) was synced")
@@ -185,7 +183,7 @@ struct SegmentRecovery {
 
   // MARK: Repairing
 
-  /// Cuts what was torn, removes what no longer counts, and makes what was read durable.
+  /// Erases a torn write, deletes obsolete segments, and makes the remaining data durable.
   func repair() throws {
     let files = directory.fileSystem
     for sequence in superseded {
@@ -194,7 +192,7 @@ struct SegmentRecovery {
     if let unfinished { try files.remove(directory.pathOf(Segment.name(unfinished))) }
     if let last = segments.last {
       if let tornTail, unfinished == nil {
-        // A part of the torn batch must never look like a part of the next batch, which gets its number.
+        // The next batch reuses the torn batch's number, so no remains of the torn batch may survive.
         let zeroes = Bytes(repeating: 0, count: 65_536)
         var offset = tornTail.offset
         let end = min(tornTail.offset + tornTail.bytes, Int64(last.capacity))
@@ -204,9 +202,9 @@ struct SegmentRecovery {
           offset += Int64(count)
         }
       }
-      // What was read may be in memory only, if a process was killed before its sync. If that sync failed, a further one
-      // does not write it either: so the last batch is written again. It may have been acknowledged, so this must
-      // not change any of its bytes even for a moment (`DirectIOLayout.pieceLength`).
+      // If the process was killed before its sync, the last batch may be only in the page cache. If that sync failed,
+      // another sync would not write it either, so rewrite the batch. It may have been acknowledged, so the rewrite
+      // must not change any of its bytes even briefly (`DirectIOLayout.pieceLength`).
       let batch = try last.file.readSegment(last.end - lastBatch, at: Int64(lastBatch))
       if !batch.isEmpty { try last.file.write(batch, at: Int64(lastBatch)) }
       try last.file.synchronizeData()

@@ -1,37 +1,35 @@
 internal import Primitives
 
-/// How far the records of a segment are whole.
+/// Finds the end of a segment's intact records.
 ///
-/// A write is one batch of records, and the next one begins only after it was synced. So when a record does
-/// not match its checksum, what decides is whether any record of a later batch exists: if so, the bad
-/// record's batch had been synced, and the segment is damaged; if not, the batch may just never have been
-/// finished, whichever of its sectors reached the disk, and it is cut as a whole.
+/// Each write is one batch, and the next starts only after it was synced. So if a record fails its checksum and a
+/// record of a later batch exists, the bad batch had been synced and the segment is corrupt. Otherwise the batch may be
+/// a torn write, whichever of its sectors reached the disk, and it is truncated as a whole.
 ///
-/// A recycled file holds millions of places that may begin a record, and the 32 bits of a header's checksum match
-/// at one of them in every few hundred files. So a later record counts only with its payload.
+/// A recycled file has millions of possible record offsets, so a 32-bit header checksum matches by chance once in a few
+/// hundred files. A later record therefore counts only if its payload checksum matches too.
 struct SegmentScan: Hashable {
-  /// What follows the last whole batch.
+  /// The data after the last intact batch.
   enum Rest: Hashable {
     case nothing
-    /// An unfinished batch; the parts of it that were found end at this offset.
+    /// A torn batch, whose remains end at this offset.
     case torn(until: Int)
-    /// A synced batch that does not match.
+    /// A synced batch that fails its checksums.
     case damaged(at: Int, reason: String)
   }
 
-  /// Where the last whole batch begins.
+  /// The start offset of the last intact batch.
   var lastBatch = SegmentHeader.byteCount
-  /// Where it ends.
+  /// The end offset of the last intact batch.
   var end = SegmentHeader.byteCount
-  /// How many whole batches there are.
+  /// The number of intact batches.
   var batches: UInt32 = 0
-  /// What follows them.
   var rest = Rest.nothing
 
-  /// Reads a whole segment file; `verifying: false` believes all checksums, which only a fuzzer wants.
+  /// Scans a whole segment file. `verifying: false` skips checksums, and is only for fuzzing.
   ///
-  /// `knownEnd` is where the records end by what the next segment says, if there is one: what follows is not looked at
-  /// if they do. `trustingHeaders` is the fault `trustedHeader`.
+  /// `knownEnd` is the end offset according to the next segment's header. If the records end there, the rest of the
+  /// file is ignored. `trustingHeaders` enables the planted bug `trustedHeader`.
   init(
     _ bytes: UnsafeRawBufferPointer, seed: UInt32, isRecycled: Bool, knownEnd: UInt64? = nil,
     verifying: Bool = true, trustingHeaders: Bool = false
@@ -64,7 +62,7 @@ struct SegmentScan: Hashable {
     var lastByte = bad
     var offset = bad
     while offset + 8 <= bytes.count {
-      // Most of the rest is zero; a header whose two checksums are both zero is no case to wait for.
+      // Skip zeroes, which are most of the rest. A header with two zero checksums is too unlikely to matter.
       let next = unsafe Self.skipZeroes(bytes, from: offset)
       if next > offset {
         offset = next
@@ -81,8 +79,8 @@ struct SegmentScan: Hashable {
           rest = .damaged(at: bad, reason: unsafe damage(bytes, bad, later: offset, seed))
           return
         }
-        // The unfinished write is the next one, or the one after it if the next has rotted. What has any other number is
-        // old content that passes for a header.
+        // A torn write has the next batch number, or the one after it if the next batch is corrupt. Any other number is
+        // old data that happens to look like a header.
         if (1...2).contains(ahead) {
           found = max(found, min(bytes.count, offset + record.recordBytes))
         }
@@ -92,14 +90,14 @@ struct SegmentScan: Hashable {
     for last in offset..<max(offset, bytes.count) where unsafe bytes[last] != 0 {
       lastByte = last + 1
     }
-    // In a recycled file, bytes that make no record of this generation are the older segment's.
+    // In a recycled file, bytes that are not a record of this generation belong to the older segment.
     let until = isRecycled ? found : max(found, lastByte)
     if until > end { rest = .torn(until: until) }
   }
 
   #if DEBUG || PLANTED_BUGS
-    /// Takes for a later write whatever has 12 bits of a header's checksum. All of them would match by chance too seldom
-    /// in small segments.
+    /// The planted bug: treats anything that matches 12 bits of a header checksum as a later write. A full match would
+    /// be too rare in small segments.
     private mutating func trustHeader(
       _ bytes: UnsafeRawBufferPointer, from bad: Int, seed: UInt32
     ) -> Bool {
@@ -122,12 +120,11 @@ struct SegmentScan: Hashable {
     }
   #endif
 
-  /// Whether all bytes are zero.
   static func isZero(_ bytes: UnsafeRawBufferPointer) -> Bool {
     unsafe bytes[skipZeroes(bytes, from: 0)...].allSatisfy { $0 == 0 }
   }
 
-  /// The first word from `offset` on that is not zero, or the last that is whole.
+  /// Returns the offset of the first non-zero word from `offset` on, or the end of the last whole word.
   private static func skipZeroes(_ bytes: UnsafeRawBufferPointer, from offset: Int) -> Int {
     guard let base = bytes.baseAddress else { return offset }
     var offset = offset
@@ -157,10 +154,9 @@ struct SegmentScan: Hashable {
   }
 }
 
-/// Parses arbitrary bytes as a segment file, for a fuzzer; returns nothing and must never trap.
+/// A fuzzing entry point that parses arbitrary bytes as a segment file. It must never trap.
 ///
-/// Once as recovery does it, and once believing every checksum, so that mutated input reaches what stands
-/// behind them.
+/// It parses once as recovery does, and once without checksums, so that mutated input reaches the code behind them.
 public func fuzzLogSegment(_ bytes: [UInt8]) {
   var header = SegmentHeader(
     isReset: true, isRecycled: false, sequence: 1, salt: 0, previousIndex: .zero,

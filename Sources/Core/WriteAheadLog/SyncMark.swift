@@ -1,32 +1,32 @@
 internal import Primitives
 
-/// How far a log was synced at some moment, and with which hard state.
+/// A record of how far the log was synced, and with which hard state.
 ///
-/// A start holds the log to it: without a mark, rot in the last batch looks like a write that was never finished.
-/// All numbers little-endian; a mark that cannot be read, or is of a later format, is none.
+/// Startup checks the log against it. Without a mark, bit rot in the last batch would look like a torn write. Integers
+/// are little-endian. A mark that is unreadable or has a later format is ignored.
 struct SyncMark: Hashable, Sendable {
   static let byteCount = 256
-  /// Segments whose salts a mark names.
+  /// The maximum number of segment salts in a mark.
   static let saltsMax = 16
   private static let magic: UInt64 = 0x4B52_414D_4C45_454B  // "KEELMARK"
   private static let formatVersion: UInt32 = 1
   private static let checksumOffset = 252
 
-  /// Which of the marks in a file is the latest.
+  /// Increases with each mark, to identify the latest one in the file.
   var number: UInt64
-  /// The last segment.
+  /// The sequence number of the last segment.
   var sequence: UInt64
-  /// The number of its batches.
+  /// The number of batches in the last segment.
   var batches: UInt32
-  /// Where they end.
+  /// The end offset of the last batch.
   var end: UInt64
-  /// The hard state that is durable with them.
+  /// The hard state that is durable with the last batch.
   var hardState: HardState
-  /// The salts of the last segments, from the latest back. They tell the log from another one that began in the same
-  /// directory: sequence numbers begin again with each.
+  /// The salts of the last segments, newest first. They distinguish this log from an earlier one in the same directory,
+  /// since each log restarts its sequence numbers.
   var salts: [UInt64]
 
-  /// Names the last batch in some segments.
+  /// Creates a mark for the last batch of `segments`.
   init(number: UInt64, segments: [Segment], hardState: HardState) {
     let last = segments[segments.count - 1]
     self.number = number
@@ -37,13 +37,13 @@ struct SyncMark: Hashable, Sendable {
     salts = segments.suffix(Self.saltsMax).reversed().map(\.header.salt)
   }
 
-  /// Whether it names the last batch in these segments, and this hard state.
+  /// Returns whether this mark matches the last batch of `segments` and this hard state.
   func names(_ segments: [Segment], _ hardState: HardState) -> Bool {
     self == SyncMark(number: number, segments: segments, hardState: hardState)
   }
 
-  /// Whether it was made of the log that has these segments. Segments without a salt, which releases before the first
-  /// mark made, say nothing.
+  /// Returns whether this mark belongs to the log with these segments. Unsalted segments, which predate marks, never
+  /// match.
   func isOf(_ segments: [Segment]) -> Bool {
     segments.contains { segment in
       let header = segment.header
@@ -53,7 +53,6 @@ struct SyncMark: Hashable, Sendable {
     }
   }
 
-  /// The mark as it is written.
   func encoded() -> Bytes {
     var writer = ByteWriter(capacity: Self.byteCount)
     writer.appendLittleEndian(Self.magic)
@@ -72,7 +71,7 @@ struct SyncMark: Hashable, Sendable {
     return writer.bytes
   }
 
-  /// Reads a mark; nil if the bytes are none.
+  /// Decodes a mark. Returns nil if the bytes are not a valid one.
   init?(_ bytes: Bytes) {
     guard bytes.count == Self.byteCount else { return nil }
     var reader = ByteReader(bytes)

@@ -2,27 +2,27 @@ internal import Environment
 internal import Primitives
 internal import Synchronization
 
-/// The file beside the segments that holds the latest mark: two places in blocks of their own, written in turn, so that
-/// a write that is cut short leaves the mark before it.
+/// The file that stores the latest sync mark. It has two slots in separate blocks, written alternately, so a torn write
+/// leaves the previous mark intact.
 final class SyncMarkFile: Sendable {
   private struct State {
     var file: (any File)?
     var last: SyncMark?
-    /// Where the last mark stands, 0 or 1.
+    /// The slot of the last mark, 0 or 1.
     var place = 0
   }
 
-  /// Earlier releases pass over a file of this name.
+  /// Earlier releases ignore a file with this name.
   static let name = "sync.mark"
   private static let placeBytes = 4_096
 
   private let directory: String
   private let fileSystem: any FileSystem
-  /// Keeps other processes out until a mark that is under way is written, even if the log is closed before.
+  /// Holds the directory lock until a pending mark is written, even if the log is closed earlier.
   private let lock: any DirectoryLock
   private let state: Mutex<State>
 
-  /// Reads the marks of a log's directory; changes nothing. A mark that the disk does not return is none.
+  /// Reads the marks in a log directory without changing anything. An unreadable mark is ignored.
   init(_ log: SegmentDirectory) throws(FileError) {
     directory = log.path
     fileSystem = log.fileSystem
@@ -53,10 +53,9 @@ final class SyncMarkFile: Sendable {
     }
   }
 
-  /// The latest mark.
   var last: SyncMark? { state.withLock { $0.last } }
 
-  /// Writes a mark, durably, unless there is a later one. What it names must be synced.
+  /// Durably writes a mark, unless a later one exists. The data that it covers must already be synced.
   func write(_ mark: SyncMark) throws(FileError) {
     try state.withLock { state throws(FileError) in
       if let last = state.last, last.number >= mark.number { return }
@@ -74,7 +73,7 @@ final class SyncMarkFile: Sendable {
 
   private func make() throws(FileError) -> any File {
     let path = directory + "/" + Self.name
-    // An attempt that found the disk full may have left it.
+    // An earlier attempt may have left the file behind on a full disk.
     if try fileSystem.exists(path) { try fileSystem.remove(path) }
     let file = try fileSystem.open(path, .create)
     try file.write(Bytes(repeating: 0, count: 2 * Self.placeBytes), at: 0)

@@ -1,22 +1,22 @@
 internal import Environment
 internal import Primitives
 
-/// Noting how far the log is synced, so that a start can tell rot in the last batch from a write that was never finished.
+/// Sync marks, which let startup distinguish bit rot in the last batch from a torn write.
 extension WriteAheadLog {
-  /// Whether something is synced that no mark names.
+  /// Whether any synced data is not yet covered by a mark.
   public var hasUnmarkedSync: Bool { !isMarked && keepsMarks }
 
-  /// Work that notes all that is synced, to be run on any thread; nil if that is noted already, or under way.
+  /// Returns a task that writes a mark for all synced data, to run on any thread. Nil if that mark is written or
+  /// pending.
   ///
-  /// For what `sync` does not note itself, and worth no more than a call now and then: it costs a sync of a file of its
-  /// own.
+  /// `sync` itself marks only changes of term or vote. Call this only occasionally, because it costs an extra fsync.
   public func beginMark() -> SyncMarkWrite? {
     if failure != nil || !hasUnmarkedSync { return nil }
     return SyncMarkWrite(mark: takeMark(), file: markFile)
   }
 
-  /// A segment without a salt, of an earlier release, cannot be told from that of another log: there are no marks until
-  /// the next one.
+  /// An unsalted segment of an earlier release cannot be told apart from another log's, so marks start with the next
+  /// segment.
   private var keepsMarks: Bool {
     directory.configuration.keepsMarks && segments[segments.count - 1].header.salt != 0
   }
@@ -30,7 +30,7 @@ extension WriteAheadLog {
   }
 
   #if DEBUG || PLANTED_BUGS
-    /// The fault `earlyMark`: names the batch in the buffer, which is not synced.
+    /// The planted bug `earlyMark`: marks the buffered batch before it is synced.
     func markEarly(_ state: HardState) throws(FileError) {
       var ahead = segments
       ahead[ahead.count - 1].end += buffer.count
@@ -41,8 +41,8 @@ extension WriteAheadLog {
     }
   #endif
 
-  /// Takes note of a sync. A new term or vote is marked at once: they are rare, and a vote that is lost may elect two
-  /// leaders.
+  /// Updates the mark state after a sync. A new term or vote is marked immediately, because they are rare and a lost
+  /// vote could elect two leaders.
   func noteSync() throws(FileError) {
     isMarked = false
     let state = durable.hardState
@@ -51,7 +51,7 @@ extension WriteAheadLog {
     do throws(FileError) {
       try markFile.write(takeMark())
     } catch {
-      // On a full disk the log goes on with what it has reserved; the next mark may find room.
+      // On a full disk the log continues in its preallocated space, and a later mark may succeed.
       guard case .noSpace = error else { throw error }
       isMarked = false
     }

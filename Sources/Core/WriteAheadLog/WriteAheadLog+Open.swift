@@ -2,15 +2,14 @@ public import Environment
 public import Primitives
 
 extension WriteAheadLog {
-  /// Opens the log in a directory, or begins one in an empty directory, and locks the directory.
+  /// Locks a directory and opens its log, creating the directory and the log if needed.
   ///
-  /// `durableMark` is the highest entry that is known, from elsewhere, to have been durable here: the
-  /// engine's applied index. An unfinished write at the end is cut off and reported; it was never
-  /// acknowledged. Anything else that does not match is `damaged`, and so is a log that ends before
-  /// `durableMark`, its own commit or what was noted as synced; then nothing is changed. The directory is created if needed.
+  /// `durableMark` is the highest entry known to have been durable here: the engine's applied index. A torn write at
+  /// the end was never acknowledged, and is truncated and reported. Any other mismatch throws `damaged` and changes
+  /// nothing, as does a log that ends before `durableMark`, its own commit index or its sync mark.
   ///
-  /// Whether the log reaches back far enough, `recovery.firstIndex` tells: it must not lie past the applied
-  /// index by more than one. Cost: that of a `ScannedLog`.
+  /// The caller must check that `recovery.firstIndex` is at most one past the applied index. Cost: that of a
+  /// `ScannedLog`.
   public static func open(
     directory path: String, fileSystem: any FileSystem, configuration: LogConfiguration,
     durableMark: LogIndex = .zero
@@ -20,8 +19,8 @@ extension WriteAheadLog {
       durableMark: durableMark)
   }
 
-  /// Opens a log that has been read, as `open(directory:fileSystem:configuration:durableMark:)` does. Once for each
-  /// reading.
+  /// Opens a scanned log, like `open(directory:fileSystem:configuration:durableMark:)`. Each scan may be opened only
+  /// once.
   public static func open(
     _ reading: ScannedLog, durableMark: LogIndex
   ) throws(LogError) -> (log: WriteAheadLog, recovery: LogRecovery) {
@@ -45,7 +44,7 @@ extension WriteAheadLog {
     }
   }
 
-  /// Begins a log that goes on after a snapshot whose last entry is `index`, of the term `term`.
+  /// Creates a log that starts after a snapshot whose last entry has `index` and `term`.
   ///
   /// Throws `notEmpty` if the directory holds a log. Durable on return.
   public static func create(
@@ -59,7 +58,7 @@ extension WriteAheadLog {
         path: path, fileSystem: fileSystem, configuration: configuration)
       if try directory.sequences().isEmpty {
         try directory.tidy()
-        // They are of a log that is gone.
+        // Any existing marks belong to a deleted log.
         try SyncMarkFile.remove(from: directory)
         return try begin(
           directory, SyncMarkFile(directory), after: index, term: term, hardState: hardState)
@@ -70,7 +69,7 @@ extension WriteAheadLog {
     throw .notEmpty(directory: path)
   }
 
-  /// Begins a log of a simulation, where nobody makes values that pass for log records, with a fixed salt.
+  /// Creates a log with a fixed salt, for simulations in which no client forges records.
   package static func create(
     directory path: String, fileSystem: any SimulatedFileSystem, startingAfter index: LogIndex,
     term: Term, hardState: HardState

@@ -2,11 +2,11 @@ internal import Environment
 public import Primitives
 
 extension WriteAheadLog {
-  /// The entries from `first` through `last`, in order, buffered ones included.
+  /// Returns the entries from `first` through `last`, in order, including buffered ones.
   ///
-  /// As many as fit in `maxBytes` of payload, but at least one; none if `first` lies past the last entry.
-  /// Throws `dropped` if `first` lies before the first entry kept, and `damaged` if the disk returns
-  /// something else than was written. Cost: one read of the file for neighbouring entries.
+  /// Returns as many as fit in `maxBytes` of payload, but at least one, or none if `first` is past the end. Throws
+  /// `dropped` if `first` has been truncated, and `damaged` if the data on disk is corrupt. Cost: one file read per run
+  /// of nearby entries.
   public func entries(
     from first: LogIndex, through last: LogIndex, maxBytes: Int
   ) throws(LogError) -> [LogEntry] {
@@ -34,16 +34,14 @@ extension WriteAheadLog {
     return entries
   }
 
-  /// The term of an entry, or of the one before the first; nil outside.
+  /// Returns the term of an entry or of the base, or nil for any other index.
   public func term(at index: LogIndex) -> Term? { contents.term(at: index) }
 
   /// The entry before the first one kept, and its term.
   public var base: (index: LogIndex, term: Term) { (contents.base, contents.baseTerm) }
 
-  /// The last entry that does not belong to the newest `bytes` of records, rounded up to whole segments: what
-  /// `truncatePrefix` may be told so that these stay. The entry before the first kept if there are fewer.
-  ///
-  /// Cost: a look at each segment.
+  /// Returns the index to pass to `truncatePrefix` to keep the newest `bytes` of records, rounded up to whole segments.
+  /// Returns the base if the log is smaller than that. Cost: O(segments).
   public func lastIndex(beforeNewest bytes: Int) -> LogIndex {
     var kept = 0
     var before = lastIndex
@@ -101,7 +99,7 @@ extension WriteAheadLog {
 
 /// Entries whose records are near enough to each other to be read at once.
 private struct EntryRun {
-  /// Records that do not count lie in between; a longer gap is not worth reading.
+  /// The largest gap of unwanted records that is worth reading through.
   static let gapBytes = 4096
 
   let range: Int

@@ -6,35 +6,33 @@ public import Primitives
 /// Entries, hard states and truncations are buffered, and `sync` makes all of them durable at once: after a
 /// crash the log holds either all or nothing of what one `sync` wrote. Reads see what is buffered too.
 ///
-/// After a write or a sync failed, nothing is known about what is on disk: the log then throws `failed` for
-/// everything, and only opening it again tells. One thread uses a log at a time.
+/// After a failed write or sync, the state on disk is unknown, so every call throws `failed` until the log is reopened.
+/// One thread uses a log at a time.
 public final class WriteAheadLog {
   /// The segments in order; the last one is written to.
   var segments: [Segment]
-  /// The durable content, and what is buffered in the last range.
+  /// The index of the durable entries, with the buffered ones in its last range.
   var contents: EntryLocations
   var directory: SegmentDirectory
   let buffer = RecordBuffer()
-  /// The failure after which the log takes nothing more.
+  /// The failure that made the log unusable, if any.
   var failure: String?
   /// The last entry, its term and the hard state, as of the last sync.
   private(set) var durable: (index: LogIndex, term: Term, hardState: HardState)
-  /// Where it is noted how far the log is synced.
   let markFile: SyncMarkFile
   /// The last mark that was written, or is about to be.
   var lastMark: SyncMark?
-  /// Whether that mark names all that is synced.
+  /// Whether `lastMark` covers all synced data.
   var isMarked: Bool
   private var hasNewHardState = false
-  /// Whether the buffer drops entries that are durable still.
+  /// Whether the buffer has a truncation that is not yet durable.
   private var hasTruncation = false
   private var preparation: SegmentPreallocation?
   #if DEBUG || PLANTED_BUGS
-    /// A fault for tests to find.
+    /// A deliberate bug that tests must detect.
     package var plantedBug: PlantedBug?
   #endif
-  /// The file of the last write since the log was opened, and where that begins: for tests that damage what lies
-  /// before it.
+  /// The file and offset of the last write since the log was opened, for tests that corrupt earlier data.
   package private(set) var lastWrite: (path: String, offset: Int)?
 
   init(
@@ -61,18 +59,17 @@ public final class WriteAheadLog {
   public var hardState: HardState { contents.hardState }
   /// The entries that change the membership, in order.
   public var membershipEntries: [LogIndex] { contents.membershipEntries }
-  /// Bytes of records that wait for `sync`, but for a hard state's.
+  /// The size of the records that await `sync`, excluding the hard state.
   public var bufferedBytes: Int { buffer.count }
   /// Whether `sync` would write anything.
   public var hasUnsynced: Bool { buffer.count > 0 || hasNewHardState }
-  /// The segment files in use.
   public var segmentCount: Int { segments.count }
 
   // MARK: Writing
 
-  /// Buffers entries; the first must follow the last of the log, and each the one before it.
+  /// Buffers consecutive entries, which must directly follow the last entry of the log.
   ///
-  /// Cost: a copy of the payloads. Writes and syncs by itself when `batchBytes` are buffered.
+  /// Cost: a copy of the payloads. Writes and syncs automatically when `batchBytes` are buffered.
   public func append(contentsOf entries: some Sequence<LogEntry>) throws(LogError) {
     for entry in entries { try append(entry) }
   }
@@ -98,7 +95,7 @@ public final class WriteAheadLog {
 
   /// Buffers the hard state; only the latest before a `sync` is written.
   ///
-  /// Its commit must not pass the last entry when it is synced.
+  /// Its commit index must not be past the last entry at the time of the sync.
   public func setHardState(_ state: HardState) throws(LogError) {
     try checkUsable()
     if state == contents.hardState { return }
@@ -108,7 +105,7 @@ public final class WriteAheadLog {
 
   /// Drops the entries from `index` on, from the buffer and from disk; durable with the next `sync`.
   ///
-  /// `index` must lie past the commit. An index past the last entry changes nothing.
+  /// `index` must be past the commit index. An index past the last entry changes nothing.
   public func truncateSuffix(from index: LogIndex) throws(LogError) {
     try checkUsable()
     if index > lastIndex { return }
@@ -125,11 +122,10 @@ public final class WriteAheadLog {
     hasTruncation = true
   }
 
-  /// Makes all that is buffered durable, with one write and one sync of the file; does nothing if there is
-  /// nothing.
+  /// Makes everything buffered durable, with one write and one sync. Does nothing if the buffer is empty.
   ///
-  /// What was appended may be acknowledged only after this returned. When the segment is full, a new one
-  /// comes first, which costs one more sync of the file and one of the directory.
+  /// Appended entries may be acknowledged only after this returns. If the segment is full, a new one is created first,
+  /// which costs one more file sync and a directory sync.
   public func sync() throws(LogError) {
     try checkUsable()
     invariant(
@@ -166,8 +162,8 @@ public final class WriteAheadLog {
     do { try noteSync() } catch { throw fail(error) }
   }
 
-  /// Puts the hard state behind the entries of its batch, with no more commit than there are entries;
-  /// returns what will be the durable one.
+  /// Appends the hard state after the batch's entries, with its commit index clamped to the last entry. Returns the
+  /// hard state that the batch makes durable.
   private func appendHardState() -> HardState {
     guard hasNewHardState else { return durable.hardState }
     var state = contents.hardState
@@ -193,14 +189,14 @@ public final class WriteAheadLog {
     contents.insertRange()
   }
 
-  // MARK: Dropping
+  // MARK: Truncating
 
-  /// Drops whole segments whose entries all lie at or before `index`, and keeps some files for reuse.
+  /// Drops the segments whose entries are all at or before `index`, and keeps some of their files for reuse.
   ///
-  /// The segment that is written to stays, so the log may begin before `index`. Durable on return.
+  /// The active segment always stays, so the log may still start before `index`. Durable on return.
   public func truncatePrefix(through index: LogIndex) throws(LogError) {
     try checkUsable()
-    // A truncation in the buffer has moved entries out of segments that recovery still needs.
+    // Sync a buffered truncation first: it has removed entries from the index that recovery would still need.
     if hasTruncation { try writeBuffer() }
     while segments.count > 1, contents.dropFirstRange(through: index) {
       let dropped = segments.removeFirst()
@@ -212,7 +208,7 @@ public final class WriteAheadLog {
     }
   }
 
-  /// Drops everything but the hard state, and goes on after a snapshot whose last entry is `index`.
+  /// Drops everything except the hard state, and continues after a snapshot whose last entry is `index`.
   ///
   /// Durable on return, the buffered hard state too.
   public func reset(to index: LogIndex, term: Term) throws(LogError) {
@@ -244,9 +240,9 @@ public final class WriteAheadLog {
 
   // MARK: The next segment
 
-  /// Work that makes the next segment ready, to be run on any thread; nil if it is ready or under way.
+  /// Returns a task that preallocates the next segment, to run on any thread. Nil if one is ready or in progress.
   ///
-  /// Worth a call after each `sync`: it costs nothing until a new segment has begun.
+  /// Cheap enough to call after every `sync`.
   public func beginPreparation() -> SegmentPreallocation? {
     if failure != nil || !directory.spares.isEmpty { return nil }
     if let preparation, !preparation.hasFailed { return nil }
@@ -257,7 +253,7 @@ public final class WriteAheadLog {
     return work
   }
 
-  /// Makes the next segment ready on this thread.
+  /// Preallocates the next segment on the calling thread.
   public func prepareNextSegment() { beginPreparation()?.run() }
 
   // MARK: Failing

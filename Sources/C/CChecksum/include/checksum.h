@@ -8,7 +8,7 @@
 /// continued from `crc`, the checksum of the bytes before them, or 0.
 uint32_t keelson_crc32c(uint32_t crc, const void *bytes, size_t count);
 
-/// The same by tables alone: what a processor without a CRC instruction runs.
+/// The table-driven implementation, used on CPUs without a CRC instruction.
 uint32_t keelson_crc32c_portable(uint32_t crc, const void *bytes, size_t count);
 
 #endif

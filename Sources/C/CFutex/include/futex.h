@@ -11,29 +11,28 @@ void keelson_futex_wait(uint32_t *word, uint32_t expected, int64_t timeout_ns);
 /// Wakes up to `count` threads that sleep on `word`. See futex(2), FUTEX_WAKE_PRIVATE.
 void keelson_futex_wake(uint32_t *word, int32_t count);
 
-/// Lets blocks of up to `bytes` (at most 32 MiB) come from the heaps, where twice as much stays when it is freed, rather
-/// than from mappings of their own. See mallopt(3).
+/// Serves allocations of up to `bytes` (at most 32 MiB) from the heap instead of mmap, and keeps up to twice that much
+/// free memory before trimming. See mallopt(3).
 void keelson_heap_keep(int32_t bytes);
 
-/// Has all threads together use no more than so many heaps. See M_ARENA_MAX in mallopt(3).
+/// Limits the number of malloc arenas. See M_ARENA_MAX in mallopt(3).
 void keelson_heap_share(int32_t heaps);
 
-/// Has a block join its free neighbours when it is freed. Otherwise glibc leaves that to whoever next asks for a larger block,
-/// who may wait for a tenth of a second when many thousands were freed before. See M_MXFAST in mallopt(3).
+/// Disables fastbins, so that freed blocks are coalesced immediately. Otherwise glibc defers that to the next large
+/// allocation, which can stall for 0.1 s after many thousands of frees. See M_MXFAST in mallopt(3).
 void keelson_heap_join_at_once(void);
 
-/// Bytes of free blocks, in all heaps, that have yet to join their neighbours.
+/// Returns the bytes in fastbins, which are free but not yet coalesced, over all arenas.
 size_t keelson_heap_loose_bytes(void);
 
-/// Makes `bytes` of room for smaller blocks in the calling thread's heap, and returns the block behind it, to be freed
-/// when the room is used up: glibc gives a heap back that is free to its end, and would grow the one before it by
-/// pages again.
+/// Grows the calling thread's heap by `bytes` of free space, and returns a guard block after it, to be freed once the
+/// space is used. Without the guard, glibc would release the free heap and then grow the previous one page by page.
 void *keelson_heap_reserve(size_t bytes);
 
-/// Gives the free pages of all heaps back to the system. Holds up allocations meanwhile. See malloc_trim(3).
+/// Returns the free pages of all arenas to the system, blocking allocations meanwhile. See malloc_trim(3).
 void keelson_heap_trim(void);
 
-/// Names the calling thread: what `ps` and `top` show, at most 15 bytes.
+/// Sets the calling thread's name, as shown by `ps` and `top`. At most 15 bytes.
 void keelson_thread_name(const char *name);
 
 #endif

@@ -3,7 +3,7 @@
 
 #include <stddef.h>
 
-/// Has the processor begin to load `count` bytes into its caches, and returns without waiting for them. Swift cannot say that.
+/// Prefetches `count` bytes into the CPU caches without waiting. Swift has no prefetch intrinsic.
 void keelson_prefetch(const void *bytes, size_t count);
 
 #endif

@@ -4,7 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/// The page that the client port shows to people: the bytes of overview.html, and how many they are.
+/// Returns the bytes and length of overview.html, the web page served on the client port.
 const uint8_t *_Nonnull keelson_page(size_t *_Nonnull length);
 
 #endif

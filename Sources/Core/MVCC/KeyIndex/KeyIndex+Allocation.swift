@@ -1,8 +1,8 @@
 import Primitives
 
 extension KeyIndex {
-  /// Memory for nodes of one size, in blocks that grow with the tree. Nodes that are given back are used
-  /// again first, so that it stays at what the largest tree took; the blocks are freed with the slab.
+  /// A slab allocator for nodes of one size, whose blocks grow with the tree. Freed nodes are reused first, so memory
+  /// stays at the tree's peak size. Blocks are deallocated with the slab.
   @safe
   struct Slab: ~Copyable {
     private static let firstBlockNodes = 8
@@ -12,11 +12,10 @@ extension KeyIndex {
     private var blocks: [UnsafeMutableRawPointer] = unsafe []
     private var blockNodes = 0
     private var blockNodesUsed = 0
-    /// Nodes given back, each pointing to the one before.
+    /// The head of the intrusive free list.
     private var returned: UnsafeMutableRawPointer? = nil
-    /// The number of nodes taken and not given back.
     private(set) var nodesInUse = 0
-    /// Bytes of all blocks.
+    /// The total size of all blocks.
     private(set) var byteCount = 0
 
     init(nodeBytes: Int) { self.nodeBytes = nodeBytes }
@@ -25,7 +24,7 @@ extension KeyIndex {
       for position in unsafe blocks.indices { unsafe blocks[position].deallocate() }
     }
 
-    /// Uninitialised memory for one node, on a cache line's boundary.
+    /// Allocates uninitialized memory for one node, aligned to a cache line.
     mutating func take() -> UnsafeMutableRawPointer {
       nodesInUse += 1
       if let node = unsafe returned {
@@ -42,7 +41,7 @@ extension KeyIndex {
       return unsafe blocks[blocks.count - 1] + (blockNodesUsed - 1) * nodeBytes
     }
 
-    /// Takes a node's memory back.
+    /// Adds a node's memory to the free list.
     mutating func give(_ node: UnsafeMutableRawPointer) {
       nodesInUse -= 1
       unsafe node.storeBytes(of: returned, as: UnsafeMutableRawPointer?.self)
@@ -50,12 +49,12 @@ extension KeyIndex {
     }
   }
 
-  /// A key, or the beginning of one, that tells two neighbouring children apart; in memory of its own.
+  /// A heap-allocated key or key prefix that separates two adjacent children.
   @safe
   struct Separator {
     private let base: UnsafeMutableRawPointer
 
-    /// The shortest bytes that are after `left` and not after `right`, for two keys in this order.
+    /// Creates the shortest separator with `left < separator <= right`.
     init(between left: UnsafeRawBufferPointer, and right: UnsafeRawBufferPointer) {
       let count = unsafe Node.shared(left, right) + 1
       unsafe base = .allocate(byteCount: 4 + count, alignment: 4)
@@ -69,7 +68,6 @@ extension KeyIndex {
       unsafe UnsafeRawBufferPointer(start: base + 4, count: Int(base.load(as: UInt32.self)))
     }
 
-    /// Bytes that it takes.
     var byteCount: Int { unsafe bytes.count + 4 }
 
     func free() { unsafe base.deallocate() }

@@ -1,12 +1,11 @@
 import Primitives
 
-/// How the tree grows and shrinks: nodes that overflow are split, nodes that run low are refilled from a
-/// neighbour or become one with it.
+/// Rebalancing: full nodes are split, and underfull nodes borrow from a sibling or merge with it.
 extension KeyIndex {
-  /// The separators between which the keys of a node lie; nil at the edges of the tree.
+  /// The separators that bound a node's keys. Nil at the edges of the tree.
   typealias Fences = (low: Separator?, high: Separator?)
 
-  /// The fences of the node that the noted way passes at `level`, 0 being the root.
+  /// Returns the fences of the node at `level` of the recorded path. Level 0 is the root.
   private func fences(level: Int) -> Fences {
     var fences: Fences = (nil, nil)
     for above in stride(from: level - 1, through: 0, by: -1) {
@@ -34,7 +33,7 @@ extension KeyIndex {
 
   // MARK: Growing
 
-  /// Splits the full leaf at the end of the noted way, and adds a record at what was `slot`.
+  /// Splits the full leaf at the end of the recorded path, and inserts a record at `slot` of the original leaf.
   mutating func splitLeaf(
     _ leaf: Node, adding reference: Unmanaged<Record.Storage>, key: UnsafeRawBufferPointer,
     isLive: Bool, at slot: Int
@@ -60,7 +59,8 @@ extension KeyIndex {
     link(right, behind: separator, level: height)
   }
 
-  /// Gives a parent to the node that was split off to the right of the one at `level` of the noted way.
+  /// Links a new right sibling of the node at `level` of the recorded path into the parent, splitting parents as
+  /// needed.
   private mutating func link(_ node: Node, behind separator: Separator, level: Int) {
     var right = node
     var separator = separator
@@ -100,7 +100,7 @@ extension KeyIndex {
 
   // MARK: Shrinking
 
-  /// Brings nodes on the noted way, from `level` up, back to their least size.
+  /// Restores the minimum size of the nodes on the recorded path, from `level` up to the root.
   mutating func refill(level: Int) {
     for above in stride(from: level - 1, through: 0, by: -1) {
       let step = unsafe path[above]
@@ -118,7 +118,7 @@ extension KeyIndex {
     }
   }
 
-  /// Joins the children at both sides of a separator, or evens them out if they are too many for one node.
+  /// Merges the children on both sides of a separator, or redistributes their entries if they do not fit in one node.
   private mutating func refillChild(of parent: Node, beside slot: Int, fences: Fences) {
     let left = unsafe parent.children[slot]
     let right = unsafe parent.children[slot + 1]
@@ -163,8 +163,8 @@ extension KeyIndex {
 }
 
 extension KeyIndex.Node {
-  /// Where to cut a full leaf that a key comes into at `slot`: at an end, where keys arrive in order, else
-  /// near the middle where neighbours share least, so that the separator and the leaves' prefixes are good.
+  /// Chooses where to split a full leaf for an insertion at `slot`: near the end for sequential inserts, otherwise near
+  /// the middle where adjacent keys share the shortest prefix, which gives a short separator and long leaf prefixes.
   fileprivate func splitPoint(insertingAt slot: Int) -> Int {
     if slot == count { return count * 3 / 4 }
     if slot == 0 { return count / 4 }
@@ -178,8 +178,8 @@ extension KeyIndex.Node {
     return best.point
   }
 
-  /// Moves records between two neighbouring leaves until the left one has `leftCount`. Heads move along: they
-  /// are right only where both have the same prefix.
+  /// Moves records between two adjacent leaves until the left one has `leftCount`. The heads are moved too, and remain
+  /// valid only if both leaves have the same prefix.
   fileprivate static func partition(_ left: Self, _ right: Self, leftCount: Int) {
     let total = left.count + right.count
     let moved = abs(leftCount - left.count)
@@ -207,7 +207,6 @@ extension KeyIndex.Node {
     right.hasValues = true
   }
 
-  /// Puts another separator into a slot.
   fileprivate func replaceSeparator(at slot: Int, with separator: KeyIndex.Separator) {
     unsafe fitPrefix(to: separator.bytes)
     unsafe separators[slot] = separator
@@ -216,23 +215,21 @@ extension KeyIndex.Node {
 }
 
 extension KeyIndex {
-  /// What one or two inner nodes hold, while it is divided anew. Heads are left to `refit`.
+  /// The contents of one or two inner nodes during redistribution. `refit` recomputes the heads.
   struct InnerContent {
     private(set) var separators: [Separator] = []
     private(set) var children: [Node] = []
     private var counts: [UInt32] = []
 
-    /// An inner node's content.
     init(of node: Node) { append(node) }
 
-    /// The content of two neighbours and the separator between them.
+    /// Concatenates two siblings and the separator between them.
     init(of left: Node, _ separator: Separator, _ right: Node) {
       append(left)
       separators.append(separator)
       append(right)
     }
 
-    /// The content of a new inner node.
     init(separators: [Separator], children: [Node]) {
       self.separators = separators
       self.children = children
@@ -247,17 +244,16 @@ extension KeyIndex {
       }
     }
 
-    /// Adds a separator and the child behind it.
+    /// Inserts a separator and its right child.
     mutating func insert(_ separator: Separator, child: Node, live: Int, at slot: Int) {
       separators.insert(separator, at: slot)
       children.insert(child, at: slot + 1)
       counts.insert(UInt32(live), at: slot + 1)
     }
 
-    /// Fills one node with everything.
     func move(to node: Node) { fill(node, 0..<children.count) }
 
-    /// Fills two nodes, and returns the separator between them.
+    /// Distributes the contents over two nodes, and returns the separator between them.
     func move(to left: Node, _ right: Node, leftChildren: Int) -> Separator {
       fill(left, 0..<leftChildren)
       fill(right, leftChildren..<children.count)

@@ -1,17 +1,16 @@
 import Primitives
 
 extension KeyIndex {
-  /// How full a bulk load makes nodes: it leaves room for the writes that follow.
+  /// The number of entries per node in a bulk load, which leaves room for later writes.
   private static let loadedMax = 56
 
-  /// Fills an empty index with records in strictly ascending order of their keys; anything else ends the
-  /// process. Cost: O(n).
+  /// Fills an empty index with records in strictly ascending key order, and traps on any other order. Cost: O(n).
   mutating func bulkLoad(sorted records: [Record]) { bulkLoad(parts: [records]) }
 
-  /// The same with records that lie in several arrays, one behind the other.
+  /// Like `bulkLoad(sorted:)`, for the concatenation of several arrays.
   mutating func bulkLoad(parts: [[Record]]) {
     invariant(keyCount == 0, "a bulk load into an index of \(keyCount) keys")
-    // A part of its own makes full leaves of its own.
+    // Each part gets its own leaves, so a small part would produce an underfull leaf.
     let isSmall = parts.contains { $0.count < KeyIndex.loadedMax }
     let parts = isSmall ? [parts.flatMap { $0 }] : parts
     if parts.allSatisfy(\.isEmpty) { return }
@@ -56,7 +55,7 @@ extension KeyIndex {
     root = nodes[0]
   }
 
-  /// Divides `count` things evenly into as few shares as the fill allows.
+  /// Divides `count` entries evenly into the fewest groups of at most `loadedMax`.
   private static func shares(of count: Int) -> [Range<Int>] {
     let shares = (count + loadedMax - 1) / loadedMax
     return (0..<shares).map { count * $0 / shares..<count * ($0 + 1) / shares }

@@ -1,19 +1,19 @@
 import Primitives
 
-/// Deleting many keys at a cost of a few nanoseconds each: they stop to be live, and the records of their deletion, the
-/// tombstones, are written later, a leaf at a time.
+/// Lazy range deletion, at a few nanoseconds per key: keys are marked as deleted at once, and their tombstones are
+/// written later, one leaf at a time.
 extension KeyIndex {
   /// The keys that one deletion deleted in a leaf.
   @safe
   struct DeletedKeys {
     let leaf: Node
-    /// A bit for each of them.
+    /// A bitmap of the deleted slots.
     let slots: UInt64
-    /// What the leaf owed before, if it did.
+    /// The previous deletion with pending tombstones in this leaf, if any.
     let earlier: Node.DeletionPart?
   }
 
-  /// Deletes all live keys from `from` up to, and without, `to`, and answers where they are, in order.
+  /// Deletes all live keys in `from..<to`, and returns their positions in key order.
   mutating func delete(from: Bytes, to: Bytes?, by deletion: UInt32) -> [DeletedKeys] {
     if let to, !isOrdered(from, before: to) { return [] }
     var found: [DeletedKeys] = []
@@ -27,7 +27,7 @@ extension KeyIndex {
     return found
   }
 
-  /// Deletes what is live below a node; nil as a bound where the whole node lies on its right side.
+  /// Deletes the live keys under a node. A nil bound means that the whole node is within that bound.
   private func delete(
     below node: Node, _ from: UnsafeRawBufferPointer?, _ to: UnsafeRawBufferPointer?,
     by deletion: UInt32, _ found: inout [DeletedKeys]
@@ -53,9 +53,9 @@ extension KeyIndex {
     return total
   }
 
-  /// Deletes the keys of another index whose records are live here, and answers where they are, in order.
+  /// Deletes those keys of another index that are live in this one, and returns their positions in key order.
   ///
-  /// Cost: a search for each leaf, and otherwise a look at two references for each key, not at the key.
+  /// Cost: one search per leaf, and one pointer comparison per key, without reading the key.
   mutating func delete(_ keys: borrowing KeyIndex, by deletion: UInt32) -> [DeletedKeys] {
     var found: [DeletedKeys] = []
     var leaf = root
@@ -74,7 +74,7 @@ extension KeyIndex {
           let isHere = unsafe slot < leaf.count && leaf.records[slot].toOpaque() == record
           invariant(isHere, "an index of keys holds another version than the newest")
         }
-        // A deletion before this one may have been quicker.
+        // An earlier deletion may already have deleted the key.
         if leaf.isLive(slot) { slots |= 1 << UInt64(slot) }
         slot += 1
       }
@@ -84,7 +84,7 @@ extension KeyIndex {
     return found
   }
 
-  /// Deletes some keys in the leaf at the end of the noted way.
+  /// Deletes the given slots of the leaf at the end of the recorded path.
   private mutating func leave(
     _ leaf: Node, _ slots: UInt64, _ found: inout [DeletedKeys], _ deletion: UInt32
   ) {
@@ -95,7 +95,7 @@ extension KeyIndex {
 
   private func leaf(of key: Bytes) -> Node { unsafe key.withUnsafeBytes { unsafe leaf(of: $0) } }
 
-  /// The leaf that has a key's place, if it owes tombstones.
+  /// Returns the leaf for `key` if it has pending tombstones.
   func leafWithDeferredTombstones(of key: Bytes) -> Node? {
     let leaf = leaf(of: key)
     return leaf.deleted == 0 ? nil : leaf
@@ -103,11 +103,11 @@ extension KeyIndex {
 }
 
 extension KeyIndex.Node {
-  /// Whether a pending deletion has deleted a leaf's version.
+  /// Returns whether a pending deletion has deleted the record in `slot`.
   @inline(__always)
   func isDeleted(_ slot: Int) -> Bool { (deleted >> UInt64(slot)) & 1 == 1 }
 
-  /// Deletes the versions in some slots, whose tombstones a deletion owes from now on.
+  /// Marks slots as deleted, and records which deletion must write their tombstones.
   func deferTombstones(_ slots: UInt64, to deletionPart: DeletionPart) -> KeyIndex.DeletedKeys {
     let earlier = deleted == 0 ? nil : deletion
     live &= ~slots
@@ -116,7 +116,7 @@ extension KeyIndex.Node {
     return KeyIndex.DeletedKeys(leaf: self, slots: slots, earlier: earlier)
   }
 
-  /// Puts a tombstone in the place of the version that was deleted.
+  /// Replaces a deleted record with its tombstone.
   func write(_ tombstone: Record, at slot: Int) {
     invariant(isDeleted(slot) && tombstone.isTombstone, "a tombstone for a key that is live")
     let old = unsafe records[slot]

@@ -1,7 +1,7 @@
 import Primitives
 
 extension KeyIndex {
-  /// Ends the process unless order, fences, fill, links and counts hold. Cost: O(n), and every key is read.
+  /// Traps unless key order, fences, node sizes, links and counts are valid. Cost: O(n), reading every key.
   func checkInvariants() {
     var walk = Walk(leaf: firstLeaf)
     invariant(walk.leaf?.previous == nil, "a leaf before the first")
@@ -20,7 +20,7 @@ extension KeyIndex {
   }
 
   private struct Walk {
-    /// The leaf that the chain of leaves says is the next.
+    /// The next leaf according to the sibling links.
     var leaf: Node?
     var leaves = 0
     var inners = 0

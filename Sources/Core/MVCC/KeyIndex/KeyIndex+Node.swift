@@ -1,25 +1,23 @@
 import Primitives
 
 extension KeyIndex {
-  /// A node of the tree: a place in a slab. It is valid as long as the tree links to it.
+  /// A pointer to a tree node in a slab. It is valid as long as the tree links to the node.
   ///
-  /// Memory: a header of one cache line, the heads of the keys, and then in a leaf references to the records,
-  /// in an inner node its separators, children and their numbers of live keys.
+  /// Layout: a header of one cache line, the heads of the keys, and then the record references of a leaf, or the
+  /// separators, children and live-key counts of an inner node.
   @safe
   struct Node: Equatable {
-    /// Keys that a leaf holds at most.
     static let leafSlots = 64
-    /// Keys that a leaf holds at least, unless it is the root.
+    /// The minimum number of keys in a leaf other than the root.
     static let leafSlotsMin = 16
-    /// Children that an inner node has at most.
     static let childrenMax = 64
-    /// Children that an inner node has at least, unless it is the root, which has two.
+    /// The minimum number of children of an inner node. The root needs only two.
     static let childrenMin = 16
-    /// Two neighbours with no more keys, or children, than this become one.
+    /// Two siblings with at most this many keys or children in total are merged.
     static let mergedMax = 48
 
-    /// Heads of each separator, one behind the other: thirty-two bytes seldom tie where eight would, and spare
-    /// the way to the separator. A leaf has one for each key.
+    /// The number of 8-byte heads per separator. 32 bytes rarely tie, which avoids dereferencing the separator. A leaf
+    /// has one head per key.
     static let innerColumns = 4
 
     private static let columnBytes = 64 * 8
@@ -51,14 +49,12 @@ extension KeyIndex {
 
     init(base: UnsafeMutableRawPointer) { unsafe self.base = base }
 
-    /// An empty leaf.
     static func makeLeaf(in memory: UnsafeMutableRawPointer) -> Node {
       let node = unsafe Node(base: memory)
       unsafe node.header.initialize(to: Header(isLeaf: true))
       return node
     }
 
-    /// An inner node without keys or children.
     static func makeInner(in memory: UnsafeMutableRawPointer) -> Node {
       let node = unsafe Node(base: memory)
       unsafe node.header.initialize(to: Header(isLeaf: false))
@@ -81,22 +77,22 @@ extension KeyIndex {
       nonmutating set { unsafe header.pointee.count = Int32(newValue) }
     }
 
-    /// How many bytes heads leave out; all keys of the node share them.
+    /// The length of the prefix that all keys of the node share. Heads start after it.
     @inline(__always)
     var prefix: Int {
       get { Int(unsafe header.pointee.prefix) }
       nonmutating set { unsafe header.pointee.prefix = Int32(newValue) }
     }
 
-    /// Whether keys that are searched for may differ in the prefix, because a fence is missing: so at the
-    /// edges of the tree. Elsewhere the fences guarantee it.
+    /// Whether a search must compare the prefix. True at the edges of the tree, where a fence is missing; elsewhere the
+    /// fences guarantee that it matches.
     @inline(__always)
     var checksPrefix: Bool {
       get { unsafe header.pointee.checksPrefix }
       nonmutating set { unsafe header.pointee.checksPrefix = newValue }
     }
 
-    /// In a leaf, whether some of its records may have a value that can be left to the engine.
+    /// Whether a leaf may have records whose values can be evicted to the engine.
     @inline(__always)
     var hasValues: Bool {
       get { unsafe header.pointee.hasValues }
@@ -106,25 +102,25 @@ extension KeyIndex {
     @inline(__always)
     var isLeaf: Bool { unsafe header.pointee.isLeaf }
 
-    /// In a leaf, a bit for each record that is no tombstone.
+    /// A bitmap of a leaf's live records.
     @inline(__always)
     var live: UInt64 {
       get { unsafe header.pointee.live }
       nonmutating set { unsafe header.pointee.live = newValue }
     }
 
-    /// In a leaf, a bit for each version that pending deletions have deleted: it is not live any more, and its tombstone is
-    /// still to be written. Nothing moves in such a leaf.
+    /// A bitmap of a leaf's records that are deleted but whose tombstones are still pending. While any bit is set, no
+    /// slot of the leaf may move.
     @inline(__always)
     var deleted: UInt64 {
       get { unsafe header.pointee.deleted }
       nonmutating set { unsafe header.pointee.deleted = newValue }
     }
 
-    /// A deletion that owes tombstones, and which part of it a leaf is.
+    /// Identifies a pending deletion, and the index of this leaf among its parts.
     typealias DeletionPart = (number: UInt32, part: UInt32)
 
-    /// The last of these deletions; its part knows the one before.
+    /// The latest deletion with pending tombstones in this leaf. Its part links to the previous one.
     var deletion: DeletionPart {
       get { unsafe (header.pointee.deletion, header.pointee.part) }
       nonmutating set {
@@ -133,13 +129,13 @@ extension KeyIndex {
       }
     }
 
-    /// In a leaf, the leaf behind it.
+    /// A leaf's right sibling.
     var next: Node? {
       get { unsafe header.pointee.next.map { unsafe Node(base: $0) } }
       nonmutating set { unsafe header.pointee.next = newValue?.base }
     }
 
-    /// In a leaf, the leaf before it.
+    /// A leaf's left sibling.
     var previous: Node? {
       get { unsafe header.pointee.previous.map { unsafe Node(base: $0) } }
       nonmutating set { unsafe header.pointee.previous = newValue?.base }
@@ -149,7 +145,7 @@ extension KeyIndex {
     @inline(__always)
     var columns: Int { isLeaf ? 1 : Node.innerColumns }
 
-    /// Eight bytes of each key as a number, in the first column those behind the prefix.
+    /// The heads of the keys: eight bytes of each key as an integer. Column 0 starts right after the prefix.
     @inline(__always)
     func heads(_ column: Int) -> UnsafeMutablePointer<UInt64> {
       unsafe (base + Node.headsOffset + column * Node.columnBytes)
@@ -178,13 +174,13 @@ extension KeyIndex {
       unsafe (base + Node.recordsOffset).assumingMemoryBound(to: Unmanaged<Record.Storage>.self)
     }
 
-    /// A byte of each key's hash in a leaf: where heads tie, it finds a key without reading the others.
+    /// A one-byte hash of each key in a leaf. When heads tie, it finds a key without reading the other keys.
     @inline(__always)
     var tags: UnsafeMutablePointer<UInt8> {
       unsafe (base + Node.tagsOffset).assumingMemoryBound(to: UInt8.self)
     }
 
-    /// An inner node's separators; keys below child `i` are before separator `i` and not before `i - 1`.
+    /// An inner node's separators. The keys under child `i` are in `separators[i - 1]..<separators[i]`.
     @inline(__always)
     var separators: UnsafeMutablePointer<Separator> {
       unsafe (base + Node.separatorsOffset).assumingMemoryBound(to: Separator.self)
@@ -245,7 +241,7 @@ extension KeyIndex {
     /// A mask of the `count` lowest bits.
     static func bits(below count: Int) -> UInt64 { ~(~0 << UInt64(count)) }
 
-    /// Opens a slot of a leaf that is not full; the node takes the reference over.
+    /// Inserts a record into a leaf that is not full. The leaf takes ownership of the reference.
     func insert(
       _ reference: Unmanaged<Record.Storage>, key: UnsafeRawBufferPointer, isLive: Bool,
       at slot: Int
@@ -264,7 +260,7 @@ extension KeyIndex {
       count += 1
     }
 
-    /// Closes a slot of a leaf, and passes the reference on.
+    /// Removes a record from a leaf. The caller takes ownership of the reference.
     func removeRecord(at slot: Int) -> Unmanaged<Record.Storage> {
       let reference = unsafe records[slot]
       let moved = count - slot - 1
@@ -278,7 +274,7 @@ extension KeyIndex {
       return unsafe reference
     }
 
-    /// Adds a separator at a slot of an inner node, and the child behind it.
+    /// Inserts a separator and its right child into an inner node.
     func insert(_ separator: Separator, child: Node, live: Int, at slot: Int) {
       let moved = count - slot
       moveHeads(from: slot, by: 1)
@@ -292,7 +288,7 @@ extension KeyIndex {
       count += 1
     }
 
-    /// Takes a separator out of an inner node, and the child behind it.
+    /// Removes a separator and its right child from an inner node.
     func removeSeparator(at slot: Int) -> Separator {
       let separator = unsafe separators[slot]
       let moved = count - slot - 1

@@ -4,7 +4,7 @@ extension KeyIndex {
   /// A slot of a leaf, or the end of the leaf.
   private typealias Place = (leaf: Node, slot: Int)
 
-  /// Where `key` is, or would be.
+  /// Returns the position of `key`, or its insertion point.
   private func place(of key: Bytes) -> Place {
     unsafe key.withUnsafeBytes {
       let leaf = unsafe leaf(of: $0)
@@ -26,15 +26,15 @@ extension KeyIndex {
 
   // MARK: Walking
 
-  /// Calls `body` with the newest record of each key from `from` up to, and without, `to`, in ascending
-  /// order, until it returns false. Without `to`: to the last key.
+  /// Calls `body` with the newest record of each key in `from..<to`, in ascending order, until it returns false. A nil
+  /// `to` means no upper bound.
   func forEach(from: Bytes, to: Bytes?, _ body: (Record) -> Bool) {
     walk(from: from, to: to) { leaf, slot in
       unsafe leaf.records[slot]._withUnsafeGuaranteedRef { body(Record(storage: $0)) }
     }
   }
 
-  /// The same with live versions alone. Cost: that of these, however many deleted keys lie between them.
+  /// Like `forEach`, but only for live records. The cost does not depend on the number of deleted keys between them.
   func forEachLive(from: Bytes, to: Bytes?, _ body: (Record) -> Bool) {
     if let to, !isOrdered(from, before: to) { return }
     var (leaf, slot) = place(of: from)
@@ -52,7 +52,7 @@ extension KeyIndex {
       guard leaf != last.leaf, let next = leaf.next else { return }
       (leaf, slot) = (next, 0)
       if next.live != 0 || next == last.leaf { continue }
-      // The next live key may be far away: its number leads there.
+      // The next live key may be far away, so seek to it by rank.
       let passed = liveCount(before: unsafe Bytes(next.key(at: 0)))
       guard let key = key(atLiveOffset: passed), to.map({ isOrdered(key, before: $0) }) ?? true
       else { return }
@@ -60,7 +60,7 @@ extension KeyIndex {
     }
   }
 
-  /// The same as `forEach`, and where the version lies.
+  /// Like `forEach`, but also passes the record's leaf and slot.
   func forEach(from: Bytes, to: Bytes?, _ body: (Record, Node, _ slot: Int) -> Bool) {
     walk(from: from, to: to) { leaf, slot in
       unsafe leaf.records[slot]._withUnsafeGuaranteedRef {
@@ -69,7 +69,7 @@ extension KeyIndex {
     }
   }
 
-  /// The same in descending order, from the last key before `to` down to `from`.
+  /// Like `forEach`, but in descending order, from the last key before `to` down to `from`.
   func forEachDescending(from: Bytes, to: Bytes?, _ body: (Record) -> Bool) {
     if let to, !isOrdered(from, before: to) { return }
     let first = place(of: from)
@@ -89,8 +89,8 @@ extension KeyIndex {
     }
   }
 
-  /// Appends up to `limit` newest records of `keys` in ascending order, tombstones included, and returns the
-  /// key to go on from, or nil if none is left. Between two calls the index may change.
+  /// Appends up to `limit` newest records of `keys` in ascending order, including tombstones. Returns the key to resume
+  /// from, or nil at the end. The index may change between calls.
   func records(in keys: KeyRange, limit: Int, into records: inout [Record]) -> Bytes? {
     if keys.isSingleKey, limit > 0 {
       if let record = newest(keys.key) { records.append(record) }
@@ -157,8 +157,7 @@ extension KeyIndex {
     }
   }
 
-  /// The live key before which `offset` live keys lie, or nil if there are no more than `offset`. Cost:
-  /// O(log n).
+  /// Returns the live key with rank `offset`, or nil if there are not that many. Cost: O(log n).
   func key(atLiveOffset offset: Int) -> Bytes? {
     guard offset >= 0, offset < liveCount else { return nil }
     var left = offset

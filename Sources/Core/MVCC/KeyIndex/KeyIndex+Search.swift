@@ -1,8 +1,8 @@
 import Primitives
 
 extension KeyIndex.Node {
-  /// Eight bytes of `key` behind its first `prefix` as a number; zeros stand for what is missing, so a
-  /// smaller head means a smaller key, and equal heads mean nothing.
+  /// Returns the eight bytes of `key` after its first `prefix` bytes as a zero-padded big-endian integer. A smaller
+  /// head implies a smaller key, but equal heads do not imply equal keys.
   @inline(__always)
   static func head(of key: UnsafeRawBufferPointer, behind prefix: Int) -> UInt64 {
     if key.count >= prefix + 8 {
@@ -19,7 +19,7 @@ extension KeyIndex.Node {
     return head
   }
 
-  /// A byte that depends on all of `key`.
+  /// Returns a one-byte hash of `key`.
   static func tag(of key: UnsafeRawBufferPointer) -> UInt8 {
     var hash = UInt64(key.count)
     var position = 0
@@ -31,7 +31,7 @@ extension KeyIndex.Node {
     return UInt8(truncatingIfNeeded: hash >> 24)
   }
 
-  /// How many bytes two keys share at their beginning.
+  /// Returns the length of the common prefix of two keys.
   static func shared(_ left: UnsafeRawBufferPointer, _ right: UnsafeRawBufferPointer) -> Int {
     let most = min(left.count, right.count)
     var position = 0
@@ -47,8 +47,8 @@ extension KeyIndex.Node {
     return position
   }
 
-  /// The first of the slots in `range` whose head in a column is not below `head`, or the range's end;
-  /// without a branch that could be mispredicted.
+  /// Returns the first slot in `range` whose head in `column` is not less than `head`, or the end of the range. The
+  /// search is branchless, to avoid mispredictions.
   @inline(__always)
   private func lowerBound(_ head: UInt64, in column: Int, _ range: Range<Int>) -> Int {
     let heads = unsafe self.heads(column)
@@ -63,8 +63,7 @@ extension KeyIndex.Node {
     return first
   }
 
-  /// The first slot of a leaf whose key is not before `key`, or the number of keys; and whether it holds `key`
-  /// itself.
+  /// Returns the first slot of a leaf whose key is not less than `key` (or `count`), and whether it is an exact match.
   @inline(__always)
   func search(_ key: UnsafeRawBufferPointer) -> (slot: Int, found: Bool) {
     unsafe search(key, columns: 1)
@@ -112,8 +111,8 @@ extension KeyIndex.Node {
     return nil
   }
 
-  /// Compares two keys that share the prefix and whose heads are equal by what is behind the heads; where one
-  /// ends before, it begins the other, and the shorter comes first.
+  /// Compares two keys with equal prefixes and heads by their remaining bytes. A key that ends within the heads is a
+  /// prefix of the other key, and sorts first.
   @inline(__always)
   private func compareTied(
     _ left: UnsafeRawBufferPointer, _ right: UnsafeRawBufferPointer, behindHeads: Int
@@ -124,7 +123,7 @@ extension KeyIndex.Node {
       UnsafeRawBufferPointer(rebasing: right[start...]))
   }
 
-  /// The child of an inner node below which `key` has its place.
+  /// Returns the index of the child of an inner node that covers `key`.
   @inline(__always)
   func child(for key: UnsafeRawBufferPointer) -> Int {
     let place = unsafe search(key, columns: KeyIndex.Node.innerColumns)
@@ -133,7 +132,7 @@ extension KeyIndex.Node {
 
   // MARK: Prefixes
 
-  /// Shortens the prefix, where it is not guaranteed by fences, to what `key` has in common with it.
+  /// Shortens the prefix to the part that `key` shares, unless the fences already guarantee it.
   @inline(__always)
   func fitPrefix(to key: UnsafeRawBufferPointer) {
     guard checksPrefix, prefix > 0 else { return }
@@ -148,10 +147,10 @@ extension KeyIndex.Node {
     }
   }
 
-  /// Takes the longest prefix that the node's fences, or at the edge of the tree its keys, have in common.
+  /// Sets the prefix to the common prefix of the node's fences, or at the edge of the tree, of its keys.
   ///
-  /// With `keepingHeads`, for nodes whose heads are valid for their present prefix, the keys are read again
-  /// only if that helps: if heads tie, or the prefix is too long.
+  /// Pass `keepingHeads` if the heads are valid for the current prefix. The keys are then reread only if heads tie or
+  /// the prefix is too long.
   func refit(low: KeyIndex.Separator?, high: KeyIndex.Separator?, keepingHeads: Bool) {
     var bytes = 0
     if let low, let high {

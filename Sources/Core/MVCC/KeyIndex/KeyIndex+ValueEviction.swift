@@ -1,14 +1,14 @@
 import Primitives
 
-/// Exchanging a version for the same one with its value, or without it.
+/// Evicting values from the index, and restoring them.
 extension KeyIndex {
-  /// A record that was in the index, and the same version that took its place.
+  /// A record that was in the index, and its replacement: the same version with or without the value.
   typealias Exchange = (old: Record, new: Record)
 
-  /// Takes the values of at least `least` bytes out of the records from `key` on, as far as `mayGo` says so, until about
-  /// `limit` were looked at. Answers the key to go on from, or nil at the end.
+  /// Evicts values of at least `least` bytes, starting at `key`, from the records that the predicate accepts. Stops
+  /// after examining about `limit` records. Returns the key to resume from, or nil at the end.
   ///
-  /// Cost: leaves that have no such value cost a look each.
+  /// Cost: O(1) for each leaf without evictable values.
   mutating func evictValues(
     from key: Bytes, atMost limit: Int, least: Int, mayGo: (Record) -> Bool,
     into exchanges: inout [Exchange]
@@ -19,7 +19,7 @@ extension KeyIndex {
       if left <= 0 { return leaf.count == 0 ? nil : unsafe Bytes(leaf.key(at: 0)) }
       next = leaf.next
       left -= 1
-      // Who writes the tombstones of such a leaf looks at its records themselves.
+      // Skip leaves with pending tombstones: the tombstone writer reads their records directly.
       guard leaf.hasValues, leaf.deleted == 0 else { continue }
       left -= leaf.count
       var staysFull = false
@@ -38,8 +38,8 @@ extension KeyIndex {
     return nil
   }
 
-  /// Puts a version that was read back from the engine in the place of the same one without its value. Nil if that is not
-  /// the newest of its key any more, or has its value.
+  /// Restores an evicted value from a record that was read from the engine. Returns nil if the record is no longer the
+  /// newest of its key, or if the value is already in memory.
   mutating func takeValue(of record: Record) -> Exchange? {
     unsafe record.withKey { key in
       let leaf = unsafe leaf(of: key)
@@ -49,7 +49,7 @@ extension KeyIndex {
       guard old.lacksValue, old.revision == record.revision else { return nil }
       var whole = record
       if record.previous !== old.previous {
-        // One that knows another history was read before this state took the place of its own.
+        // A record with a different history was read before a snapshot replaced the store's state.
         guard record.previous == nil, let history = old.previous else { return nil }
         whole = record.following(history)
       }

@@ -3,29 +3,28 @@ import Primitives
 /// The ordered map from each key to its newest record: a live version, or a tombstone that older readers
 /// still need. It counts live keys exactly, in any range, in O(log n).
 ///
-/// A B+-tree over memory of its own. A leaf's slots hold eight bytes of the key, taken behind what all keys of
-/// the leaf share, and a retained reference to the record, so that a search reads whole keys only where those
-/// eight bytes tie. Inner nodes hold separators that are cut to what tells two children apart, and the number
-/// of live keys below each child.
+/// It is a B+ tree with its own allocator. Each leaf slot holds the eight key bytes that follow the leaf's common
+/// prefix, and a retained reference to the record, so a search reads whole keys only when those bytes tie. Inner nodes
+/// hold truncated separators and the number of live keys under each child.
 ///
-/// Not synchronised: its owner calls it under a lock. Lookups and updates in place allocate nothing.
+/// Not thread-safe: the owner must hold a lock. Lookups and in-place updates do not allocate.
 @safe
 struct KeyIndex: ~Copyable {
-  /// A node on the way from the root to a leaf, and the child through which the way goes on.
+  /// A node on the path from the root to a leaf, and the index of the child that the path follows.
   @safe
   struct Step {
     var node: Node
     var child: Int
   }
 
-  /// The number of inner nodes above a leaf that the index is ready for; the least fan-out is 16.
+  /// The maximum number of inner levels. The minimum fan-out is 16.
   static let heightMax = 15
 
-  /// The top of the tree: a leaf, possibly empty, as long as one is enough.
+  /// The root is a leaf, possibly empty, while all keys fit in one.
   var root: Node
   /// The number of levels of inner nodes.
   var height = 0
-  /// The number of keys, those with a tombstone as their newest record included.
+  /// The number of keys, including those whose newest record is a tombstone.
   var keyCount = 0
   /// The number of keys whose newest record is a live version.
   var liveCount = 0
@@ -33,10 +32,9 @@ struct KeyIndex: ~Copyable {
   var separatorBytes = 0
   var leaves = Slab(nodeBytes: Node.leafBytes)
   var inners = Slab(nodeBytes: Node.innerBytes)
-  /// The steps of the last descent that was for a change; as many as the tree is high.
+  /// The recorded path: the `height` steps of the last descent for a mutation.
   let path: UnsafeMutablePointer<Step>
 
-  /// An empty index.
   init() {
     root = unsafe Node.makeLeaf(in: leaves.take())
     unsafe path = .allocate(capacity: KeyIndex.heightMax)
@@ -58,7 +56,7 @@ struct KeyIndex: ~Copyable {
     for child in 0...node.count { unsafe freeSeparators(below: node.children[child]) }
   }
 
-  /// Bytes that the index takes beyond the records, about.
+  /// The approximate size of the index in bytes, excluding the records.
   var memoryFootprint: Int {
     leaves.byteCount + inners.byteCount + separatorBytes
       + KeyIndex.heightMax * MemoryLayout<Step>.stride
@@ -66,10 +64,9 @@ struct KeyIndex: ~Copyable {
 
   // MARK: Looking up
 
-  /// The newest record of `key`, or nil if the index does not know the key.
+  /// Returns the newest record of `key`, which may be a tombstone.
   func newest(_ key: Bytes) -> Record? { unsafe key.withUnsafeBytes { unsafe newest($0) } }
 
-  /// The newest record of `key`, or nil if the index does not know the key.
   func newest(_ key: UnsafeRawBufferPointer) -> Record? {
     let leaf = unsafe leaf(of: key)
     let place = unsafe leaf.search(key)
@@ -93,7 +90,7 @@ struct KeyIndex: ~Copyable {
     return node
   }
 
-  /// The same, and notes the way there.
+  /// Like `leaf(of:)`, but also records the path to the leaf.
   @inline(__always)
   func notedLeaf(of key: UnsafeRawBufferPointer) -> Node {
     var node = root
@@ -140,13 +137,12 @@ struct KeyIndex: ~Copyable {
     return nil
   }
 
-  /// Forgets `key`, and returns the record that was its newest.
+  /// Removes `key`, and returns its newest record.
   @discardableResult
   mutating func remove(_ key: Bytes) -> Record? {
     unsafe key.withUnsafeBytes { unsafe remove($0) }
   }
 
-  /// Forgets `key`, and returns the record that was its newest.
   @discardableResult
   mutating func remove(_ key: UnsafeRawBufferPointer) -> Record? {
     let leaf = unsafe notedLeaf(of: key)
@@ -160,7 +156,7 @@ struct KeyIndex: ~Copyable {
     return Record(storage: unsafe old.takeRetainedValue())
   }
 
-  /// Adds to the counts along the noted way.
+  /// Adjusts the live-key counts along the recorded path.
   mutating func adjustLiveCounts(by change: Int) {
     liveCount += change
     for level in 0..<height {

@@ -2,28 +2,26 @@ internal import Primitives
 
 /// Sorts records by their keys, eight bytes at a time.
 ///
-/// Keys of one store begin alike for long, and each look at a key misses the processor's cache. So what is compared
-/// are numbers, made of eight bytes of each key at the same depth, and only records that agree there are looked at
-/// again, eight bytes deeper.
+/// Keys often share long prefixes, and each key access is a cache miss. So the sort compares integers made of eight
+/// bytes of each key at the same depth, and rereads only the keys that tie, eight bytes deeper.
 struct KeySort {
   private struct Item {
-    /// Eight bytes of the key at the depth that is being sorted, zeros behind its end.
+    /// Eight bytes of the key at the current depth, zero-padded.
     var head: UInt64
     var position: Int32
   }
 
-  /// Below so many records that agree, comparing whole keys is cheaper than another pass.
+  /// For groups of at most this many tied records, comparing whole keys is cheaper than another pass.
   private static let smallGroup = 12
 
   private var records: [Record]
   private var items: [Item]
-  /// What is not sorted yet: its place, and the depth up to which its keys agree. Not the call stack: keys may be
-  /// as long and as alike as somebody wants them to be.
+  /// The unsorted ranges, each with the depth up to which its keys are equal. An explicit stack replaces recursion,
+  /// because clients control the length of common prefixes.
   private var pending: [(range: Range<Int>, depth: Int)] = []
 
-  /// The records in ascending order of their keys, which differ. Cost: O(n log n) comparisons of numbers, and one
-  /// look at a key for each eight bytes that it shares with another.
-  /// Records that ascend already, as after an import in order, cost one look at each.
+  /// Sorts records with distinct keys in ascending key order. Cost: O(n log n) integer comparisons, and one key access
+  /// for each eight bytes that a key shares with another. Sorted input, as after an import, costs one pass.
   static func sorted(_ records: consuming [Record]) -> [Record] {
     if isSorted(records) { return records }
     var sort = KeySort(records)
@@ -32,7 +30,7 @@ struct KeySort {
     return sort.takeInOrder()
   }
 
-  /// The records in the order of their items. They are moved, not copied: to count references would be a look at each.
+  /// Permutes the records in place into the order of `items`. Copying would touch each record's reference count.
   private mutating func takeInOrder() -> [Record] {
     var taken: [Record] = []
     swap(&taken, &records)
@@ -69,7 +67,7 @@ struct KeySort {
   }
 
   private mutating func sort(_ range: Range<Int>, depth: Int) {
-    // What a whole group shares is passed without a sort.
+    // Skip the prefix that the whole group shares without sorting.
     var depth = depth
     var isUniform = true
     var goesOn = true
@@ -105,7 +103,7 @@ struct KeySort {
     }
   }
 
-  /// Eight bytes of a key, and whether it goes on behind them.
+  /// Returns eight bytes of a key at `depth`, and whether more bytes follow.
   private func head(of item: Item, at depth: Int) -> (UInt64, isLonger: Bool) {
     unsafe records[Int(item.position)].withKey { key in
       if depth + 8 <= key.count {

@@ -2,36 +2,34 @@ internal import Engine
 internal import Primitives
 internal import Synchronization
 
-/// Runs a body for each number below a count and returns when all have ended, in whatever order and on whatever
-/// threads.
+/// A parallel for loop: runs `body` for each number in `0..<count`, in any order and on any threads, and waits for all.
 public typealias ConcurrentLoop =
   @Sendable (
     _ count: Int, _ body: @escaping @Sendable (Int) -> Void
   ) -> Void
 
-/// The records of an engine, decoded in chunks of as many revisions each, so that chunks can be decoded at once.
+/// An engine's records, divided into chunks of equally many revisions that can be decoded in parallel.
 final class LoadedChunks: Sendable {
-  /// What one chunk holds of one part of the keys, in the order of revisions.
+  /// The records of one chunk in one key partition, in revision order.
   struct Share: Sendable {
     var records: [Record] = []
-    /// Of the keys, in the same order.
+    /// The key hashes, parallel to `records`.
     var keyHashes: [UInt32] = []
   }
 
-  /// What one chunk holds.
   private struct Chunk: Sendable {
-    /// By part; what has been taken is empty.
+    /// Indexed by partition. A share is empty once it has been taken.
     var shares: [Share]
     var first: SubRevision?
     var last: SubRevision?
   }
 
-  /// Revisions below which a chunk is not worth a thread.
+  /// The minimum number of revisions that makes a chunk worth a thread.
   private static let leastRevisions: Int64 = 8_192
   private static let mostChunks: Int64 = 2_048
-  /// Keys from which parts are made.
+  /// The maximum number of keys sampled to choose the partitions.
   private static let mostSamples = 256
-  /// Parts of the keys in a store of several chunks: more than processors, so that they even out.
+  /// The number of key partitions if there are several chunks. More partitions than CPUs balance the load.
   private static let mostParts = 8
 
   private let engine: any Engine
@@ -41,20 +39,18 @@ final class LoadedChunks: Sendable {
   private let atOnce: Int
   private let results: Mutex<[Result<Chunk, EngineError>?]>
 
-  /// The number of chunks.
   let count: Int
-  /// Ascending keys; each begins a part but the first, which goes up to the first of them.
+  /// The first key of each partition except the first, in ascending order.
   private let pivots: [Bytes]
 
-  /// The number of parts into which keys are divided, so that each can be put in order by itself. Every key of a
-  /// part is before every key of the next.
+  /// The number of key partitions. They are disjoint key ranges in ascending order, so each can be sorted separately.
   var parts: Int { pivots.count + 1 }
 
-  /// Divides what lies in an engine whose newest revision is `last`. Cost: one seek for each chunk.
+  /// Divides the records of an engine whose newest revision is `last`. Cost: one seek per chunk.
   ///
   /// - Parameters:
-  ///   - leastLeft: bytes of a value that stays in the engine.
-  ///   - atOnce: chunks of a wave.
+  ///   - leastLeft: the minimum size of a value that is left in the engine.
+  ///   - atOnce: the number of chunks per wave.
   init(
     _ engine: any Engine, through last: Revision, leavingValuesFrom leastLeft: Int,
     atOnce: Int
@@ -71,8 +67,8 @@ final class LoadedChunks: Sendable {
     pivots = try Self.pivots(engine, starts: starts)
   }
 
-  /// Divides the keys of the chunks' first records evenly. Keys that are no sample of all make parts of unlike
-  /// sizes: that costs time, nothing else.
+  /// Chooses pivots from the keys of the chunks' first records. A biased sample gives uneven partitions, which only
+  /// costs time.
   private static func pivots(
     _ engine: any Engine, starts: [Bytes]
   ) throws(EngineError) -> [Bytes] {
@@ -81,7 +77,7 @@ final class LoadedChunks: Sendable {
     var keys: [Bytes] = []
     for number in stride(from: 0, to: chunks, by: (chunks - 1) / mostSamples + 1) {
       try unsafe engine.visit(.records, from: starts[number], to: nil) { key, value in
-        // One that cannot be decoded is reported when its chunk is.
+        // A record that fails to decode is reported when its chunk is decoded.
         if let record = try? unsafe StoreLayout.decodeRecord(key: key, value: value) {
           keys.append(record.key)
         }
@@ -97,7 +93,7 @@ final class LoadedChunks: Sendable {
     return pivots
   }
 
-  /// Decodes one chunk. From any thread.
+  /// Decodes one chunk. Thread-safe.
   func load(_ number: Int) {
     let result: Result<Chunk, EngineError>
     do throws(EngineError) {
@@ -108,13 +104,12 @@ final class LoadedChunks: Sendable {
     results.withLock { $0[number] = result }
   }
 
-  /// The chunks in the order in which they are to be loaded, as many at once as memory is to hold.
+  /// The groups of chunks to load together, in order. Their size bounds memory use.
   var waves: [Range<Int>] {
     stride(from: 0, to: count, by: atOnce).map { $0..<min(count, $0 + atOnce) }
   }
 
-  /// Throws what went wrong in a chunk of a wave, and if its records are not in the order of revisions, behind `last`;
-  /// answers the last revision.
+  /// Returns the last revision of a wave. Throws if a chunk failed, or if the revisions do not ascend after `last`.
   func check(_ wave: Range<Int>, after last: SubRevision?) throws(EngineError) -> SubRevision? {
     let ends = results.withLock { results in
       wave.map { number in
@@ -131,8 +126,7 @@ final class LoadedChunks: Sendable {
     return last
   }
 
-  /// Hands over what a wave's chunks hold of one part, in their order. From any thread, once for each part and after
-  /// `check`.
+  /// Takes a wave's records for one partition, in chunk order. Thread-safe. Call it once per partition, after `check`.
   func take(part: Int, of wave: Range<Int>) -> [Share] {
     results.withLock { results in
       wave.map { number in

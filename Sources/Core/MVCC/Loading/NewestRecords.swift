@@ -1,19 +1,16 @@
 internal import Primitives
 
-/// Each key's newest record while a store is being loaded: a hash table without keys of its own.
+/// The newest record of each key during loading: an open-addressing hash table that does not copy the keys.
 struct NewestRecords {
   private var records: [Record] = []
   private var hashes: [UInt32] = []
-  /// For each place of the table a position in `records`, or -1.
+  /// For each bucket, an index into `records`, or -1.
   private var places: [Int32]
 
-  /// No records.
   init() { places = [Int32](repeating: -1, count: 1 << 10) }
 
-  /// How many keys there are.
   var count: Int { records.count }
 
-  /// The hash by which the table finds a record's key.
   static func keyHash(of record: Record) -> UInt32 {
     unsafe record.withKey { key in
       var hasher = Hasher()
@@ -28,7 +25,7 @@ struct NewestRecords {
     set { records[slot] = newValue }
   }
 
-  /// Where the record's key has its place; a new key gets one, and the record is put there.
+  /// Returns the slot of the record's key. If the key is new, inserts the record.
   mutating func slot(of record: Record, keyHash hash: UInt32) -> (slot: Int, isNew: Bool) {
     var place = Int(hash) & (places.count - 1)
     while places[place] >= 0 {
@@ -59,7 +56,7 @@ struct NewestRecords {
     unsafe left.withKey { leftKey in unsafe right.withKey { unsafe compare(leftKey, $0) == 0 } }
   }
 
-  /// All records in ascending order of their keys; the table is left without.
+  /// Removes all records and returns them sorted by key.
   mutating func takeSortedByKey() -> [Record] {
     var taken: [Record] = []
     swap(&taken, &records)

@@ -2,10 +2,10 @@ internal import Engine
 internal import Primitives
 internal import Synchronization
 
-/// Rebuilds what the store holds in memory from what lies in an engine: records are decoded in chunks of revisions
-/// at once; then, in parts of the keys at once, taken in the order of revisions, which finds every version's
-/// predecessor. That goes on wave by wave, so that replaced versions are gone before the last ones come. In the end the parts
-/// are sorted and loaded into the key index.
+/// Rebuilds the store's in-memory state from an engine. Chunks of revisions are decoded in parallel. Then key
+/// partitions are processed in parallel, each in revision order, which finds every version's predecessor. This runs in
+/// waves, so that superseded versions are freed before later chunks are loaded. Finally the partitions are sorted and
+/// bulk-loaded into the key index.
 struct StoreLoader: ~Copyable {
   private(set) var statistics = LoadStatistics()
   private var state: StoreState
@@ -20,11 +20,11 @@ struct StoreLoader: ~Copyable {
 
   var revision: Revision { state.revision }
 
-  /// Reads the state.
+  /// Loads the state from the engine.
   ///
   /// - Parameters:
-  ///   - leastLeft: bytes of a value that stays in the engine.
-  ///   - chunksAtOnce: as in `StoreConfiguration`.
+  ///   - leastLeft: the minimum size of a value that is left in the engine.
+  ///   - chunksAtOnce: see `StoreConfiguration`.
   mutating func load(
     _ engine: any Engine, _ concurrently: ConcurrentLoop, leavingValuesFrom leastLeft: Int,
     chunksAtOnce: Int
@@ -40,7 +40,7 @@ struct StoreLoader: ~Copyable {
       state.fedRevision = meta.revision
       state.floor = meta.floor
       state.sealedFloor = meta.floor
-      // What lies below is dropped on the way, also if it was before.
+      // Loading drops everything below the compaction floor, even if compaction had not finished.
       state.finishedFloor = meta.floor
       state.dropped = CompactedVersions(
         intervalBytes: intervalBytes, parts: try engine.parts(of: .records))
@@ -92,7 +92,7 @@ struct StoreLoader: ~Copyable {
     take(parts.takeAll())
   }
 
-  /// Joins the parts of the keys.
+  /// Merges the key partitions into the state.
   private mutating func take(_ parts: [LoadedVersions]) {
     for part in parts {
       statistics.records += part.count
@@ -110,7 +110,7 @@ struct StoreLoader: ~Copyable {
 }
 
 extension Engine {
-  /// Gives an empty engine its format.
+  /// Writes the format version to an empty engine.
   func writeStoreFormat() throws(EngineError) {
     var batch = EngineBatch()
     batch.put(
@@ -120,7 +120,7 @@ extension Engine {
   }
 }
 
-/// Takes the elements of several lists that ascend, in the order of all.
+/// Merges sorted lists, calling `body` with each element in order.
 private func merge<Element, Order: Comparable>(
   _ lists: [[Element]], by order: (Element) -> Order, _ body: (Element) -> Void
 ) {
@@ -137,7 +137,7 @@ private func merge<Element, Order: Comparable>(
   }
 }
 
-/// The parts of the keys, each in the hands of one thread at a time.
+/// The key partitions. Each is used by one thread at a time.
 private final class LoadedParts: Sendable {
   private let parts: Mutex<[LoadedVersions]>
 
@@ -160,21 +160,21 @@ private final class LoadedParts: Sendable {
   }
 }
 
-/// The versions of one part of the keys.
+/// The versions in one key partition.
 private struct LoadedVersions: Sendable {
-  /// The newest ones in the order of their keys.
+  /// The newest record of each key, sorted by key.
   var sorted: [Record] = []
-  /// Those of them that hang on a lease.
+  /// The records in `sorted` that are attached to a lease.
   var leased: [Record] = []
-  /// The rest in the order of what superseded them.
+  /// The older versions, ordered by the revision that superseded them.
   var superseded: [StoreState.Superseded] = []
   var tombstones: [Record] = []
-  /// What only revisions below the floor can see, as `Store.compactSlice` has it.
+  /// The versions visible only below the compaction floor, by the same rule as `Store.compactSlice`.
   var dropped: [KeyHistory.Version] = []
   var count = 0
   var recordBytes: Int64 = 0
   var logicalBytes: Int64 = 0
-  /// What the newest ones take.
+  /// The memory usage of the newest records.
   var newest = RecordMemoryUsage()
   private let floor: Int64
   private var hasLeases = false
@@ -183,10 +183,9 @@ private struct LoadedVersions: Sendable {
 
   init(floor: Int64) { self.floor = floor }
 
-  /// Takes what was loaded out of the chunks.
   mutating func add(_ shares: consuming [LoadedChunks.Share]) {
     for place in shares.indices {
-      // What a chunk holds is let go before the next one is looked at.
+      // Release each chunk's records before processing the next chunk.
       let share = shares[place]
       shares[place] = LoadedChunks.Share()
       for (position, record) in share.records.enumerated() {
@@ -195,10 +194,10 @@ private struct LoadedVersions: Sendable {
     }
   }
 
-  /// Puts the newest versions in order, when all have come.
+  /// Sorts the newest records, after all chunks have been added.
   mutating func finish() {
     let records = found.takeSortedByKey()
-    // Looking at a million records once more takes long, and most stores have few leases or none.
+    // Another pass over millions of records is slow, so skip it if possible. Most stores have few leases or none.
     if hasDroppedKeys {
       sorted = records.filter { record in
         guard isDropped(record) else { return true }
@@ -241,7 +240,7 @@ private struct LoadedVersions: Sendable {
     }
   }
 
-  /// Whether a record is a deletion that nobody can see any more.
+  /// Returns whether a record is a tombstone below the compaction floor.
   private func isDropped(_ record: Record) -> Bool {
     record.isTombstone && record.revision.main.rawValue < floor
   }

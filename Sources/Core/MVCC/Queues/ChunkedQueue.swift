@@ -9,7 +9,6 @@ struct ChunkedQueue<Element: Sendable>: Sendable {
   private var chunks: [[Element?]] = []
   /// Elements that have been taken from the first chunk.
   private var head = 0
-  /// The number of elements.
   private(set) var count = 0
 
   init() {}
@@ -17,7 +16,7 @@ struct ChunkedQueue<Element: Sendable>: Sendable {
   var isEmpty: Bool { count == 0 }
   var first: Element? { count == 0 ? nil : self[0] }
 
-  /// The element that is `position` places behind the oldest.
+  /// The element at `position`, counted from the oldest.
   subscript(position: Int) -> Element {
     invariant(position >= 0 && position < count, "position \(position) of \(count)")
     let place = head + position

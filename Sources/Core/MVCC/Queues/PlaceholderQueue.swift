@@ -1,29 +1,28 @@
 internal import Primitives
 
-/// A first-in, first-out queue in which a place can be kept for elements that come later than those behind it.
+/// A FIFO queue in which a gap can be reserved, and filled after later elements have been appended.
 struct PlaceholderQueue<Element: Sendable>: Sendable {
-  /// A place that was kept.
+  /// A reserved position in the queue.
   struct Gap: Sendable { fileprivate let number: Int }
 
   private struct Segment: Sendable {
     var elements = ChunkedQueue<Element>()
-    /// Whether it is a gap that is still being filled.
+    /// Whether the segment is a gap that is still being filled.
     var isGap = false
   }
 
-  /// What lies before, in and behind each gap; one where there was none lately.
+  /// The runs of elements before, in and after each gap. There is just one once all gaps have been dequeued.
   private var segments = [Segment()]
-  /// The number of the first segment, by which gaps are known whatever has left the queue before them.
+  /// The sequence number of the first segment, which keeps gap numbers stable as segments are removed.
   private var firstNumber = 0
-  /// The number of elements.
   private(set) var count = 0
 
   init() {}
 
-  /// The oldest element that is there.
+  /// The oldest element, skipping empty gaps.
   var first: Element? { segments.lazy.compactMap(\.elements.first).first }
 
-  /// The element with `position` older ones before it, or nil.
+  /// Returns the element at `position`, counted from the oldest, or nil.
   func element(at position: Int) -> Element? {
     var position = position
     for segment in segments {
@@ -38,7 +37,7 @@ struct PlaceholderQueue<Element: Sendable>: Sendable {
     count += 1
   }
 
-  /// Takes the oldest element that is there.
+  /// Removes the oldest element, skipping empty gaps.
   mutating func removeFirst() {
     guard let place = segments.firstIndex(where: { !$0.elements.isEmpty }) else {
       fatalError("an element of an empty queue")
@@ -56,14 +55,14 @@ struct PlaceholderQueue<Element: Sendable>: Sendable {
 
   // MARK: Gaps
 
-  /// Keeps a place behind everything that is there. `close` must be called some time.
+  /// Reserves a gap at the end of the queue. The caller must eventually `close` it.
   mutating func openGap() -> Gap {
     segments.append(Segment(isGap: true))
     segments.append(Segment())
     return Gap(number: firstNumber + segments.count - 2)
   }
 
-  /// Adds an element at the end of what a gap holds.
+  /// Appends an element inside a gap.
   mutating func append(_ element: Element, in gap: Gap) {
     let place = gap.number - firstNumber
     invariant(segments[place].isGap, "an element for a gap that was closed")
@@ -71,7 +70,7 @@ struct PlaceholderQueue<Element: Sendable>: Sendable {
     count += 1
   }
 
-  /// Tells that nothing more comes into a gap.
+  /// Marks a gap as complete.
   mutating func close(_ gap: Gap) {
     segments[gap.number - firstNumber].isGap = false
     dropEmptySegments()
@@ -89,9 +88,10 @@ struct PlaceholderQueue<Element: Sendable>: Sendable {
     return found
   }
 
-  /// Calls `body` with all elements from the first on that does not satisfy `isBefore`, until it answers false.
+  /// Iterates from the first element that does not satisfy `isBefore`, until `body` returns false.
   ///
-  /// Cost of finding it: O(log n), and a look at each segment behind it: most who search want what is new.
+  /// Cost of the search: O(log n), plus one step per later segment. It starts at the end, because most callers want
+  /// recent elements.
   func forEach(notBefore isBefore: (Element) -> Bool, _ body: (Element) -> Bool) {
     var place = segments.count - 1
     while place > 0, segments[place].elements.first.map({ !isBefore($0) }) ?? true { place -= 1 }

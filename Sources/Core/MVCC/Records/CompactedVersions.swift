@@ -1,20 +1,21 @@
 internal import Engine
 internal import Primitives
 
-/// Versions that compaction has dropped and that the engine still holds, by intervals of revisions.
+/// Versions that compaction has dropped but the engine still stores, grouped by intervals of revisions.
 ///
-/// The engine rewrites the files around a deletion. So deletions gather here until those of one interval are worth it.
-/// None of this is stored: whoever opens the store again finds the versions superseded, and drops them again.
+/// The engine rewrites the files around a deleted key, so deletions accumulate here until an interval has enough to
+/// justify that. This state is not persisted: after a restart, loading finds the versions superseded and drops them
+/// again.
 ///
-/// For that a key's deletion must not leave the engine before the versions that it deleted: the key would be back. They
-/// were dropped earlier, and their revisions are lower.
+/// Therefore a tombstone must not be purged from the engine before the versions that it deleted, or the key would
+/// reappear. Those versions were dropped earlier and have lower revisions.
 struct CompactedVersions: Sendable {
-  /// Versions of one interval that are to leave the engine together.
+  /// Versions of one interval that are purged from the engine together.
   struct Share: Sendable {
-    /// The interval's first revision, and the one behind its last.
+    /// The interval's revisions are `first..<end`.
     fileprivate let first: Int64
     let end: Int64
-    /// When the first of them was dropped.
+    /// The logical time at which the first of these versions was dropped.
     fileprivate let since: Int
     fileprivate let byteCount: Int64
     fileprivate let versions: [KeyHistory.Version]
@@ -22,7 +23,7 @@ struct CompactedVersions: Sendable {
 
     var count: Int { versions.count + tombstones.count }
 
-    /// Calls `body` with each version in the order in which they have to leave: keys' deletions last.
+    /// Calls `body` with each version in purge order, with tombstones last.
     func forEach<Failure: Error>(_ body: (KeyHistory.Version) throws(Failure) -> Void)
       throws(Failure)
     {
@@ -31,25 +32,25 @@ struct CompactedVersions: Sendable {
     }
   }
 
-  /// A key's deletion that was dropped.
+  /// A dropped tombstone and the logical time at which it was dropped.
   fileprivate struct Tombstone: Sendable {
     let version: KeyHistory.Version
     let time: Int
   }
 
   private struct Interval: Sendable {
-    /// It reaches up to the next interval's.
+    /// The first revision. The interval extends to the start of the next one.
     let first: Int64
-    /// Bytes that the engine holds in it, about.
+    /// The approximate size of the interval in the engine.
     var bytes: Int64 = 0
-    /// Those that wait, without deletions.
+    /// The versions that await purging, excluding tombstones.
     var versions: [KeyHistory.Version] = []
     var versionBytes: Int64 = 0
-    /// When the first of them was dropped.
+    /// The logical time at which the first of `versions` was dropped.
     var since = Int.max
     var tombstones: [Tombstone] = []
     var tombstoneBytes: Int64 = 0
-    /// When the first and the last of them were dropped.
+    /// The logical times at which the first and last of `tombstones` were dropped.
     var tombstoneTimes = (first: Int.max, last: -1)
 
     var isEmpty: Bool { versions.isEmpty && tombstones.isEmpty }
@@ -61,7 +62,7 @@ struct CompactedVersions: Sendable {
       tombstoneTimes.last = max(tombstoneTimes.last, tombstone.time)
     }
 
-    /// Takes over what the next interval holds.
+    /// Merges the next interval into this one.
     mutating func take(_ next: Interval) {
       bytes += next.bytes
       versions += next.versions
@@ -74,18 +75,18 @@ struct CompactedVersions: Sendable {
     }
   }
 
-  /// Bytes that an interval should have at least, and at most twice as many when small ones are joined.
+  /// The target minimum size of an interval. Small intervals are merged up to twice this size.
   private let intervalBytes: Int64
-  /// In the order of revisions; what is written goes into the last.
+  /// Sorted by revision. New writes go into the last interval.
   private var intervals = [Interval(first: 0)]
-  /// The number of shares taken.
+  /// The logical time: the number of shares taken so far.
   private var time = 0
-  /// The number of versions that wait.
+  /// The number of versions that await purging.
   private(set) var count = 0
-  /// What they take in the engine.
+  /// The size in the engine of the versions that await purging.
   private(set) var byteCount: Int64 = 0
 
-  /// Nothing waits, in an engine that consists of some parts.
+  /// Creates an empty set whose intervals follow the engine's existing files.
   init(intervalBytes: Int64, parts: [ReclaimUnit] = []) {
     self.intervalBytes = intervalBytes
     for part in parts {
@@ -124,12 +125,12 @@ struct CompactedVersions: Sendable {
     return low - 1
   }
 
-  // MARK: What the engine holds
+  // MARK: Tracking the engine's files
 
-  /// Tells that the engine was given records.
+  /// Accounts for records that were written to the engine.
   mutating func noteWritten(_ bytes: Int64) { intervals[intervals.count - 1].bytes += bytes }
 
-  /// Tells that what lies before a revision, and what lies behind, will never share a file unless they are rewritten together.
+  /// Records a file boundary: records before and from `revision` share a file only if they are rewritten together.
   mutating func endInterval(before revision: Revision) {
     let last = intervals[intervals.count - 1]
     if last.bytes < intervalBytes || revision.rawValue <= last.first { return }
@@ -137,10 +138,10 @@ struct CompactedVersions: Sendable {
     joinSmallIntervals()
   }
 
-  /// Has the files of small intervals become one when they are rewritten next.
+  /// Merges small adjacent intervals, so that their files are combined at the next rewrite.
   private mutating func joinSmallIntervals() {
     var place = 0
-    // The last one is still being written.
+    // The last interval is still being written.
     while place + 2 < intervals.count {
       if intervals[place].bytes + intervals[place + 1].bytes > 2 * intervalBytes {
         place += 1
@@ -150,9 +151,9 @@ struct CompactedVersions: Sendable {
     }
   }
 
-  // MARK: What is to leave it
+  // MARK: Choosing what to purge
 
-  /// Takes what is worth most: where much is given back for little that is rewritten.
+  /// Takes the share that reclaims the most space per rewritten byte.
   mutating func takeWorst() -> Share? {
     var oldest: Int?
     var worst = (place: 0, worth: 0.0)
@@ -165,17 +166,17 @@ struct CompactedVersions: Sendable {
       blocked = min(blocked, interval.since)
       if bytes == 0 { continue }
       oldest = oldest ?? place
-      // Files of their own, for a few deletions, cost something as well.
+      // The constant term accounts for the fixed cost of creating files for a few deletions.
       let worth = Double(bytes) / Double(interval.bytes + intervalBytes / 2 + 1)
       if worth > worst.worth { worst = (place, worth) }
     }
     guard let oldest else { return nil }
-    // Little anywhere means that deletions wait for older versions, which are few in their intervals.
+    // If no interval is worthwhile, tombstones are blocked by a few older versions, so purge the oldest interval.
     let share = take(worst.worth < 0.125 ? oldest : worst.place)
     return share.count == 0 ? take(oldest) : share
   }
 
-  /// Takes what waits in the first interval that reaches beyond a revision.
+  /// Takes the pending versions of the first interval that extends beyond `revision`.
   mutating func takeNext(after revision: Int64) -> Share? {
     for place in intervals.indices {
       if end(of: place) <= revision || intervals[place].isEmpty { continue }
@@ -189,8 +190,8 @@ struct CompactedVersions: Sendable {
     place + 1 < intervals.count ? intervals[place + 1].first : .max
   }
 
-  /// Takes what may leave one interval. The store's lock is held, so a million deletions are looked at one by one only
-  /// where some have to stay and others not.
+  /// Takes the versions of one interval that may be purged. The store lock is held, so tombstones are examined
+  /// individually only if some, but not all, are blocked.
   private mutating func take(_ place: Int) -> Share {
     let blocked = intervals[..<place].reduce(Int.max) { min($0, $1.since) }
     var interval = Interval(first: intervals[place].first)
@@ -214,19 +215,19 @@ struct CompactedVersions: Sendable {
       versions: interval.versions, tombstones: tombstones)
     count -= share.count
     byteCount -= bytes
-    // What is dropped from now on is younger than every deletion that waits.
+    // Versions dropped from now on are newer than every pending tombstone.
     time += 1
     return share
   }
 
-  /// Takes back a share that the engine has refused, even if it took a part.
+  /// Restores a share after the engine failed to purge it, even if part of it was purged.
   mutating func putBack(_ share: Share) {
     let place = place(of: share.first)
     share.forEach { insert($0, at: place, since: $0.isTombstone ? time : share.since) }
     intervals[place].bytes += share.byteCount
   }
 
-  /// Ends the process unless what was counted is there.
+  /// Traps unless the intervals are sorted and the counters match them.
   func checkInvariants() {
     var counted: (versions: Int, bytes: Int64) = (0, 0)
     for (place, interval) in intervals.enumerated() {

@@ -1,16 +1,16 @@
 internal import Primitives
 
-/// The older versions of one key that compaction has not dropped: where they are, not what they say.
+/// The revisions, without the values, of one key's older versions that compaction has not dropped.
 ///
-/// All records of a key share one history; the newest record is not in it. Only the store touches its contents,
-/// under its lock.
+/// All records of a key share one history, which excludes the newest record. Only the store accesses it, under its
+/// lock.
 public final class KeyHistory: @unchecked Sendable {
   /// One older version, in 16 bytes.
   struct Version {
     let main: Int64
-    /// The place in the transaction, and in the top bit whether the version is a deletion.
+    /// The sub-revision, with the top bit set for a tombstone.
     private let packed: UInt32
-    /// Bytes of the stored form.
+    /// The size of the stored form.
     let byteCount: Int32
 
     init(_ record: Record) {
@@ -27,19 +27,17 @@ public final class KeyHistory: @unchecked Sendable {
     var revision: SubRevision {
       SubRevision(main: Revision(main), sub: Int64(packed & 0x7FFF_FFFF))
     }
-    /// Bytes that it takes in the engine.
+    /// The size in the engine, including the engine key.
     var storedBytes: Int64 { StoreLayout.byteCount(revision, stored: Int(byteCount)) }
   }
 
   private var versions: [Version] = []
   private var head = 0
-  /// Deletions that compaction took from the front before their successors were due.
+  /// The number of tombstones that compaction removed from the front before their successors were compacted.
   private var skips = 0
 
-  /// No older versions.
   init() {}
 
-  /// The number of versions.
   var count: Int { versions.count - head }
 
   /// The oldest version.
@@ -48,7 +46,7 @@ public final class KeyHistory: @unchecked Sendable {
   /// Adds the version that has just been superseded.
   func append(_ version: Version) { versions.append(version) }
 
-  /// The newest of these versions at or below a revision. Cost: O(log n).
+  /// Returns the newest version at or below a revision. Cost: O(log n).
   func newest(atOrBelow revision: Revision) -> Version? {
     var low = head
     var high = versions.count
@@ -59,7 +57,7 @@ public final class KeyHistory: @unchecked Sendable {
     return low > head ? versions[low - 1] : nil
   }
 
-  /// The newest of these versions before a write. Cost: O(log n).
+  /// Returns the newest version before a sub-revision. Cost: O(log n).
   func newest(before revision: SubRevision) -> Version? {
     var low = head
     var high = versions.count
@@ -70,7 +68,7 @@ public final class KeyHistory: @unchecked Sendable {
     return low > head ? versions[low - 1] : nil
   }
 
-  /// Drops the oldest version because its successor has become old enough; nil if it is gone already.
+  /// Removes the oldest version, whose successor is at or below the compaction floor. Nil if it was already removed.
   func removeSuperseded() -> Version? {
     if skips > 0 {
       skips -= 1
@@ -79,7 +77,7 @@ public final class KeyHistory: @unchecked Sendable {
     return removeFirst()
   }
 
-  /// Drops the oldest version, a deletion, before its successor is due.
+  /// Removes the oldest version, a tombstone, before the compaction floor has reached its successor.
   func removeTombstone() -> Version {
     skips += 1
     return removeFirst()
@@ -99,12 +97,12 @@ public final class KeyHistory: @unchecked Sendable {
     return version
   }
 
-  /// Bytes that the versions take in the engine.
+  /// The total size of the versions in the engine.
   var logicalBytes: Int64 {
     versions[head...].reduce(0) { $0 + $1.storedBytes }
   }
 
-  /// Ends the process unless the versions ascend and all lie before `newest`.
+  /// Traps unless the versions ascend and all precede `newest`.
   func checkInvariants(newest: SubRevision) {
     var last: SubRevision?
     for version in versions[head...] {

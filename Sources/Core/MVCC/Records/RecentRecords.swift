@@ -1,10 +1,10 @@
 internal import Primitives
 internal import Synchronization
 
-/// The last changes of the store in the order of their revisions, shared by watches and by reads of the recent
-/// past. Bounded in bytes, except that what the engine has not been fed always stays.
+/// The store's latest changes in revision order, shared by watches and by reads of recent revisions. Bounded in bytes,
+/// except that changes not yet written to the engine are never evicted.
 final class RecentRecords: Sendable {
-  /// Bytes that an entry takes beyond the stored forms, about.
+  /// The approximate size of an entry, excluding its stored records.
   private static let entryOverhead = 192
 
   private struct State: Sendable {
@@ -12,56 +12,56 @@ final class RecentRecords: Sendable {
     /// The revisions that lack some of their changes, in order.
     var incomplete: [Revision] = []
     var byteCount = 0
-    /// Bytes of the versions that the changes replaced.
+    /// The size of the versions that the changes replaced.
     var replacedBytes = 0
-    /// From this revision on nothing is missing.
+    /// No change at or after this revision has been evicted.
     var completeFrom: Revision
     /// The engine has everything up to this revision.
     var fed: Revision
-    /// Watches have been told of everything up to this revision, as far as there are any.
+    /// Watches, if there are any, have been notified of everything up to this revision.
     var published = Revision(.max)
 
-    /// Counts the bytes of a change that is added, or with -1 of one that goes.
+    /// Accounts for the size of an added event, or of a removed one if `sign` is -1.
     mutating func count(_ event: WatchEvent, _ sign: Int = 1) {
       let replaced = event.previous?.byteCount ?? 0
       byteCount += sign * (event.record.byteCount + replaced + RecentRecords.entryOverhead)
       replacedBytes += sign * replaced
     }
 
-    /// Whether no change up to a revision is still to come.
+    /// Returns whether no gap is open at or before `revision`.
     func isComplete(through revision: Revision) -> Bool {
       incomplete.first.map { revision < $0 } ?? true
     }
   }
 
-  /// A place for changes that come later.
   typealias Gap = PlaceholderQueue<WatchEvent>.Gap
 
-  /// Changes that are let go of under one hold of the lock, which the writer may wait for.
+  /// The maximum number of events evicted per lock acquisition, since the writer may be waiting for the lock.
   private static let evictedAtOnce = 512
-  /// Changes that the writer lets go of besides as many as it adds: the rest is left to who feeds the engine.
+  /// How many more events the writer evicts than it appends. The engine thread evicts the rest.
   private static let evictedByWriter = 64
 
   private let state: Mutex<State>
   private let maxBytes: Int
-  /// Bytes of replaced versions that were let go of since `mayGoOn` was asked.
+  /// The bytes of replaced versions evicted since `mayGoOn` was last called.
   private let released = Atomic<Int>(0)
   private let pause: @Sendable () -> Void
 
-  /// No changes after `revision`, which the engine has. `pause` is called by long work that finds them in use.
+  /// Creates an empty buffer after `revision`, which the engine has. Long operations call `pause` if the lock is
+  /// contended.
   init(after revision: Revision, maxBytes: Int, pause: @escaping @Sendable () -> Void = {}) {
     self.maxBytes = maxBytes
     self.pause = pause
     state = Mutex(State(completeFrom: revision.next, fed: revision))
   }
 
-  /// Bytes held, about.
+  /// The approximate memory usage.
   var byteCount: Int { state.withLock { $0.byteCount } }
 
   /// Bytes of replaced versions that are still held.
   var replacedBytes: Int { state.withLock { $0.replacedBytes } }
 
-  /// From this revision on nothing is missing.
+  /// No change at or after this revision has been evicted.
   var completeFrom: Revision { state.withLock { $0.completeFrom } }
 
   /// Adds changes of one transaction.
@@ -75,7 +75,7 @@ final class RecentRecords: Sendable {
     }
   }
 
-  /// Keeps a place for more changes of the present transaction. Until `close` nobody is read its revision or a later one.
+  /// Reserves a gap for more events of the current transaction. Until `close`, this and later revisions cannot be read.
   func openGap(at revision: Revision) -> Gap {
     state.withLock { state in
       state.incomplete.append(revision)
@@ -83,7 +83,7 @@ final class RecentRecords: Sendable {
     }
   }
 
-  /// Adds changes to a place that was kept.
+  /// Appends events inside a reserved gap.
   func append(_ events: [WatchEvent], in gap: Gap) {
     state.withLock { state in
       for event in events {
@@ -93,7 +93,7 @@ final class RecentRecords: Sendable {
     }
   }
 
-  /// Tells that the changes for which a place was kept are all there.
+  /// Marks a gap as complete.
   func close(_ gap: Gap, at revision: Revision) {
     state.withLock { state in
       state.events.close(gap)
@@ -103,7 +103,7 @@ final class RecentRecords: Sendable {
     }
   }
 
-  /// Forgets all changes: the store goes on behind `revision`, which the engine has.
+  /// Discards all changes. The store continues after `revision`, which the engine has.
   func restart(after revision: Revision) {
     state.withLock {
       $0 = State(completeFrom: revision.next, fed: revision, published: $0.published)
@@ -113,11 +113,11 @@ final class RecentRecords: Sendable {
   /// Sends watches that need earlier revisions to the store's history, which knows the compaction floor.
   func markIncomplete(before revision: Revision) { state.withLock { $0.completeFrom = revision } }
 
-  /// Notes what the engine has, and lets go of what is too much. `mayGoOn` is asked without a lock held after each 32 MiB of
-  /// replaced versions; if it refuses, the next call asks again.
+  /// Records that the engine has `revision`, and evicts events beyond the size limit. `mayGoOn` is called, with no lock
+  /// held, after every 32 MiB of replaced versions. If it returns false, eviction stops until the next call.
   func setWritten(_ revision: Revision, mayGoOn: () -> Bool) {
     state.withLock { $0.fed = max($0.fed, revision) }
-    // Freed without the lock.
+    // Evicted events are freed outside the lock.
     var gone: [WatchEvent] = []
     var isDone = false
     while !isDone {
@@ -138,11 +138,11 @@ final class RecentRecords: Sendable {
 
   private static let releasedAtOnce = 32 << 20
 
-  /// Notes what watches have been told of: what they have not stays.
+  /// Records the revision up to which watches have been notified. Later events are not evicted.
   func setPublished(_ revision: Revision) { state.withLock { $0.published = revision } }
 
-  /// Lets go of what is too much, and passes it to `take`; false if there is more of it than `bound`, or if the versions that
-  /// it replaced have more than `bytes`.
+  /// Evicts events beyond the size limit and passes them to `take`. Returns false if it stopped early, after `bound`
+  /// events or `bytes` of replaced versions.
   @discardableResult
   private func evict(
     _ state: inout State, atMost bound: Int, replacing bytes: Int = .max,
@@ -163,12 +163,12 @@ final class RecentRecords: Sendable {
     return true
   }
 
-  /// The change that a write made, or nil if it is not here any more.
+  /// Returns the event of a write, or nil if it has been evicted.
   func event(at revision: SubRevision) -> WatchEvent? {
     state.withLock { Self.find(revision, in: $0.events) }
   }
 
-  /// The changes that some writes made, in their order; nil if not all of them are here any more.
+  /// Returns the events at `positions`, in order, or nil if any has been evicted.
   func events(at positions: ArraySlice<SubRevision>) -> [WatchEvent]? {
     state.withLock { state in
       var found: [WatchEvent] = []
@@ -182,10 +182,10 @@ final class RecentRecords: Sendable {
     }
   }
 
-  /// Changes that a watch does not want and that are passed by before the next one is searched for.
+  /// The number of unwanted events to skip linearly before falling back to a binary search.
   private static let passedBy = 8
 
-  /// Adds the first changes of some: mostly they lie side by side, so that one search finds many.
+  /// Appends the events for a prefix of `positions`. They are usually adjacent, so one search finds many.
   private static func take(
     _ positions: ArraySlice<SubRevision>, from events: PlaceholderQueue<WatchEvent>,
     into found: inout [WatchEvent]
@@ -212,8 +212,8 @@ final class RecentRecords: Sendable {
     return event.revision == revision ? event : nil
   }
 
-  /// The changes from a position on through a revision, `maxEvents` at most, which may end inside a transaction. Nil if
-  /// something from there on is missing.
+  /// Returns up to `maxEvents` events from `position` through a revision, possibly ending inside a transaction. Nil if
+  /// any event in that range is missing.
   func changes(from position: SubRevision, through: Revision, maxEvents: Int) -> [WatchEvent]? {
     state.withLock { state in
       guard position.main >= state.completeFrom, state.isComplete(through: through) else {
@@ -229,11 +229,11 @@ final class RecentRecords: Sendable {
     }
   }
 
-  /// Changes that are copied under one hold of the lock, which the writer may wait for.
+  /// The maximum number of events copied per lock acquisition, since the writer may be waiting for the lock.
   private static let copiedAtOnce = 1_024
 
-  /// The changes of revisions `from` through `through`: whole transactions until at least `maxEvents` are found.
-  /// Nil if something from `from` on is missing, or if that makes more than `longest`.
+  /// Returns the events of `from...through`, in whole transactions, stopping once there are at least `maxEvents`. Nil
+  /// if any event is missing, or if the result would have more than `longest` events.
   func slice(from: Revision, through: Revision, maxEvents: Int, longest: Int = .max)
     -> WatchEventSlice?
   {
@@ -241,7 +241,7 @@ final class RecentRecords: Sendable {
     var next: SubRevision? = SubRevision(main: from, sub: 0)
     while let position = next {
       next = nil
-      // A bound is set by event loops, and by whoever has a watch's lock.
+      // Callers that set `longest` are event loops or hold a watch's lock, so they must not pause.
       let isHere = state.withLockForSlice(mayPause: longest == .max, pause: pause) { state in
         guard position.main >= state.completeFrom, state.isComplete(through: through) else {
           return false
@@ -271,13 +271,13 @@ final class RecentRecords: Sendable {
     return slice
   }
 
-  /// By how much the revisions after `after` through `through` changed the number of live keys in `keys`: nil if
-  /// some are missing, or if they made more than `maxChanges` changes.
+  /// Returns the change in the number of live keys in `keys` over the revisions after `after` up to `through`. Nil if
+  /// events are missing, or if there are more than `maxChanges`.
   func liveDelta(_ keys: KeyRange, after: Revision, through: Revision, maxChanges: Int) -> Int? {
     var delta = 0
     var next: Revision? = after.next
     var left = maxChanges
-    // In slices, so that the writer is never held up for long.
+    // Work in slices, so that the writer is never blocked for long.
     while let from = next {
       next = nil
       let isHere = state.withLockForSlice(pause: pause) { state in
@@ -313,7 +313,6 @@ final class RecentRecords: Sendable {
 }
 
 extension KeyRange {
-  /// Whether the range names the record's key.
   func contains(_ record: Record) -> Bool {
     unsafe record.withKey { candidate in
       let fromStart = unsafe key.withUnsafeBytes { unsafe compare(candidate, $0) }

@@ -1,17 +1,15 @@
 public import Primitives
 
-/// One version of one key, immutable: what the key index holds, what the engine stores, what answers and
-/// watch events share without copying.
+/// One immutable version of one key. The key index, responses and watch events share records without copying.
 ///
-/// A record lives in a single allocation: these fields, and behind them its stored form, an encoded
-/// `mvccpb.KeyValue` with its fields in order of their numbers and zeroes left out, which is byte for byte what
-/// etcd stores, so that hashes agree and an answer is one copy. A deletion (tombstone) stores its key alone.
+/// A record is a single allocation: the header, followed by the stored form. That is an encoded `mvccpb.KeyValue` with
+/// fields in numeric order and zero values omitted, byte for byte what etcd stores, so hashes match and encoding a
+/// response is one copy. A tombstone stores only its key.
 ///
-/// The newest version of a key may be without its value, which then lies in the engine alone (`Store+Values`): what is
-/// behind the fields ends where the value begins. Such a record never leaves the store.
+/// The value of a key's newest record may be evicted to the engine (`Store+ValueEviction`). The stored form is then
+/// truncated before the value. Such a record never leaves the store.
 @safe
 public struct Record: @unchecked Sendable {
-  /// The one allocation.
   @safe
   final class Storage: ManagedBuffer<Header, UInt8> {}
 
@@ -23,26 +21,24 @@ public struct Record: @unchecked Sendable {
   public struct Header: Sendable {
     /// The write that made this version.
     public let revision: SubRevision
-    /// The revision at which the key came into being; 0 in a tombstone.
+    /// The revision at which the key was created. 0 in a tombstone.
     public let createRevision: Revision
-    /// The number of writes since then, from 1; 0 in a tombstone.
+    /// The number of writes since the key was created, starting at 1. 0 in a tombstone.
     public let version: Int64
-    /// The lease that the key hangs on, or none.
     public let lease: LeaseID
-    /// Whether this version is a deletion.
     public let isTombstone: Bool
-    /// The key's older versions, of this one's life and earlier ones; nil if there were none.
+    /// The key's older versions, including those from before a deletion. Nil if there were none.
     public fileprivate(set) var previous: KeyHistory?
     fileprivate let byteCount: Int32
     fileprivate let keyOffset: Int32
     fileprivate let keyCount: Int32
     fileprivate let valueOffset: Int32
     fileprivate let valueCount: Int32
-    /// Whether the value is in the engine alone.
+    /// Whether the value has been evicted, and is only in the engine.
     fileprivate let lacksValue: Bool
   }
 
-  /// Makes a record from its parts. Cost: one allocation and a copy of key and value, straight into it.
+  /// Creates a record. Cost: one allocation, and one copy of the key and value.
   public static func make(
     revision: SubRevision, createRevision: Revision, version: Int64, lease: LeaseID,
     key: Bytes, value: Bytes, previous: KeyHistory?
@@ -75,7 +71,6 @@ public struct Record: @unchecked Sendable {
     return Record(storage: unsafe unsafeDowncast(buffer, to: Storage.self))
   }
 
-  /// Makes the record of a deletion.
   public static func makeTombstone(revision: SubRevision, key: Bytes, previous: KeyHistory?)
     -> Record
   {
@@ -90,13 +85,13 @@ public struct Record: @unchecked Sendable {
       writer.bytes)
   }
 
-  /// Makes the record of a version's deletion. Cost: as a rule one allocation, and a copy of what the version begins with.
+  /// Creates the tombstone that deletes `version`. Cost: usually one allocation and a copy of the encoded key field.
   static func makeTombstone(of version: Record, at revision: SubRevision, previous: KeyHistory?)
     -> Record
   {
     let offset = unsafe version.field { unsafe $0.pointee.keyOffset }
     let count = unsafe version.field { unsafe $0.pointee.keyCount }
-    // Stored forms from elsewhere may begin with another field.
+    // An imported record may start with a different field.
     guard Int(offset) == 1 + varintLength(UInt64(count)) else {
       return makeTombstone(revision: revision, key: version.key, previous: previous)
     }
@@ -114,7 +109,7 @@ public struct Record: @unchecked Sendable {
     return Record(storage: unsafe unsafeDowncast(buffer, to: Storage.self))
   }
 
-  /// Reads a stored record back. One without a version is a deletion.
+  /// Decodes a stored record. A record with version 0 is a tombstone.
   ///
   /// - Throws: `DecodingError` if the bytes are no encoded `mvccpb.KeyValue`, or one of another revision.
   public static func decode(revision: SubRevision, stored: Bytes) throws(DecodingError) -> Record {
@@ -128,9 +123,9 @@ public struct Record: @unchecked Sendable {
     return try result.get()
   }
 
-  /// Reads a record back from memory that is lent. Cost: one allocation and one copy.
+  /// Decodes a record from borrowed memory. Cost: one allocation and one copy.
   ///
-  /// - Parameter least: bytes of a value that stays where it is.
+  /// - Parameter least: the minimum size of a value that is left in the engine instead of being copied.
   static func decode(
     revision: SubRevision, stored: UnsafeRawBufferPointer, leavingValuesFrom least: Int = .max
   ) throws(DecodingError) -> Record {
@@ -171,20 +166,20 @@ public struct Record: @unchecked Sendable {
     return Record(storage: unsafe unsafeDowncast(buffer, to: Storage.self))
   }
 
-  /// A record that was decoded before its key's history was known, with it. Nobody else may hold it yet.
+  /// Attaches the key's history to a freshly decoded record. The record must not be shared yet.
   func following(_ history: KeyHistory) -> Record {
     storage.header.previous = history
     return self
   }
 
-  /// Puts a stored form behind a header.
+  /// Allocates a record from its header and stored form.
   private static func allocate(_ header: Header, _ stored: Bytes) -> Record {
     let buffer = Storage.create(minimumCapacity: stored.count) { _ in header }
     unsafe buffer.withUnsafeMutablePointerToElements { unsafe copy(stored, to: $0) }
     return Record(storage: unsafe unsafeDowncast(buffer, to: Storage.self))
   }
 
-  /// Writes protobuf fields into memory that has room for them; zeroes and empty ones are left out.
+  /// Writes protobuf fields into preallocated memory, omitting zero and empty values.
   @safe
   private struct FieldWriter {
     private(set) var next: UnsafeMutablePointer<UInt8>
@@ -230,13 +225,13 @@ public struct Record: @unchecked Sendable {
     }
   }
 
-  /// Reads a field where it lies: `storage.header` would check for exclusive access and copy all fields.
+  /// Reads a header field in place. `storage.header` would check for exclusive access and copy all fields.
   @inline(__always)
   private func field<Value>(_ path: (UnsafePointer<Header>) -> Value) -> Value {
     unsafe storage.withUnsafeMutablePointerToHeader { unsafe path(UnsafePointer($0)) }
   }
 
-  /// The key's older versions; only the store looks into them, under its lock.
+  /// The key's older versions. Only the store accesses them, under its lock.
   var previous: KeyHistory? { unsafe field { unsafe $0.pointee.previous } }
 
   /// Whether both are the same version in the same memory.
@@ -244,17 +239,14 @@ public struct Record: @unchecked Sendable {
 
   /// The write that made this version.
   public var revision: SubRevision { unsafe field { unsafe $0.pointee.revision } }
-  /// The revision at which the key came into being; 0 in a tombstone.
+  /// The revision at which the key was created. 0 in a tombstone.
   public var createRevision: Revision { unsafe field { unsafe $0.pointee.createRevision } }
-  /// The number of writes since then, from 1; 0 in a tombstone.
+  /// The number of writes since the key was created, starting at 1. 0 in a tombstone.
   public var version: Int64 { unsafe field { unsafe $0.pointee.version } }
-  /// The lease that the key hangs on, or none.
   public var lease: LeaseID { unsafe field { unsafe $0.pointee.lease } }
-  /// Whether this version is a deletion.
   public var isTombstone: Bool { unsafe field { unsafe $0.pointee.isTombstone } }
   /// The number of bytes of the stored form.
   public var byteCount: Int { Int(unsafe field { unsafe $0.pointee.byteCount }) }
-  /// The number of bytes of the value.
   public var valueCount: Int { Int(unsafe field { unsafe $0.pointee.valueCount }) }
 
   /// The key, copied out.
@@ -264,7 +256,6 @@ public struct Record: @unchecked Sendable {
   /// The stored form, copied out.
   public var stored: Bytes { unsafe withStored { unsafe Bytes($0) } }
 
-  /// Lends the key's bytes.
   @inline(__always)
   public func withKey<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
     unsafe storage.withUnsafeMutablePointers { header, elements in
@@ -274,13 +265,12 @@ public struct Record: @unchecked Sendable {
     }
   }
 
-  /// Lends the value's bytes.
   @inline(__always)
   public func withValue<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
     unsafe withPart({ unsafe ($0.pointee.valueOffset, $0.pointee.valueCount) }, body)
   }
 
-  /// Lends the stored form: an encoded `mvccpb.KeyValue`.
+  /// Calls `body` with the stored form, an encoded `mvccpb.KeyValue`.
   @inline(__always)
   public func withStored<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
     unsafe withPart({ unsafe (0, $0.pointee.byteCount) }, body)
@@ -299,15 +289,15 @@ public struct Record: @unchecked Sendable {
     }
   }
 
-  // MARK: Without a value
+  // MARK: Value eviction
 
-  /// Bytes that a record takes in memory beyond its stored form, about.
+  /// The approximate memory usage of a record, excluding its stored form.
   private static let overhead = 112
 
-  /// Whether the value is in the engine alone: then it must not be asked for.
+  /// Whether the value has been evicted to the engine. Accessing an evicted value traps.
   public var lacksValue: Bool { unsafe field { unsafe $0.pointee.lacksValue } }
 
-  /// Bytes that the record takes in memory, about.
+  /// The approximate memory usage.
   var memoryBytes: Int {
     let stored = unsafe field {
       unsafe $0.pointee.lacksValue ? $0.pointee.valueOffset : $0.pointee.byteCount
@@ -315,7 +305,7 @@ public struct Record: @unchecked Sendable {
     return Self.overhead + Int(stored)
   }
 
-  /// The same version without its value; nil if the value is shorter than `least`, or cannot be left out.
+  /// Returns a copy without the value, or nil if the value is shorter than `least` or cannot be evicted.
   func withoutValue(from least: Int) -> Record? {
     let header = unsafe field { unsafe $0.pointee }
     let isWorthIt = Int(header.valueCount) >= max(1, least) && !header.lacksValue

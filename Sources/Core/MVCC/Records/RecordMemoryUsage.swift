@@ -1,12 +1,12 @@
 internal import Primitives
 
-/// What the newest versions of all keys take in memory.
+/// The memory usage of the newest records of all keys.
 struct RecordMemoryUsage: Equatable, Sendable {
-  /// Bytes, about; without the index.
+  /// Approximate, and excluding the index.
   private(set) var bytes = 0
-  /// Those whose value is in the engine alone.
+  /// The number of records whose value has been evicted.
   private(set) var withoutValue = 0
-  /// The stored size of those that are not tombstones, counted as `Store.logicalBytes` is.
+  /// The stored size of the live records, counted like `Store.logicalBytes`.
   private(set) var liveBytes: Int64 = 0
 
   mutating func add(_ record: Record) {

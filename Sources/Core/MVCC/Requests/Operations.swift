@@ -2,54 +2,44 @@ public import Primitives
 
 /// A read of a range of keys.
 public struct RangeOperation: Hashable, Sendable {
-  /// How results are ordered.
   public enum SortOrder: UInt8, Hashable, Sendable { case none, ascending, descending }
-  /// What results are ordered by.
   public enum SortTarget: UInt8, Hashable, Sendable { case key, version, create, mod, value }
 
-  /// The keys that are asked for.
   public var keys: KeyRange
-  /// The highest number of records to answer with; 0: no bound.
+  /// The maximum number of records to return. 0 means no limit.
   public var limit: Int64 = 0
-  /// The revision to read at; 0: the present one.
+  /// The revision to read at. 0 means the current revision.
   public var revision: Revision = .zero
-  /// How results are ordered.
   public var sortOrder: SortOrder = .none
-  /// What results are ordered by.
   public var sortTarget: SortTarget = .key
-  /// Answers only with keys, without values.
   public var keysOnly = false
-  /// Answers only with the number of keys.
   public var countOnly = false
-  /// Leaves out records that were last modified before this revision; 0: none.
+  /// Excludes records last modified before this revision. 0 disables the filter.
   public var minModRevision: Revision = .zero
-  /// Leaves out records that were last modified after this revision; 0: none.
+  /// Excludes records last modified after this revision. 0 disables the filter.
   public var maxModRevision: Revision = .zero
-  /// Leaves out records that were created before this revision; 0: none.
+  /// Excludes records created before this revision. 0 disables the filter.
   public var minCreateRevision: Revision = .zero
-  /// Leaves out records that were created after this revision; 0: none.
+  /// Excludes records created after this revision. 0 disables the filter.
   public var maxCreateRevision: Revision = .zero
 
-  /// A read of everything in a range at the present revision.
   public init(_ keys: KeyRange) { self.keys = keys }
 }
 
-/// What a range read found.
 public struct RangeResult: Sendable {
-  /// The records, in the order asked for; empty for a count.
+  /// The records in the requested order. Empty for a count-only request.
   public var records: [Record]
-  /// The number of live keys in the range at that revision, whatever the limit (etcd counts before filters).
+  /// The number of live keys in the range at the read revision. As in etcd, it ignores the limit and the filters.
   public var count: Int64
-  /// Whether the limit left records out.
+  /// Whether the limit truncated the result.
   public var more: Bool
-  /// The store's revision at the moment of the read: what the answer's header carries.
+  /// The store's revision at the time of the read, for the response header.
   public var revision: Revision
-  /// Whether values are to be left out of the answer.
+  /// Whether the response should omit values.
   public var keysOnly: Bool
-  /// The memory that the records take because they were read from the engine: to be held as long as they are.
+  /// The memory reservation for records that were read from the engine. Hold it as long as the records.
   public internal(set) var memory: MemoryShare?
 
-  /// Describes a result.
   public init(
     records: [Record] = [], count: Int64 = 0, more: Bool = false, revision: Revision = .zero,
     keysOnly: Bool = false
@@ -66,32 +56,27 @@ public struct RangeResult: Sendable {
 public struct PutOperation: Hashable, Sendable {
   /// The key, at least one byte.
   public var key: Bytes
-  /// The new value.
   public var value: Bytes
-  /// The lease to hang the key on, or none.
   public var lease: LeaseID = .none
-  /// Answers with the version that was replaced.
+  /// Whether to return the replaced version (`prev_kv`).
   public var returnsPrevious = false
-  /// Keeps the present value; the key must exist.
+  /// Keeps the current value. The key must exist.
   public var ignoresValue = false
-  /// Keeps the present lease; the key must exist.
+  /// Keeps the current lease. The key must exist.
   public var ignoresLease = false
 
-  /// A plain write.
   public init(key: Bytes, value: Bytes) {
     self.key = key
     self.value = value
   }
 }
 
-/// What a put replaced.
 public struct PutResult: Sendable {
-  /// The version before, if it was asked for and there was one.
+  /// The replaced version, if it was requested and existed.
   public var previous: Record?
   /// The revision of the write.
   public var revision: Revision
 
-  /// Describes a result.
   public init(previous: Record?, revision: Revision) {
     self.previous = previous
     self.revision = revision
@@ -100,25 +85,21 @@ public struct PutResult: Sendable {
 
 /// A deletion of a range of keys.
 public struct DeleteRangeOperation: Hashable, Sendable {
-  /// The keys to delete.
   public var keys: KeyRange
-  /// Answers with the versions that were deleted.
+  /// Whether to return the deleted versions (`prev_kv`).
   public var returnsPrevious = false
 
-  /// A plain deletion.
   public init(_ keys: KeyRange) { self.keys = keys }
 }
 
-/// What a deletion deleted.
 public struct DeleteRangeResult: Sendable {
   /// The number of keys deleted.
   public var deleted: Int64
-  /// Their last versions, if they were asked for.
+  /// The last versions of the deleted keys, if requested.
   public var previous: [Record]
   /// The revision after the deletion; unchanged if nothing was deleted.
   public var revision: Revision
 
-  /// Describes a result.
   public init(deleted: Int64, previous: [Record], revision: Revision) {
     self.deleted = deleted
     self.previous = previous
@@ -126,13 +107,11 @@ public struct DeleteRangeResult: Sendable {
   }
 }
 
-/// A condition of a transaction. It holds if it holds for every live key in its range; where there is none, as in
-/// etcd, for a single key and for a range alike, if it holds for a key whose numbers are all zero (never for
-/// values).
+/// A transaction's condition, which must hold for every live key in its range. As in etcd, a range without live keys is
+/// compared like one key whose numeric fields are all zero, and a value comparison then fails.
 public struct Comparison: Hashable, Sendable {
-  /// How the two sides must relate.
   public enum Relation: UInt8, Hashable, Sendable { case equal, greater, less, notEqual }
-  /// What of the key is compared, and with what.
+  /// The field to compare, and the operand.
   public enum Target: Hashable, Sendable {
     case version(Int64)
     case createRevision(Int64)
@@ -141,14 +120,10 @@ public struct Comparison: Hashable, Sendable {
     case lease(Int64)
   }
 
-  /// The keys compared.
   public var keys: KeyRange
-  /// How the key's side must relate to the given one.
   public var relation: Relation
-  /// What is compared, and with what.
   public var target: Target
 
-  /// Describes a condition.
   public init(_ keys: KeyRange, _ relation: Relation, _ target: Target) {
     self.keys = keys
     self.relation = relation
@@ -156,7 +131,7 @@ public struct Comparison: Hashable, Sendable {
   }
 }
 
-/// A transaction: conditions, and what to do if all hold or if one does not.
+/// A transaction: comparisons, and the steps to run on success and on failure.
 public struct TransactionOperation: Hashable, Sendable {
   /// One step of a branch.
   public enum Step: Hashable, Sendable {
@@ -166,20 +141,16 @@ public struct TransactionOperation: Hashable, Sendable {
     indirect case transaction(TransactionOperation)
   }
 
-  /// All must hold for `success` to run.
   public var comparisons: [Comparison] = []
-  /// Runs if all conditions hold.
+  /// Runs if all comparisons hold.
   public var success: [Step] = []
-  /// Runs if one does not.
+  /// Runs if any comparison fails.
   public var failure: [Step] = []
 
-  /// An empty transaction.
   public init() {}
 }
 
-/// What a transaction did.
 public struct TransactionResult: Sendable {
-  /// What a step did.
   public enum Step: Sendable {
     case range(RangeResult)
     case put(PutResult)
@@ -194,7 +165,6 @@ public struct TransactionResult: Sendable {
   /// The store's revision after the transaction; 0 in a nested one's result, whose header etcd leaves empty.
   public var revision: Revision
 
-  /// Describes a result.
   public init(succeeded: Bool, steps: [Step], revision: Revision) {
     self.succeeded = succeeded
     self.steps = steps

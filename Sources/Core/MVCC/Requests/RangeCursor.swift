@@ -1,21 +1,18 @@
 public import Primitives
 internal import Synchronization
 
-/// A read of a range in chunks, all as of one revision, pulled by whoever sends them: memory for a chunk, not for
-/// the result.
+/// Reads a range in chunks, all at one revision, so that the sender needs memory for only one chunk at a time.
 ///
-/// Limits hold; filters and orders other than by ascending key do not go in chunks and are refused by
-/// `isStreamable`. If compaction overtakes the read, the next chunk throws `compacted`.
+/// Limits are supported; filters and orders other than ascending by key are not (see `isStreamable`). If the revision
+/// is compacted during the read, the next chunk throws `compacted`.
 public struct RangeCursor: Sendable {
-  /// A part of the answer.
   public struct Chunk: Sendable {
-    /// The next records.
     public var records: [Record]
-    /// Present with the last chunk: the answer's count, `more` and revision, without records.
+    /// Set in the last chunk: the response's count, `more` and revision, without records.
     public var summary: RangeResult?
   }
 
-  /// The records of the whole range, whatever the limit.
+  /// The number of keys in the whole range, ignoring the limit.
   public let count: Int
   /// The revision that is read.
   public var revision: Revision { pin }
@@ -41,13 +38,13 @@ public struct RangeCursor: Sendable {
     left = operation.limit > 0 ? operation.limit : .max
   }
 
-  /// Whether a read can go in chunks: it has no filters, and no order but that of its keys.
+  /// Returns whether a read can be chunked: it has no filters, and is in ascending key order.
   public static func isStreamable(_ operation: RangeOperation) -> Bool {
     operation.sortTarget == .key && operation.sortOrder != .descending && !operation.hasFilters
   }
 
-  /// Reads on: at least one record if there are any, then up to `maxRecords` and until their stored forms reach
-  /// `maxBytes`. The chunk with a summary is the last. It may block on the engine at an older revision.
+  /// Reads the next chunk: at least one record if any remain, and at most `maxRecords` or about `maxBytes`. The chunk
+  /// with a summary is the last. Reading an older revision may block on the engine.
   public mutating func read(maxRecords: Int, maxBytes: Int) throws(StoreError) -> Chunk {
     var records: [Record] = []
     var bytes = 0
@@ -73,7 +70,7 @@ public struct RangeCursor: Sendable {
 }
 
 extension Store {
-  /// Pins a read that is answered in chunks; `RangeCursor.isStreamable` tells which can be.
+  /// Starts a chunked read at a fixed revision. The operation must satisfy `RangeCursor.isStreamable`.
   ///
   /// - Throws: `compacted` or `futureRevision`.
   public func cursor(_ operation: RangeOperation) throws(StoreError) -> RangeCursor {

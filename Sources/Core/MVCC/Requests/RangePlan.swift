@@ -1,30 +1,28 @@
 internal import Primitives
 
 extension RangeOperation {
-  /// Whether this asks for one key as it is at present: by far the most frequent read.
+  /// Whether this reads one key at the current revision, which is by far the most frequent read.
   var isPlainGet: Bool { keys.isSingleKey && revision.rawValue <= 0 && !countOnly && !hasFilters }
 
-  /// Whether the answer needs values.
+  /// Whether values are needed, for the response or for sorting.
   var wantsValues: Bool { !keysOnly || sortTarget == .value }
 
-  /// Whether some records are to be left out.
   var hasFilters: Bool {
     minModRevision != .zero || maxModRevision != .zero || minCreateRevision != .zero
       || maxCreateRevision != .zero
   }
 }
 
-/// How a range is read and put in order, by etcd's rules.
+/// How a range is fetched, filtered and sorted, following etcd's rules.
 struct RangePlan {
   private let operation: RangeOperation
-  /// Where the range ends; nil: nowhere.
+  /// The exclusive upper bound, or nil if unbounded.
   let end: Bytes?
-  /// How many records to fetch: one more than the limit tells whether there are more, but filters and orders need
-  /// everything.
+  /// The number of records to fetch: the limit plus one, to compute `more`. Filters and sorting need all records.
   let fetchLimit: Int
-  /// How many records at the range's end are enough, where the order is descending; nil: all are needed.
+  /// In descending key order, the number of records to fetch from the end of the range. Nil if all are needed.
   let fetchLast: Int?
-  /// Whether values are read last, of what is answered alone: filters, and orders by anything else, need none.
+  /// Whether values are read only for the final result, because neither the filters nor the sort order need them.
   let readsValuesLast: Bool
 
   init(_ operation: RangeOperation) {
@@ -39,7 +37,7 @@ struct RangePlan {
     fetchLast = hasLimit && isFromEnd && !operation.hasFilters ? Int(operation.limit) + 1 : nil
   }
 
-  /// Filters, orders and cuts what was fetched.
+  /// Filters, sorts and truncates the fetched records.
   func finish(_ fetched: [Record], count: Int, revision: Revision) -> RangeResult {
     var records = fetched
     filter(&records)
@@ -69,7 +67,7 @@ struct RangePlan {
     }
   }
 
-  /// Records arrive in ascending order of their keys; equal ones keep that order.
+  /// Sorts stably, so ties stay in ascending key order.
   private func sort(_ records: inout [Record]) {
     let descending = operation.sortOrder == .descending
     switch operation.sortTarget {

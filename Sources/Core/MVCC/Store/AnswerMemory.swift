@@ -1,21 +1,22 @@
 internal import Primitives
 internal import Synchronization
 
-/// Memory for versions that were read from the engine, and that answers hold until their clients have taken them.
+/// A memory budget for records that were read from the engine, which responses hold until clients have received them.
 ///
-/// What the store has in memory anyway is shared by all answers. Of the rest each answer has a copy, so a few clients that
-/// slowly list a store which is larger than memory could use up all of it.
+/// Records that are already in memory are shared by all responses. Each response has its own copy of the others, so a
+/// few slow clients listing a store that is larger than memory could exhaust it.
 final class AnswerMemory: Sendable {
   private let limit: Int
   private let taken = Atomic<Int>(0)
 
-  /// - Parameter limit: bytes for all answers together.
+  /// - Parameter limit: the budget in bytes for all responses together.
   init(limit: Int) { self.limit = limit }
 
-  /// Takes so many bytes more, or gives them back; false, and nothing is taken, if there are not so many.
+  /// Reserves `count` bytes, or releases them if negative. Returns false, reserving nothing, if that exceeds the
+  /// budget.
   ///
-  /// Twice the limit is there for an answer while no other one has any: or a client that needs it would ask in vain for ever.
-  /// - Parameter own: what the same answer has taken.
+  /// A response that holds the only reservation may use twice the limit, or a large request could never succeed.
+  /// - Parameter own: the bytes that this response has already reserved.
   fileprivate func change(by count: Int, from own: Int) -> Bool {
     if count == 0 { return true }
     let present = taken.add(count, ordering: .relaxed).newValue
@@ -26,11 +27,11 @@ final class AnswerMemory: Sendable {
   }
 }
 
-/// What one answer takes of that memory. It is given back when nobody holds this any more.
+/// One response's reservation in the memory budget. It is released on deinit.
 ///
 /// Used by one thread at a time.
 public final class MemoryShare: Sendable {
-  /// Bytes that no answer has to ask for, so that long ones do not keep short ones from the disk.
+  /// The bytes that each response may use without a reservation, so that large responses cannot starve small ones.
   private static let freeBytes = 1_048_576
 
   private let memory: AnswerMemory
@@ -40,16 +41,16 @@ public final class MemoryShare: Sendable {
 
   deinit { _ = change(to: 0) }
 
-  /// Bytes that the answer has read.
+  /// The bytes that the response has read from the engine.
   var bytes: Int { count.load(ordering: .relaxed) }
 
-  /// Takes more, before it is used.
-  /// - Throws: `noMemory` if there is not so much, or if it is more than any answer may be long.
+  /// Reserves more memory, before it is used.
+  /// - Throws: `noMemory` if the budget or the maximum response size would be exceeded.
   func take(_ more: Int) throws(StoreError) {
     if bytes + more > ProtocolLimits.answerBytes || !change(to: bytes + more) { throw .noMemory }
   }
 
-  /// Gives back what is beyond `most`, because it was let go of or is shared by now.
+  /// Shrinks the reservation to `most` bytes, after records were freed or became shared with the store.
   func shrink(to most: Int) {
     if most < bytes { _ = change(to: max(0, most)) }
   }

@@ -1,11 +1,11 @@
 public import Primitives
 internal import Synchronization
 
-/// Counts the changes of keys that begin in some ways, so that whoever keeps what he has read of them need not ask the store
-/// each time whether it is still there.
+/// Counts the changes to keys with certain prefixes, so that a cache of those keys can be validated without reading the
+/// store.
 public final class ChangeCounter: Sendable {
   private let prefixes: [Bytes]
-  /// What all of them begin with, and what follows in each: most keys differ there.
+  /// The common prefix of all `prefixes`, and the byte that follows it in each. Most keys are ruled out by these.
   private let start: Bytes
   private let nextBytes: [UInt8?]
   private let changes = Atomic<Int64>(0)
@@ -18,13 +18,13 @@ public final class ChangeCounter: Sendable {
     nextBytes = prefixes.map { $0.dropFirst(start.count).first }
   }
 
-  /// Grows with every change before anybody can read it, and sometimes without one. Cost: no lock.
+  /// Increases before any change becomes visible, and sometimes spuriously. Lock-free.
   public var count: Int64 { changes.load(ordering: .acquiring) }
 
-  /// Counts what may have changed any key.
+  /// Counts an operation that may have changed any key.
   func add() { changes.add(1, ordering: .releasing) }
 
-  /// Counts a new version of a key, if it is one of those that are followed.
+  /// Counts a new record if its key has one of the prefixes.
   func note(_ record: Record) {
     let isFollowed = unsafe record.withKey { key in
       guard unsafe Self.begins(key, with: start) else { return false }
@@ -43,8 +43,8 @@ public final class ChangeCounter: Sendable {
 }
 
 extension Store {
-  /// Counts the changes of all keys that begin in one of some ways from now on, as long as there is the store. Each write
-  /// looks at them, so they must be few.
+  /// Registers a counter of changes to keys with the given prefixes, for the lifetime of the store. Every write checks
+  /// the prefixes, so keep them few.
   public func countChanges(below prefixes: [Bytes]) -> ChangeCounter {
     let counter = ChangeCounter(prefixes)
     state.withLock { $0.counters.append(counter) }

@@ -1,15 +1,15 @@
 internal import Synchronization
 
 extension Mutex where Value: ~Copyable {
-  /// How often a slice finds the lock taken before it stands in line.
+  /// The number of try-lock attempts before a slice blocks on the lock.
   private static var attempts: Int { 20 }
 
-  /// Runs a slice of something long under the lock, after those who wait for it, unless there are always some.
+  /// Runs one slice of a long operation under the lock, yielding to other waiters for a bounded number of attempts.
   ///
-  /// A lock that somebody waits for is his as soon as it is released, also while he has no processor. Where many threads want
-  /// one that takes milliseconds, and a small request would stand in line behind several long reads for each of their
-  /// slices. So a slice takes the lock only where it is free, and calls `pause` until then.
-  /// - Parameter mayPause: false: it stands in line at once, since somebody waits for whoever asks.
+  /// A released lock is handed directly to a waiter, even one that is not scheduled. Under contention that takes
+  /// milliseconds, and a small request would queue behind every slice of several long reads. So a slice takes the lock
+  /// only when it is free, and calls `pause` between attempts.
+  /// - Parameter mayPause: false to block on the lock immediately, for callers that others are waiting for.
   func withLockForSlice<Answer, Failure: Error>(
     mayPause: Bool = true, pause: () -> Void,
     _ body: (inout sending Value) throws(Failure) -> sending Answer

@@ -1,11 +1,11 @@
 public import Primitives
 internal import Synchronization
 
-/// Dropping history below the floor, in the background.
+/// Dropping history below the compaction floor, in the background.
 ///
-/// Memory knows each superseded version in the order in which it was superseded, so the cost is that of the
-/// versions dropped. The engine is told of them later, in `purge`; a crash loses nothing, because the next start finds what
-/// is left.
+/// Superseded versions are queued in memory in the order in which they were superseded, so the cost is proportional to
+/// the number dropped. `purge` deletes them from the engine later. A crash loses nothing, because the next start finds
+/// the remaining versions again.
 extension Store {
   /// The revision to compact so that about `bytes` of history remain; nil if there is no more than that.
   ///
@@ -20,12 +20,12 @@ extension Store {
     }
   }
 
-  /// Drops up to `compactionSliceVersions` versions that only revisions below the floor can see, and tells whether
-  /// there is more to do. The writer is held up for one slice: about 0.05 ms.
+  /// Drops up to `compactionSliceVersions` versions that are visible only below the compaction floor, and returns
+  /// whether more work remains. Blocks the writer for about 0.05 ms.
   ///
-  /// A deletion at the floor itself stays until the next compaction: a watch may still start there.
+  /// A tombstone at the floor itself stays until the next compaction, because a watch may still start there.
   public func compactSlice() -> Bool {
-    // What deletions owe comes first: nothing moves in the index before it is there.
+    // Write pending tombstones first: index slots must not move until then.
     if writeTombstones() { return true }
     return state.withLockForSlice(pause: configuration.pause) { state in
       if !state.deletions.isEmpty { return true }
@@ -60,8 +60,8 @@ extension StoreState {
     dropped.append(version)
   }
 
-  /// Drops a deletion: the key's newest version, or, if the key was written again, the oldest of its history,
-  /// unless it went with the superseded ones.
+  /// Drops a tombstone. It is the key's newest record or, if the key was re-created, the oldest in its history, unless
+  /// it was already dropped as a superseded version.
   fileprivate mutating func dropTombstone(_ tombstone: Record) {
     let key = tombstone.key
     guard let newest = index.newest(key) else { return }

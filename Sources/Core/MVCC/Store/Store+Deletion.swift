@@ -1,17 +1,16 @@
 public import Primitives
 internal import Synchronization
 
-/// Deletions of many keys, which are written down behind the writer's back.
+/// Lazy range deletions, whose tombstones are written in the background.
 extension Store {
-  /// The revision up to which every change can be read by watches and hashes: `currentRevision`, but for the time that it
-  /// takes to write down a deletion of many keys.
+  /// The revision up to which watches and hashes can read every change. It lags behind `currentRevision` only while a
+  /// lazy range deletion is pending.
   public var completeRevision: Revision { Revision(complete.load(ordering: .acquiring)) }
 
-  /// How many deletions of many keys have been written down. Whoever publishes to watches has news when it changes.
+  /// The number of completed lazy range deletions. When it changes, new events are available for watches.
   public var writtenDeletions: Int64 { written.load(ordering: .acquiring) }
 
-  /// Writes some of the tombstones that deletions of many keys owe, and tells whether there may be more to do. The writer is
-  /// held up for one slice: about 0.2 ms.
+  /// Writes some pending tombstones, and returns whether more work may remain. Blocks the writer for about 0.2 ms.
   public func writeTombstones() -> Bool {
     state.withLockForSlice(pause: configuration.pause) { state in
       let before = state.deletions.count
@@ -24,20 +23,20 @@ extension Store {
     }
   }
 
-  /// Waits, by doing it, until all deletions are written down.
+  /// Writes all pending tombstones on the calling thread.
   func completeDeletions() { while writeTombstones() {} }
 }
 
 extension StoreState {
-  /// Some keys of a lease: see `LeaseTable.keys(of:from:atMost:)`.
+  /// Returns a page of a lease's live keys. See `LeaseTable.keys(of:from:atMost:)`.
   func keys(of lease: LeaseID, from: Bytes, atMost bound: Int) -> (keys: [Bytes], next: Bytes?) {
     var part = leases.keys(of: lease, from: from, atMost: bound)
-    // A deletion that is being written down leaves its keys on the lease for a while.
+    // Keys with pending tombstones are still attached to their lease.
     if !deletions.isEmpty { part.keys.removeAll { live($0) == nil } }
     return part
   }
 
-  /// The last sealed revision that lacks no change, and has none before it that does.
+  /// The last sealed revision before the first pending deletion.
   var completeRevision: Revision {
     guard let first = deletions.first else { return publishedRevision }
     return min(publishedRevision, Revision(first.revision.rawValue - 1))

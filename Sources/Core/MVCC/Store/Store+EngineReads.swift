@@ -4,10 +4,11 @@ internal import Synchronization
 /// Versions that were read from the engine for a command.
 typealias FetchedRecords = [SubRevision: Record]
 
-/// Reading what a command needs of the engine before it is carried out: who reads from memory does not wait for the disk
-/// with the writer, and nothing fails halfway.
+/// Prefetching what a command needs from the engine, so that the writer does not hold the lock during disk reads, and
+/// so that a command cannot fail halfway.
 extension Store {
-  /// Reads the versions that a command needs and memory lacks. For the writer's thread, which alone changes what these are.
+  /// Reads the versions that a command needs and that are not in memory. Only the writer thread may call this, because
+  /// only it changes which versions those are.
   func fetch(for command: StoreCommand) throws(StoreError) -> FetchedRecords {
     guard command.mayNeedEngine(hasValuesInEngine) else { return [:] }
     var needs = CommandNeeds()
@@ -19,17 +20,18 @@ extension Store {
   }
 }
 
-/// What a command needs of the engine. What it does depends on that in turn, so it is noted and read in rounds.
+/// The versions that a command needs from the engine. They are collected in rounds, because the branch that a
+/// transaction takes can depend on values read earlier.
 private struct CommandNeeds {
-  /// Bytes of values that conditions have read beforehand: there may be one on a range of any length. The rest is read
-  /// when its turn comes.
+  /// The maximum bytes prefetched for comparisons, which may cover arbitrarily large ranges. The rest is read on
+  /// demand.
   private static let comparedBytes = 16 * 1024 * 1024
 
   private(set) var found: FetchedRecords = [:]
   private(set) var missing: [SubRevision] = []
   private var bytes = 0
 
-  /// Takes what was read in place of `missing`.
+  /// Stores the records that were read for `missing`.
   mutating func take(_ records: [Record?]) throws(StoreError) {
     for (revision, record) in zip(missing, records) {
       guard let record else { throw .missing(revision) }
@@ -38,7 +40,7 @@ private struct CommandNeeds {
     missing = []
   }
 
-  /// Notes what is missing, as far as that can be told.
+  /// Adds the versions that the command needs to `missing`, as far as they can be determined yet.
   mutating func note(_ command: StoreCommand, _ state: borrowing StoreState) {
     switch command {
     case .put(let put): note(put, state)
@@ -48,7 +50,7 @@ private struct CommandNeeds {
     }
   }
 
-  /// A newest version with its value; nil if that is still to be read.
+  /// Returns a newest record with its value. If the value must still be read, adds it to `missing` and returns nil.
   private mutating func whole(_ record: Record) -> Record? {
     if !record.lacksValue { return record }
     if let whole = found[record.revision] { return whole }
@@ -91,7 +93,7 @@ private struct CommandNeeds {
 
   private mutating func note(_ range: RangeOperation, _ state: borrowing StoreState) {
     let pin = range.revision.rawValue > 0 ? range.revision : state.revision
-    // What cannot be read is refused, and a count needs no versions.
+    // An unreadable revision is rejected later, and a count needs no versions.
     if range.countOnly || pin > state.revision || pin.rawValue < state.floor { return }
     let plan = RangePlan(range)
     let late = pin == state.revision ? state.start(of: plan, in: range.keys) : nil
@@ -114,7 +116,7 @@ private struct CommandNeeds {
 }
 
 extension StoreCommand {
-  /// Whether the command may need old versions, or values where the engine alone has some.
+  /// Returns whether the command may need older versions or evicted values.
   func mayNeedEngine(_ hasValuesInEngine: Bool) -> Bool {
     switch self {
     case .put(let put): hasValuesInEngine && (put.returnsPrevious || put.ignoresValue)
@@ -126,7 +128,7 @@ extension StoreCommand {
 }
 
 extension TransactionOperation {
-  /// Whether a branch reads at a given revision.
+  /// Whether either branch reads at an explicit revision.
   var readsPast: Bool {
     success.contains(where: \.readsPast) || failure.contains(where: \.readsPast)
   }

@@ -2,7 +2,7 @@ internal import Engine
 public import Primitives
 internal import Synchronization
 
-/// Bringing the engine up to what memory holds.
+/// Writing in-memory changes to the engine.
 extension Store {
   /// Makes a read-only engine writable, once the caller has accepted what was loaded from it.
   public func enableWrites() throws(StoreError) {
@@ -14,15 +14,15 @@ extension Store {
     }
   }
 
-  /// Applies all finished batches to the engine, merged into large ones.
+  /// Applies all finished batches to the engine, merged into larger batches.
   ///
-  /// What lies behind a deletion that is still being written down stays where it is. Not on the writer's thread. If the
-  /// engine refuses, what it did not take stays for the next call.
+  /// Stops at the first batch with a pending lazy deletion. Do not call this on the writer thread. If the engine fails,
+  /// the unwritten batches stay queued for the next call.
   public func writeToEngine() throws(StoreError) {
     try feeding.withLock { (_) throws(StoreError) in try feed() }
   }
 
-  /// Feeds the engine and makes everything in it durable: the log may be cut up to the index returned.
+  /// Writes all finished batches to the engine and flushes it. The log may be truncated up to the returned index.
   public func flush() throws(StoreError) -> LogIndex {
     completeDeletions()
     return try feeding.withLock { (_) throws(StoreError) -> LogIndex in
@@ -32,19 +32,19 @@ extension Store {
     }
   }
 
-  /// Makes what the engine was fed durable, in files that hold nothing of what comes later.
+  /// Flushes the engine, so that later writes go to different files.
   func flushFed() throws(StoreError) {
     do throws(EngineError) { try engine.flush() } catch { throw StoreError(error) }
     state.withLock { $0.dropped.endInterval(before: $0.fedRevision.next) }
   }
 
-  /// Pins the engine's state behind all finished batches.
+  /// Returns a snapshot of the engine that includes all finished batches.
   public func snapshotView() throws(StoreError) -> StoreSnapshot {
     completeDeletions()
     do throws(StoreError) {
       try purgeAll()
     } catch {
-      // What a full disk leaves there only makes the snapshot longer.
+      // If the disk is full, the unpurged versions only make the snapshot larger.
       guard case .engineFull = error else { throw error }
     }
     return try feeding.withLock { (_) throws(StoreError) -> StoreSnapshot in
@@ -57,10 +57,10 @@ extension Store {
     }
   }
 
-  /// For whoever holds `feeding`.
+  /// Writes the queued batches to the engine. The caller must hold the engine write lock.
   func feed() throws(StoreError) {
     var batches = state.withLock { state in
-      // A batch with a deletion that owes tombstones waits, and what comes behind it.
+      // A batch with pending tombstones must wait, and so must all later batches.
       guard let waiting = state.queue.firstIndex(where: { !$0.isComplete }) else {
         defer { state.queue = [] }
         return state.queue
@@ -116,7 +116,7 @@ extension Store {
     recent.setWritten(revision) { configuration.mayReleaseMore(heldBytes) }
   }
 
-  /// Goes on letting go of older values, where `mayReleaseMore` had it wait.
+  /// Resumes evicting older values after `mayReleaseMore` paused it.
   public func releaseValues() {
     recent.setWritten(.zero) { configuration.mayReleaseMore(heldBytes) }
   }
@@ -126,7 +126,7 @@ extension Store {
     unsafe record.withStored { unsafe batch.put(.records, key: key, value: $0) }
   }
 
-  /// As many batches as make a large one; at least one.
+  /// Merges leading batches up to `engineBatchBytes`, and always at least one.
   private func merge(_ batches: [StoreState.SealedBatch]) -> (EngineBatch, taken: Int) {
     var merged = EngineBatch()
     var applied: (index: LogIndex, revision: Revision)?

@@ -4,20 +4,20 @@ internal import Synchronization
 
 /// Hashes over history, by which members are compared.
 extension Store {
-  /// What one attempt to hash is pinned to.
+  /// The revisions that one hash attempt is pinned to.
   private struct HashPin {
     let target: Revision
     let present: Revision
     let floor: Int64
     let fed: Revision
-    /// Below the floor what counts is what is newest at this revision.
+    /// Below the compaction floor, only versions that are newest at this revision are hashed.
     var keep: Revision
   }
 
-  /// etcd's HashKV over all history up to `revision` (0: the present one), whatever the engine happens still to
-  /// hold below the floor. It may block on the engine. Cost: a scan of all records.
+  /// Computes etcd's HashKV over the history up to `revision` (0 for the current one). The result does not depend on
+  /// which compacted versions the engine still stores. May block on the engine. Cost: a scan of all records.
   ///
-  /// - Throws: `compacted`, also if compaction overtakes it repeatedly; `futureRevision`.
+  /// - Throws: `compacted`, also if compaction repeatedly interrupts the scan; `futureRevision`.
   public func hashKV(at revision: Revision = .zero) throws(StoreError) -> StoreHash {
     for _ in 0..<8 {
       if let hash = try attemptHash(at: revision) { return hash }
@@ -27,7 +27,7 @@ extension Store {
     throw .compacted
   }
 
-  /// Nil if compaction or the feeding of the engine came between.
+  /// Returns nil if a concurrent compaction, deletion or engine write invalidated the attempt.
   private func attemptHash(at revision: Revision) throws(StoreError) -> StoreHash? {
     completeDeletions()
     let begun = try state.withLock { (state) throws(StoreError) -> HashPin? in
@@ -40,7 +40,7 @@ extension Store {
     guard var pin = begun else { return nil }
     let unfed = recent.slice(from: pin.fed.next, through: pin.target, maxEvents: .max)
     guard let unfed else { return nil }
-    // Where nothing is live, etcd counts what its compaction has left.
+    // If no key is live, etcd hashes what its compaction left behind.
     if try count(KeyRange([0], end: [0]), at: pin.target) == 0 { pin.keep = Revision(pin.floor) }
     var crc = CRC32C.checksum(Bytes("key".utf8))
     crc = try hashEngine(pin, crc)
@@ -75,8 +75,8 @@ extension Store {
     return crc
   }
 
-  /// Everything above the floor counts; at or below it what is its key's newest version at the revision that is
-  /// hashed, unless it is a deletion.
+  /// Returns whether a record is hashed. Every record above the compaction floor is. At or below it, only a live record
+  /// that is its key's newest at the hashed revision is.
   private func isCounted(_ record: Record, _ pin: HashPin) -> Bool {
     if record.revision.main.rawValue > pin.floor { return true }
     if record.isTombstone { return false }

@@ -2,10 +2,8 @@ internal import Engine
 public import Primitives
 internal import Synchronization
 
-/// What watches read.
 extension Store: WatchSource {
-  /// Changes of recent transactions: see `WatchSource`. Nothing beyond the last finished batch, or the first deletion that
-  /// is still to be written down.
+  /// Returns recent events, up to `completeRevision` at most. See `WatchSource`.
   public func recentEvents(from: Revision, through: Revision, maxEvents: Int, longest: Int)
     -> WatchEventSlice?
   {
@@ -13,7 +11,7 @@ extension Store: WatchSource {
       from: from, through: min(through, completeRevision), maxEvents: maxEvents, longest: longest)
   }
 
-  /// Changes of recent transactions from one of them on: see `WatchSource`.
+  /// Returns recent events from a sub-revision on. See `WatchSource`.
   public func recentEvents(from position: SubRevision, through: Revision, maxEvents: Int)
     -> [WatchEvent]?
   {
@@ -21,7 +19,7 @@ extension Store: WatchSource {
       from: position, through: min(through, completeRevision), maxEvents: maxEvents)
   }
 
-  /// Lets go of recent changes up to a revision, when memory is needed.
+  /// Allows recent events up to `revision` to be evicted.
   public func notePublished(through revision: Revision) { recent.setPublished(revision) }
 
   /// The recent changes at some positions: see `WatchSource`.
@@ -29,10 +27,10 @@ extension Store: WatchSource {
     recent.events(at: positions)
   }
 
-  /// Changes from the engine, and from memory where the engine lacks them: whole transactions until at least
-  /// `maxEvents`, or `historyReadBytes`, are found. Nil if that makes more than `longest`. It may block.
+  /// Returns events from memory or the engine, in whole transactions, stopping at `maxEvents` or `historyReadBytes`.
+  /// Nil if the result would have more than `longest` events. May block.
   ///
-  /// A change at the floor has no previous version any more, as in etcd.
+  /// As in etcd, an event at the compaction floor has no previous version.
   public func historyEvents(from: Revision, through: Revision, maxEvents: Int, longest: Int)
     throws(StoreError) -> WatchEventSlice?
   {
@@ -42,9 +40,9 @@ extension Store: WatchSource {
       try completePrevious(of: &slice.events)
       return slice
     }
-    // They are all in memory, so they are too many.
+    // All events are in memory, so the read failed because there are too many.
     if longest < .max, from >= recent.completeFrom { return nil }
-    // Only now: what has left memory just before is in the engine since a moment ago.
+    // Read the engine's revision only now, so that it covers events that were just evicted from memory.
     let (floor, fed) = state.withLock { ($0.floor, $0.fedRevision) }
     let found = try readHistory(from: from, through: min(end, fed), maxEvents, longest)
     guard let (records, last) = found else { return nil }
@@ -53,7 +51,7 @@ extension Store: WatchSource {
     return WatchEventSlice(events: events, through: last)
   }
 
-  /// Reads the values of previous versions that are in the engine alone; what compaction has dropped is absent.
+  /// Loads the evicted values of previous versions. A previous version that was compacted becomes nil.
   private func completePrevious(of events: inout [WatchEvent]) throws(StoreError) {
     let places = events.indices.filter { events[$0].lacksPreviousValue }
     if places.isEmpty { return }
@@ -110,7 +108,8 @@ extension Store: WatchSource {
     return (records, last)
   }
 
-  /// Finds what each record replaced: first where it is, under the lock, then the versions themselves.
+  /// Pairs each record with its previous version. Revisions are looked up under the lock, and records are read outside
+  /// it.
   private func withPrevious(_ records: [Record], floor: Int64) throws(StoreError) -> [WatchEvent] {
     var events: [WatchEvent] = []
     events.reserveCapacity(records.count)

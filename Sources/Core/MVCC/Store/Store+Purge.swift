@@ -2,19 +2,18 @@ internal import Engine
 internal import Primitives
 internal import Synchronization
 
-/// Having the engine delete what compaction has dropped.
+/// Purging compacted versions from the engine.
 ///
 /// RocksDB merges a file with all files that it overlaps. So the deletions of one interval of revisions get a file of
 /// their own, between two flushes: it overlaps that interval's files alone, and files of new records overlap nothing.
 extension Store {
-  /// Has the engine delete the dropped versions of one interval, if more wait than may, and tells whether there may be more
-  /// to do. For the thread that feeds the engine: it waits for two flushes then.
+  /// Purges the compacted versions of one interval if too many have accumulated, and returns whether more work may
+  /// remain. Call this on the engine thread, because it waits for two flushes.
   public func purge() throws(StoreError) -> Bool {
     try purge(after: nil) != nil
   }
 
-  /// Has the engine delete all versions that have been dropped: for snapshots, and before space is reclaimed. `pause` is
-  /// called between intervals.
+  /// Purges all compacted versions, as needed before a snapshot or a defragmentation. Calls `pause` between intervals.
   public func purgeAll(_ pause: () -> Void = {}) throws(StoreError) {
     var revision: Int64 = 0
     while let end = try purge(after: revision) {
@@ -31,8 +30,8 @@ extension Store {
     }
   }
 
-  /// Has the engine delete what waits in the first interval that reaches beyond a revision, or, without one, what is worth
-  /// most if it is time. Answers where the interval ends, or nil if there was nothing to do.
+  /// Purges the first interval that extends beyond `revision`, or if that is nil, the most worthwhile interval if a
+  /// purge is due. Returns the end of the interval, or nil if there was nothing to do.
   private func purge(after revision: Int64?) throws(StoreError) -> Int64? {
     try feeding.withLock { (_) throws(StoreError) -> Int64? in
       let taken = state.withLock { (state) -> CompactedVersions.Share? in
@@ -41,7 +40,8 @@ extension Store {
       }
       guard let share = taken else { return nil }
       do throws(StoreError) {
-        // The floor, and what superseded the versions, are fed now at the latest: the engine never has the deletions alone.
+        // Write the compaction floor and the superseding versions first, so that the engine never has only the
+        // deletions.
         try feed()
         try flushFed()
         try delete(share)
@@ -77,7 +77,7 @@ extension Store {
 }
 
 extension StoreState {
-  /// Whether the engine holds more dropped versions than it may.
+  /// Returns whether the engine stores more compacted versions than the configuration allows.
   fileprivate func holdsTooMuch(_ configuration: StoreConfiguration) -> Bool {
     dropped.byteCount > max(configuration.droppedBytes, logicalBytes / 2)
       || dropped.count > max(configuration.droppedVersions, index.liveCount)

@@ -2,31 +2,30 @@ public import Primitives
 internal import Engine
 internal import Synchronization
 
-/// Reading ranges of keys, at the present revision or an older one.
+/// Reading key ranges, at the current revision or an older one.
 extension Store {
-  /// Reads a range with etcd's semantics: filters apply to everything in the range, then the order,
-  /// then the limit; an order by anything but the key without a direction sorts what the limit let
-  /// through.
+  /// Reads a range with etcd's semantics: filter, then sort, then limit. With a sort target other than the key but no
+  /// sort order, the limit is applied before sorting.
   ///
-  /// Long reads let the writer go on between slices. A read of an older revision, or where
-  /// `hasValuesInEngine`, may block on the engine; `estimatedCost` is high then.
-  /// - Throws: `compacted`, also if compaction overtakes a read of a given revision, `futureRevision`, `noMemory`,
+  /// Long reads release the lock between slices. A read may block on the engine if it is at an older revision, or if
+  /// `hasValuesInEngine`; `estimatedCost` is then high.
+  /// - Throws: `compacted` (also if an explicit revision is compacted during the read), `futureRevision`, `noMemory`,
   ///   `corrupt`, `engineFailed`.
   public func range(_ operation: RangeOperation) throws(StoreError) -> RangeResult {
     rangeCount.add(1, ordering: .relaxed)
     if operation.isPlainGet { return try get(operation) }
     for _ in 0..<Self.attempts where operation.revision.rawValue <= 0 {
       do throws(StoreError) { return try readRange(operation) } catch {
-        // The present revision has become an old one meanwhile; there is another one now.
+        // The pinned revision was compacted during the read, so retry at the new current revision.
         if error != .compacted { throw error }
       }
     }
     return try readRange(operation)
   }
 
-  /// How often a read of the present revision begins again when compaction has overtaken it.
+  /// How often a read of the current revision is retried after a concurrent compaction.
   static let attempts = 3
-  /// Bytes of versions that a read brings from the engine at once, about.
+  /// The approximate number of bytes that a read fetches from the engine at once.
   static let fetchedBytes = 16 * 1024 * 1024
 
   private func readRange(_ operation: RangeOperation) throws(StoreError) -> RangeResult {
@@ -77,7 +76,7 @@ extension Store {
     return result
   }
 
-  /// Reads the values that are in the engine alone.
+  /// Loads the evicted values of a result.
   private func readValues(of result: inout RangeResult, at pin: Revision) throws(StoreError) {
     var slice = RangeSlice()
     for (position, record) in result.records.enumerated() where record.lacksValue {
@@ -92,8 +91,8 @@ extension Store {
     result.memory = slice.memory
   }
 
-  /// The present version of the key that lies in a part of `bytes`, and the store's revision.
-  /// Touches memory alone: the record may lack its value.
+  /// Returns the current record of the key `bytes[range]`, and the store's revision. Reads only memory, so the record's
+  /// value may be evicted.
   public func get(_ bytes: Bytes, in range: Range<Int>) -> (record: Record?, revision: Revision) {
     rangeCount.add(1, ordering: .relaxed)
     return state.withLock { state in
@@ -104,7 +103,7 @@ extension Store {
     }
   }
 
-  /// The present version of a single key.
+  /// Reads the current version of a single key.
   private func get(_ operation: RangeOperation) throws(StoreError) -> RangeResult {
     while true {
       var (record, revision) = state.withLock { ($0.live(operation.keys.key), $0.revision) }
@@ -112,7 +111,7 @@ extension Store {
         guard let whole = try self.record(at: bare.revision) else {
           let newest = state.withLock { $0.live(operation.keys.key)?.revision }
           if newest == bare.revision { throw .missing(bare.revision) }
-          // It has been replaced, and compaction was quicker.
+          // The record was replaced and compacted in the meantime.
           continue
         }
         keep([whole])
@@ -124,8 +123,8 @@ extension Store {
     }
   }
 
-  /// About how many keys a read will visit, and many if it may have to wait for the engine: what tells
-  /// whether it may run where nothing may be held up. Cost: O(log n).
+  /// Estimates how many keys a read will visit, so that the caller can decide whether it may run on a thread that must
+  /// not block. The estimate is high if the read may wait for the engine. Cost: O(log n).
   public func estimatedCost(of operation: RangeOperation) -> Int {
     let mayWait = hasValuesInEngine && operation.wantsValues && !operation.countOnly
     if operation.keys.isSingleKey, operation.revision.rawValue <= 0, !mayWait { return 1 }
@@ -143,12 +142,12 @@ extension Store {
     }
   }
 
-  /// Goes on with a read that has let go of the lock.
+  /// Continues a read with its next slice, reacquiring the lock.
   func advance(
     _ slice: inout RangeSlice, from: Bytes, to: Bytes?, at pin: Revision, maxRecords: Int,
     maxBytes: Int = .max, wantsValues: Bool
   ) throws(StoreError) {
-    // Apart from what was found before, which would be copied if two slices held it.
+    // Collect into a separate slice: sharing the records found so far would trigger a copy on write.
     var found = try nextSlice(
       from: from, to: to, at: pin, maxRecords: maxRecords - slice.records.count, maxBytes: maxBytes,
       wantsValues: wantsValues)
@@ -174,10 +173,10 @@ extension Store {
     }
   }
 
-  /// Reads all keys of a range as they were at a revision, though they may have been deleted since.
+  /// Reads all keys of a range at a revision, including keys that have been deleted since.
   ///
-  /// - Parameter known: what an earlier read found there, in the order of the keys. Versions that have been replaced and are not
-  ///   among these may have to come from the engine, which takes long.
+  /// - Parameter known: the records from an earlier read of the range, sorted by key. Superseded versions that are not
+  ///   among them may have to be read from the engine, which is slow.
   /// - Throws: `compacted`, `corrupt`, `engineFailed`.
   public func records(
     in keys: KeyRange, at revision: Revision, knowing known: [Record]
@@ -199,8 +198,7 @@ extension Store {
     return records
   }
 
-  /// Reads under the lock, for a transaction: at its own revision, which is all in memory, or at an
-  /// older one.
+  /// Reads for a transaction, with the lock held, at the transaction's own revision or an older one.
   func read(_ operation: RangeOperation, at pin: Revision, _ state: borrowing StoreState)
     throws(StoreError) -> RangeResult
   {
@@ -248,10 +246,10 @@ extension Store {
     return record
   }
 
-  // MARK: Counting the past
+  // MARK: Counting at older revisions
 
-  /// The number of keys that were live at a revision: today's, less what changed since; where that
-  /// is no longer in memory, or would take longer, by a walk.
+  /// Counts the keys that were live at a revision, as the current count minus the changes since. Falls back to a scan
+  /// if those changes are no longer in memory, or if the scan is cheaper.
   func count(_ keys: KeyRange, at pin: Revision) throws(StoreError) -> Int {
     let (present, live) = try state.withLock { (state) throws(StoreError) -> (Revision, Int) in
       if pin.rawValue < state.floor { throw .compacted }
@@ -267,7 +265,7 @@ extension Store {
     return try finishCount(keys, slice, at: pin)
   }
 
-  /// Walks on from where a slice that counts has ended.
+  /// Finishes a count from where `slice` stopped.
   private func finishCount(_ keys: KeyRange, _ slice: RangeSlice, at pin: Revision)
     throws(StoreError) -> Int
   {
@@ -293,10 +291,7 @@ extension Store {
 
   // MARK: Single versions
 
-  /// The version that a write made, from memory or from the engine: nil if compaction has dropped
-  /// it.
-  ///
-  /// It may block on the engine.
+  /// Returns the record that a write created, or nil if it was compacted. May block on the engine.
   public func record(at revision: SubRevision) throws(StoreError) -> Record? {
     if let event = recent.event(at: revision) { return event.record }
     do throws(EngineError) {
@@ -317,8 +312,8 @@ extension Store {
     }
   }
 
-  /// Puts the versions that a read wants in place of the newer ones that it found, and of those without their value.
-  /// - Parameter wantsValues: false: long values are let go of again.
+  /// Loads a slice's missing records: older versions, and versions whose values were evicted.
+  /// - Parameter wantsValues: if false, large values are discarded after loading.
   func resolve(
     _ slice: inout RangeSlice, at pin: Revision, wantsValues: Bool = true
   ) throws(StoreError) {
@@ -328,7 +323,7 @@ extension Store {
     var present: [Record] = []
     for ((position, revision), record) in zip(slice.missing, found) {
       guard let record else {
-        // Only compaction takes records away, and it raises the floor first.
+        // Only compaction removes records, and it raises the floor first.
         if state.withLock({ $0.floor }) > pin.rawValue { throw .compacted }
         throw .missing(revision)
       }
@@ -337,7 +332,7 @@ extension Store {
       slice.records[position] = bare ?? record
     }
     if !present.isEmpty {
-      // What stays in memory is no longer the answer's alone.
+      // Records that the store caches no longer count against the response's reservation.
       let kept = keep(present)
       if let memory = slice.memory { memory.shrink(to: memory.bytes - kept) }
     }
@@ -347,7 +342,7 @@ extension Store {
 }
 
 extension RangeSlice {
-  /// Takes versions that are missing from others, which are in the order of their keys too, and are used up on the way.
+  /// Fills in missing versions from `known`, which must be sorted by key and is consumed.
   fileprivate mutating func takeMissing(from known: inout ArraySlice<Record>) {
     let wanted = missing
     missing = []
@@ -369,12 +364,11 @@ extension Record {
 }
 
 extension StoreError {
-  /// A version is not where it has to be.
+  /// The error for a version that should exist but does not.
   static func missing(_ revision: SubRevision) -> StoreError {
     .corrupt(detail: "the record of revision \(revision) is missing")
   }
 
-  /// What an engine's refusal means to the store.
   init(_ error: EngineError) {
     switch error {
     case .corrupt(let detail): self = .corrupt(detail: detail)

@@ -1,15 +1,15 @@
 internal import Primitives
 internal import Synchronization
 
-/// Transactions that write nothing, which need neither the log nor the writer's thread.
+/// Read-only transactions, which need neither the log nor the writer thread.
 extension Store {
-  /// Answers a transaction that writes nothing with what `apply` would answer, as of one revision.
+  /// Executes a read-only transaction at one revision, with the same result as `apply`.
   ///
-  /// A short one takes the lock once. A long one lets the writer go on between slices, and may block on the engine, as may one
-  /// that names a revision, or any where `hasValuesInEngine`: `estimatedCost` is high then.
-  /// - Parameter maxBytes: bytes of records beyond which a long transaction ends without an answer.
-  /// - Returns: nil if it found more than that.
-  /// - Throws: `compacted`, also if compaction overtakes a read of a given revision, `futureRevision`, `noMemory`,
+  /// A short transaction takes the lock once. A long one releases it between slices and may block on the engine, as may
+  /// any transaction that names a revision or runs while `hasValuesInEngine`. `estimatedCost` is then high.
+  /// - Parameter maxBytes: the maximum size of the records in a long transaction's result.
+  /// - Returns: nil if the result exceeds `maxBytes`.
+  /// - Throws: `compacted` (also if an explicit revision is compacted during the read), `futureRevision`, `noMemory`,
   ///   `corrupt`, `engineFailed`.
   public func read(
     _ transaction: TransactionOperation, maxBytes: Int = .max
@@ -26,7 +26,7 @@ extension Store {
         result?.revision = pin
         return result
       } catch {
-        // The present revision has become an old one meanwhile; there is another one now.
+        // If the pinned revision was compacted during the read, retry at the new current revision.
         let isOvertaken = error == .compacted && state.withLock { $0.floor } > pin.rawValue
         if !isOvertaken || attempt == Self.attempts { throw error }
         attempt += 1
@@ -34,7 +34,7 @@ extension Store {
     }
   }
 
-  /// The answer, if finding it takes no longer than a slice and nothing of the engine; else nil.
+  /// Executes the transaction if it fits in one slice and does not need the engine. Otherwise returns nil.
   private func readAtOnce(
     _ transaction: TransactionOperation
   ) throws(StoreError) -> TransactionResult? {
@@ -46,14 +46,14 @@ extension Store {
   }
 }
 
-/// A transaction that writes nothing on its way through its conditions and ranges, all read at one revision.
+/// Executes a read-only transaction in slices, all at one revision.
 private struct SlicedTransaction {
   let store: Store
   let pin: Revision
-  /// Bytes of records that may still be found.
+  /// The remaining size budget for records.
   var bytesLeft: Int
 
-  /// Since nothing is written, conditions may wait until their transaction's turn comes.
+  /// Nothing is written, so nested comparisons can be evaluated when they are reached.
   mutating func run(
     _ transaction: TransactionOperation
   ) throws(StoreError) -> TransactionResult? {
@@ -78,7 +78,7 @@ private struct SlicedTransaction {
 
   private func read(_ range: RangeOperation) throws(StoreError) -> RangeResult {
     if range.revision > pin { throw .futureRevision }
-    // As in a transaction that writes: after the first compaction these have never been.
+    // As in a write transaction, a negative revision below the compaction floor counts as compacted.
     if range.revision < .zero, range.revision.rawValue < store.state.withLock({ $0.floor }) {
       throw .compacted
     }
@@ -106,7 +106,7 @@ private struct SlicedTransaction {
 }
 
 extension RangeResult {
-  /// Bytes of the records as they are stored, without values that are not wanted.
+  /// The stored size of the records, excluding values if only keys were requested.
   fileprivate var recordBytes: Int {
     records.reduce(0) { $0 + $1.byteCount - (keysOnly ? $1.valueCount : 0) }
   }
@@ -117,14 +117,14 @@ extension Comparison {
 }
 
 extension TransactionOperation {
-  /// Whether neither branch writes anything, nor do those of transactions in them.
+  /// Whether neither branch writes, including nested transactions.
   public var isReadOnly: Bool {
     success.allSatisfy(\.isReadOnly) && failure.allSatisfy(\.isReadOnly)
   }
 }
 
 extension TransactionOperation.Step {
-  /// Whether it writes nothing: for a transaction, in neither branch.
+  /// Whether the step writes nothing. A nested transaction must be read-only in both branches.
   public var isReadOnly: Bool {
     switch self {
     case .range: true

@@ -2,18 +2,17 @@ public import Engine
 internal import Primitives
 internal import Synchronization
 
-/// Exchanging the whole state for a later one of the same store.
+/// Installing a snapshot: replacing the whole state with a later state of the same store.
 extension Store {
-  /// Goes on with the state that lies in another engine: what a member does that lagged so far behind that it was
-  /// sent the state instead of the entries.
+  /// Replaces the state with the contents of another engine, after a lagging member has received a snapshot.
   ///
-  /// Reads see the one state or the other, never a mixture; a read in several steps may end with `compacted`.
-  /// Watches find what lies between in the new engine's history. Whoever holds the old engine may go on reading
-  /// it. For the writer's thread, between batches. Cost: as opening a store; reads go on meanwhile.
-  /// - Throws: `corrupt` or `engineFailed`; the store is as before then.
+  /// Reads see either the old or the new state, never a mixture; a sliced read may fail with `compacted`. Watches catch
+  /// up from the new engine's history. Holders of the old engine may keep reading it. Call this on the writer thread,
+  /// between batches. Cost: the same as opening a store; reads continue meanwhile.
+  /// - Throws: `corrupt` or `engineFailed`, leaving the store unchanged.
   public func replace(with engine: any Engine) throws(StoreError) {
     var loader = StoreLoader(configuration)
-    // All values at once, if there is room: nobody waits for this state, the one before still answers.
+    // Load all values if they fit. The old state still serves reads, so there is no hurry.
     let hasRoom = engine.sizeOnDisk <= configuration.memoryBytes / 2
     try loader.load(
       engine, configuration.unhurriedly,
@@ -21,7 +20,7 @@ extension Store {
       chunksAtOnce: configuration.chunksAtOnce)
     let revision = loader.revision
     let new = LoadedState(loader.finish())
-    // Nobody feeds or flushes the one engine with what belongs to the other.
+    // Hold the engine write lock, so that one state's batches cannot reach the other state's engine.
     feeding.withLock { _ in
       state.withLock { state in
         new.takePlace(of: &state)
@@ -35,9 +34,9 @@ extension Store {
   }
 }
 
-/// A state before it takes another's place, and then that other one.
+/// A box that holds the new state until the swap, and the old state afterwards.
 ///
-/// `@unchecked`: only who loaded it knows it.
+/// `@unchecked`: only the loading thread references it.
 private final class LoadedState: @unchecked Sendable {
   private var state: StoreState
 
@@ -50,7 +49,7 @@ private final class LoadedState: @unchecked Sendable {
 }
 
 extension StoreState {
-  /// Goes on counting where an earlier state of the same store stands.
+  /// Carries over the statistics and change counters of the previous state.
   fileprivate mutating func `continue`(after last: borrowing StoreState) {
     invariant(
       appliedIndex >= last.appliedIndex && revision >= last.revision,

@@ -4,11 +4,11 @@ internal import Synchronization
 /// Transactions: which branches run is decided, and everything that could fail is checked, before anything is
 /// written.
 extension Store {
-  /// What is known about a transaction before it writes.
+  /// The decisions and reads that precede a transaction's writes.
   private struct Plan {
     /// Whether the conditions hold, for the transaction and those nested in the branches that run, in order.
     var branches: [Bool] = []
-    /// What reads of given revisions answer; nothing that the transaction writes changes it.
+    /// The results of reads at explicit revisions, which the transaction's writes cannot affect.
     var pastReads: [RangeResult] = []
     var nextBranch = 0
     var nextPastRead = 0
@@ -39,7 +39,7 @@ extension Store {
     return result
   }
 
-  /// Nested conditions are decided on what was there before the transaction, as etcd does.
+  /// Evaluates all comparisons. As in etcd, nested ones also see the state before the transaction.
   private func decide(
     _ operation: TransactionOperation, _ state: borrowing StoreState, _ plan: inout Plan
   ) {
@@ -110,14 +110,14 @@ extension Store {
         results.append(.transaction(try run(nested, &state, &plan)))
       }
     }
-    // etcd leaves the header of a nested answer empty; the outermost one is set by the caller.
+    // etcd leaves the header of a nested response empty. The caller sets the outermost one.
     return TransactionResult(succeeded: succeeded, steps: results, revision: .zero)
   }
 }
 
 extension Comparison {
-  /// Whether the condition holds. `whole` answers a record with its value, or nil if that is not known yet: then the
-  /// answer may be nil as well.
+  /// Returns whether the comparison holds. `whole` returns a record with its value, or nil if that is not loaded yet,
+  /// in which case the result may also be nil.
   func holds(in state: borrowing StoreState, _ whole: (Record) -> Record?) -> Bool? {
     let wantsValue = if case .value = target { true } else { false }
     var found = false

@@ -1,17 +1,17 @@
 internal import Primitives
 internal import Synchronization
 
-/// How much a transaction reads, told before it is carried out.
+/// Estimating how much a transaction reads, before it is executed.
 extension Store {
-  /// About how many keys a transaction that writes nothing will visit, and many if it may have to wait for the engine: see
-  /// `estimatedCost(of:)` of a range. Counting ends beyond `most`.
+  /// Estimates how many keys a read-only transaction will visit, like `estimatedCost(of:)` for a range. Counting stops
+  /// above `most`.
   public func estimatedCost(of transaction: TransactionOperation, atMost most: Int) -> Int {
     let count = keysRead(by: transaction, atMost: most)
     return hasValuesInEngine || transaction.readsPast ? max(1_001, count) : count
   }
 
-  /// About how many keys a transaction visits at most: those that its conditions, its ranges and deletions with their
-  /// previous versions name, of the branch that has more. Counting ends beyond `most`. Cost: O(log n) for each range.
+  /// Estimates the maximum number of keys that a transaction visits in its comparisons, and in the ranges and `prev_kv`
+  /// deletions of its larger branch. Counting stops above `most`. Cost: O(log n) per range.
   public func keysRead(by transaction: TransactionOperation, atMost most: Int) -> Int {
     var count = 1
     for comparison in transaction.comparisons where count <= most {
@@ -25,7 +25,7 @@ extension Store {
         keysRead(by: transaction.failure, atMost: left))
   }
 
-  /// The same for a deletion alone.
+  /// Estimates how many keys a deletion reads.
   public func keysRead(by deletion: DeleteRangeOperation) -> Int {
     deletion.returnsPrevious ? keysRead(in: deletion.keys) : 1
   }
@@ -43,9 +43,9 @@ extension Store {
     return count
   }
 
-  /// The same for a range alone.
+  /// Estimates how many keys a range read visits.
   public func keysRead(by range: RangeOperation) -> Int {
-    // An older revision may have to be counted, whatever is wanted of it.
+    // At an older revision the whole range may have to be counted, regardless of the limit.
     if range.keys.isSingleKey || range.revision > .zero { return keysRead(in: range.keys) }
     if range.countOnly { return 1 }
     let plan = RangePlan(range)
@@ -57,13 +57,13 @@ extension Store {
     keys.isSingleKey ? 1 : max(1, state.withLock { $0.index.liveCount(in: keys) })
   }
 
-  // MARK: What is read from the engine
+  // MARK: Engine reads
 
-  /// Whether a command needs no more of the engine than answers may have in memory. Every member reads that before it carries
-  /// the command out, and again if it does so after a start: too much would end them all.
+  /// Returns whether the data that a command reads from the engine fits the response memory budget. Every member reads
+  /// that data to apply the command, and again on replay, so an oversized command would crash them all.
   ///
-  /// - Parameter mayTakeLong: false: only a slice of each range is looked at.
-  /// - Returns: nil if that does not tell. Cost otherwise: up to a look at each key.
+  /// - Parameter mayTakeLong: if false, only one slice of each range is examined. Otherwise up to every key is.
+  /// - Returns: nil if the examined slices do not decide it.
   public func hasMemory(for command: StoreCommand, mayTakeLong: Bool = true) -> Bool? {
     if !command.mayNeedEngine(hasValuesInEngine) { return true }
     let most = min(configuration.answerMemoryBytes, ProtocolLimits.answerBytes)
@@ -79,11 +79,11 @@ extension Store {
   }
 }
 
-/// How many bytes commands read from the engine; beyond `most`, counting ends.
+/// Counts the bytes that commands read from the engine. Counting stops above `most`.
 private struct MemoryNeeds {
   let store: Store
   let mayTakeLong: Bool
-  /// Whether everything was looked at.
+  /// Whether every range was examined completely.
   private(set) var isKnown = true
 
   init(store: Store, mayTakeLong: Bool) {
@@ -111,7 +111,7 @@ private struct MemoryNeeds {
   private mutating func bytes(for range: RangeOperation, _ most: Int) -> Int {
     let plan = RangePlan(range)
     let isPast = range.revision > .zero
-    // Newest values that nobody wants, or that filters and limits leave out, are not read.
+    // Current values are not read if they are not requested, or if filters and limits exclude them.
     let leavesOut = range.hasFilters || range.limit > 0
     let readsNewest = range.wantsValues && !(plan.readsValuesLast && leavesOut)
     if range.countOnly || !isPast && !readsNewest { return 0 }

@@ -2,34 +2,34 @@ internal import Engine
 internal import Primitives
 internal import Synchronization
 
-/// Newest values that are in the engine alone: after the start of a large store, and where memory is short.
+/// Evicted values: current values that are only in the engine, after a large store starts or when memory is short.
 ///
-/// The key's record in the index is without its value then. Who wants the value reads the version from the engine, as with an
-/// older one; a compaction may have taken it only if the key was written again.
+/// The key's record in the index then has no value. A reader fetches the version from the engine, like an older one.
+/// Compaction can have removed it only if the key was written again.
 extension Store {
-  /// Records that one slice looks at, or exchanges.
+  /// The number of records that one slice examines or replaces.
   private static let sliceRecords = 256
   /// Revisions that one slice of `loadValues` reads.
   private static let sliceRevisions: Int64 = 8_192
-  /// Records that lie further apart, in revisions, are read one by one: a read costs as much as passing so many.
+  /// Records more revisions apart than this are read individually: a point read costs as much as scanning this many.
   private static let scanGap: Int64 = 32
 
   /// Whether a read of newest values may have to wait for the engine.
   public var hasValuesInEngine: Bool { mayLackValues.load(ordering: .relaxed) }
 
-  // MARK: Making room
+  // MARK: Evicting values
 
-  /// Lets go of some values in memory if there is no room for all, and tells whether there may be more to do. The writer is
-  /// held up for one slice: about 0.05 ms.
+  /// Evicts some values if memory is over budget, and returns whether more work may remain. Blocks the writer for about
+  /// 0.05 ms.
   ///
-  /// What goes is what the engine has, in the order of the keys, going on where the last call ended.
+  /// Only values that the engine already has are evicted, in key order, resuming where the last call stopped.
   public func evictValues() -> Bool {
     if configuration.memoryBytes == .max { return false }
-    // What is let go of is freed without the lock.
+    // Evicted records are freed outside the lock.
     var exchanges: [KeyIndex.Exchange] = []
     return state.withLockForSlice(pause: configuration.pause) { state in
       guard state.release.isDue(state.memoryBytes, configuration.memoryBytes) else {
-        // All may have come back meanwhile, or be gone.
+        // All evicted values may have been reloaded or deleted in the meantime.
         if state.newest.withoutValue == 0 { mayLackValues.store(false, ordering: .relaxed) }
         return false
       }
@@ -44,12 +44,12 @@ extension Store {
     }
   }
 
-  // MARK: Bringing values
+  // MARK: Loading values
 
-  /// Brings the values that are in the engine alone into memory, the youngest first, as long as there is room and `goesOn`
-  /// says so.
+  /// Loads evicted values into memory, newest first, as long as they fit and the predicate returns true.
   ///
-  /// For one thread, once, which may block; readers and the writer go on meanwhile. Cost: a scan of the records.
+  /// Call this once, on a thread that may block. Readers and the writer continue meanwhile. Cost: a scan of the
+  /// records.
   /// - Throws: `corrupt` naming the record, or `engineFailed`.
   public func loadValues(while goesOn: () -> Bool = { true }) throws(StoreError) {
     var end = state.withLock { $0.fedRevision.rawValue } + 1
@@ -58,7 +58,7 @@ extension Store {
       try loadValues(Revision(from), Revision(end), while: goesOn)
       end = from
     }
-    // Nobody lets go of a value meanwhile without saying so afterwards.
+    // An eviction sets the flag under the same lock, so this cannot overwrite it with a stale value.
     state.withLock { mayLackValues.store($0.newest.withoutValue > 0, ordering: .relaxed) }
   }
 
@@ -95,8 +95,8 @@ extension Store {
     keep(records)
   }
 
-  /// Leaves values that were read in memory, as long as there is room, and tells how many bytes these records have. The
-  /// writer is held up for a slice at a time.
+  /// Caches the values of records that were read from the engine, as long as they fit, and returns the size of the
+  /// cached records. Blocks the writer for one slice at a time.
   @discardableResult
   func keep(_ records: [Record]) -> Int {
     var bytes = 0
@@ -104,7 +104,7 @@ extension Store {
     while !rest.isEmpty {
       let slice = rest.prefix(Self.sliceRecords)
       rest = rest.dropFirst(slice.count)
-      // What is exchanged is freed without the lock.
+      // Replaced records are freed outside the lock.
       var exchanges: [KeyIndex.Exchange] = []
       let hasRoom = state.withLockForSlice(pause: configuration.pause) { state in
         for record in slice {
@@ -123,8 +123,8 @@ extension Store {
 
   // MARK: Reading
 
-  /// Reads versions from memory or the engine, in the order of `revisions`; nil where compaction has dropped one. It may
-  /// block on the engine. Cost: a scan where they lie close to each other, otherwise a read for each.
+  /// Reads versions from memory or the engine, in the order of `revisions`, with nil for compacted ones. May block on
+  /// the engine. Cost: one scan for nearby revisions, otherwise one read each.
   func records(at revisions: [SubRevision]) throws(StoreError) -> [Record?] {
     if revisions.count < 4 {
       var found: [Record?] = []
@@ -150,7 +150,7 @@ extension Store {
     return found
   }
 
-  /// Reads versions that lie close to each other, named by their places in ascending order.
+  /// Reads nearby versions in one scan. They are given as indices into `revisions`, in ascending revision order.
   private func scan(
     _ places: ArraySlice<Int>, of revisions: [SubRevision], into found: inout [Record?]
   ) throws(StoreError) {
@@ -179,15 +179,15 @@ extension Store {
     } catch {
       throw StoreError(error)
     }
-    // What the engine has not been fed yet is among the recent changes.
+    // Records that are not yet in the engine are among the recent changes.
     for place in places where found[place] == nil {
       found[place] = try record(at: revisions[place])
     }
   }
 
-  /// A newest version with its value, for the lock's holder, who cannot be refused any more. As a rule it was fetched; if it
-  /// was let go of since, this blocks on the engine.
-  /// The process ends if the value cannot be read: the next start finds the damage, and names or repairs it.
+  /// Returns a newest record with its value, for a command that holds the lock and can no longer fail. The value is
+  /// usually prefetched; if it was evicted since, this blocks on the engine. If it cannot be read, the process exits,
+  /// and the next start reports or repairs the corruption.
   func whole(_ record: Record, _ fetched: FetchedRecords) -> Record {
     if !record.lacksValue { return record }
     if let whole = fetched[record.revision] { return whole }
@@ -203,24 +203,25 @@ extension Store {
   }
 }
 
-/// Where values are let go of, going round and round.
+/// The state of value eviction, which sweeps the key space cyclically.
 struct ValueEviction: Sendable {
-  /// The key to go on from.
+  /// The key to resume from.
   private(set) var next: Bytes = []
   private var isUnderWay = false
-  /// Whether something was found since the first key.
+  /// Whether the current sweep has evicted anything.
   private var hasReleased = false
-  /// Nothing can be let go of below so many bytes.
+  /// The memory usage below which no sweep starts, because the last one found nothing to evict.
   private var floor = 0
 
-  /// Whether there is too much in memory.
+  /// Returns whether eviction should run.
   mutating func isDue(_ bytes: Int, _ budget: Int) -> Bool {
-    // What could not be let go of may have been deleted.
+    // Records that could not be evicted may have been deleted since.
     floor = min(floor, bytes + budget / 64)
     return isUnderWay || bytes > max(budget, floor)
   }
 
-  /// Notes what a slice did, and tells whether there is more to do: until some room is free, or a whole round was in vain.
+  /// Records a slice's result, and returns whether to continue: until there is headroom, or a whole sweep evicts
+  /// nothing.
   mutating func note(_ next: Bytes?, released: Int, _ bytes: Int, _ budget: Int) -> Bool {
     hasReleased = hasReleased || released > 0
     self.next = next ?? []
@@ -237,16 +238,16 @@ struct ValueEviction: Sendable {
 }
 
 extension StoreState {
-  /// Bytes that keys and their newest values take, with the index, about.
+  /// The approximate memory usage of keys, current values and the index.
   var memoryBytes: Int { newest.bytes + index.memoryFootprint + superseded.count * 32 }
 
-  /// Whether a value may come into memory: a little below where values are let go of.
+  /// Returns whether more values may be cached. The threshold is slightly below the one for eviction.
   func hasRoom(_ budget: Int) -> Bool { memoryBytes < budget - budget / 16 }
 
-  /// Notes what was exchanged in the index.
+  /// Accounts for a record that was replaced in the index.
   mutating func take(_ exchange: KeyIndex.Exchange) {
     newest.replace(exchange.old, by: exchange.new)
-    // A lease with many keys knows their newest versions.
+    // A lease with its own key index also references the newest records.
     if exchange.new.lease != .none { attach(exchange.new, isNew: false) }
   }
 }

@@ -1,7 +1,7 @@
 internal import Engine
 internal import Primitives
 
-/// Single commands, as the lock's holder carries them out.
+/// Executing individual commands, with the store lock held.
 extension Store {
   func put(_ operation: PutOperation, _ state: inout StoreState) throws(StoreError) -> PutResult {
     if operation.lease != .none, !state.leases.contains(operation.lease) {
@@ -57,7 +57,7 @@ extension Store {
       revision: state.effectiveRevision)
   }
 
-  /// Sets the floor; what lies below is dropped in the background.
+  /// Sets the compaction floor. History below it is dropped in the background.
   func compact(_ revision: Revision, _ state: inout StoreState) throws(StoreError) -> StoreResult {
     if revision.rawValue <= state.floor { throw .compacted }
     if revision > state.revision { throw .futureRevision }

@@ -4,24 +4,21 @@ internal import Synchronization
 
 /// The multi-version key-value store: etcd's revisions, ranges, transactions, leases and compaction.
 ///
-/// One thread writes (`apply`, `finishBatch`); one other at a time feeds the engine and compacts; any number
-/// reads. Writes happen in memory; the engine follows in batches, each with the applied index of its last log
-/// entry, so that after a crash the log goes on where the engine stands. What the engine lacks is always in
-/// memory.
+/// One thread writes (`apply`, `finishBatch`), one other thread at a time writes to the engine and compacts, and any
+/// number of threads read. Writes go to memory first. The engine follows in batches, each with the applied index of its
+/// last log entry, so that log replay resumes there after a crash. Anything that the engine lacks is in memory.
 public final class Store: Sendable {
-  /// What the store's data lies in. Cost: a lock.
+  /// Cost: takes a lock.
   public var engine: any Engine { place.withLock { $0 } }
-  /// The bounds that the store was opened with.
   public let configuration: StoreConfiguration
-  /// What opening the store found.
   public let loadStatistics: LoadStatistics
 
   let state: Mutex<StoreState>
   let recent: RecentRecords
-  /// Held by whoever feeds the engine.
+  /// The engine write lock, which serializes writes to the engine and flushes.
   let feeding = Mutex(())
   let place: Mutex<any Engine>
-  /// Whether a key may have its value in the engine alone.
+  /// Whether any key's value may be evicted.
   let mayLackValues: Atomic<Bool>
   let published: Atomic<Int64>
   let complete: Atomic<Int64>
@@ -29,10 +26,10 @@ public final class Store: Sendable {
   let rangeCount = Atomic<Int64>(0)
   let answerMemory: AnswerMemory
 
-  /// Opens the store that lies in an engine; an empty engine is an empty store at revision 1.
+  /// Opens the store in an engine. An empty engine gives an empty store at revision 1.
   ///
-  /// Cost: one scan of the records; all newest versions come into memory, in an engine of more than
-  /// `StoreConfiguration.wholeLoadBytes` without their values.
+  /// Cost: one scan of the records. All newest records are loaded into memory, but without their large values if the
+  /// engine is larger than `StoreConfiguration.wholeLoadBytes`.
   /// - Throws: `StoreError.corrupt` naming the record, or `engineFailed`.
   public init(engine: any Engine, configuration: StoreConfiguration = StoreConfiguration())
     throws(StoreError)
@@ -57,9 +54,9 @@ public final class Store: Sendable {
     state = Mutex(loaded)
   }
 
-  // MARK: What the store holds
+  // MARK: State and statistics
 
-  /// The revision of the last finished batch. Reads may see a batch under way, one revision or more later.
+  /// The revision of the last finished batch. Reads may see later revisions from the batch in progress.
   public var currentRevision: Revision { Revision(published.load(ordering: .acquiring)) }
 
   /// The revision of the last command that was applied, even if its batch is not finished.
@@ -73,10 +70,10 @@ public final class Store: Sendable {
     Revision(max(0, state.withLock { $0.finishedFloor }))
   }
 
-  /// The log entry behind the last finished batch.
+  /// The index of the last log entry in the last finished batch.
   public var appliedIndex: LogIndex { state.withLock { $0.appliedIndex } }
 
-  /// The log entry up to which the engine has everything.
+  /// The index of the last log entry that has been written to the engine.
   public var fedIndex: LogIndex { state.withLock { $0.fedIndex } }
 
   /// Bytes of all versions that compaction has not dropped, engine keys included.
@@ -85,16 +82,15 @@ public final class Store: Sendable {
   /// The part of `logicalBytes` that no compaction can drop: the current versions of existing keys.
   public var liveBytes: Int64 { state.withLock { $0.newest.liveBytes } }
 
-  /// Bytes of memory for keys and their newest values, about.
+  /// The approximate memory usage of keys and their current values.
   public var memoryBytes: Int { state.withLock { $0.memoryBytes } }
 
-  /// The same, with the values that were replaced of late and that watches may still want.
+  /// `memoryBytes` plus the recently replaced values that are retained for watches.
   public var heldBytes: Int { memoryBytes + recent.replacedBytes }
 
-  /// Bytes of records that the engine has not been fed; an owner pushes back when they grow.
+  /// The size of the records not yet written to the engine. The owner applies backpressure when it grows.
   public var unwrittenBytes: Int { state.withLock { $0.unwrittenBytes } }
 
-  /// What the store holds and has done.
   public var statistics: StoreStatistics {
     var statistics = state.withLock { state in
       var statistics = StoreStatistics()
@@ -117,13 +113,12 @@ public final class Store: Sendable {
     return statistics
   }
 
-  /// All leases, in order of their identifiers.
+  /// Returns all leases, sorted by ID.
   public func leases() -> [Lease] { state.withLock { $0.leases.sorted } }
 
-  /// A lease, or nil.
   public func lease(_ id: LeaseID) -> Lease? { state.withLock { $0.leases[id] } }
 
-  /// The keys that hang on a lease, in their order; empty if there is no such lease. The writer goes on between slices.
+  /// Returns the sorted keys attached to a lease; empty if it does not exist. Releases the lock between slices.
   public func keys(of id: LeaseID) -> [Bytes] {
     var keys: [Bytes] = []
     forEachSlice(ofKeysOf: id) {
@@ -133,11 +128,11 @@ public final class Store: Sendable {
     return keys
   }
 
-  /// Whether something holds for each key that hangs on a lease; true if there is none. `isTrue` may run under the
-  /// store's lock, in no particular order, until it answers false.
+  /// Returns whether all keys attached to a lease satisfy a predicate. The predicate may run under the store lock, and
+  /// sees the keys in no particular order.
   public func everyKey(of id: LeaseID, satisfies isTrue: (Bytes) -> Bool) -> Bool {
     let answer = state.withLock { state -> Bool? in
-      // A deletion that is being written down leaves its keys on the lease for a while.
+      // Keys with pending tombstones are still attached to their lease.
       let hasAll = state.deletions.isEmpty
       var refused: [Bytes] = []
       let holds = state.leases.everyKey(of: id) { key in
@@ -166,7 +161,7 @@ public final class Store: Sendable {
     }
   }
 
-  /// Ends the process unless the store's parts agree with each other. Cost: a walk over all keys, behind all deletions.
+  /// Traps unless the store's structures are consistent. Cost: finishes all pending deletions, then visits every key.
   public func checkInvariants() {
     completeDeletions()
     state.withLock { $0.checkInvariants() }
@@ -174,13 +169,13 @@ public final class Store: Sendable {
 
   // MARK: Writing
 
-  /// Carries out a command in memory. Reads see it at once; the engine and watches when its batch is finished.
+  /// Applies a command in memory. Reads see it immediately; the engine and watches see it when its batch is finished.
   ///
-  /// What it needs of the engine, old versions and values that are not in memory, is read first, while others go on
-  /// reading. `engineFailed` and `corrupt` come from there, before it had any effect; a member that gets one must stop,
-  /// because others may not.
+  /// Older versions and evicted values are prefetched from the engine without blocking readers. `engineFailed` and
+  /// `corrupt` come from that step, before the command has any effect. A member that gets one must stop, because other
+  /// members may have applied the command.
   ///
-  /// - Parameter user: who owns a lease that the command grants; nobody if it is empty.
+  /// - Parameter user: the owner of a lease that the command grants, or empty for none.
   public func apply(
     _ command: StoreCommand, at index: LogIndex, for user: Bytes = []
   ) -> Result<StoreResult, StoreError> {
@@ -229,8 +224,8 @@ public final class Store: Sendable {
     }
   }
 
-  /// Seals what was applied since the last call, together with the applied index and `extra`, into one atomic
-  /// change of the engine, and lets watches see it. Returns the revisions that it made; empty if none.
+  /// Seals the commands applied since the last call, the applied index and `extra` into one atomic engine batch, and
+  /// makes them visible to watches. Returns the revisions that the batch created, which may be none.
   @discardableResult
   public func finishBatch(appliedIndex: LogIndex, with extra: EngineBatch = EngineBatch())
     -> Range<Revision>

@@ -1,35 +1,31 @@
 public import Primitives
 
-/// What a log entry tells the store to do: everything that changes it.
+/// A mutation of the store, as carried by a log entry.
 public enum StoreCommand: Hashable, Sendable {
   case put(PutOperation)
   case deleteRange(DeleteRangeOperation)
   case transaction(TransactionOperation)
-  /// Drops what only revisions below the given one can see.
+  /// Drops the versions that are visible only below the given revision.
   case compact(Revision)
-  /// Creates a lease with a lifetime in seconds.
+  /// Creates a lease with a TTL in seconds.
   case grantLease(LeaseID, seconds: Int64)
-  /// Ends a lease and deletes its keys, as one revision.
+  /// Revokes a lease and deletes its keys, in one revision.
   case revokeLease(LeaseID)
-  /// Notes how many seconds leases have left (0: their whole lifetime again).
+  /// Records the remaining TTLs of leases.
   case checkpointLeases([LeaseCheckpoint])
 }
 
-/// How long a lease has left.
 public struct LeaseCheckpoint: Hashable, Sendable {
-  /// The lease.
   public var lease: LeaseID
-  /// Seconds that it has left; 0: its whole lifetime.
+  /// The remaining TTL. 0 means the full TTL.
   public var remainingSeconds: Int64
 
-  /// Describes a remainder.
   public init(lease: LeaseID, remainingSeconds: Int64) {
     self.lease = lease
     self.remainingSeconds = remainingSeconds
   }
 }
 
-/// What the store answers to a command.
 public enum StoreResult: Sendable {
   case put(PutResult)
   case deleteRange(DeleteRangeResult)
@@ -40,26 +36,24 @@ public enum StoreResult: Sendable {
   case leasesCheckpointed
 }
 
-/// Why the store refused. Each has its gRPC status and text at the edge.
+/// A store failure. The API layer maps each case to a gRPC status and message.
 public enum StoreError: Error, Hashable, Sendable {
-  /// The revision asked for has been compacted.
+  /// The requested revision has been compacted.
   case compacted
-  /// The revision asked for does not exist yet.
+  /// The requested revision does not exist yet.
   case futureRevision
-  /// There is no such lease.
   case leaseNotFound
-  /// There is such a lease already.
   case leaseExists
-  /// A lease may not be granted for that long.
+  /// The requested TTL exceeds the maximum.
   case leaseTimeTooLong
   /// `ignoresValue` or `ignoresLease` was given for a key that does not exist.
   case keyNotFound
-  /// The answer needs more versions from the engine than there is memory for.
+  /// The response needs more records from the engine than the memory budget allows.
   case noMemory
-  /// What is stored fails its checks.
+  /// Stored data fails its integrity checks.
   case corrupt(detail: String)
-  /// The engine has no room on its disk; it goes on when there is some again.
+  /// The engine's disk is full. The engine recovers when space is freed.
   case engineFull(detail: String)
-  /// The engine refused, for a reason outside the store; it must be opened anew.
+  /// The engine failed for an external reason, and must be reopened.
   case engineFailed(detail: String)
 }

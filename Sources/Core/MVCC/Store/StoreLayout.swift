@@ -1,13 +1,12 @@
 public import Primitives
 
-/// Where the store's data lies in an engine: what a program needs that builds or reads one offline.
+/// The layout of the store's data in an engine, for programs that build or read one offline.
 ///
-/// `records`: a write's revision as eight bytes, big-endian, and its place in the transaction as four more unless it
-/// is 0, so that keys sort by revision; the value is the encoded `mvccpb.KeyValue`, a deletion's without version.
-/// `leases`: the identifier, eight bytes big-endian; the value is an encoded `leasepb.Lease`.
-/// `meta`: the names below; other names belong to the store's owner.
+/// - `records`: the key is the revision (8 bytes, big-endian) and the sub-revision (4 bytes, omitted if 0), so keys
+///   sort by revision. The value is an encoded `mvccpb.KeyValue`, which has no version in a tombstone.
+/// - `leases`: the key is the lease ID (8 bytes, big-endian). The value is an encoded `leasepb.Lease`.
+/// - `meta`: the keys below. Other keys belong to the store's owner.
 public enum StoreLayout {
-  /// The version of this layout.
   public static let formatVersion: UInt64 = 1
   /// `meta`: the layout's version, u64 big-endian.
   public static let formatKey = Bytes("mvcc/format".utf8)
@@ -26,12 +25,12 @@ public enum StoreLayout {
     return writer.bytes
   }
 
-  /// The key from which all records of a revision and later ones follow.
+  /// Returns the smallest record key of a revision.
   public static func firstKey(_ revision: Revision) -> Bytes {
     recordKey(SubRevision(main: revision, sub: 0))
   }
 
-  /// The write that a record's key names, or nil if it is none.
+  /// Parses a record key. Returns nil if it is malformed.
   public static func revision(ofRecordKey key: Bytes) -> SubRevision? {
     unsafe key.withUnsafeBytes { unsafe revision(ofRecordKey: $0) }
   }
@@ -47,7 +46,7 @@ public enum StoreLayout {
     return main > 0 ? SubRevision(main: Revision(main), sub: Int64(sub)) : nil
   }
 
-  /// Bytes that a record takes in the engine, key included: what the quota counts.
+  /// Returns a record's size in the engine, including its key. The quota counts this size.
   static func byteCount(_ revision: SubRevision, stored: Int) -> Int64 {
     Int64(stored + (revision.sub == 0 ? 8 : 12))
   }
@@ -55,7 +54,7 @@ public enum StoreLayout {
   /// The engine's key of a lease.
   public static func leaseKey(_ lease: LeaseID) -> Bytes { bigEndian(lease.rawValue) }
 
-  /// A lease as an encoded `leasepb.Lease`, with its owner, if it has one, in a field that etcd does not know.
+  /// Encodes a lease as a `leasepb.Lease`. The owner, if any, goes into a field that etcd does not define.
   public static func encode(_ lease: Lease) -> Bytes {
     var writer = ByteWriter(capacity: 24 + lease.owner.count)
     writer.appendVarintField(1, lease.id.rawValue)
@@ -101,7 +100,7 @@ public enum StoreLayout {
     return (index, revision)
   }
 
-  /// A number as eight bytes, big-endian: what `meta` holds.
+  /// Encodes an integer as eight big-endian bytes, the format of `meta` values.
   public static func bigEndian(_ number: Int64) -> Bytes {
     var writer = ByteWriter(capacity: 8)
     writer.appendBigEndian(number)

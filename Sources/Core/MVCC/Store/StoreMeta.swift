@@ -1,16 +1,16 @@
 internal import Engine
 internal import Primitives
 
-/// The store's own names in the engine's `meta` table, read and checked.
+/// The store's own entries in the engine's `meta` table, decoded and validated.
 struct StoreMeta {
   private(set) var appliedIndex = LogIndex.zero
   private(set) var revision = Revision(1)
   private(set) var floor: Int64 = -1
   private(set) var finishedFloor: Int64 = -1
-  /// Whether the engine names a format; an empty one does not.
+  /// Whether the engine has a format version. An empty engine has none.
   private(set) var hasFormat = false
 
-  /// Reads the names through `value`; an engine without them is empty.
+  /// Reads the entries through `value`. An engine without them is empty.
   init(_ value: (Bytes) throws(EngineError) -> Bytes?) throws(EngineError) {
     if let stored = try value(StoreLayout.formatKey) {
       let version = try Self.number(stored, "the format's version")

@@ -1,22 +1,20 @@
 public import Engine
 public import Primitives
 
-/// One state of a store, readable while the store goes on; what backups are made of. It ends when it is released.
+/// A point-in-time view of a store, used for backups. It is released on deinit.
 ///
-/// It may still hold versions below the floor that the background had yet to drop.
+/// It may still contain versions below the compaction floor that have not been purged yet.
 public final class StoreSnapshot: Sendable {
-  /// The engine's side, for the tables and names of the store's owner.
+  /// The underlying engine snapshot, through which the store's owner reads its own entries.
   public let engine: any EngineSnapshot
-  /// The log entry behind the state.
+  /// The index of the last log entry that the snapshot includes.
   public let appliedIndex: LogIndex
-  /// The store's revision.
   public let revision: Revision
   /// The compaction floor; 0 before the first compaction.
   public let compactedRevision: Revision
   /// The floor up to which history is gone; 0 before the first compaction.
   public let finishedCompactRevision: Revision
 
-  /// Reads what a pinned engine holds.
   public init(_ engine: any EngineSnapshot) throws(EngineError) {
     let meta = try StoreMeta { (key) throws(EngineError) in try engine.value(.meta, key) }
     self.engine = engine
@@ -26,7 +24,7 @@ public final class StoreSnapshot: Sendable {
     finishedCompactRevision = Revision(max(0, meta.finishedFloor))
   }
 
-  /// Passes each version from `from` on in the order of revisions, until `body` answers false.
+  /// Calls `body` with each record from revision `from` on, in revision order, until it returns false.
   ///
   /// - Throws: `corrupt` for a record that cannot be read.
   public func scanRecords(from: Revision = .zero, _ body: (Record) -> Bool) throws(EngineError) {
@@ -43,7 +41,7 @@ public final class StoreSnapshot: Sendable {
     if let failure { throw failure }
   }
 
-  /// All leases, in order of their identifiers.
+  /// Returns all leases, sorted by ID.
   public func leases() throws(EngineError) -> [Lease] {
     var leases: [Lease] = []
     var failure: EngineError?

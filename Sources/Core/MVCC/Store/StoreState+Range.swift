@@ -1,21 +1,21 @@
 internal import Primitives
 
-/// What one slice of a read found.
+/// The result of one slice of a range read.
 struct RangeSlice: Sendable {
-  /// In ascending order of their keys; some still to be replaced by older versions.
+  /// Sorted by key. The records listed in `missing` are placeholders.
   var records: [Record] = []
-  /// Records that are newer than the read's revision, or without a value that is wanted, and the version that belongs in
-  /// their place.
+  /// The positions of records that are newer than the read revision or lack a needed value, each with the version to
+  /// load.
   var missing: [(position: Int, revision: SubRevision)] = []
-  /// Bytes of the stored forms of these versions.
+  /// The stored size of the missing versions.
   var missingBytes = 0
-  /// Where their memory is counted, if whoever reads holds on to them.
+  /// The memory reservation for loaded versions, if the reader retains them.
   var memory: MemoryShare?
-  /// Bytes of the stored forms of all these versions.
+  /// The stored size of all versions in the slice.
   var bytes = 0
-  /// Live keys seen where only their number is wanted.
+  /// The number of live keys, in a count-only read.
   var count = 0
-  /// Where to go on; nil at the end of the range.
+  /// The key to resume from, or nil at the end of the range.
   var next: Bytes?
 }
 
@@ -28,8 +28,8 @@ extension StoreState {
     return pin
   }
 
-  /// Where a read at the present revision may begin that wants the last keys of a range alone; nil: at its start.
-  /// Cost: O(log n).
+  /// For a read of only the last keys of a range at the current revision, returns the key to start at. Nil means the
+  /// start of the range. Cost: O(log n).
   func start(of plan: RangePlan, in keys: KeyRange) -> Bytes? {
     guard let wanted = plan.fetchLast, !keys.isSingleKey else { return nil }
     let live = index.liveCount(in: keys)
@@ -37,8 +37,8 @@ extension StoreState {
     return index.key(atLiveOffset: index.liveCount(before: keys.key) + live - wanted)
   }
 
-  /// Reads from the key `from` up to, and without, `to` as it was at revision `pin`, until `maxRecords`, or records of
-  /// `maxBytes`, are found or `maxVisited` keys were seen.
+  /// Reads the keys in `from..<to` at revision `pin`, until it has `maxRecords` records or `maxBytes` bytes, or has
+  /// visited `maxVisited` keys.
   func collect(
     from: Bytes, to: Bytes?, at pin: Revision, maxRecords: Int, maxVisited: Int,
     maxBytes: Int = .max, countOnly: Bool = false, wantsValues: Bool, into slice: inout RangeSlice
@@ -79,7 +79,7 @@ extension StoreState {
       }
       return true
     }
-    // Keys that are deleted, and of which compaction has left nothing but that, may be many more than those that live.
+    // Skip tombstones where possible: they may far outnumber the live keys.
     if pin >= effectiveRevision {
       return index.forEachLive(from: from, to: to) { visit($0, isDeleted: false) }
     }

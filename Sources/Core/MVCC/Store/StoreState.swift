@@ -7,23 +7,22 @@ struct StoreState: ~Copyable {
   struct SealedBatch: Sendable {
     var records: [Record] = []
     var changes = EngineBatch()
-    /// Deletions that happened in it, whose tombstones belong to it.
+    /// The lazy range deletions of this batch, whose tombstones are written with it.
     var deletions: [LazyRangeDeletion] = []
-    /// What takes long to let go of, and is left to who feeds the engine.
+    /// Lease indexes that are slow to free. The engine thread frees them.
     var released: [LeaseTable.Index] = []
-    /// Where the log stands behind this batch; nil until it is sealed.
+    /// The applied index and revision at the end of this batch. Nil until it is sealed.
     var applied: (index: LogIndex, revision: Revision)?
     var byteCount = 0
 
-    /// Whether it lacks no tombstone.
+    /// Whether all of the batch's tombstones have been created.
     var isComplete: Bool { deletions.allSatisfy(\.isComplete) }
-    /// Bytes of everything that goes to the engine.
+    /// The total size to write to the engine, including tombstones.
     var fedBytes: Int { deletions.reduce(byteCount) { $0 + $1.byteCount } }
-    /// The number of its records.
     var recordCount: Int { deletions.reduce(records.count) { $0 + $1.records.count } }
   }
 
-  /// A version that a write at revision `by` superseded: the oldest of `history` when its turn comes.
+  /// A version that was superseded at revision `by`. When compaction reaches it, it is the oldest in `history`.
   struct Superseded: Sendable {
     let by: Int64
     let history: KeyHistory
@@ -35,11 +34,11 @@ struct StoreState: ~Copyable {
   var revision = Revision(1)
   /// The compaction floor: reads below it are refused; -1 before the first compaction.
   var floor: Int64 = -1
-  /// The floor that has been sealed: what the background may drop up to.
+  /// The compaction floor as of the last sealed batch. Background compaction may drop versions up to it.
   var sealedFloor: Int64 = -1
   /// The floor up to which history is gone.
   var finishedFloor: Int64 = -1
-  /// Where the log stands, as of the last sealed batch.
+  /// The applied index as of the last sealed batch.
   var appliedIndex = LogIndex.zero
   /// The highest entry applied, sealed or not.
   var lastCommand = LogIndex.zero
@@ -51,49 +50,48 @@ struct StoreState: ~Copyable {
   var fedIndex = LogIndex.zero
   /// What was applied since the last sealed batch.
   var open = SealedBatch()
-  /// What the engine is to be fed, in order.
+  /// The sealed batches that await writing to the engine, in order.
   var queue: [SealedBatch] = []
-  /// Bytes in `open`, in `queue` and on their way.
+  /// The size of `open`, `queue` and the batches currently being written.
   var unwrittenBytes = 0
-  /// Superseded versions, in order of what superseded them.
+  /// Superseded versions, ordered by the revision that superseded them.
   var superseded = PlaceholderQueue<Superseded>()
-  /// Deletions that compaction has not dropped, in order.
+  /// The tombstones that compaction has not dropped, in revision order.
   var tombstones = PlaceholderQueue<Record>()
   /// Versions that compaction has dropped and that the engine still holds.
   var dropped: CompactedVersions
-  /// Deletions that owe tombstones, in order of their revisions.
+  /// The lazy range deletions with pending tombstones, in revision order.
   var deletions: [LazyRangeDeletion] = []
-  /// What the next one of them is known by.
+  /// The ID of the next lazy range deletion.
   var nextDeletion: UInt32 = 0
-  /// The changes of the transaction under way, without those of deletions that are to be written down later.
+  /// The events of the current transaction, excluding those of lazy range deletions.
   var events: [WatchEvent] = []
-  /// These deletions, and how many of `events` come before each.
+  /// The current transaction's lazy range deletions, each with the number of `events` that precede it.
   var begun: [(place: Int, deletion: LazyRangeDeletion)] = []
-  /// What the command under way needs of the engine.
+  /// The records prefetched from the engine for the current command.
   var fetched: FetchedRecords = [:]
-  /// The number of all changes of the transaction under way.
+  /// The number of changes in the current transaction, including lazily deleted keys.
   var changeCount: Int64 = 0
   var logicalBytes: Int64 = 0
-  /// What the records in the index take.
+  /// The memory usage of the records in the index.
   var newest = RecordMemoryUsage()
-  /// Where values are let go of next, and how far that has come.
   var release = ValueEviction()
   var puts: Int64 = 0
   var deletes: Int64 = 0
   var transactions: Int64 = 0
   var compactedVersions: Int64 = 0
-  /// They hear of each change.
+  /// The counters to notify of each change.
   var counters: [ChangeCounter] = []
 
-  /// The revision that the transaction under way reads at and answers with.
+  /// The revision that the current transaction reads at and reports.
   var effectiveRevision: Revision { changeCount == 0 ? revision : revision.next }
 
-  /// The newest version of a key unless it is a deletion.
+  /// Returns the newest record of a key, unless it is a tombstone.
   func live(_ key: Bytes) -> Record? {
     unsafe key.withUnsafeBytes { unsafe index.live($0) }
   }
 
-  /// Writes a key in the transaction under way, and answers what was there.
+  /// Writes a key in the current transaction, and returns its previous live record.
   @discardableResult
   mutating func put(key: Bytes, value: Bytes, lease: LeaseID) -> Record? {
     if !deletions.isEmpty { settle(key) }
@@ -112,16 +110,16 @@ struct StoreState: ~Copyable {
     return previous
   }
 
-  /// Hangs a key, by its newest version, on that version's lease.
+  /// Attaches a key's newest record to its lease, and builds the lease's index if needed.
   mutating func attach(_ record: Record, isNew: Bool) {
     guard let keys = leases.attach(record, isNew: isNew) else { return }
     let leased = LeaseTable.Index()
-    // A deletion that is being written down leaves its keys on the lease for a while.
+    // Keys with pending tombstones are still attached to their lease.
     for key in keys { if let record = live(key) { leased.records.insert(record) } }
     leases.setIndex(leased, of: record.lease)
   }
 
-  /// Deletes a live key in the transaction under way.
+  /// Deletes a live key in the current transaction.
   mutating func delete(_ previous: Record) {
     let revision = nextWrite()
     let key = previous.key
@@ -153,7 +151,7 @@ struct StoreState: ~Copyable {
     for counter in counters { counter.note(record) }
   }
 
-  /// Ends the transaction under way: its writes become the next revision.
+  /// Commits the current transaction: its writes become the next revision.
   mutating func commit(to recent: RecentRecords) {
     if changeCount == 0 { return }
     changeCount = 0
@@ -168,7 +166,7 @@ struct StoreState: ~Copyable {
     events.removeAll(keepingCapacity: true)
   }
 
-  /// Ends the process unless the parts agree with each other. Cost: a walk over all keys.
+  /// Traps unless the structures are consistent. Cost: visits every key.
   func checkInvariants() {
     index.checkInvariants()
     invariant(changeCount == 0, "\(changeCount) changes of a transaction that has ended")

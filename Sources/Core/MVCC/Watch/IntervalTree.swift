@@ -1,19 +1,19 @@
 internal import Primitives
 
-/// Half-open ranges of keys, each with a number, that finds the ranges around a key.
+/// A set of half-open key ranges with integer payloads, for finding the ranges that contain a key.
 ///
-/// A treap in an array, ordered by the ranges' bounds; each node knows where below it the highest upper bound
-/// is. Priorities come from a counter, so that no choice of ranges makes the tree deep. The bounds lie in one
-/// buffer, so that a search counts no references. Cost: O(log n) to insert and to remove, O(log n + found) for
-/// a search among ranges that nest or do not overlap, as prefixes do.
+/// It is an array-backed treap ordered by the ranges' bounds, in which each node tracks the highest upper bound of its
+/// subtree. Priorities come from a counter, so clients cannot unbalance the tree. The bounds share one buffer, so a
+/// search does no reference counting. Cost: O(log n) to insert or remove; O(log n + matches) to search ranges that nest
+/// or are disjoint, as prefixes do.
 struct IntervalTree: Sendable {
-  /// Names a range for its removal.
+  /// A handle for removing a range.
   typealias Index = Int32
 
   /// A key in the buffer.
   private struct Bound: Sendable {
     var start: Int
-    /// Negative: no bound, which is beyond every key.
+    /// Negative means unbounded, which sorts after every key.
     var count: Int
   }
 
@@ -35,10 +35,9 @@ struct IntervalTree: Sendable {
   private var bytes: Bytes = []
   private var wastedBytes = 0
 
-  /// Whether there are no ranges.
   var isEmpty: Bool { root < 0 }
 
-  /// Adds a range that is not in the tree yet; `upper` nil means that it has no end.
+  /// Inserts a range that is not yet in the tree. A nil `upper` means unbounded.
   mutating func insert(lower: Bytes, upper: Bytes?, payload: Int32) -> Index {
     counter += 1
     let index = freeNodes.popLast() ?? Int32(nodes.count)
@@ -54,7 +53,6 @@ struct IntervalTree: Sendable {
     return index
   }
 
-  /// Removes a range.
   mutating func remove(_ index: Index) {
     root = removing(index, from: root)
     let node = nodes[Int(index)]
@@ -64,7 +62,7 @@ struct IntervalTree: Sendable {
     if wastedBytes > 4096, wastedBytes * 2 > bytes.count { rewriteBytes() }
   }
 
-  /// Appends the number of each range that contains `key`.
+  /// Appends the payload of each range that contains `key`.
   func search(containing key: Bytes, into found: inout [Int32]) {
     unsafe bytes.withUnsafeBytes { bytes in
       unsafe key.withUnsafeBytes { key in
@@ -105,7 +103,7 @@ struct IntervalTree: Sendable {
     unsafe UnsafeRawBufferPointer(rebasing: bytes[bound.start..<bound.start + bound.count])
   }
 
-  /// The order of two bounds as a sign; none comes last.
+  /// Compares two bounds, returning a negative, zero or positive value. Unbounded sorts last.
   private func order(_ left: Bound, _ right: Bound) -> Int {
     if left.count < 0 || right.count < 0 {
       return left.count < 0 ? (right.count < 0 ? 0 : 1) : -1
@@ -115,7 +113,7 @@ struct IntervalTree: Sendable {
     }
   }
 
-  /// Whether one range comes before another: by their first keys, then by their ends.
+  /// Orders ranges by lower bound, then by upper bound.
   private func isOrdered(_ left: Int32, before right: Int32) -> Bool {
     let first = order(nodes[Int(left)].lower, nodes[Int(right)].lower)
     if first != 0 { return first < 0 }
@@ -142,7 +140,7 @@ struct IntervalTree: Sendable {
     return root
   }
 
-  /// Parts a subtree into what lies before a range and what lies behind it.
+  /// Splits a subtree into the ranges before and after `pivot`.
   private mutating func split(_ root: Int32, by pivot: Int32) -> (Int32, Int32) {
     if root < 0 { return (-1, -1) }
     if isOrdered(pivot, before: root) {
@@ -186,7 +184,7 @@ struct IntervalTree: Sendable {
     return right
   }
 
-  /// Finds a node's highest upper bound again among its own and its children's.
+  /// Recomputes the highest upper bound of a node's subtree.
   private mutating func refresh(_ index: Int32) {
     let node = nodes[Int(index)]
     var highest = index
@@ -212,7 +210,7 @@ struct IntervalTree: Sendable {
     wastedBytes = 0
   }
 
-  /// A number that looks random, from consecutive ones (the finaliser of SplitMix64).
+  /// Maps consecutive integers to pseudorandom ones (the SplitMix64 finalizer).
   private static func scramble(_ number: UInt64) -> UInt64 {
     var bits = number &* 0x9E37_79B9_7F4A_7C15
     bits = (bits ^ (bits >> 30)) &* 0xBF58_476D_1CE4_E5B9

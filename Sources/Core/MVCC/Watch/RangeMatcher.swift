@@ -1,26 +1,26 @@
 internal import Primitives
 
-/// Finds those who are interested in a key, among many who each named a range of keys.
+/// Finds the subscribers whose key ranges contain a key.
 ///
-/// Cost of a search: one hash, a walk of the tree of ranges, and what is found. Equal ranges share one entry,
-/// and removal takes the same time however many share it.
+/// A search costs one hash lookup, one interval tree search, and the matches. Equal ranges share one entry, and the
+/// cost of a removal does not depend on how many subscribers share it.
 struct RangeMatcher<Element: Sendable>: Sendable {
-  /// Names one registration, for its removal.
+  /// A handle for removing a registration.
   struct Token: Hashable, Sendable {
     fileprivate var place: Int32
   }
 
-  /// Those who named the same range.
+  /// The subscribers of one range.
   private struct Group: Sendable {
     var range: KeyRange
     var elements: [Element] = []
-    /// The places that name these elements, in the same order.
+    /// The token of each element, parallel to `elements`.
     var places: [Int32] = []
-    /// The range's place in the tree; none for a single key.
+    /// The range's node in the tree, or -1 for a single key.
     var node: IntervalTree.Index = -1
   }
 
-  /// Where a registration stands at present.
+  /// The current location of a registration.
   private struct Place: Sendable {
     var group: Int32
     var position: Int32
@@ -37,7 +37,7 @@ struct RangeMatcher<Element: Sendable>: Sendable {
   /// The number of registrations.
   private(set) var count = 0
 
-  /// Registers interest in a range that is not empty.
+  /// Registers a subscriber for a non-empty range.
   mutating func insert(_ range: KeyRange, _ element: Element) -> Token {
     let group = groupIndex(for: range)
     let position = groups[Int(group)].elements.count
@@ -56,7 +56,6 @@ struct RangeMatcher<Element: Sendable>: Sendable {
     return Token(place: place)
   }
 
-  /// Ends a registration.
   mutating func remove(_ token: Token) {
     let place = places[Int(token.place)]
     invariant(place.group >= 0, "a watch is removed twice")
@@ -76,7 +75,7 @@ struct RangeMatcher<Element: Sendable>: Sendable {
     if last == 0 { dissolve(place.group) }
   }
 
-  /// Passes everyone who is interested in a key.
+  /// Calls `body` with each subscriber whose range contains `key`.
   func forEach(interestedIn key: Bytes, _ body: (Element) -> Void) {
     if let group = singleKeys[key] {
       for element in groups[Int(group)].elements { body(element) }

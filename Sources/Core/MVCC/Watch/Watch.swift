@@ -1,101 +1,92 @@
 internal import Primitives
 
-/// Names one watch inside its stream; a later watch in the same place has another generation.
+/// Identifies a watch within its stream. The generation distinguishes watches that reuse a slot.
 struct WatchHandle: Hashable, Sendable {
-  /// The watch's place in the stream.
   var slot: Int32
-  /// How often the place had been used before.
   var generation: UInt32
 }
 
-/// Names one watch inside its hub.
+/// Identifies a watch within its hub.
 struct WatchReference: Sendable {
-  /// The watch's stream.
   let stream: WatchStream
-  /// The watch in that stream.
   let handle: WatchHandle
 }
 
-/// What a stream knows of one of its watches.
+/// The state of one watch.
 struct Watch: Sendable {
-  /// How a watch learns of events.
   enum Phase: Sendable {
-    /// It is being registered: what it hears of meanwhile is only noted.
+    /// The watch is being registered. Notifications only advance `target`.
     case starting
-    /// It hears of every event; those it has yet to send are in its queue.
+    /// The watch is notified of every event, and its unsent events are in `queue`.
     case synced
-    /// It missed some events, which are read for it in slices. What it hears of meanwhile is only noted.
+    /// The watch missed events and is catching up in slices. Notifications only advance `target`.
     case behind
   }
 
-  /// Whether the place holds a watch at present.
+  /// Whether the slot is occupied.
   var isLive = false
-  /// How often the place had been used before.
+  /// The number of times the slot has been reused.
   var generation: UInt32 = 0
-  /// The identifier on the wire.
+  /// The watch ID on the wire.
   var id: Int64 = 0
-  /// What was asked for.
   var request = WatchRequest(KeyRange([]))
   /// The registration with the hub, once there is one.
   var token: RangeMatcher<WatchReference>.Token?
   var phase = Phase.starting
-  /// The first revision that was asked for.
+  /// The first requested revision.
   var first = Revision(.max)
-  /// Events below this revision were sent or read, or are not wanted; a watch behind is to be read those from
-  /// here on.
+  /// Events below this revision were already sent, read or filtered out. Catch-up resumes here.
   var next = Revision.zero
-  /// The highest revision that a watch behind has heard of: it must have read that far to be synced.
+  /// The highest revision that an unsynced watch was notified of. It must catch up this far to become synced.
   var target = Revision.zero
-  /// Events that are to be sent next, by their place among the store's recent records.
+  /// The positions of the unsent events in the store's recent records.
   var queue = FIFOQueue<SubRevision>()
-  /// Events that were read for the watch; they go before the queue.
+  /// Events that were read during catch-up. They are sent before `queue`.
   var fetched = FIFOQueue<WatchEvent>()
   /// The revision up to which nothing is missing once `fetched` has been sent.
   var fetchedThrough = Revision.zero
-  /// Whether the watch waits in the stream's list of those with something to send.
+  /// Whether the watch is in the stream's `ready` list.
   var isListedReady = false
-  /// Whether it waits in the stream's list of those behind.
+  /// Whether the watch is in the stream's `behind` list.
   var isListedBehind = false
-  /// Whether it was sent anything since the last round of progress reports.
+  /// Whether anything was sent since the last round of progress notifications.
   var wasTold = false
-  /// Whether it waits in the stream's list of idle watches to report on.
+  /// Whether the watch is in the stream's `idle` list.
   var isListedIdle = false
 
-  /// Whether the watch wants to know of a change.
+  /// Returns whether the watch's filters accept an event.
   func wants(isTombstone: Bool) -> Bool {
     isTombstone ? !request.noDelete : !request.noPut
   }
 }
 
-/// What a hub's streams may hold and do at once.
+/// The limits of a hub's streams.
 struct WatchLimits: Sendable {
-  /// Watches on a stream. Beyond: refused.
+  /// The maximum number of watches on a stream. More are rejected.
   var watches = StoreLimits.watchesPerStream
-  /// Positions of events that may wait on a stream, of 16 bytes, besides those for each watch. Beyond: the
-  /// watch falls behind.
+  /// The base number of event positions, of 16 bytes each, that a stream may queue. At the limit, a watch falls behind.
   var pendingEvents = 8192
-  /// Positions that may wait on a stream for each of its watches, on average.
+  /// The additional event positions that a stream may queue for each of its watches.
   var pendingEventsPerWatch = 16
-  /// Events, and watches that want one, with which one call of `publish` deals: about two milliseconds, for which writes
-  /// wait.
+  /// The work per `publish` call, counted in events plus matching watches. It blocks writes for about 2 ms.
   var publicationSteps = 16_384
-  /// Events in a transaction, or read for watches, that may be moved while others wait for the stream or its client's
-  /// thread. Beyond: `readHistory` moves them, some at a time.
+  /// The maximum number of events to move while holding the stream lock or on the client's thread. `readHistory` moves
+  /// larger amounts in slices.
   var movedAtOnce = 4_096
-  /// Events that are read in one slice for watches behind.
+  /// The number of events per catch-up slice.
   var sliceEvents = 1024
-  /// Bytes that a slice of history should have; the next slice's length follows from the last one's.
+  /// The target size of a history slice. Each slice's length is estimated from the previous slice.
   var sliceBytes = 1024 * 1024
-  /// Slices that one call of `readHistory` reads before it lets others go on.
+  /// The number of slices that one `readHistory` call reads before it yields.
   var slicesPerRead = 64
-  /// Watches behind for which a pull reads recent events itself. Beyond: `readHistory` does.
+  /// The maximum number of unsynced watches that `next` catches up inline. With more, `readHistory` does it.
   var inlineWatches = 256
-  /// Positions of one watch that are looked up at once.
+  /// The number of queued positions of one watch that are looked up together.
   var lookup = 256
-  /// Bytes of events in a response that asked for fragments.
+  /// The maximum size of a response fragment, for watches that requested fragmentation.
   var fragmentBytes = StoreLimits.watchFragmentBytes
   #if DEBUG || PLANTED_BUGS
-    /// Whether some events are not offered to anybody: for tests to find.
+    /// A deliberate bug that drops some events, which tests must detect.
     var dropsEvents = false
   #endif
 }

@@ -1,19 +1,18 @@
 public import Primitives
 
-/// One change of one key, shared by all that watch it.
+/// One change to one key, shared by all watches on it.
 public struct WatchEvent: Sendable {
   /// The new version; a tombstone for a deletion.
   public var record: Record
   /// The version that it replaced, if there was one and the store still has it.
   public var previous: Record?
 
-  /// Describes a change.
   public init(record: Record, previous: Record?) {
     self.record = record
     self.previous = previous
   }
 
-  /// Whether the value of the version that was replaced is in the engine alone: `WatchSource.historyEvents` reads it.
+  /// Whether the previous version's value is evicted. `WatchSource.historyEvents` loads it.
   var lacksPreviousValue: Bool { previous?.lacksValue ?? false }
 
   /// The write that the event reports.
@@ -31,13 +30,13 @@ public struct WatchEvent: Sendable {
     unsafe previous.withStored { unsafe writer.append($0) }
   }
 
-  /// Appends what comes before the stored bytes of `record`.
+  /// Appends the encoding that precedes the stored bytes of `record`.
   public func appendHead(to writer: inout ByteWriter) {
     if record.isTombstone { writer.appendVarintField(1, UInt64(1)) }
     writer.appendLengthDelimited(2, length: keyValueByteCount)
   }
 
-  /// Appends what comes behind them, and before the stored bytes of `previous`.
+  /// Appends the encoding between the stored bytes of `record` and those of `previous`.
   public func appendMiddle(to writer: inout ByteWriter) {
     if record.isTombstone { writer.appendVarintField(3, record.revision.main.rawValue) }
     if let previous { writer.appendLengthDelimited(3, length: previous.byteCount) }

@@ -1,33 +1,33 @@
 internal import Primitives
 internal import Synchronization
 
-/// Streams whose clients one thread serves: a publication wakes that thread once for all of them, and an event of which many
-/// of them are told is looked up once. Where that takes long, the thread does it in turns, with other work in between.
+/// The watch streams served by one thread. A publication wakes that thread once for all of them, and an event that many
+/// of them receive is looked up once. Long fan-outs are split into time slices, with other work in between.
 public final class WatchGroup: @unchecked Sendable {
-  /// A closure in a generic collection is wrapped in one more, on the heap, unless a struct holds it.
+  /// Wraps the closure, because a bare closure in a generic collection needs an extra heap allocation.
   private struct Client: Sendable {
     let pull: @Sendable () -> Void
   }
 
-  /// Has a closure run.
+  /// Schedules a closure on the group's thread.
   public typealias Execute = @Sendable (@escaping @Sendable () -> Void) -> Void
 
   private let execute: Execute
   private let executeInTurn: Execute
   private let isTurnOver: @Sendable (Int) -> Bool
-  /// Who has something to pull: each stream once at most, until it has been pulled.
+  /// The clients with output to pull. Each stream appears at most once until it has been pulled.
   private let ready = Mutex<[Client]>([])
-  /// Memory for those who are being served; on the thread only.
+  /// A reusable buffer for the clients being served. Confined to the group's thread.
   private var served: [Client] = []
-  /// Calls of `WatchStream.next` in the present turn; on the thread only.
+  /// The number of `WatchStream.next` calls in the current time slice. Confined to the group's thread.
   var steps = 0
-  /// The event that was pulled last; on the thread only.
+  /// The event that was pulled last. Confined to the group's thread.
   let lastEvent = LastWatchEvent()
 
-  /// Places whose memory is kept.
+  /// The maximum buffer capacity that is retained for reuse.
   private static let keptPlaces = 4_096
 
-  /// Clients that are all served at once, however many they are.
+  /// Creates a group that serves all ready clients in one pass, without time slices.
   /// - Parameter execute: runs a closure on the thread, soon; called from any thread and without a lock held.
   public convenience init(execute: @escaping Execute) {
     self.init(execute: execute, executeInTurn: execute, isTurnOver: { _ in false })
@@ -35,8 +35,8 @@ public final class WatchGroup: @unchecked Sendable {
 
   /// - Parameters:
   ///   - execute: runs a closure on the thread, soon; called from any thread and without a lock held.
-  ///   - executeInTurn: runs a closure on the thread when others who wait there have had their turns; called on the thread.
-  ///   - isTurnOver: whether the thread is to do something else, after so many calls of `WatchStream.next` in a row.
+  ///  - executeInTurn: runs a closure on the thread after other waiting work; called on the thread.
+  ///   - isTurnOver: whether the time slice has ended after that many consecutive calls of `WatchStream.next`.
   public init(
     execute: @escaping Execute, executeInTurn: @escaping Execute,
     isTurnOver: @escaping @Sendable (_ steps: Int) -> Bool
@@ -46,7 +46,7 @@ public final class WatchGroup: @unchecked Sendable {
     self.isTurnOver = isTurnOver
   }
 
-  /// Takes note of a client that has something to pull; whether `wake` is to be called after it.
+  /// Adds a client that has output to pull. Returns whether the caller must call `wake`.
   func add(_ pull: @escaping @Sendable () -> Void) -> Bool {
     ready.withLock { ready in
       ready.append(Client(pull: pull))
@@ -54,7 +54,7 @@ public final class WatchGroup: @unchecked Sendable {
     }
   }
 
-  /// Has the thread serve those who have something to pull.
+  /// Schedules the ready clients to be served on the group's thread.
   func wake() { execute { self.serve() } }
 
   private func serve() {
@@ -67,7 +67,7 @@ public final class WatchGroup: @unchecked Sendable {
     served = clients
   }
 
-  /// Serves clients from one on until the turn is over; the place of the first who still waits.
+  /// Serves clients from index `first` until the time slice ends. Returns the index of the first unserved client.
   private func takeTurn(_ clients: [Client], from first: Int) -> Int {
     steps = 0
     var place = first
@@ -75,12 +75,12 @@ public final class WatchGroup: @unchecked Sendable {
       clients[place].pull()
       place += 1
     }
-    // The next event may be a long time in coming.
+    // Do not retain the event: the next one may not come for a long time.
     lastEvent.forget()
     return place
   }
 
-  /// Leaves clients for later turns. Who is woken meanwhile need not wait for them.
+  /// Defers the remaining clients to later time slices. Clients woken in the meantime do not wait for them.
   private func leave(_ clients: [Client], from first: Int) {
     executeInTurn {
       let place = self.takeTurn(clients, from: first)
@@ -89,14 +89,15 @@ public final class WatchGroup: @unchecked Sendable {
   }
 }
 
-/// The event that was looked up last: mostly the next watch is to be told of the same one. Used by one thread at a time.
+/// A cache of the last event looked up, which the next watch usually needs too. Used by one thread at a time.
 final class LastWatchEvent {
   private(set) var position: SubRevision?
-  /// The event alone, with the version that it replaced and without.
+  /// Single-element arrays of the event, with and without its previous version.
   private var whole: [WatchEvent] = []
   private var plain: [WatchEvent] = []
 
-  /// An event, in an array that all share who are told of it; nil if memory no longer has it, or all that is wanted of it.
+  /// Returns the event in an array that all recipients share. Nil if the event, or a needed previous value, was
+  /// evicted.
   func events(
     at position: SubRevision, withPrevious: Bool, in source: any WatchSource
   ) -> [WatchEvent]? {
@@ -110,7 +111,6 @@ final class LastWatchEvent {
     return whole.contains(where: \.lacksPreviousValue) ? nil : whole
   }
 
-  /// Lets go of the event.
   func forget() {
     position = nil
     (whole, plain) = ([], [])

@@ -1,44 +1,41 @@
 public import Primitives
 internal import Synchronization
 
-/// Tells watches what happens in one store.
+/// Distributes a store's events to watches.
 ///
-/// Events are held once, by the store. A stream notes the positions of those that its watches have yet to
-/// send, up to a bound; watches of a stream that is not pulled fast enough fall behind, and are later read what
-/// they missed from the store's recent records, or from its history.
+/// Only the store holds the events. A stream queues the positions of its unsent events, up to a limit. If a stream is
+/// pulled too slowly, its watches fall behind and later catch up from the store's recent records or its history.
 ///
-/// Order of locks: a stream's, then the store's. The hub's own is never held together with another.
+/// Lock order: the stream's, then the store's. The hub's lock is never held together with another.
 public final class WatchHub: Sendable {
-  /// Who is there, and who watches what.
   struct State: Sendable {
     var matcher = RangeMatcher<WatchReference>()
     var streams: [WatchStream?] = []
     var freePlaces: [Int] = []
-    /// Streams that wait for a revision to be published so that they may report progress.
+    /// The streams that wait for a revision to be published before they can report progress.
     var awaitingProgress: [WatchStream] = []
-    /// The event that comes next where a publication ended inside a transaction.
+    /// The next event to publish, if the last `publish` call stopped early.
     var position: SubRevision?
-    /// Streams that have some events of that transaction: they can send them when all of it has been passed on.
+    /// The streams that have part of a partially published transaction. They can send it once it is fully published.
     var unfinished: [WatchStream] = []
-    /// What closed streams did.
+    /// The accumulated statistics of closed streams.
     var past = WatchStatistics()
     var lastRound: UInt64?
   }
 
-  /// What is watched.
   let source: any WatchSource
   let bounds: WatchLimits
   private let progressInterval: UInt64
   private let publishedRevision: Atomic<Int64>
   private let state = Mutex(State())
 
-  /// Watches over a store. `publish` must be called for everything that happens from now on.
+  /// Creates a hub. From now on, `publish` must be called for every new revision.
   public convenience init(source: any WatchSource, progressInterval: Duration = .seconds(600)) {
     self.init(source: source, progressInterval: progressInterval, bounds: WatchLimits())
   }
 
   #if DEBUG || PLANTED_BUGS
-    /// Watches that may have a fault for tests to find.
+    /// Creates a hub with a deliberate bug that tests must detect.
     package convenience init(source: any WatchSource, plantedBug: PlantedBug?) {
       var bounds = WatchLimits()
       bounds.dropsEvents = plantedBug == .droppedWatchEvent
@@ -59,14 +56,14 @@ public final class WatchHub: Sendable {
     source.notePublished(through: complete)
   }
 
-  /// The revision up to which every event is in the queues of those who want it.
+  /// The revision up to which every event has been queued for the matching watches.
   public var published: Revision { Revision(publishedRevision.load(ordering: .acquiring)) }
 
-  /// Opens a stream. `onReady` is called, from any thread and without a lock held, when `next` has something
-  /// to give after it answered `.none` or `.needsHistory`: once, until it answers so again.
+  /// Opens a stream. After `next` returns `.none` or `.needsHistory`, `onReady` is called once when more output is
+  /// available, from any thread and with no lock held.
   ///
-  /// - Parameter group: where the client is one of many that a thread serves: `onReady` is called on that thread, and `next`
-  ///   must be too.
+  /// - Parameter group: the group of the thread that serves this client. If given, `onReady` is called on that thread,
+  ///   and `next` must be too.
   public func openStream(
     in group: WatchGroup? = nil, onReady: @escaping @Sendable () -> Void
   ) -> WatchStream {
@@ -79,7 +76,7 @@ public final class WatchHub: Sendable {
     }
   }
 
-  /// Closes all streams, for a store that is done with: until then a stream and its hub keep each other.
+  /// Closes all streams. Required at shutdown, because streams and their hub retain each other.
   public func close() {
     let streams = state.withLock { state in
       state.awaitingProgress = []
@@ -90,8 +87,8 @@ public final class WatchHub: Sendable {
     source.notePublished(through: Revision(.max))
   }
 
-  /// Lets idle watches report progress, every `progressInterval`. `now` counts nanoseconds on a clock that
-  /// never goes back; calls may be more frequent.
+  /// Triggers progress notifications for idle watches once per `progressInterval`, however often it is called. `now` is
+  /// a monotonic time in nanoseconds.
   public func tick(now: UInt64) {
     let streams = state.withLock { state -> [WatchStream] in
       guard let last = state.lastRound else {
@@ -105,7 +102,7 @@ public final class WatchHub: Sendable {
     for stream in streams { stream.reportIdleWatches() }
   }
 
-  /// What the hub and its streams hold at present, and what they have done. Cost: one lock for each stream.
+  /// The statistics of the hub and all its streams. Cost: one lock per stream.
   public var statistics: WatchStatistics {
     let (streams, past) = state.withLock { ($0.streams.compactMap { $0 }, $0.past) }
     var sum = past
@@ -116,12 +113,12 @@ public final class WatchHub: Sendable {
 
   // MARK: For streams
 
-  /// Has a watch's events offered to it from now on.
+  /// Subscribes a watch to the events in a range.
   func register(_ range: KeyRange, _ target: WatchReference) -> RangeMatcher<WatchReference>.Token {
     state.withLock { $0.matcher.insert(range, target) }
   }
 
-  /// Ends registrations, some at a time, so that a publication never waits for long.
+  /// Removes registrations in small batches, so that a publication never waits long for the lock.
   func unregister(_ tokens: [RangeMatcher<WatchReference>.Token]) {
     var rest = tokens[...]
     while !rest.isEmpty {
@@ -133,12 +130,12 @@ public final class WatchHub: Sendable {
     }
   }
 
-  /// Has a stream asked, whenever something is published, whether it may report progress.
+  /// Registers a stream to be checked after each publication for whether it can report progress.
   func awaitProgress(_ stream: WatchStream) {
     state.withLock { $0.awaitingProgress.append(stream) }
   }
 
-  /// Lets go of a stream.
+  /// Removes a closed stream.
   func forget(place: Int, statistics: WatchStatistics) {
     state.withLock { state in
       state.past.add(statistics)
@@ -149,18 +146,17 @@ public final class WatchHub: Sendable {
 
   // MARK: Publication
 
-  /// Revisions that may wait for their publication while others have their turn. Beyond: only a long transaction is left
-  /// for the next call, or writes that come faster than watches are told of them would gather without a bound.
+  /// The backlog, in revisions, above which `publish` no longer yields except in a long transaction. Otherwise the
+  /// backlog would grow without bound when writes outpace publication.
   private static let revisionsBehind: Int64 = 1_024
-  /// Events from which on a transaction is long.
+  /// The number of events from which a transaction counts as long.
   private static let longTransaction: Int64 = 4_096
 
-  /// Passes on the events of all revisions up to `revision`, as far as one call does: false if there are more, for
-  /// which it is to be called again. For one thread at a time, after the store shows them to readers, and without a
-  /// lock of the store's.
+  /// Publishes the events up to `revision`. Returns false if it stopped early and must be called again. Call it from
+  /// one thread at a time, after the revision is visible to readers, and without holding a store lock.
   ///
-  /// Cost: a search for each event, and some tens of nanoseconds for each watch that wants it; about
-  /// `WatchLimits.publicationSteps` of either in one call.
+  /// Cost: one search per event, and tens of nanoseconds per matching watch. One call does about
+  /// `WatchLimits.publicationSteps` of these.
   @discardableResult
   public func publish(through revision: Revision) -> Bool {
     let last = published
@@ -204,7 +200,7 @@ public final class WatchHub: Sendable {
       publishedRevision.store(reached.rawValue, ordering: .releasing)
       source.notePublished(through: reached)
     }
-    // Who had some of the transaction before is woken again when it is over.
+    // Streams that already had part of the transaction are woken again once it is complete.
     var groups: [WatchGroup] = []
     for stream in touched[(reached > last ? 0 : toldBefore)...] {
       if let group = stream.endPublication(isOver: !isWithinTransaction) { groups.append(group) }
@@ -214,7 +210,8 @@ public final class WatchHub: Sendable {
     return position == nil
   }
 
-  /// The first event that is still to be passed on, nil if nobody watches, and who has some of its transaction.
+  /// Returns the next event to publish (nil if there are no watches), and the streams that have part of its
+  /// transaction.
   private func takeUnfinished(after last: Revision) -> (SubRevision?, [WatchStream]) {
     state.withLock { state in
       defer { (state.position, state.unfinished) = (nil, []) }
@@ -223,8 +220,8 @@ public final class WatchHub: Sendable {
     }
   }
 
-  /// Queues events where they are wanted, notes the streams concerned, and answers how many events that was until there
-  /// were no steps left.
+  /// Queues events for the matching watches and adds their streams to `touched`. Returns how many events were processed
+  /// before the steps ran out.
   private func notify(
     _ events: [WatchEvent], _ stepsLeft: inout Int, _ touched: inout [WatchStream]
   ) -> Int {
@@ -265,7 +262,7 @@ public final class WatchHub: Sendable {
     return index
   }
 
-  /// Makes every watch read for itself what memory no longer holds: a batch that was larger than that.
+  /// Sends every watch into catch-up, because a batch was too large for the recent records.
   private func fallBehind(from: Revision, through revision: Revision) -> [WatchStream] {
     let streams = state.withLock { $0.streams.compactMap { $0 } }
     return streams.filter { $0.fallBehind(from: from, through: revision) }

@@ -1,6 +1,6 @@
 public import Primitives
 
-/// What watches read: the store's recent records in memory, and its history in the engine.
+/// The source of watch events: the store's recent records in memory, and its history in the engine.
 ///
 /// Called with a stream's lock held, so a source must not call the hub or a stream while it holds a lock that
 /// these functions take.
@@ -12,23 +12,22 @@ public protocol WatchSource: AnyObject, Sendable {
   /// The revision below which history has been dropped; 0 if none was.
   var compactedRevision: Revision { get }
 
-  /// Every watch has been told of the events up to a revision; later ones should stay in memory.
+  /// Tells the source that all events up to `revision` have been published. Later ones should stay in memory.
   func notePublished(through revision: Revision)
 
-  /// Events of recent transactions from revision `from` through `through`, in order: whole transactions until
-  /// at least `maxEvents` are found. Nil if memory no longer holds everything from `from` on, or if they have more than
-  /// `longest` events.
+  /// Returns the recent events of `from...through` in order, in whole transactions, stopping once there are at least
+  /// `maxEvents`. Nil if any of them was evicted, or if the result would have more than `longest` events.
   func recentEvents(from: Revision, through: Revision, maxEvents: Int, longest: Int)
     -> WatchEventSlice?
 
-  /// The same from one position on, and `maxEvents` at most: a transaction may come in part.
+  /// Returns up to `maxEvents` recent events from a sub-revision on, possibly ending inside a transaction.
   func recentEvents(from position: SubRevision, through: Revision, maxEvents: Int) -> [WatchEvent]?
 
-  /// The recent events at some positions, in their order; nil if memory no longer holds all of them.
+  /// Returns the recent events at `positions`, in order, or nil if any of them was evicted.
   func recentEvents(at positions: ArraySlice<SubRevision>) -> [WatchEvent]?
 
-  /// The same as `recentEvents(from:through:maxEvents:longest:)` from the engine; it may block. Nil only if they have more
-  /// than `longest` events.
+  /// Like `recentEvents(from:through:maxEvents:longest:)`, but also reads the engine and may block. Nil only if the
+  /// result would have more than `longest` events.
   ///
   /// - Throws: `StoreError.compacted` if `from` lies below the compacted revision.
   func historyEvents(from: Revision, through: Revision, maxEvents: Int, longest: Int)
@@ -36,12 +35,12 @@ public protocol WatchSource: AnyObject, Sendable {
 }
 
 extension WatchSource {
-  /// The same, however long a transaction is.
+  /// Returns recent events, with no limit on the length of a transaction.
   public func recentEvents(from: Revision, through: Revision, maxEvents: Int) -> WatchEventSlice? {
     recentEvents(from: from, through: through, maxEvents: maxEvents, longest: .max)
   }
 
-  /// The same, however long a transaction is.
+  /// Returns events from the history, with no limit on the length of a transaction.
   public func historyEvents(from: Revision, through: Revision, maxEvents: Int) throws(StoreError)
     -> WatchEventSlice
   {
@@ -59,7 +58,6 @@ public struct WatchEventSlice: Sendable {
   /// The revision up to which nothing is missing.
   public var through: Revision
 
-  /// Describes a slice.
   public init(events: [WatchEvent], through: Revision) {
     self.events = events
     self.through = through

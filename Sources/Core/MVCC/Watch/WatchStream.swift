@@ -1,10 +1,10 @@
 internal import Primitives
 internal import Synchronization
 
-/// The watches of one client's stream: it is pulled, by one caller at a time.
+/// The watches of one client stream. Output is pulled, by one caller at a time.
 ///
-/// `create`, `cancel`, `requestProgress` and `close` may come from any thread, but a client understands the
-/// stream only if the answers to the first two go out before what `next` gives after them.
+/// `create`, `cancel`, `requestProgress` and `close` may be called from any thread. The responses to `create` and
+/// `cancel` must be sent before any later output of `next`.
 public final class WatchStream: Sendable {
   private let hub: WatchHub
   private let place: Int
@@ -24,7 +24,7 @@ public final class WatchStream: Sendable {
 
   // MARK: For the client
 
-  /// Starts a watch. The answer must be sent before `next` is called again. It may call `onReady`.
+  /// Creates a watch. The response must be sent before `next` is called again. May call `onReady`.
   public func create(_ request: WatchRequest) -> WatchCreationResult {
     var request = request
     if request.keys.key.isEmpty { request.keys.key = [0] }
@@ -60,7 +60,8 @@ public final class WatchStream: Sendable {
     .refused(reason: refusal.reason, revision: hub.source.currentRevision)
   }
 
-  /// Ends a watch; false if there is none. Nothing of it comes out of `next` any more. It may call `onReady`.
+  /// Cancels a watch, so that `next` returns nothing more for it. Returns false if it does not exist. May call
+  /// `onReady`.
   public func cancel(_ watchID: Int64) -> Bool {
     let (existed, wakes) = change { state -> (Bool, Bool) in
       guard let slot = state.slotOfID[watchID] else { return (false, false) }
@@ -71,9 +72,8 @@ public final class WatchStream: Sendable {
     return existed
   }
 
-  /// Asks for a report that all watches of the stream have been told everything up to the present revision.
-  /// It comes out of `next` as soon as that is so, and there is a watch; several requests may get one answer.
-  /// It may call `onReady`.
+  /// Requests a progress notification for the whole stream. `next` returns it once the stream has a watch and all its
+  /// watches have been sent everything up to the current revision. Requests may be coalesced. May call `onReady`.
   public func requestProgress() {
     let current = hub.source.currentRevision
     let isNew = state.withLock { state in
@@ -85,7 +85,7 @@ public final class WatchStream: Sendable {
     if state.withLock({ $0.takeWake() }) { wakeClient() }
   }
 
-  /// The next thing to send, of about `maxBytes` at most: a transaction that is larger comes whole.
+  /// Returns the next output, of at most about `maxBytes`. A larger transaction is returned whole.
   public func next(maxBytes: Int) -> WatchOutput {
     group?.steps += 1
     return change {
@@ -94,8 +94,8 @@ public final class WatchStream: Sendable {
     }
   }
 
-  /// The same, for who need not ask again to hear that there is nothing: events that leave nothing to give set `isLast`,
-  /// and `onReady` tells when to ask again.
+  /// Like `next(maxBytes:)`, but sets `isLast` if the returned events drain the stream, which saves a call that would
+  /// return `.none`. `onReady` then signals more output.
   public func next(maxBytes: Int, isLast: inout Bool) -> WatchOutput {
     group?.steps += 1
     let (output, isArmed) = change { state -> (WatchOutput, Bool) in
@@ -108,11 +108,11 @@ public final class WatchStream: Sendable {
     return output
   }
 
-  /// Reads events for watches that fell behind, as `.needsHistory` asked for; it may block. When it is done
-  /// it makes `onReady` fire, unless the client is awake already. Other calls do nothing.
+  /// Reads events for unsynced watches after `next` returned `.needsHistory`, and otherwise does nothing. May block.
+  /// Calls `onReady` when done, unless the client is already awake.
   ///
-  /// A transaction of very many events takes seconds. Who has not the time (`mayTakeLong`) leaves it.
-  /// - Returns: false if one was left: the call is to be made again, by who has the time.
+  /// A very large transaction takes seconds, and is read only if `mayTakeLong` is true.
+  /// - Returns: false if such a transaction was not read. Call again with `mayTakeLong` set.
   @discardableResult
   public func readHistory(mayTakeLong: Bool = true) -> Bool {
     let isExpected = state.withLock { state in
@@ -132,8 +132,8 @@ public final class WatchStream: Sendable {
     return true
   }
 
-  /// Reads until there is something to pull, or for long enough; false if that takes a transaction of more than `longest`
-  /// events.
+  /// Reads slices until there is output or the slice limit is reached. Returns false on reaching a transaction of more
+  /// than `longest` events.
   private func readSlices(longest: Int) -> Bool {
     if longest < .max, state.withLock({ $0.wantsLongResponse }) { return false }
     if makeLongResponse() { return true }
@@ -148,16 +148,15 @@ public final class WatchStream: Sendable {
     return true
   }
 
-  /// What became of a slice.
   private enum SliceOutcome {
-    /// Nothing in it is wanted: the next one is to be read before the client is woken.
+    /// The slice produced no output, so read the next one before waking the client.
     case isInVain
     case isEnough
-    /// It was not read: a transaction in it has too many events.
+    /// The slice was not read, because a transaction in it has too many events.
     case isTooLong
   }
 
-  /// Takes a response out of what was read for a watch that is too long for `next` to do it; false if there is none.
+  /// Builds a response that is too large for `next` to build inline. Returns false if none is pending.
   private func makeLongResponse() -> Bool {
     guard let begun = state.withLock({ $0.beginLongResponse() }) else { return false }
     var events = begun.events
@@ -208,7 +207,7 @@ public final class WatchStream: Sendable {
     }
   }
 
-  /// Ends all watches and lets go of the stream. Required, or the hub keeps it; a second call does nothing.
+  /// Cancels all watches and removes the stream from the hub, which otherwise retains it. Idempotent.
   public func close() {
     let statistics = change { state -> WatchStatistics? in
       if state.isClosed { return nil }
@@ -221,7 +220,7 @@ public final class WatchStream: Sendable {
 
   // MARK: For the hub
 
-  /// Queues some events; whether they are the first ones of this publication.
+  /// Queues events. Returns whether they are the stream's first in this publication.
   func notify(_ matches: ArraySlice<WatchMatch>) -> Bool {
     state.withLock { state in
       let wasTouched = state.isTouched
@@ -233,8 +232,8 @@ public final class WatchStream: Sendable {
     }
   }
 
-  /// Makes the watches read for themselves what could not be offered; whether that is the first thing that
-  /// this publication brings.
+  /// Sends the watches into catch-up for revisions that could not be published. Returns whether this is the stream's
+  /// first change in this publication.
   func fallBehind(from revision: Revision, through target: Revision) -> Bool {
     state.withLock { state in
       let wasTouched = state.isTouched
@@ -243,8 +242,8 @@ public final class WatchStream: Sendable {
     }
   }
 
-  /// Wakes the client: what was queued may be pulled now. Unless the publication `isOver`, there is another call.
-  /// - Returns: who is to be woken in its place, once all streams have been told.
+  /// Wakes the client to pull the queued events. Unless the publication has finished, another call follows.
+  /// - Returns: the group that the hub must wake after it has processed all streams, if any.
   func endPublication(isOver: Bool) -> WatchGroup? {
     let wakes = state.withLock { state in
       state.isTouched = !isOver
@@ -261,7 +260,7 @@ public final class WatchStream: Sendable {
     if group.add(onReady) { group.wake() }
   }
 
-  /// Wakes the client if a report of progress that it asked for may go out; whether it still waits for one.
+  /// Wakes the client if its requested progress notification can be sent. Returns whether a request is still pending.
   func checkProgress(published: Revision) -> Bool {
     let (wakes, waits) = state.withLock { state -> (Bool, Bool) in
       let waits = state.requestedProgress != nil && !state.isClosed
@@ -272,15 +271,14 @@ public final class WatchStream: Sendable {
     return waits
   }
 
-  /// Has idle watches report progress.
+  /// Schedules progress notifications for idle watches.
   func reportIdleWatches() {
     if state.withLock({ $0.listIdle() && $0.takeWake() }) { wakeClient() }
   }
 
-  /// What the stream holds and has done.
   var statistics: WatchStatistics { state.withLock { $0.statistics } }
 
-  /// Changes the state, and ends the registrations of watches that are gone once the lock is released.
+  /// Mutates the state, then unregisters removed watches from the hub outside the lock.
   private func change<Answer: Sendable>(
     _ body: (inout WatchStreamState) -> Answer
   ) -> Answer {

@@ -1,29 +1,28 @@
 internal import Primitives
 
-/// How watches that fell behind are read what they missed.
+/// Catch-up: reading missed events for unsynced watches.
 extension WatchStreamState {
-  /// The watches that one read is for, as they stood when it began.
+  /// The unsynced watches that one read serves, as of its start.
   struct CatchUp: Sendable {
-    /// The watches.
     var handles: [WatchHandle]
-    /// What each of them wants; empty if `interests` are theirs already.
+    /// The key range of each watch. Empty if `interests` already covers these watches.
     var ranges: [KeyRange]
-    /// Who wants which keys: of these watches once `finds` has been called.
+    /// The range matcher. It is up to date for these watches once `finds` has been called.
     var interests: Interests?
-    /// The first revision that any of them lacks.
+    /// The lowest revision that any of the watches is missing.
     var from: Revision
     /// How many events to read at most.
     var length: Int
-    /// Whether any of them wants the versions that were replaced.
+    /// Whether any of the watches requested previous versions.
     var wantsPrevious: Bool
 
-    /// Whether all that is wanted of some events is in memory.
+    /// Returns whether a slice has all the previous values that the watches need.
     func isComplete(_ slice: WatchEventSlice) -> Bool {
       !wantsPrevious || !slice.events.contains(where: \.lacksPreviousValue)
     }
 
-    /// Which watch wants which event of a slice, in the events' order. Needs no lock, and with very many watches should
-    /// not have it: to gather what 100,000 of them want takes a tenth of a second.
+    /// Matches a slice's events to watches, in event order. With many watches, call this without the lock: building the
+    /// matcher for 100,000 watches takes 0.1 s.
     mutating func finds(_ slice: WatchEventSlice) -> [(WatchHandle, Int)] {
       let interests =
         if let interests, ranges.isEmpty { interests } else { Interests(handles, ranges) }
@@ -38,7 +37,7 @@ extension WatchStreamState {
     }
   }
 
-  /// Who of some watches wants which keys.
+  /// A range matcher for a fixed set of watches.
   final class Interests: Sendable {
     let handles: [WatchHandle]
     let matcher: RangeMatcher<WatchHandle>
@@ -50,11 +49,11 @@ extension WatchStreamState {
     }
   }
 
-  /// Describes the watches behind, or nil if there are none.
+  /// Plans a read for the unsynced watches. Returns nil if there are none.
   mutating func catchUp() -> CatchUp? {
     pruneBehind()
     guard !behind.isEmpty else { return nil }
-    // What was gathered for other watches goes along, so that it is not let go of under the lock.
+    // A stale matcher moves into the plan too, so that it is not freed under the lock.
     defer { interests = nil }
     let isGathered = interests?.handles == behind
     return CatchUp(
@@ -64,7 +63,7 @@ extension WatchStreamState {
       wantsPrevious: behind.contains { slots[Int($0.slot)].request.previous })
   }
 
-  /// The first revision that any of some watches lacks, or nil if none is behind.
+  /// Returns the lowest revision that any of the watches is missing, or nil if all are synced.
   func firstMissed(by handles: [WatchHandle]) -> Revision? {
     var lowest: Revision?
     for handle in handles {
@@ -74,7 +73,7 @@ extension WatchStreamState {
     return lowest
   }
 
-  /// Reads one slice for the watches behind if it is in memory and they are few. Says whether to look again.
+  /// Reads one slice inline, if it is in memory and few watches are unsynced. Returns whether it did.
   mutating func catchUpFromRecent(_ source: any WatchSource) -> Bool {
     guard history == .idle, !behind.isEmpty, behind.count <= bounds.inlineWatches else {
       return false
@@ -93,8 +92,8 @@ extension WatchStreamState {
     return true
   }
 
-  /// Gives the watches of a plan what was read for them. A watch that has read as far as it has heard of is
-  /// synced: whatever comes later will be offered to it.
+  /// Delivers a slice to the plan's watches. A watch that has reached its `target` becomes synced, because it will be
+  /// notified of all later events.
   mutating func apply(
     _ slice: WatchEventSlice, to plan: CatchUp, finds: ArraySlice<(WatchHandle, Int)>
   ) {
@@ -112,12 +111,12 @@ extension WatchStreamState {
       statistics.slowWatches -= 1
     }
     pruneBehind()
-    // For few it is not worth the memory.
+    // Caching the matcher is worth the memory only for many watches.
     if behind.count > bounds.inlineWatches, behind == plan.handles { interests = plan.interests }
     adaptSliceLength(to: slice)
   }
 
-  /// Notes for watches behind which events they are to be sent. Nothing of it goes out before `apply`.
+  /// Appends matched events to the unsynced watches. They are not sent before `apply`.
   mutating func add(_ finds: ArraySlice<(WatchHandle, Int)>, of slice: WatchEventSlice) {
     for (handle, index) in finds {
       guard let slot = live(handle), slots[slot].phase == .behind else { continue }
@@ -132,7 +131,7 @@ extension WatchStreamState {
     }
   }
 
-  /// Takes watches off the list of those behind that are gone or are so no more.
+  /// Removes canceled and synced watches from the `behind` list.
   mutating func pruneBehind() {
     if behind.allSatisfy(isBehind) { return }
     behind = behind.filter(isBehind)
@@ -145,7 +144,7 @@ extension WatchStreamState {
 
   /// Chooses the next slice's length so that it has about `sliceBytes`, if its events are like this one's.
   private mutating func adaptSliceLength(to slice: WatchEventSlice) {
-    // Some will do: a transaction may have a million, and others wait for the stream.
+    // Use a sample: a transaction may have a million events, and the stream lock is held.
     let some = slice.events.prefix(bounds.sliceEvents)
     guard !some.isEmpty else { return }
     let bytes = some.reduce(0) { $0 + $1.encodedByteCount }
@@ -153,7 +152,7 @@ extension WatchStreamState {
     sliceLength = max(1, min(bounds.sliceEvents, fitting))
   }
 
-  /// Ends those of a plan's watches whose next event lies below the compaction floor.
+  /// Cancels the plan's watches whose next revision is below the compaction floor.
   mutating func cancelCompacted(in plan: CatchUp, floor: Revision) {
     for handle in plan.handles {
       guard let slot = live(handle), slots[slot].phase == .behind, slots[slot].next < floor
@@ -162,7 +161,7 @@ extension WatchStreamState {
     }
   }
 
-  /// Ends a plan's watches because their history cannot be read.
+  /// Cancels the plan's watches because their history cannot be read.
   mutating func cancelAll(in plan: CatchUp, reason: String) {
     for handle in plan.handles {
       guard let slot = live(handle), slots[slot].phase == .behind else { continue }

@@ -1,20 +1,20 @@
 internal import Primitives
 
-/// How a transaction of very many events goes out: it is one response, and to make it takes long, so a thread that may
-/// block does it, without the stream's lock.
+/// A very large transaction must be sent as one response, which is slow to build. So a thread that may block builds it,
+/// without holding the stream lock.
 extension WatchStreamState {
-  /// Whether nothing waits to be made, is being made, or waits to be sent.
+  /// Whether no long response is requested, being built, or waiting to be sent.
   var hasNoLongResponse: Bool { if case .none = longResponse { true } else { false } }
 
-  /// Whether one waits for `readHistory` to make it.
+  /// Whether a long response is waiting for `readHistory` to build it.
   var wantsLongResponse: Bool { if case .wanted = longResponse { true } else { false } }
 
-  /// Whether a watch's next response is for `readHistory` to make, which is noted.
+  /// Returns whether a watch's next response must be built by `readHistory`, and requests that if possible.
   mutating func leavesResponse(to handle: WatchHandle, in slot: Int) -> Bool {
     switch longResponse {
     case .wanted(handle), .underWay(handle): return true
     case .none: break
-    // One at a time.
+    // Only one long response is built at a time.
     case .wanted, .underWay, .made: return beginsLong(slots[slot].fetched)
     }
     guard beginsLong(slots[slot].fetched) else { return false }
@@ -28,7 +28,7 @@ extension WatchStreamState {
     return waiting[waiting.startIndex + bounds.movedAtOnce].revision.main == first.revision.main
   }
 
-  /// Takes what was read for a watch that waits for a long response.
+  /// Takes the fetched events of the watch that requested a long response.
   mutating func beginLongResponse() -> (handle: WatchHandle, events: FIFOQueue<WatchEvent>)? {
     guard case .wanted(let handle) = longResponse, let slot = live(handle) else { return nil }
     longResponse = .underWay(handle)
@@ -38,11 +38,11 @@ extension WatchStreamState {
     return (handle, events)
   }
 
-  /// Has `next` send a response, and gives the watch back what comes after it.
+  /// Stores a built response for `next` to send, and returns the remaining events to the watch.
   mutating func endLongResponse(
     _ handle: WatchHandle, _ events: [WatchEvent], rest: FIFOQueue<WatchEvent>
   ) {
-    // The watch may have been ended meanwhile.
+    // The watch may have been canceled in the meantime.
     guard case .underWay(handle) = longResponse, let slot = live(handle), let last = events.last
     else { return }
     slots[slot].fetched = rest
@@ -55,7 +55,7 @@ extension WatchStreamState {
         events: events))
   }
 
-  /// The long response that is ready to be sent.
+  /// Takes the long response if it is ready to be sent.
   mutating func takeLongResponse() -> LongResponse? {
     guard case .made(let response) = longResponse else { return nil }
     longResponse = .none
@@ -63,7 +63,7 @@ extension WatchStreamState {
     return response
   }
 
-  /// Forgets the long response of a watch that ends.
+  /// Discards the long response of a canceled watch.
   mutating func dropLongResponse(to handle: WatchHandle) {
     switch longResponse {
     case .wanted(handle), .underWay(handle): longResponse = .none
@@ -74,7 +74,7 @@ extension WatchStreamState {
 }
 
 extension FIFOQueue<WatchEvent> {
-  /// Takes the events of the first transaction away.
+  /// Removes and returns the events of the first transaction.
   mutating func takeTransaction() -> [WatchEvent] {
     guard let revision = first?.revision.main else { return [] }
     let events = Array(waiting.prefix { $0.revision.main == revision })

@@ -1,9 +1,10 @@
 internal import Primitives
 
-/// What a stream sends next.
+/// Producing a stream's next output.
 extension WatchStreamState {
-  /// The next output. `published` must have been read with the lock held: every event up to it is queued.
-  /// - Parameter last: the event that the caller's thread took last.
+  /// Returns the next output. `published` must have been read with the lock held, so that every event up to it is
+  /// queued.
+  /// - Parameter last: the calling thread's cache of the last event.
   mutating func next(
     maxBytes: Int, published: Revision, source: any WatchSource, last: LastWatchEvent? = nil
   ) -> WatchOutput {
@@ -33,7 +34,7 @@ extension WatchStreamState {
 
   // MARK: Events
 
-  /// Events of the watch that has waited longest and may send some.
+  /// Returns events of the longest-waiting watch that can send any.
   private mutating func nextEvents(
     _ maxBytes: Int, _ published: Revision, _ source: any WatchSource, _ last: LastWatchEvent?
   ) -> WatchOutput? {
@@ -42,7 +43,7 @@ extension WatchStreamState {
       remaining -= 1
       guard let slot = live(handle) else { continue }
       slots[slot].isListedReady = false
-      // What a reader thread has given a watch so far may end within a transaction.
+      // Events that a reader thread is still adding may end inside a transaction.
       let isBeingRead = history == .reading && slots[slot].phase == .behind
       if isBeingRead || leavesResponse(to: handle, in: slot) {
         listReady(slot)
@@ -58,7 +59,7 @@ extension WatchStreamState {
     return nil
   }
 
-  /// Takes the event of a watch for which only one waits, as one does for most.
+  /// The fast path for a watch with exactly one queued event, which is the common case.
   private mutating func takeOnly(
     _ slot: Int, _ published: Revision, _ source: any WatchSource, _ last: LastWatchEvent
   ) -> WatchOutput? {
@@ -81,7 +82,7 @@ extension WatchStreamState {
     sentThrough = max(sentThrough, revision)
   }
 
-  /// Takes events that were read for a watch.
+  /// Takes events that were read during catch-up.
   private mutating func takeFetched(_ slot: Int, _ maxBytes: Int) -> (
     events: ArraySlice<WatchEvent>, revision: Revision
   )? {
@@ -96,7 +97,7 @@ extension WatchStreamState {
     )
   }
 
-  /// Takes published events off a watch's queue; a watch whose events left memory meanwhile falls behind.
+  /// Takes published events from a watch's queue. If they have been evicted, the watch falls behind.
   private mutating func takeQueued(
     _ slot: Int, _ maxBytes: Int, _ published: Revision, _ source: any WatchSource
   ) -> (events: ArraySlice<WatchEvent>, revision: Revision)? {
@@ -110,7 +111,7 @@ extension WatchStreamState {
     invariant(found.count == count, "\(count) events were asked for, \(found.count) found")
     let isPlain = !slots[slot].request.previous
     if !isPlain, found.contains(where: \.lacksPreviousValue) {
-      // Somebody who may wait for the engine has to read it.
+      // Evicted previous values must be read on a thread that may block on the engine.
       fallBehind(slot, firstMissed: last.main, target: last.main)
       return nil
     }
@@ -138,7 +139,7 @@ extension WatchStreamState {
     return .events(watchID: id, revision: revision, events: Array(events), isFragment: false)
   }
 
-  /// The next part of a response that goes out in parts; nothing else may go between them.
+  /// Returns the next fragment of a fragmented response. No other output may come between fragments.
   private mutating func nextFragment() -> WatchOutput? {
     guard let open = fragments else { return nil }
     var bytes = 0
@@ -156,7 +157,7 @@ extension WatchStreamState {
       watchID: open.id, revision: open.revision, events: Array(part), isFragment: !rest.isEmpty)
   }
 
-  /// How many of some events make up whole transactions of about `maxBytes`, one transaction at least.
+  /// Returns how many events make up whole transactions of about `maxBytes`, and at least one transaction.
   static func wholeTransactions(_ events: ArraySlice<WatchEvent>, maxBytes: Int) -> Int {
     var bytes = 0
     var count = 0
@@ -171,8 +172,7 @@ extension WatchStreamState {
     return count
   }
 
-  /// How many of some positions are published and make up whole transactions, of which the last one may begin
-  /// before `bound` and end after it.
+  /// Returns how many positions are published and make up whole transactions. The last transaction may exceed `bound`.
   private static func wholeTransactions(
     _ positions: ArraySlice<SubRevision>, atMost bound: Int, published: Revision
   ) -> Int {
@@ -189,7 +189,7 @@ extension WatchStreamState {
 
   // MARK: Progress
 
-  /// A report of progress that is due. Called when nothing that is published waits to be sent.
+  /// Returns a progress notification if one is due. Called only when no published events are waiting.
   private mutating func nextProgress(_ published: Revision) -> WatchOutput? {
     guard hasNoLongResponse else { return nil }
     while let handle = idle.popFirst() {
@@ -205,8 +205,8 @@ extension WatchStreamState {
     return .progress(watchID: -1, revision: published)
   }
 
-  /// Whether a report was requested and every watch has been told everything up to `published`, except for
-  /// what waits in a list.
+  /// Returns whether progress was requested, and every watch has been sent everything up to `published` apart from the
+  /// events in the `ready` list.
   mutating func mayReportProgress(_ published: Revision) -> Bool {
     guard let requested = requestedProgress, requested <= published, !slotOfID.isEmpty else {
       return false

@@ -1,43 +1,43 @@
 internal import Primitives
 
-/// A stream's watches and what they have to send. Its functions run with the stream's lock held.
+/// A stream's watches and their pending output. All methods require the stream lock.
 struct WatchStreamState: Sendable {
-  /// Who reads events for watches behind.
+  /// The state of the background read for unsynced watches.
   enum HistoryRead: Sendable { case idle, requested, reading }
 
-  /// A watch that compaction overtook, to be reported.
+  /// A server-side cancellation that has yet to be reported to the client.
   struct Cancellation: Sendable {
     var id: Int64
     var compactRevision: Revision
     var reason: String
   }
 
-  /// A response that goes out in several parts.
+  /// The unsent remainder of a fragmented response.
   struct OpenFragments: Sendable {
     var id: Int64
     var revision: Revision
     var events: ArraySlice<WatchEvent>
   }
 
-  /// A response that was made apart from the stream, because it is long.
+  /// A large response that was built outside the stream lock.
   struct LongResponse: Sendable {
     var handle: WatchHandle
     var revision: Revision
     var events: [WatchEvent]
   }
 
-  /// How far a long response is. Meanwhile nothing else of its watch goes out.
+  /// The progress of a long response. Until it is sent, its watch sends nothing else.
   enum LongResponseState: Sendable {
     case none
-    /// `readHistory` is to make it.
+    /// Waiting for `readHistory` to build it.
     case wanted(WatchHandle)
-    /// It does.
+    /// Being built by `readHistory`.
     case underWay(WatchHandle)
     case made(LongResponse)
   }
 
   let bounds: WatchLimits
-  /// The watches, each in a place that a later one may take over. Changed in place: a copy would copy queues.
+  /// The watches, in reusable slots. Mutate them in place: a copy would copy their queues.
   var slots: [Watch] = []
   var freeSlots: [Int32] = []
   var slotOfID: [Int64: Int32] = [:]
@@ -49,26 +49,25 @@ struct WatchStreamState: Sendable {
   var cancellations = FIFOQueue<Cancellation>()
   var fragments: OpenFragments?
   var longResponse = LongResponseState.none
-  /// Registrations to end once the lock is released.
+  /// Registrations to remove from the hub once the lock is released.
   var released: [RangeMatcher<WatchReference>.Token] = []
 
-  /// The revision that a requested report of progress must reach, if one was requested.
+  /// The revision that a requested progress notification must reach, if one was requested.
   var requestedProgress: Revision?
-  /// At least the highest first revision of any watch.
+  /// An upper bound on the `first` revisions of all watches.
   var highestFirst = Revision.zero
   var isWaitingForProgress = false
-  /// The highest revision of any events sent. Events that were read may be ahead of what is published; progress
-  /// never falls back behind them.
+  /// The highest revision sent. Catch-up can run ahead of the published revision, and progress must never go backwards.
   var sentThrough = Revision.zero
 
   var history = HistoryRead.idle
-  /// What was gathered for the last slice, if it may do for the next one.
+  /// The last slice's range matcher, if the next slice can reuse it.
   var interests: Interests?
   /// The length of the next slice of history.
   var sliceLength: Int
   /// Whether the client has been told that there is nothing to pull, and waits to be woken.
   var isArmed = true
-  /// Whether the publication under way has queued anything here.
+  /// Whether the current publication has queued anything on this stream.
   var isTouched = false
   var isClosed = false
   var pendingPositions = 0
@@ -79,7 +78,7 @@ struct WatchStreamState: Sendable {
     sliceLength = min(128, bounds.sliceEvents)
   }
 
-  /// The place of a watch that still exists.
+  /// Returns the slot of a watch, or nil if it no longer exists.
   func live(_ handle: WatchHandle) -> Int? {
     let slot = Int(handle.slot)
     guard slot < slots.count, slots[slot].isLive, slots[slot].generation == handle.generation
@@ -87,18 +86,17 @@ struct WatchStreamState: Sendable {
     return slot
   }
 
-  /// Names the watch in a place.
   func handle(of slot: Int) -> WatchHandle {
     WatchHandle(slot: Int32(slot), generation: slots[slot].generation)
   }
 
-  /// Whether to wake the client, which is then awake.
+  /// Returns whether the client must be woken, and marks it as awake.
   mutating func takeWake() -> Bool {
     defer { isArmed = false }
     return isArmed && !isClosed
   }
 
-  /// Takes note that the client will not ask again before it is woken, if there is nothing more to send.
+  /// If there is nothing more to send, marks the client as waiting to be woken and returns true.
   mutating func armIfDone() -> Bool {
     guard ready.isEmpty, behind.isEmpty, cancellations.isEmpty, idle.isEmpty, fragments == nil,
       requestedProgress == nil, hasNoLongResponse
@@ -107,9 +105,9 @@ struct WatchStreamState: Sendable {
     return true
   }
 
-  // MARK: Life of a watch
+  // MARK: Watch lifecycle
 
-  /// Makes place for a watch, or says why not.
+  /// Allocates a slot and an ID for a new watch.
   mutating func reserve(_ request: WatchRequest) -> Result<WatchHandle, WatchCreationError> {
     if isClosed { return .failure(.closed) }
     guard slotOfID.count < bounds.watches else { return .failure(.tooMany(bounds.watches)) }
@@ -137,8 +135,8 @@ struct WatchStreamState: Sendable {
     return .success(handle(of: slot))
   }
 
-  /// Lets a registered watch begin. `current` is the store's revision, `complete` the one up to which events can be read,
-  /// taken after the registration: every later event has been or will be offered. Nil if the watch was ended meanwhile.
+  /// Starts a registered watch and returns its ID, or nil if it was canceled in the meantime. `current` and `complete`
+  /// are the store's revisions read after the registration, so the watch is notified of every later event.
   mutating func start(
     _ handle: WatchHandle, token: RangeMatcher<WatchReference>.Token, current: Revision,
     complete: Revision, compacted: Revision
@@ -150,7 +148,7 @@ struct WatchStreamState: Sendable {
     slots[slot].token = token
     slots[slot].first = first
     slots[slot].next = first
-    // As long as nothing is compacted, clients know the floor as -1; zero would tell them no reason.
+    // Before the first compaction, report the floor as -1. To clients, 0 would mean that the watch was not compacted.
     let floor = compacted == .zero ? Revision(-1) : compacted
     if asked != .zero, asked < floor {
       cancelCompacted(slot, at: floor)
@@ -163,7 +161,7 @@ struct WatchStreamState: Sendable {
     return id
   }
 
-  /// Forgets a watch and everything that it has to send.
+  /// Removes a watch and discards its pending output.
   mutating func remove(_ slot: Int) {
     let id = slots[slot].id
     let queued = slots[slot].queue.count
@@ -185,13 +183,13 @@ struct WatchStreamState: Sendable {
     pruneLists()
   }
 
-  /// Ends a watch whose next event has been compacted away; the client is told.
+  /// Cancels a watch whose next event has been compacted, and notifies the client.
   mutating func cancelCompacted(_ slot: Int, at floor: Revision) {
     cancel(slot, compactRevision: floor, reason: "")
     statistics.compactedWatches += 1
   }
 
-  /// Ends a watch and tells the client why.
+  /// Cancels a watch, and queues the reason for the client.
   mutating func cancel(_ slot: Int, compactRevision: Revision, reason: String) {
     let id = slots[slot].id
     remove(slot)
@@ -199,7 +197,7 @@ struct WatchStreamState: Sendable {
       Cancellation(id: id, compactRevision: compactRevision, reason: reason))
   }
 
-  /// Keeps the lists from growing with watches that are gone, where nobody pulls.
+  /// Prunes removed watches from the lists, which would otherwise grow if the client does not pull.
   private mutating func pruneLists() {
     let bound = 2 * slotOfID.count + 64
     if ready.count > bound { ready = ready.filtered { live($0) != nil } }
@@ -209,7 +207,7 @@ struct WatchStreamState: Sendable {
 
   // MARK: Events
 
-  /// Takes note of an event in a watch's range.
+  /// Handles an event in a watch's range.
   mutating func notify(_ handle: WatchHandle, _ position: SubRevision, isTombstone: Bool) {
     guard let slot = live(handle) else { return }
     guard slots[slot].wants(isTombstone: isTombstone), position.main >= slots[slot].next else {
@@ -231,8 +229,8 @@ struct WatchStreamState: Sendable {
     listReady(slot)
   }
 
-  /// Gives up a synced watch's queue: everything from its beginning on, or else from `firstMissed` on, will be
-  /// read again, up to `target` at least.
+  /// Drops a synced watch's queue. The watch catches up from its first queued event, or else from `firstMissed`, to at
+  /// least `target`.
   mutating func fallBehind(_ slot: Int, firstMissed: Revision, target: Revision) {
     let queued = slots[slot].queue.count
     let first = slots[slot].queue.first?.main ?? firstMissed
@@ -245,7 +243,7 @@ struct WatchStreamState: Sendable {
     listBehind(slot)
   }
 
-  /// Makes every watch read again what happened from `revision` through `target`, which could not be offered.
+  /// Makes every watch catch up on `revision...target`, which could not be published.
   mutating func fallBehind(from revision: Revision, through target: Revision) {
     for slot in slots.indices where slots[slot].isLive {
       if slots[slot].phase != .synced {
@@ -257,7 +255,7 @@ struct WatchStreamState: Sendable {
     }
   }
 
-  /// Puts a watch on the list of those with something to send, once.
+  /// Adds a watch to the `ready` list, unless it is already there.
   mutating func listReady(_ slot: Int) {
     if slots[slot].isListedReady { return }
     slots[slot].isListedReady = true
@@ -272,8 +270,8 @@ struct WatchStreamState: Sendable {
     behind.append(handle(of: slot))
   }
 
-  /// Puts watches that have something to report, and were told nothing since the last call, on the list of
-  /// those whose progress is due. Says whether there are any.
+  /// Adds to the `idle` list the watches that requested progress notifications and were sent nothing since the last
+  /// call. Returns whether the list is non-empty.
   mutating func listIdle() -> Bool {
     for slot in slots.indices where slots[slot].isLive && slots[slot].request.progressNotify {
       if slots[slot].wasTold {
@@ -287,14 +285,13 @@ struct WatchStreamState: Sendable {
   }
 }
 
-/// Why a watch was not created.
 enum WatchCreationError: Error, Hashable, Sendable {
   case closed
   case duplicate
   case emptyRange
   case tooMany(Int)
 
-  /// What the client reads, in etcd's words where it has any.
+  /// The cancel reason for the client. It matches etcd's message where etcd has one.
   var reason: String {
     switch self {
     case .closed: "the watch stream is closed"

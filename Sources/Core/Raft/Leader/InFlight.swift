@@ -1,8 +1,8 @@
 internal import Primitives
 
-/// Entries under way, in portions, with their bytes: what a window is measured by.
+/// A sliding window of unacknowledged batches of entries and their sizes, for flow control.
 ///
-/// Cost: amortised constant; memory is kept for reuse.
+/// Cost: amortized O(1). Memory is kept for reuse.
 struct InFlight: Sendable {
   private struct Portion: Sendable {
     var last: LogIndex
@@ -11,24 +11,22 @@ struct InFlight: Sendable {
 
   private var portions: [Portion] = []
   private var head = 0
-  /// Bytes of all portions.
+  /// The total size of the batches.
   private(set) var bytes = 0
 
-  /// The number of portions.
   var count: Int { portions.count - head }
 
-  /// Adds the portion that ends at `last`.
+  /// Adds a batch that ends at `last`.
   mutating func add(through last: LogIndex, bytes: Int) {
     portions.append(Portion(last: last, bytes: bytes))
     self.bytes += bytes
   }
 
-  /// Removes the portions that end at or before `index`.
+  /// Removes the batches that end at or before `index`.
   mutating func remove(through index: LogIndex) {
     while head < portions.count, portions[head].last <= index { removeFirst() }
   }
 
-  /// Removes the oldest portion.
   mutating func removeFirst() {
     guard head < portions.count else { return }
     bytes -= portions[head].bytes
@@ -42,7 +40,6 @@ struct InFlight: Sendable {
     }
   }
 
-  /// Removes all portions.
   mutating func removeAll() {
     portions.removeAll(keepingCapacity: true)
     head = 0

@@ -1,29 +1,28 @@
 internal import Primitives
 
-/// What a leader knows of another member's log, and how it feeds it: "volatile state on leaders",
-/// figure 2 of the Raft paper.
+/// A leader's replication state for one follower: "volatile state on leaders" in figure 2 of the Raft paper.
 struct Progress: Sendable {
   /// How entries are sent.
   enum State: Hashable, Sendable {
-    /// Where the logs agree is not known: one message, then its answer.
+    /// The match index is unknown: send one append, and wait for its response.
     case probe
-    /// The logs agree: messages follow each other without waiting.
+    /// The logs match: pipeline appends without waiting for responses.
     case replicate
-    /// The log lacks what the member needs: it gets a snapshot instead, and no entries meanwhile.
+    /// The entries that the follower needs were truncated: send a snapshot, and no entries meanwhile.
     case snapshot
   }
 
-  /// What became of a member that has forgotten what it promised.
+  /// The recovery of a member that has lost its durable state.
   struct Recovery: Sendable {
-    /// The instance that began without memory.
+    /// The instance that started without state.
     let instance: MemberInstance
-    /// An entry behind the change that took its vote away, once that is applied here.
+    /// An index at or after the member's demotion, once the leader has applied that.
     var demotedAt: LogIndex?
-    /// Whether it was told that it counts all the same.
+    /// Whether the member was admitted as a first instance, without a demotion.
     var isAdmitted = false
-    /// Whether it had acknowledged entries to this leader by then.
+    /// Whether the member had acknowledged entries to this leader before it lost its state.
     var hasForgottenEntries = false
-    /// Whether it has taken a snapshot since, and remembers all that it promised.
+    /// Whether the member has since installed a snapshot, which completes the recovery.
     var isOver = false
   }
 
@@ -33,25 +32,25 @@ struct Progress: Sendable {
   /// The next entry to send.
   var nextIndex: LogIndex
   var state = State.probe
-  /// How often feeding has begun anew: messages that were under way by then say nothing any more.
+  /// Counts the restarts of replication, so that rejections of earlier attempts can be ignored.
   var attempt: UInt32 = 0
-  /// Messages with entries that have not been answered.
+  /// The unacknowledged appends.
   var inFlight = InFlight()
-  /// Whether a probe is under way.
+  /// Whether a probe is in flight.
   var hasProbe = false
-  /// Whether entries are being read from the log for it.
+  /// Whether entries for this follower are being read from the log.
   var isLoading = false
-  /// Whether it was heard since the last look of check-quorum.
+  /// Whether the follower has responded since the last quorum check.
   var isActive: Bool
-  /// Whether it was heard between the two looks before.
+  /// Whether the follower responded between the previous two quorum checks.
   private var wasActive = true
-  /// The last round of reads that it has confirmed.
+  /// The last heartbeat round that the follower confirmed, for linearizable reads.
   var round = HeartbeatRound(rawValue: 0)
-  /// Out of which memory it answers heartbeats.
+  /// The instance that sent the last heartbeat response.
   var instance = MemberInstance.unknown
-  /// The last instance that was told that another one has taken its place.
+  /// The last instance that was notified that it has been replaced.
   var superseded: MemberInstance?
-  /// The last instance of which it said that it does not know what the ones before promised.
+  /// The recovery of the last instance that reported lost state.
   var recovery: Recovery?
 
   init(member: MemberID, nextIndex: LogIndex, isActive: Bool) {
@@ -61,16 +60,16 @@ struct Progress: Sendable {
     matchIndex = .zero
   }
 
-  /// Whether it has answered nothing for longer than check-quorum's interval.
+  /// Whether the follower has not responded for more than one quorum check interval.
   var isSilent: Bool { !isActive && !wasActive }
 
-  /// Notes that check-quorum has looked.
+  /// Starts a new quorum check interval.
   mutating func beginLook() {
     wasActive = isActive
     isActive = false
   }
 
-  /// Whether entries must wait for an answer.
+  /// Returns whether flow control blocks further appends until a response arrives.
   func isPaused(_ settings: RaftSettings) -> Bool {
     switch state {
     case .probe: hasProbe
@@ -80,7 +79,7 @@ struct Progress: Sendable {
     }
   }
 
-  /// Notes that entries were sent.
+  /// Records that entries were sent.
   mutating func sent(through last: LogIndex, bytes: Int, isEmpty: Bool) {
     switch state {
     case .probe: hasProbe = true
@@ -92,7 +91,7 @@ struct Progress: Sendable {
     }
   }
 
-  /// Notes how far the member's log is durable; false if that was known.
+  /// Records that the follower's log is durable up to `index`. Returns false if that was already known.
   mutating func accepted(_ index: LogIndex) -> Bool {
     let isNews = index > matchIndex
     matchIndex = max(matchIndex, index)
@@ -101,7 +100,7 @@ struct Progress: Sendable {
     return isNews
   }
 
-  /// Takes a rejection, with what the leader makes of its hint; false if it answers an old message.
+  /// Handles a rejection, where `agreeing` is the last index at which the logs may match. Returns false if it is stale.
   mutating func rejected(_ previous: LogIndex, agreeing: LogIndex, attempt: UInt32) -> Bool {
     if attempt != self.attempt { return false }
     switch state {
@@ -124,16 +123,16 @@ struct Progress: Sendable {
     inFlight.removeAll()
   }
 
-  /// Whether the member is known to have forgotten its promises, and not known to have taken a snapshot since.
+  /// Whether the member has reported lost state, and has neither been admitted nor installed a snapshot since.
   var isRecovering: Bool { recovery.map { !$0.isOver && !$0.isAdmitted } ?? false }
 
-  /// Whether this leader has told an instance that it counts.
+  /// Returns whether this leader has admitted an instance.
   func hasAdmitted(_ instance: MemberInstance) -> Bool {
     recovery.map { $0.isAdmitted && $0.instance == instance } ?? false
   }
 
-  /// The member says that it may have lost its log: nothing that it said before counts. False if it has taken a snapshot
-  /// since: the word was late, and taking a vote away for it could cost the cluster its quorum.
+  /// Handles a report of lost state by discarding the member's earlier acknowledgements. Returns false if the member
+  /// has since installed a snapshot: the report is stale, and a demotion could cost the cluster its quorum.
   mutating func beginRecovery(_ instance: MemberInstance) -> Bool {
     if let recovery, recovery.instance == instance {
       if recovery.isOver { return false }
@@ -147,8 +146,8 @@ struct Progress: Sendable {
     return true
   }
 
-  /// Whether an acknowledgement counts. One from before the member forgot does not: what it had then lies before
-  /// the change that took its vote away, and what it has after that behind.
+  /// Returns whether an acknowledgement is valid. For a recovering member, indexes before its demotion may come from
+  /// the lost state, and only later ones prove that it has recovered.
   mutating func acknowledgementCounts(_ index: LogIndex) -> Bool {
     guard let recovery, !recovery.isOver, !recovery.isAdmitted else { return true }
     guard let demotedAt = recovery.demotedAt, index >= demotedAt else { return false }
@@ -156,9 +155,9 @@ struct Progress: Sendable {
     return true
   }
 
-  /// Takes an acknowledgement that does not count. Where the member's snapshot is from an earlier leader, it may end before
-  /// `demotedAt`: then the member needs what lies between, or nothing that it acknowledges would ever count. False if
-  /// there is nothing new to send.
+  /// Advances `nextIndex` for an acknowledgement that is not valid yet. A snapshot from an earlier leader may end
+  /// before `demotedAt`, and the member then needs the entries in between, or it would never send a valid
+  /// acknowledgement. Returns false if there is nothing new to send.
   mutating func hasHeardEnd(at index: LogIndex) -> Bool {
     guard state == .probe, index >= nextIndex else { return false }
     nextIndex = index.next

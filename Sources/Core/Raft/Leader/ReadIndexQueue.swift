@@ -1,32 +1,29 @@
 internal import Primitives
 
-/// A leader's reads: each waits for a round of heartbeats that began after it arrived (section 6.4 of
-/// Ongaro's dissertation).
+/// A leader's pending reads. Each waits for a heartbeat round that started after it arrived (section 6.4 of Ongaro's
+/// dissertation).
 struct ReadIndexQueue: Sendable {
-  /// Who waits.
   enum Reader: Sendable {
     case local(ReadID)
     case remote(MemberID, ReadContext)
   }
 
-  /// Those who came after the present round began: the next one is theirs.
+  /// The reads that arrived after the current round started, and wait for the next one.
   private(set) var waiting: [Reader] = []
-  /// Those for whom the present round was begun.
+  /// The reads that the current round confirms.
   private var current: [Reader] = []
-  /// The present round's number, or the last one's.
+  /// The number of the current or last round.
   private(set) var number = HeartbeatRound(rawValue: 0)
-  /// The commit index when the present round began.
+  /// The commit index when the current round started.
   private(set) var index = LogIndex.zero
-  /// Whether a round waits for its confirmation.
+  /// Whether a round is awaiting a quorum.
   private(set) var isUnderWay = false
 
-  /// Readers, in the present round or the next.
   var count: Int { waiting.count + current.count }
 
-  /// Adds a reader to the next round.
   mutating func add(_ reader: Reader) { waiting.append(reader) }
 
-  /// Begins the next round for all who wait.
+  /// Starts the next round for all waiting reads.
   mutating func begin(at commit: LogIndex) {
     swap(&waiting, &current)
     number = HeartbeatRound(rawValue: number.rawValue + 1)
@@ -34,14 +31,14 @@ struct ReadIndexQueue: Sendable {
     isUnderWay = true
   }
 
-  /// Ends the present round; returns those who may read at `index`.
+  /// Finishes the current round, and returns the reads that may be served at `index`.
   mutating func confirm() -> [Reader] {
     isUnderWay = false
     defer { current.removeAll(keepingCapacity: true) }
     return current
   }
 
-  /// Forgets everyone; returns this member's own reads.
+  /// Removes all reads, and returns the local ones.
   mutating func removeAllLocal() -> [ReadID] {
     if count == 0 { return [] }
     let reads = (current + waiting).compactMap { reader in
@@ -52,15 +49,15 @@ struct ReadIndexQueue: Sendable {
   }
 }
 
-/// A follower's reads, which it asks the leader about, many at once.
+/// A follower's pending reads, batched into ReadIndex requests to the leader.
 struct ForwardedReads: Sendable {
-  /// What the present question is known by; questions of other lives of this member differ.
+  /// The ID of the current request. IDs differ across restarts.
   private(set) var context: ReadContext
-  /// Those for whom the present question was asked.
+  /// The reads that the current request covers.
   private(set) var asked: [ReadID] = []
-  /// Those who came after it: the next one is theirs.
+  /// The reads that arrived after the current request was sent, and wait for the next one.
   private(set) var waiting: [ReadID] = []
-  /// Ticks since the question was asked.
+  /// Ticks since the current request was first sent.
   var age = 0
 
   init(first: UInt64) { context = ReadContext(rawValue: first) }
@@ -70,20 +67,20 @@ struct ForwardedReads: Sendable {
 
   mutating func add(_ read: ReadID) { waiting.append(read) }
 
-  /// Begins the next question.
+  /// Starts the next request for all waiting reads.
   mutating func begin() {
     swap(&waiting, &asked)
     context = ReadContext(rawValue: context.rawValue &+ 1)
     age = 0
   }
 
-  /// Ends the present question; returns those for whom it was asked.
+  /// Finishes the current request, and returns the reads that it covers.
   mutating func confirm() -> [ReadID] {
     defer { asked.removeAll(keepingCapacity: true) }
     return asked
   }
 
-  /// Forgets everyone, and returns them.
+  /// Removes and returns all reads.
   mutating func removeAll() -> [ReadID] {
     if count == 0 { return [] }
     defer {

@@ -1,14 +1,12 @@
 public import Primitives
 
-/// Names one entry: no two entries of a group have the same index and term (section 5.3 of the Raft
-/// paper, "log matching").
+/// Identifies an entry: no two entries of a group have the same index and term ("log matching", section 5.3 of the Raft
+/// paper).
 public struct EntryID: Hashable, Sendable, CustomStringConvertible {
-  /// Where the entry stands.
   public var index: LogIndex
   /// The term of the leader that appended it.
   public var term: Term
 
-  /// Names an entry.
   public init(index: LogIndex, term: Term) {
     self.index = index
     self.term = term
@@ -26,14 +24,13 @@ public struct EntryID: Hashable, Sendable, CustomStringConvertible {
   public var description: String { "\(index)@\(term)" }
 }
 
-/// A snapshot of the state machine, named by the last entry in it.
+/// Describes a snapshot of the state machine.
 public struct SnapshotMetadata: Hashable, Sendable {
   /// The last entry that the snapshot contains.
   public var last: EntryID
-  /// Who belonged to the group in that snapshot.
+  /// The configuration as of the snapshot.
   public var configuration: Configuration
 
-  /// Names a snapshot.
   public init(last: EntryID, configuration: Configuration) {
     self.last = last
     self.configuration = configuration

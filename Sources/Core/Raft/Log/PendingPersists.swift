@@ -1,11 +1,10 @@
 internal import Primitives
 
-/// `persist` effects that have not been reported, with the messages that wait for them.
+/// The `persist` effects that have not completed, with the messages that are held until they do.
 struct PendingPersists: Sendable {
-  /// One of them.
   struct Pending: Sendable {
     var number: PersistNumber
-    /// The last entry that is durable once it is reported.
+    /// The last entry that is durable once this effect completes.
     var through: LogIndex
     var promises: [Message]
   }
@@ -15,26 +14,26 @@ struct PendingPersists: Sendable {
 
   var isEmpty: Bool { pending.isEmpty }
 
-  /// Adds one; returns its number.
+  /// Adds an effect and returns its number.
   mutating func add(through: LogIndex, promises: [Message]) -> PersistNumber {
     lastNumber = PersistNumber(rawValue: lastNumber.rawValue + 1)
     pending.append(Pending(number: lastNumber, through: through, promises: promises))
     return lastNumber
   }
 
-  /// Lets messages wait for the last one.
+  /// Holds messages until the latest effect completes.
   mutating func attach(_ promises: [Message]) {
     pending[pending.count - 1].promises.append(contentsOf: promises)
   }
 
-  /// Entries from `index` on are dropped: those that earlier ones report are not these any more.
+  /// Accounts for a truncation: earlier effects must not mark the replacement entries from `index` on as durable.
   mutating func truncate(from index: LogIndex) {
     for place in pending.indices {
       pending[place].through = min(pending[place].through, LogIndex(index.rawValue - 1))
     }
   }
 
-  /// Takes the oldest one, if its number is at most `number`.
+  /// Removes and returns the oldest effect, if its number is at most `number`.
   mutating func next(through number: PersistNumber) -> Pending? {
     guard let first = pending.first, first.number <= number else { return nil }
     invariant(number <= lastNumber, "persist \(number.rawValue) was never asked for")

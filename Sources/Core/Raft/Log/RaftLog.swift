@@ -1,11 +1,10 @@
 internal import Primitives
 
-/// What a node knows of its own log: the terms of all entries, the latest entries themselves, and how
-/// far they are durable, committed and applied.
+/// A node's view of its log: the terms of all entries, a window of the latest entries, and the durable, committed and
+/// applied indexes.
 ///
-/// The order that holds everywhere: applied ≤ handed on ≤ min(committed, durable).
+/// Invariant: applied ≤ handed to the state machine ≤ min(committed, durable).
 struct RaftLog: Sendable {
-  /// The terms of all entries.
   private(set) var terms: TermRuns
   /// The last durable entry.
   private(set) var stableIndex: LogIndex
@@ -15,11 +14,11 @@ struct RaftLog: Sendable {
   var handedToApply: LogIndex
   /// The last entry that the state machine has applied.
   private(set) var lastApplied: LogIndex
-  /// Changes of the membership that are in the log and not applied, in order.
+  /// The indexes of the unapplied membership changes, in order.
   private(set) var unappliedMembership: [LogIndex]
-  /// The latest entries, from `window.first` on, up to the last; all that are not durable among them.
+  /// The entries from `windowFirst` to the end of the log, which include all that are not yet durable.
   private(set) var window: [LogEntry] = []
-  /// Bytes of the entries in the window.
+  /// The payload size of the window.
   private(set) var windowBytes = 0
 
   init(_ start: RaftNode.Start) {
@@ -41,13 +40,13 @@ struct RaftLog: Sendable {
   /// The first entry in the window; one past the last if it is empty.
   var windowFirst: LogIndex { LogIndex(lastIndex.rawValue + 1 - UInt64(window.count)) }
 
-  /// Whether a change of the membership is known to be committed and has not taken effect here.
+  /// Whether a membership change is committed but not yet applied.
   var hasCommittedMembership: Bool {
     guard let first = unappliedMembership.first else { return false }
     return first <= commitIndex
   }
 
-  /// The last change of the membership that is known to be committed and has not taken effect here.
+  /// The index of the last membership change that is committed but not yet applied.
   var committedMembership: LogIndex? { unappliedMembership.last { $0 <= commitIndex } }
 
   /// The entries of a range that lies in the window.
@@ -64,7 +63,6 @@ struct RaftLog: Sendable {
 
   mutating func reserve(_ count: Int) { window.reserveCapacity(window.count + count) }
 
-  /// Adds the next entry.
   mutating func append(_ entry: LogEntry) {
     terms.append(entry.term)
     invariant(entry.index == lastIndex, "entry \(entry.index) is appended as \(lastIndex)")
@@ -73,7 +71,7 @@ struct RaftLog: Sendable {
     window.append(entry)
   }
 
-  /// Drops the entries from `index` on, which no leader has committed.
+  /// Drops the entries from `index` on, which must be uncommitted.
   mutating func truncate(from index: LogIndex) {
     invariant(
       index > commitIndex, "entries from \(index) are to go, \(commitIndex) are committed")
@@ -94,19 +92,17 @@ struct RaftLog: Sendable {
 
   // MARK: Progress
 
-  /// Notes that entries are durable.
+  /// Marks entries as durable.
   mutating func stabilize(through index: LogIndex) {
     invariant(index <= lastIndex, "durable index \(index) is past the last entry \(lastIndex)")
     stableIndex = max(stableIndex, index)
   }
 
-  /// Notes that entries are committed.
   mutating func commit(through index: LogIndex) {
     invariant(index <= lastIndex, "commit \(index) is past the last entry \(lastIndex)")
     commitIndex = max(commitIndex, index)
   }
 
-  /// Notes that entries have been applied.
   mutating func applied(through index: LogIndex) {
     invariant(index >= lastApplied, "applied went back from \(lastApplied) to \(index)")
     lastApplied = index
@@ -115,9 +111,9 @@ struct RaftLog: Sendable {
     }
   }
 
-  /// Forgets entries of the window that are durable and lie before `index`.
+  /// Evicts the durable entries before `index` from the window.
   ///
-  /// Cost: amortised; nothing is moved until half of the window may go.
+  /// Cost: amortized O(1), because nothing is evicted until at least half of the window can be.
   mutating func trimWindow(before index: LogIndex) {
     let end = min(index, stableIndex.next)
     let first = windowFirst
@@ -132,13 +128,13 @@ struct RaftLog: Sendable {
     }
   }
 
-  /// Notes that the owner dropped the entries up to `index` from the log.
+  /// Records that the owner truncated the log up to `index`.
   mutating func drop(through index: LogIndex) {
     invariant(index <= lastApplied, "the log was cut at \(index), \(lastApplied) are applied")
     terms.drop(through: index)
   }
 
-  /// Begins anew behind a snapshot that is in place.
+  /// Resets the log to start after an installed snapshot.
   mutating func reset(to entryID: EntryID) {
     terms = TermRuns(after: entryID)
     window.removeAll()
@@ -150,7 +146,7 @@ struct RaftLog: Sendable {
     lastApplied = entryID.index
   }
 
-  /// Ends the process if the log contradicts itself.
+  /// Traps if the indexes are inconsistent.
   func checkInvariants() {
     invariant(lastApplied <= handedToApply, "applied \(lastApplied) is past \(handedToApply)")
     invariant(

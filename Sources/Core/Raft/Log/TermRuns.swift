@@ -16,13 +16,12 @@ public struct TermRuns: Hashable, Sendable {
   public private(set) var lastIndex: LogIndex
   private var runs: [Run] = []
 
-  /// An empty log that goes on after `base`.
+  /// Creates an empty log that starts after `base`.
   public init(after base: EntryID = .zero) {
     self.base = base
     lastIndex = base.index
   }
 
-  /// The last entry.
   public var last: EntryID { EntryID(index: lastIndex, term: runs.last?.term ?? base.term) }
 
   /// Adds the next entry.
@@ -34,14 +33,14 @@ public struct TermRuns: Hashable, Sendable {
     }
   }
 
-  /// The term of an entry, or of the one before the first; nil outside.
+  /// Returns the term of an entry or of the base, or nil for any other index.
   public func term(at index: LogIndex) -> Term? {
     if index > lastIndex || index < base.index { return nil }
     guard let place = place(of: index) else { return base.term }
     return runs[place].term
   }
 
-  /// Whether the log has this very entry, or began after it.
+  /// Returns whether the log contains this entry, or has it as its base.
   public func contains(_ entryID: EntryID) -> Bool { term(at: entryID.index) == entryID.term }
 
   /// Drops the entries from `index` on.
@@ -52,7 +51,7 @@ public struct TermRuns: Hashable, Sendable {
     lastIndex = LogIndex(index.rawValue - 1)
   }
 
-  /// Forgets the entries up to `index`.
+  /// Drops the entries up to and including `index`.
   mutating func drop(through index: LogIndex) {
     guard index > base.index, let term = term(at: index) else { return }
     let place = place(of: index)
@@ -67,8 +66,8 @@ public struct TermRuns: Hashable, Sendable {
     }
   }
 
-  /// The last entry at or before `index` whose term is at most `term`: where two logs may agree, given
-  /// what one knows of the other. The base if there is none.
+  /// Returns the last entry at or before `index` whose term is at most `term`, or the base if there is none. That is
+  /// the last point at which this log can match one that has `term` at `index`.
   func lastEntry(through index: LogIndex, ofTermAtMost term: Term) -> EntryID {
     var through = min(index, lastIndex)
     var place = place(of: through)
@@ -80,7 +79,7 @@ public struct TermRuns: Hashable, Sendable {
     return base
   }
 
-  /// The run in which an entry lies; nil at the base or before it.
+  /// Returns the position of the run that contains an entry, or nil at or before the base.
   private func place(of index: LogIndex) -> Int? {
     var low = 0
     var high = runs.count

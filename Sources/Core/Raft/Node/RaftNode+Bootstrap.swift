@@ -1,26 +1,26 @@
 public import Primitives
 
-/// What a member that a cluster begins with knows of the others.
+/// An initial member's view of the bootstrap.
 struct Bootstrap: Sendable {
-  /// Whether the member is one of them, and has had no other state since.
+  /// Whether this is an initial member whose state is still the bootstrap state.
   var isInitialMember = false
-  /// Others that are as new.
+  /// The other initial members that are known to be new too.
   var others: [MemberID] = []
-  /// Whether the cluster has begun without this member: then only a leader knows what it may do.
+  /// Whether the cluster was bootstrapped without this member, which must then wait for a leader.
   var hasBegun = false
 }
 
-/// How a cluster begins, and how members whose data is new are told from those that have lost theirs.
+/// Bootstrapping, and distinguishing new members from members that have lost their data.
 ///
-/// A member with a new data directory cannot know whether an earlier one promised something: a vote, or entries that
-/// it acknowledged. So it votes for nobody and takes nothing until a majority of those that begin the cluster, itself
-/// included, are as new, or until a leader says that no earlier instance of it is known. Whoever has data says so,
-/// and from then on the member waits for the leader.
+/// A member with a new data directory cannot know whether an earlier instance voted or acknowledged entries. So it
+/// neither votes nor accepts entries until a majority of the initial members, including itself, are new too, or until a
+/// leader confirms that no earlier instance is recorded. A member with data responds that the cluster exists, and the
+/// new member then waits for the leader.
 extension RaftNode {
-  // MARK: What can be asked
+  // MARK: Queries
 
-  /// Whom a member without proof waits for: others that begin the cluster, or nobody in particular, where a leader
-  /// has to decide. Nil: it does not wait.
+  /// The initial members that a bootstrapping member is still waiting for. Empty if it waits for a leader instead, and
+  /// nil if it is not waiting.
   public var awaited: [MemberID]? {
     switch recoveryStatus {
     case .normal: nil
@@ -31,19 +31,19 @@ extension RaftNode {
     }
   }
 
-  /// Whether a member with proof has still promised nothing since the cluster's beginning.
+  /// Whether this initial member has seen no entry and no new term since the bootstrap.
   var isNew: Bool {
     bootstrap.isInitialMember && log.last == log.terms.base && currentTerm == log.last.term
   }
 
-  /// The instances of others that this leader has heard lately, without those that may have forgotten something.
+  /// The instances of the followers that have responded to this leader, excluding recovering ones.
   public var heardInstances: [(member: MemberID, instance: MemberInstance)] {
     progress.filter { $0.instance != .unknown && !$0.isRecovering }.map { ($0.member, $0.instance) }
   }
 
   // MARK: Messages that belong to no term
 
-  /// Takes what is said whatever the terms; false for everything else.
+  /// Handles the messages that are valid in any term. Returns false for all others.
   mutating func receiveTermless(_ message: Message, into effects: inout [Effect]) -> Bool {
     let sender = message.from
     switch message.content {
@@ -51,12 +51,13 @@ extension RaftNode {
       take(initialMember: sender, isNormal: isNormal)
     case .hasBegun:
       bootstrap.hasBegun = true
-      // The higher term makes this durable: after a restart, it shows that the cluster exists. No leader has a lower one.
+      // Raising the term makes this durable: after a restart, it shows that the cluster exists. No leader has a lower
+      // term.
       if recoveryStatus == .bootstrapping, currentTerm == log.terms.base.term {
         currentTerm = currentTerm.next
       }
     case .superseded(let instance, let index):
-      // It may be a late word, from before this instance was given the place.
+      // The message may be stale, from before this instance was recorded.
       let isLate = log.lastApplied >= index && configuration.counts(self.instance, of: id)
       if instance == self.instance, recoveryStatus == .normal, !isLate {
         stopAfterStateLoss(.superseded, &effects)
@@ -70,7 +71,7 @@ extension RaftNode {
     return true
   }
 
-  /// Repeats, with each heartbeat's time, what others may not have heard.
+  /// Resends bootstrap messages and removal notices at every heartbeat interval.
   mutating func repeatNotices() {
     heartbeatElapsed += 1
     guard heartbeatElapsed >= settings.heartbeatTicks else { return }
@@ -88,18 +89,18 @@ extension RaftNode {
       if !bootstrap.others.contains(sender) { bootstrap.others.append(sender) }
       guard configuration.hasQuorum({ $0 == id || bootstrap.others.contains($0) }) else { return }
       recoveryStatus = .normal
-      // Nobody is elected in the term that clusters begin with. That it has voted there says after a crash that the
-      // member was proven.
+      // No leader is elected in the bootstrap term, so a vote in it records durably that the member was confirmed as
+      // new.
       votedFor = id
     } else if !isNormal {
-      // A leader's next heartbeat decides: this may be a late word of a member that takes part by now.
+      // The message may be stale, from a member that now participates. The leader's next heartbeat settles that.
       send(isNew ? .bootstrap(isNormal: true) : .hasBegun, to: sender)
     }
   }
 
   // MARK: Instances
 
-  /// Whether what a message says counts: answers of an instance whose place another one has taken do not.
+  /// Returns whether a message is valid. Responses from a replaced instance are not.
   func counts(_ message: Message) -> Bool {
     switch message.content {
     case .voteResponse, .appendResponse, .heartbeatResponse, .readRequest:
@@ -108,8 +109,8 @@ extension RaftNode {
     }
   }
 
-  /// Tells a member that it speaks out of a memory that is over. Only a leader that has applied what was committed
-  /// before its term knows that for certain.
+  /// Notifies the sender that its instance has been replaced. Only a leader that has applied all entries of earlier
+  /// terms can be sure of that.
   mutating func supersede(_ message: Message, _ effects: inout [Effect]) {
     guard role == .leader, log.lastApplied >= termStart else { return }
     send(.superseded(message.instance, at: log.lastApplied), to: message.from)
@@ -119,7 +120,7 @@ extension RaftNode {
     effects.append(.superseded(message.from, message.instance))
   }
 
-  /// The member has lost what it promised: it says nothing more.
+  /// Stops the node because it has lost durable state. It sends no more messages.
   mutating func stopAfterStateLoss(_ loss: StateLoss, _ effects: inout [Effect]) {
     hasLostState = true
     effects.append(.lostOwnState(loss))

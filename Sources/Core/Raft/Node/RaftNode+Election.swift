@@ -6,7 +6,7 @@ extension RaftNode {
   // MARK: Time
 
   mutating func tick(into effects: inout [Effect]) {
-    // A member that decides alone needs no time.
+    // A leader without peers needs no heartbeats or quorum checks.
     if role == .leader, isAlone, configuration.learners.isEmpty { return }
     electionElapsed += 1
     if role == .leader {
@@ -16,9 +16,10 @@ extension RaftNode {
       followReads(into: &effects)
       if electionElapsed >= electionTimeout {
         electionElapsed = 0
-        // A leader serves nobody before it has applied all that was committed: one that is behind lets others stand first.
+        // A leader cannot serve until it has applied all committed entries, so a lagging member skips every other
+        // election.
         standsBack = isBehind && !standsBack
-        // Who does not stand has lost its leader all the same, and must not go on refusing others its vote.
+        // Even without campaigning, forget the leader, or this member would keep rejecting other candidates.
         if !mayCampaign || standsBack {
           becomeFollower(term: currentTerm, leader: .none, &effects)
         }
@@ -30,7 +31,7 @@ extension RaftNode {
   private mutating func leaderTick(into effects: inout [Effect]) {
     if electionElapsed >= settings.electionTicks {
       electionElapsed = 0
-      // Who has not finished a transfer in this time will not.
+      // Abort a leadership transfer that has not finished within an election timeout.
       transferee = .none
       let isHeard = configuration.hasQuorum { member in
         member == id || progress.contains { $0.member == member && $0.isActive }
@@ -50,15 +51,14 @@ extension RaftNode {
     electionTimeout = settings.electionTicks + random.next(below: settings.electionTicks)
   }
 
-  /// Whether a leader was heard lately, so that others' elections would only disturb.
+  /// Whether a leader was heard from within the election timeout, so that an election would only be disruptive.
   private var hearsLeader: Bool {
     leader != .none && electionElapsed < settings.electionTicks
   }
 
-  // MARK: Standing for election
+  // MARK: Campaigning
 
-  /// Whether the member may stand: it votes, and no membership change that might alter that is
-  /// committed and waits.
+  /// Whether the member may campaign: it is a voter, and no committed membership change is waiting to be applied.
   private var mayCampaign: Bool {
     configuration.isVoter(id) && !log.hasCommittedMembership && installing == nil
       && recoveryStatus == .normal
@@ -85,7 +85,7 @@ extension RaftNode {
     votedFor = id
     votes = VoteCount()
     drawElectionTimeout()
-    // Its own vote counts only once it cannot be forgotten, and so do those that it asks for.
+    // The candidate's own vote counts, and its vote requests are sent, only once the vote is durable.
     promise(.voteResponse(VoteResponse(isGranted: true)), to: id)
     askForVotes(isPreVote: false, isTransfer: isTransfer, term: currentTerm)
   }
@@ -98,7 +98,7 @@ extension RaftNode {
     }
   }
 
-  /// The leader wants this member to take over, which it does if it could serve at once.
+  /// Campaigns at the leader's request, but only if this member could serve immediately.
   mutating func campaignForTransfer(of sender: MemberID) {
     guard role == .follower, sender == leader, mayCampaign, !isBehind else { return }
     stand(isTransfer: true)
@@ -133,7 +133,7 @@ extension RaftNode {
       append(request, from: message.from)
     case .heartbeat(let commit, let round, let acknowledged):
       guard follow(message.from, &effects) else { return }
-      // Within a term nothing is cut from a log that its leader was told of.
+      // Within a term, acknowledged entries are never truncated, so a missing one means lost data.
       if acknowledged.index >= log.terms.base.index, !log.terms.contains(acknowledged),
         acknowledged != .zero
       {
@@ -153,34 +153,34 @@ extension RaftNode {
     case .campaignNow: campaignForTransfer(of: message.from)
     case .lostState(let instance): take(instance, from: message.from, into: &effects)
     case .deposed, .demoted, .admitted: break
-    // These were taken before.
+    // Already handled by `receiveTermless`.
     case .bootstrap, .hasBegun, .superseded, .removalNotice, .removalNoticeAcknowledged,
       .contradicts:
       break
     }
   }
 
-  /// Takes over the later term of a message; false if the message is to be ignored.
+  /// Adopts the higher term of a message. Returns false if the message must be ignored.
   private mutating func enterTerm(of message: Message, into effects: inout [Effect]) -> Bool {
     var leader = MemberID.none
     switch message.content {
     case .voteRequest(let request):
-      // Whoever hears from a leader is not disturbed by one who does not, a removed member for example.
+      // While there is a live leader, ignore disruptive candidates, such as a removed member.
       if hearsLeader, !request.isTransfer { return false }
       if request.isPreVote { return true }
     case .voteResponse(let answer):
-      // The term that was asked about has not begun.
+      // A granted pre-vote carries a term that has not started yet.
       if answer.isPreVote, answer.isGranted { return true }
     case .append, .heartbeat, .snapshot, .admitted: leader = message.from
     default: break
     }
     becomeFollower(term: message.term, leader: leader, &effects)
-    // Nobody else of this term may have the vote of a member that was elected before it lost some of its memory.
+    // Record a vote for the leader, so that a member that lost its earlier vote cannot elect a second one in this term.
     if recoveryStatus == .normal { votedFor = leader }
     return true
   }
 
-  /// A leader, or a candidate, that missed a term is told so; anything else is out of date.
+  /// Tells a leader or candidate of an earlier term about the current term. Other stale messages are dropped.
   private mutating func answerEarlierTerm(_ message: Message) {
     switch message.content {
     case .append, .heartbeat, .snapshot: send(.deposed, to: message.from)
@@ -190,11 +190,11 @@ extension RaftNode {
     }
   }
 
-  /// Takes note of what one who asks for a vote, or answers, knows to be committed.
+  /// Learns the commit index from a vote request or response.
   ///
-  /// Without it there might never be a leader again: one that was promoted, and has not heard that this is
-  /// committed, does not stand, and refuses its vote to those whose logs are shorter than its own. A
-  /// leader learns of commits by counting, and one that has lost entries has nothing to compare with.
+  /// Without this, elections could deadlock: a promoted learner that does not know that its promotion is committed does
+  /// not campaign, yet rejects candidates with shorter logs. A leader commits by counting instead, and a member that
+  /// has lost entries has no log to compare with.
   private mutating func learnCommitted(from content: Message.Content) {
     let committed: EntryID
     switch content {
@@ -203,7 +203,7 @@ extension RaftNode {
     default: return
     }
     guard role != .leader, installing == nil, recoveryStatus == .normal else { return }
-    // An entry of the same index and term is the same, and so are all before it.
+    // By log matching, an equal index and term imply an identical prefix.
     if log.terms.contains(committed) { log.commit(through: committed.index) }
   }
 
@@ -249,8 +249,8 @@ extension RaftNode {
 
   // MARK: Roles
 
-  /// Follows the leader of the current term; false if this member leads it as well: then somebody voted twice, and
-  /// neither of the two leads any more.
+  /// Follows the leader of the current term. Returns false if this member leads the same term, which means that a
+  /// member voted twice. It then steps down.
   mutating func follow(_ leader: MemberID, _ effects: inout [Effect]) -> Bool {
     if role == .leader {
       effects.append(.contradiction(with: leader, at: lastIndex))

@@ -1,13 +1,13 @@
 internal import Primitives
 
-/// What a follower does with what its leader sends.
+/// A follower's handling of entries and snapshots.
 extension RaftNode {
   // MARK: Entries
 
   mutating func append(_ request: AppendRequest, from leader: MemberID) {
     if installing != nil { return }
     let previous = request.previous
-    // Committed entries are the same everywhere, so nothing before them needs a look.
+    // Committed entries are identical on all members, so acknowledge up to the commit index.
     if previous.index < commitIndex {
       if let index = contradiction(of: request) {
         demands.append(.contradiction(with: leader, at: index))
@@ -42,7 +42,7 @@ extension RaftNode {
     promise(.appendResponse(.accepted(last)), to: leader)
   }
 
-  /// The first entry of a leader's that is another one here, where it is committed.
+  /// Returns the first index at which a request conflicts with a locally committed entry.
   private func contradiction(of request: AppendRequest) -> LogIndex? {
     let marks =
       [request.previous] + request.entries.map { EntryID(index: $0.index, term: $0.term) }
@@ -54,7 +54,7 @@ extension RaftNode {
 
   // MARK: Snapshots
 
-  /// A whole snapshot arrived from the leader.
+  /// Handles a completely received snapshot.
   mutating func take(
     _ metadata: SnapshotMetadata, from leader: MemberID, into effects: inout [Effect]
   ) {
@@ -63,7 +63,7 @@ extension RaftNode {
       return promise(.appendResponse(.accepted(commitIndex)), to: leader)
     }
     if log.terms.contains(metadata.last) {
-      // The log has all that the snapshot contains: it is quicker to apply that.
+      // The log already has all of the snapshot's entries, and applying them is faster.
       log.commit(through: metadata.last.index)
       return promise(.appendResponse(.accepted(metadata.last.index)), to: leader)
     }

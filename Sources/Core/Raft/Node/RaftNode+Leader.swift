@@ -1,7 +1,6 @@
 internal import Primitives
 
-/// What a leader does with its log: section 5.3 of the Raft paper, pipelined and batched, with bounds
-/// on what is under way.
+/// Log replication on the leader (section 5.3 of the Raft paper), with pipelining, batching and flow control.
 extension RaftNode {
   // MARK: Appending
 
@@ -22,7 +21,7 @@ extension RaftNode {
     sendEntriesToAll()
   }
 
-  /// Commits what a majority has, if it is of this term, and tells the others.
+  /// Commits the entries of this term that a quorum has, and notifies the followers.
   mutating func advanceCommit(into effects: inout [Effect]) {
     let reached = configuration.quorumIndex { member in
       if member == id { return has(.earlyOwnCount) ? lastIndex : stableIndex }
@@ -32,13 +31,13 @@ extension RaftNode {
     guard reached > commitIndex, reached >= termStart || has(.oldTermCommit) else { return }
     log.commit(through: reached)
     uncommitted.remove(through: reached)
-    // Followers learn the commit with the next entries, or from this, which may be empty.
+    // Send the new commit index to the followers, in an empty append if necessary.
     sendEntriesToAll(evenIfEmpty: true)
     beginRound(into: &effects)
   }
 
-  /// Forgets entries in memory that nobody is about to need: a leader sends them to its followers, and a follower
-  /// applies them once it hears that they are committed.
+  /// Evicts the in-memory entries that are no longer needed for replication, on a leader, or for applying, on a
+  /// follower.
   mutating func trimWindow() {
     let durable = stableIndex.next
     if log.windowBytes > settings.windowBytes { return log.trimWindow(before: durable) }
@@ -52,7 +51,7 @@ extension RaftNode {
     for place in progress.indices { sendEntries(to: place, evenIfEmpty: evenIfEmpty) }
   }
 
-  /// Sends a follower what its window has room for.
+  /// Sends a follower as many entries as flow control allows.
   mutating func sendEntries(to place: Int, evenIfEmpty: Bool = false) {
     var mayBeEmpty = evenIfEmpty
     while !progress[place].isPaused(settings) {
@@ -69,7 +68,7 @@ extension RaftNode {
       return beginSnapshot(for: place)
     }
     let previous = EntryID(index: before, term: term)
-    // A probe finds out where the logs agree even when there is nothing to send.
+    // A probe is sent even without entries, to find where the logs match.
     guard next <= lastIndex || evenIfEmpty || progress[place].state == .probe else { return false }
     if next <= lastIndex, next < log.windowFirst {
       requestLoad(for: place, from: next)
@@ -80,7 +79,7 @@ extension RaftNode {
     return !entries.isEmpty
   }
 
-  /// Entries of the window, as many as one message takes.
+  /// Returns as many entries from the window as fit in one message.
   private func batch(from next: LogIndex) -> [LogEntry] {
     var bytes = 0
     var count = 0
@@ -103,8 +102,8 @@ extension RaftNode {
       through: entries.last?.index ?? previous.index, bytes: bytes, isEmpty: entries.isEmpty)
   }
 
-  /// Asks for entries that are in the log and not in memory, unless much is under way already: a follower that lags far
-  /// behind must not make the leader read a whole window in one step.
+  /// Requests entries that are only on disk, unless much is already in flight. A lagging follower must not make the
+  /// leader read a whole flow-control window in one step.
   private mutating func requestLoad(for place: Int, from next: LogIndex) {
     if progress[place].isLoading || progress[place].inFlight.bytes >= settings.loadedBytes {
       return
@@ -122,7 +121,7 @@ extension RaftNode {
   ) {
     guard role == .leader, let place = place(of: member), progress[place].isLoading else { return }
     progress[place].isLoading = false
-    // What was loaded may be beside the point by now: the next message asks again.
+    // The loaded entries may be stale by now. If so, `sendEntries` requests them again.
     if let first = entries.first, first.index == progress[place].nextIndex,
       log.terms.term(at: first.index) == first.term,
       let term = log.terms.term(at: LogIndex(first.index.rawValue - 1)),
@@ -136,7 +135,7 @@ extension RaftNode {
 
   // MARK: Snapshots
 
-  /// The log lacks what a follower needs: it gets a snapshot, if it is there to take it.
+  /// Starts a snapshot for a follower whose next entries were truncated, if the follower is active.
   private mutating func beginSnapshot(for place: Int) -> Bool {
     guard progress[place].isActive else { return false }
     progress[place].becomeSnapshot()
@@ -155,7 +154,7 @@ extension RaftNode {
       progress[place].nextIndex = max(progress[place].nextIndex, min(last, lastIndex).next)
       sendEntries(to: place)
     } else {
-      // The next heartbeat's answer begins another attempt.
+      // The next heartbeat response starts another attempt.
       progress[place].hasProbe = true
     }
   }
@@ -166,7 +165,7 @@ extension RaftNode {
     progress[place].becomeProbe()
   }
 
-  // MARK: Answers
+  // MARK: Responses
 
   mutating func take(
     _ answer: AppendResponse, from member: MemberID, into effects: inout [Effect]
@@ -179,11 +178,11 @@ extension RaftNode {
     progress[place].isActive = true
     switch answer {
     case .accepted(let index):
-      // What this leader never had is committed there.
+      // The follower has committed entries that this leader never had.
       if index > lastIndex { return effects.append(.contradiction(with: member, at: index)) }
       accepted(index, at: place, into: &effects)
     case .rejected(let previous, let hint, let attempt):
-      // Where the terms show that the logs cannot agree before, nothing needs to be tried.
+      // Use the terms in the hint to skip the indexes at which the logs cannot match.
       let agreeing = log.terms.lastEntry(through: hint.index, ofTermAtMost: hint.term)
       if progress[place].rejected(previous, agreeing: agreeing.index, attempt: attempt) {
         if progress[place].state == .replicate { progress[place].becomeProbe() }
@@ -222,21 +221,21 @@ extension RaftNode {
     progress[place].isActive = true
     progress[place].hasProbe = false
     progress[place].round = max(progress[place].round, round)
-    // A window full of lost messages would otherwise never open again.
+    // Free one slot, or a window full of lost messages would never reopen.
     if progress[place].state == .replicate, isHeld(place) {
       progress[place].inFlight.removeFirst()
     }
     if progress[place].matchIndex < lastIndex || progress[place].state == .probe {
       sendEntries(to: place, evenIfEmpty: true)
     }
-    // It may have been behind when it was told last.
+    // The transferee may have been too far behind to campaign the last time.
     if member == transferee, progress[place].matchIndex == lastIndex {
       send(.campaignNow, to: member)
     }
     confirm(round, into: &effects)
   }
 
-  /// Whether what is under way to a follower keeps it from getting more.
+  /// Returns whether flow control prevents sending a follower more entries.
   private func isHeld(_ place: Int) -> Bool {
     let member = progress[place]
     return member.isPaused(settings)
@@ -247,7 +246,7 @@ extension RaftNode {
 
   mutating func sendHeartbeats() {
     for member in progress {
-      // Of what the log has dropped the term is not known, and so nothing can be said.
+      // The term of a truncated entry is unknown, so no acknowledged entry can be named.
       let term = log.terms.term(at: member.matchIndex)
       let acknowledged = term.map { EntryID(index: member.matchIndex, term: $0) } ?? .zero
       send(

@@ -1,19 +1,18 @@
 internal import Primitives
 
-/// Who belongs to the group, and who leads it at somebody's wish.
+/// Membership changes and leadership transfer.
 ///
-/// One member joins, leaves, or gains or loses its vote at a time, so that any majority before and any
-/// after have a member in common (section 4.1 of Ongaro's dissertation). A change takes effect where it
-/// is applied. That is sound because the next one is proposed only when the last is applied on the
-/// leader, so whoever has the next in its log knows that the last is committed, and does not stand for
-/// election before it has applied it.
+/// Only one member is added, removed, promoted or demoted at a time, so any old and new quorums overlap (section 4.1 of
+/// Ongaro's dissertation). A change takes effect when it is applied. That is safe because the leader proposes the next
+/// change only after applying the last one. So a member that has the next change in its log knows that the last one is
+/// committed, and does not campaign until it has applied it.
 extension RaftNode {
   mutating func reconfigure(_ new: Configuration, into effects: inout [Effect]) {
     let isRemoved = configuration.isVoter(id) && !new.contains(id)
     configuration = new
     guard role == .leader else {
-      // It may have committed this as the leader, and stepped down or restarted before it came to apply it. What it keeps of
-      // having led is the vote for itself.
+      // The member may have committed its removal as leader, and stepped down or restarted before applying it. Its vote
+      // for itself is the only durable sign that it led.
       if isRemoved, votedFor == id { beginRemovalNotice() }
       if role != .follower, !new.isVoter(id) {
         becomeFollower(term: currentTerm, leader: .none, &effects)
@@ -21,7 +20,7 @@ extension RaftNode {
       return
     }
     if !new.isVoter(id) {
-      // The others must learn that the change is committed before the leader goes.
+      // The followers must learn that the change is committed before the leader steps down.
       for place in progress.indices { sendEntries(to: place, evenIfEmpty: true) }
       sendHeartbeats()
       beginRemovalNotice()
@@ -33,15 +32,15 @@ extension RaftNode {
     }
     progress.sort { $0.member < $1.member }
     if transferee != .none, !new.isVoter(transferee) { transferee = .none }
-    // With fewer voters a majority may have what it had not before; a new member learns where to begin.
+    // With fewer voters, more entries may have a quorum.
     advanceCommit(into: &effects)
-    // So may reads: a member that is left alone hears from nobody, and would never confirm them.
+    // Pending reads may have a quorum too. A sole remaining member gets no responses, and would never confirm them.
     confirm(rounds.number, into: &effects)
     for place in progress.indices { sendEntries(to: place) }
   }
 
   mutating func transfer(to member: MemberID) {
-    // A leader that keeps the leadership.
+    // A transfer to the leader itself aborts the current transfer.
     if member == id { transferee = .none }
     guard role == .leader, member != id, configuration.isVoter(member),
       let place = place(of: member)

@@ -1,7 +1,7 @@
 internal import Primitives
 
-/// Linearizable reads: read index, section 6.4 of Ongaro's dissertation. No clock plays a part: what a
-/// round confirms is only what arrived before it began, whatever pauses lie between.
+/// Linearizable reads with ReadIndex (section 6.4 of Ongaro's dissertation). They do not depend on clocks: a round
+/// confirms only the reads that arrived before it started, however long a process pauses.
 extension RaftNode {
   // MARK: As a leader
 
@@ -19,10 +19,10 @@ extension RaftNode {
     }
   }
 
-  /// A follower asks. A question that is lost, here too, is asked again.
+  /// Handles a follower's ReadIndex request. The follower retries requests that are lost or dropped here.
   ///
-  /// All who wait for it came before it was sent, and then the follower was still in this term. Where the two
-  /// are a majority, no later leader had been elected by that moment: no round could show more.
+  /// All of its reads arrived before the request was sent, when the follower was still in this term. If the leader and
+  /// that follower form a quorum, no later leader had been elected by then, so no heartbeat round is needed.
   mutating func take(
     _ context: ReadContext, confirms: Bool, from member: MemberID, into effects: inout [Effect]
   ) {
@@ -36,7 +36,7 @@ extension RaftNode {
     beginRound(into: &effects)
   }
 
-  /// Begins the next round if readers wait, none is under way, and an entry of this term is committed.
+  /// Starts the next round if reads are waiting, no round is in progress, and an entry of this term is committed.
   mutating func beginRound(into effects: inout [Effect]) {
     guard role == .leader, commitIndex >= termStart, !rounds.isUnderWay, !rounds.waiting.isEmpty
     else { return }
@@ -45,7 +45,7 @@ extension RaftNode {
     sendHeartbeats()
   }
 
-  /// A member confirms a round.
+  /// Finishes the current round if a quorum has confirmed it.
   mutating func confirm(_ round: HeartbeatRound, into effects: inout [Effect]) {
     guard rounds.isUnderWay, round >= rounds.number else { return }
     let isConfirmed = configuration.hasQuorum { member in
@@ -74,13 +74,13 @@ extension RaftNode {
     sendRequest()
   }
 
-  /// Without a leader there is nobody to ask: `followReads` does it once there is one, or gives up.
+  /// Sends the current request. Without a leader, it is retried on later ticks until it times out.
   private mutating func sendRequest() {
     if leader == .none { return }
     send(.readRequest(forwarded.context, confirms: recoveryStatus == .normal), to: leader)
   }
 
-  /// Asks again what may have been lost, and gives up in the end.
+  /// Resends a ReadIndex request that may have been lost, and fails its reads after two election timeouts.
   mutating func followReads(into effects: inout [Effect]) {
     guard forwarded.isUnderWay else { return }
     forwarded.age += 1

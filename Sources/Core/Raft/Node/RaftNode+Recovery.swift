@@ -1,14 +1,14 @@
 public import Primitives
 
-/// What becomes of a member that may have lost what it promised: votes, and entries that it acknowledged.
+/// Recovery of a member that may have lost its votes and acknowledged entries (ADR 15).
 ///
-/// It votes for nobody and accepts nothing, and says so to the leader. Where that knows of no earlier instance, the
-/// member is admitted. Otherwise its vote is taken away by a change of the membership, which the others commit without
-/// it. What could still be decided by a promise that it has forgotten would need a voter that has not heard of that
-/// change, and those that have do not vote for one that has not. Then it takes a snapshot in which it has no vote, and
-/// goes on from there as any learner does.
+/// The member neither votes nor accepts entries, and reports that to the leader. If no earlier instance is recorded,
+/// the leader admits it. Otherwise the other members commit a membership change that demotes it. A forgotten vote or
+/// acknowledgement could then only decide something together with a voter that lacks that change, and voters that have
+/// the change do not vote for one that lacks it. The member then installs a snapshot in which it is a learner, and
+/// continues as one.
 extension RaftNode {
-  // MARK: As such a member
+  // MARK: As the recovering member
 
   mutating func receiveRecovering(_ message: Message, into effects: inout [Effect]) {
     switch message.content {
@@ -23,12 +23,12 @@ extension RaftNode {
     case .admitted(instance):
       guard follow(message.from, &effects) else { return }
       recoveryStatus = .normal
-      // An earlier instance may have voted in this term: for the one who won, or in vain.
+      // An earlier instance may have voted in this term, so record a vote for the winner.
       votedFor = message.from
     case .demoted(instance, let index): statesFrom = min(statesFrom ?? index, index)
     case .snapshot(let metadata):
       guard follow(message.from, &effects) else { return }
-      // A snapshot from before the change, of a leader that is none any more, would not do.
+      // Reject a snapshot from before the demotion, such as one from a deposed leader.
       if let statesFrom, metadata.last.index >= statesFrom, !metadata.configuration.isVoter(id) {
         take(metadata, from: message.from, into: &effects)
       } else {
@@ -39,17 +39,17 @@ extension RaftNode {
     }
   }
 
-  // MARK: As its leader
+  // MARK: As the leader
 
   mutating func take(
     _ instance: MemberInstance, from member: MemberID, into effects: inout [Effect]
   ) {
     guard role == .leader, let place = place(of: member) else { return }
     if progress[place].hasAdmitted(instance) {
-      // It may have started again before it promised anything.
+      // The member may have restarted before it persisted anything.
       if progress[place].matchIndex == .zero { return send(.admitted(instance), to: member) }
-      // Once it has acknowledged an entry this is a late word, or, if it says nothing else any more, its disk was set back
-      // to its beginning.
+      // The member has acknowledged entries, so this report is stale, unless it sends nothing else any more. In that
+      // case its disk was rolled back to its initial state.
       guard progress[place].isSilent else { return }
       progress[place].recovery = Progress.Recovery(instance: instance, hasForgottenEntries: true)
     }
@@ -57,27 +57,27 @@ extension RaftNode {
     effects.append(.memberLostState(member, instance))
   }
 
-  /// Whether, as far as this leader knows, an instance of a member may have forgotten what an earlier one promised, and
-  /// was neither admitted nor has taken a snapshot since.
+  /// Returns whether an instance has reported lost state to this leader, and has neither been admitted nor installed a
+  /// snapshot since.
   public func isRecovering(_ member: MemberID, in instance: MemberInstance) -> Bool {
     progress.contains {
       $0.member == member && $0.isRecovering && $0.recovery?.instance == instance
     }
   }
 
-  /// Whether such an instance was neither admitted nor told that its vote is gone.
+  /// Returns whether a recovering instance has been neither admitted nor notified of its demotion.
   public func awaitsDecision(_ member: MemberID, in instance: MemberInstance) -> Bool {
     isRecovering(member, in: instance)
       && progress.contains { $0.member == member && $0.recovery?.demotedAt == nil }
   }
 
-  /// Whether such an instance has acknowledged entries to this leader that it does not have any more: they were counted, so
-  /// that it must not vote again as it is.
+  /// Returns whether a recovering member has lost entries that it acknowledged to this leader. They counted towards a
+  /// quorum, so the member must be demoted.
   public func hasForgottenEntries(_ member: MemberID) -> Bool {
     progress.contains { $0.member == member && $0.recovery?.hasForgottenEntries == true }
   }
 
-  /// No earlier instance of the member was recorded, and this one is by now.
+  /// Admits a member whose instance has been recorded as its first.
   mutating func admit(_ member: MemberID, _ instance: MemberInstance) {
     if mayAdmitAsCandidate(member) { return send(.admitted(instance), to: member) }
     guard role == .leader, let place = place(of: member), isRecovering(member, in: instance)
@@ -87,7 +87,7 @@ extension RaftNode {
     send(.admitted(instance), to: member)
   }
 
-  /// The member's vote is gone, so it can be given the snapshot.
+  /// Sends a snapshot to a member whose demotion has been applied.
   mutating func restore(_ member: MemberID, _ instance: MemberInstance) {
     guard role == .leader, !configuration.isVoter(member), let place = place(of: member),
       isRecovering(member, in: instance)
@@ -103,12 +103,12 @@ extension RaftNode {
 
   // MARK: As the only other voter
 
-  /// Whether this member may admit another one though it does not lead. A second voter that starts late finds no leader,
-  /// and there can be none without its vote.
+  /// Returns whether this member may admit another without being leader. A second voter that starts late finds no
+  /// leader, and none can be elected without its vote.
   ///
-  /// Two voters decide nothing without each other, so this one has every committed entry, whatever the other has
-  /// forgotten. That holds unless a change of the voters is in force that this member has not applied. None is where this
-  /// member wrote its last entry as the leader: it would have noted on its disk that the change is committed.
+  /// Two voters commit nothing without each other, so this one has every committed entry, whatever the other has lost.
+  /// That holds unless a committed membership change is unapplied here. There is none if this member wrote its last
+  /// entry as leader, because it would have persisted the commit index.
   public func mayAdmitAsCandidate(_ member: MemberID) -> Bool {
     guard role == .preCandidate || role == .candidate else { return false }
     guard configuration.voters.count == 2, member != id, configuration.isVoter(member)
@@ -116,7 +116,7 @@ extension RaftNode {
     return log.unappliedMembership.isEmpty || lastLedTerm == log.last.term
   }
 
-  /// Tells of such a member when it refuses its vote and knows nothing to be committed. Its term may be any.
+  /// Reports the other voter as having lost state if it rejects a vote and knows of no committed entry, in any term.
   func noteVoterWithoutData(_ message: Message, into effects: inout [Effect]) {
     guard case .voteResponse(let answer) = message.content, !answer.isGranted,
       answer.committed == .zero, mayAdmitAsCandidate(message.from)

@@ -1,21 +1,22 @@
 internal import Primitives
 
-/// What a leader that was removed still has to say, and to whom.
+/// The announcement that a removed leader must deliver before it stops.
 struct RemovalNotice: Sendable {
-  /// The last entry that was committed when it left; the change that removes it lies there or before.
+  /// The last committed entry when the leader stepped down. Its removal is at or before this entry.
   let committed: EntryID
-  /// Who is to lead next: the one that has most of the log. Nil if the member had ceased to lead, and does not know.
+  /// The voter with the longest log, which should lead next. Nil if the member had already stepped down.
   let successor: MemberID?
-  /// Those that know.
+  /// The members that have acknowledged the notice.
   var heard: [MemberID] = []
 }
 
-/// How a leader goes that a change of the membership removes.
+/// Removing the leader from the group.
 ///
-/// Those that remain must know that the change is committed, or they may need the vote of the one that is gone: of two
-/// members, the one left would never lead. So the leader repeats it until a majority of them has written it down.
+/// The remaining members must learn that the removal is committed, or they may wait for the removed member's vote: of
+/// two members, the remaining one would never be elected. So the leader repeats the notice until a quorum has persisted
+/// it.
 extension RaftNode {
-  /// Whether the others still have to hear of the change that removed this member.
+  /// Whether a quorum has yet to acknowledge this member's removal.
   public var isAnnouncingRemoval: Bool { removalNotice != nil }
 
   mutating func beginRemovalNotice() {
@@ -32,7 +33,7 @@ extension RaftNode {
     }
   }
 
-  /// A leader leaves: what it says is committed is so, if it is in this log.
+  /// Handles a removed leader's notice, and commits the named entry if it is in the log.
   mutating func take(removalNotice committed: EntryID, from member: MemberID) {
     guard recoveryStatus == .normal, installing == nil else { return }
     if committed.index > commitIndex {
@@ -42,7 +43,8 @@ extension RaftNode {
     promise(.removalNoticeAcknowledged(committed.index), to: member)
   }
 
-  /// Who refuses this member because it was removed has applied the change, and would never answer a notice of it.
+  /// Counts a rejection of this removed member as an acknowledgement: the peer has applied the removal, and will not
+  /// respond.
   mutating func noteRemovalKnown(by member: MemberID) {
     guard let removalNotice else { return }
     takeAcknowledgement(ofRemovalNotice: removalNotice.committed.index, from: member)
@@ -55,7 +57,7 @@ extension RaftNode {
       return
     }
     self.removalNotice?.heard.append(member)
-    // No election timeout has to pass.
+    // Let the successor campaign without waiting for an election timeout.
     if member == removalNotice.successor { send(.campaignNow, to: member) }
     if configuration.hasQuorum({ $0 == member || removalNotice.heard.contains($0) }) {
       self.removalNotice = nil

@@ -1,7 +1,7 @@
 public import Primitives
 
-/// One member's part in the Raft consensus algorithm: events in, effects out, no input or output of
-/// its own, and no clock but ticks. The same events give the same effects.
+/// One member's Raft state machine: events in, effects out. It is deterministic, does no I/O, and measures time only in
+/// ticks.
 ///
 /// Source: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", 2014, and
 /// Ongaro's dissertation of the same year; the names are the paper's.
@@ -9,43 +9,39 @@ public import Primitives
 /// Cost: with one voter a batch of proposals is one `persist` and one `apply`, without allocation
 /// beyond the entries'.
 public struct RaftNode: Sendable {
-  /// What a member is in its term.
   public enum Role: Hashable, Sendable {
     case follower
-    /// Asks whether it would be elected, before it begins a term.
+    /// Runs a pre-vote before incrementing its term.
     case preCandidate
     case candidate
     case leader
   }
 
-  /// Whether what a member knows is all that it ever promised.
+  /// Whether a member is known to have all of its earlier votes and acknowledged entries.
   public enum RecoveryStatus: Hashable, Sendable {
-    /// It is.
     case normal
-    /// An earlier instance may have promised something: it waits for a leader to know.
+    /// An earlier instance may have voted or acknowledged entries. The member waits for a leader to decide.
     case recovering
-    /// The same, but the cluster may only be about to begin: a majority that is as new will do instead.
+    /// Like `recovering`, but the cluster may not exist yet, so a majority of new initial members is also enough.
     case bootstrapping
   }
 
-  /// What a node starts from: what was durable when it stopped.
+  /// The durable state from which a node starts.
   public struct Start: Sendable {
-    /// The durable hard state.
     public var hardState: HardState
     /// The terms of the durable entries.
     public var terms: TermRuns
-    /// Where the log holds membership changes; those that are applied do no harm.
+    /// The indexes of the membership changes in the log. Applied ones may be included.
     public var membershipEntries: [LogIndex]
     /// The last entry that the state machine has applied.
     public var appliedIndex: LogIndex
-    /// Out of which memory the member speaks.
+    /// The ID of this member's data directory.
     public var instance: MemberInstance
-    /// Whether that holds all that it ever promised.
     public var recoveryStatus: RecoveryStatus
-    /// Whether the member is one of those that the cluster began with, and has had no other state since.
+    /// Whether this is an initial member whose state is still the bootstrap state.
     public var isInitialMember: Bool
 
-    /// Describes a start; by default that of a member that has seen nothing.
+    /// The default arguments describe a member with no state.
     public init(
       hardState: HardState = HardState(), terms: TermRuns = TermRuns(),
       membershipEntries: [LogIndex] = [], appliedIndex: LogIndex = .zero,
@@ -62,23 +58,18 @@ public struct RaftNode: Sendable {
     }
   }
 
-  /// This member.
   public let id: MemberID
-  /// Times and bounds.
   public let settings: RaftSettings
-  /// Who belongs to the group, as of the last entry applied.
+  /// The configuration as of the last applied entry.
   public internal(set) var configuration: Configuration
-  /// What this member is in the current term.
   public internal(set) var role = Role.follower
-  /// The leader of the current term, as far as it is known.
+  /// The leader of the current term, or `.none` if unknown.
   public internal(set) var leader = MemberID.none
-  /// The latest term that the member has seen.
   public internal(set) var currentTerm: Term
-  /// Whom it votes for in that term.
   public internal(set) var votedFor: MemberID
-  /// Out of which memory the member speaks.
+  /// The ID of this member's data directory. It changes when the disk is replaced.
   public let instance: MemberInstance
-  /// Whether that holds all that it ever promised. Until then the member counts for nothing.
+  /// Unless this is `normal`, the member neither votes nor acknowledges entries.
   public internal(set) var recoveryStatus: RecoveryStatus
 
   var log: RaftLog
@@ -86,57 +77,55 @@ public struct RaftNode: Sendable {
   var electionElapsed = 0
   var electionTimeout = 0
   var votes = VoteCount()
-  /// Whether the member has left the last chance to stand for election to others.
+  /// Whether the member skipped the last election because it was behind with applying.
   var standsBack = false
   /// The last term that this member is known to have led.
   var lastLedTerm: Term?
 
-  // As a leader.
+  // Leader state.
   var heartbeatElapsed = 0
   /// The other members, in ascending order.
   var progress: [Progress] = []
   /// The first entry of the term that this member leads.
   public internal(set) var termStart = LogIndex.zero
-  /// What was proposed and is not committed.
+  /// The proposed entries that are not yet committed.
   var uncommitted = InFlight()
   var transferee = MemberID.none
   var rounds = ReadIndexQueue()
 
-  // As a follower.
+  // Follower state.
   var forwarded: ForwardedReads
-  /// The snapshot that is being put in place.
+  /// The snapshot that is being installed.
   var installing: SnapshotMetadata?
-  /// The entry from which on a snapshot may prove a member that had lost its memory.
+  /// The lowest index of a snapshot from which this member may recover, once it has been demoted.
   var statesFrom: LogIndex?
-  /// How a cluster begins.
   var bootstrap = Bootstrap()
-  /// What a leader that was removed still has to say.
   var removalNotice: RemovalNotice?
-  /// Whether the member has found out that it lost what it promised: it is silent from then on.
+  /// Whether the member has detected that it lost durable state. It then ignores all events.
   var hasLostState = false
 
-  // What the present step has collected, and what waits to be durable.
+  // The output of the current step. `promises` are messages that may be sent only once the state is durable.
   var sends: [Message] = []
   var promises: [Message] = []
-  /// What is asked for beside messages and writes: entries to read, snapshots to send or put in place.
+  /// Effects other than sends and writes, such as loading entries and sending or installing snapshots.
   var demands: [Effect] = []
   var truncation: LogIndex?
   private var pendingPersists = PendingPersists()
   private var persistedHardState: HardState
-  /// What makes durable that a change of the voters is committed, until it is reported.
+  /// The pending `persist` that records the commit of a membership change.
   private var votersPersist: PersistNumber?
-  /// The last entry that a `persist` has asked for.
+  /// The last entry covered by a `persist` effect.
   private var persistedThrough: LogIndex
 
   #if DEBUG || PLANTED_BUGS
-    /// A fault for tests to find.
+    /// A deliberate bug that tests must detect.
     package var plantedBug: PlantedBug?
   #endif
 
-  /// A follower that knows what was durable when it stopped.
+  /// Creates a follower from its durable state.
   ///
-  /// `seed` must differ from life to life and from member to member: timeouts are drawn from it, and
-  /// forwarded reads are told apart by it.
+  /// `seed` must differ between members and between restarts. It randomizes election timeouts and the IDs of forwarded
+  /// reads.
   public init(
     id: MemberID, configuration: Configuration, settings: RaftSettings = RaftSettings(),
     seed: UInt64 = 0, from start: Start = Start()
@@ -156,7 +145,7 @@ public struct RaftNode: Sendable {
     bootstrap.hasBegun = currentTerm > start.terms.base.term
     persistedHardState = start.hardState
     persistedThrough = start.terms.lastIndex
-    // One of two voters that has voted for itself has not elected the other.
+    // With at most two voters, a vote for itself means that the other member did not lead this term.
     if votedFor == id, currentTerm == lastTerm, configuration.voters.count <= 2 {
       lastLedTerm = lastTerm
     }
@@ -164,10 +153,10 @@ public struct RaftNode: Sendable {
     checkInvariants()
   }
 
-  // MARK: What can be asked
+  // MARK: Queries
 
   /// Whether the log has a membership change that is not applied.
-  // Public like its neighbours: other modules then get its body, and need not copy the whole node to call it.
+  // Public so that other modules can inline it, instead of copying the whole node to call it.
   public var hasUnappliedMembership: Bool { !log.unappliedMembership.isEmpty }
   /// The first membership change in the log that is not applied.
   public var nextMembershipIndex: LogIndex? { log.unappliedMembership.first }
@@ -189,47 +178,45 @@ public struct RaftNode: Sendable {
     lastIndex > stableIndex ? log.entries(stableIndex.next...lastIndex) : []
   }
 
-  /// Entries of a range that a `persist` effect named, when it is taken.
+  /// Returns the entries of a `persist` effect. Call it while handling that effect.
   public func entries(_ range: ClosedRange<LogIndex>) -> ArraySlice<LogEntry> {
     log.entries(range)
   }
 
-  /// Entries of a range of the log that are still in memory; nil where some are not, which the log has. They are
-  /// as they were persisted.
+  /// Returns the entries of a range if all are still in memory. On nil, read them from the log.
   public func heldEntries(_ range: ClosedRange<LogIndex>) -> ArraySlice<LogEntry>? {
     range.lowerBound >= log.windowFirst ? log.entries(range) : nil
   }
 
-  /// Whether a round of reads is under way, of this leader's or, as a question, of this follower's. Those who come
-  /// meanwhile wait for the next one.
+  /// Whether a heartbeat round for reads, or a follower's ReadIndex request, is in progress. New reads wait for the
+  /// next.
   public var awaitsReads: Bool { rounds.isUnderWay || forwarded.isUnderWay }
 
-  /// The entry that a read must see applied, or nil where the member cannot tell without asking
-  /// others or before it has committed an entry of its own term.
+  /// The index that a linearizable read must wait for. Nil unless this member is the only voter and has committed an
+  /// entry of its own term.
   public var readIndex: LogIndex? {
     guard role == .leader, isAlone, commitIndex >= termStart else { return nil }
     return commitIndex
   }
 
-  /// The first entry of the term that this member leads, once it is committed; nil where it does not lead,
-  /// or cannot know yet what earlier terms have committed.
+  /// The first entry of this leader's term, once it is committed. Nil before that, and on other members.
   public var servedTermStart: LogIndex? {
     role == .leader && commitIndex >= termStart ? termStart : nil
   }
 
-  /// Whether entries proposed now would be appended: the member leads, does not hand the leadership on,
-  /// and what is not committed stays within its bound.
+  /// Whether proposals are accepted: the member leads, no leadership transfer is in progress, and the uncommitted
+  /// entries are within their size limit.
   public var acceptsProposals: Bool {
     role == .leader && transferee == .none && uncommitted.bytes < settings.uncommittedBytes
   }
 
-  /// Whether a membership change proposed now would be appended: there is no other under way.
+  /// Whether a membership change would be accepted now. Only one may be in progress.
   public var acceptsMembershipChange: Bool {
     acceptsProposals && commitIndex >= termStart && log.unappliedMembership.isEmpty
   }
 
-  /// The first entry that some follower, fed from the log, still lacks; one past the last where there is
-  /// none. An owner that cuts the log beyond makes such followers need a snapshot.
+  /// The first entry that an active follower still needs from the log, or one past the last if none does. Truncating it
+  /// would force a snapshot.
   public var firstNeededIndex: LogIndex {
     var needed = lastIndex
     for member in progress where member.isActive && member.state != .snapshot {
@@ -238,19 +225,19 @@ public struct RaftNode: Sendable {
     return needed.next
   }
 
-  /// How far each other member's log is known to be durable, while this member leads.
+  /// The replication progress of each other member, while this member leads.
   public var followers: [(member: MemberID, matchIndex: LogIndex, isActive: Bool)] {
     progress.map { ($0.member, $0.matchIndex, $0.isActive) }
   }
 
-  /// Whether this member decides without others: it is the only one.
+  /// Whether this member is the only voter.
   var isAlone: Bool {
     configuration.voters.count == 1 && configuration.voters[0] == id
   }
 
   // MARK: Events
 
-  /// Takes one event and appends what it makes necessary to `effects`.
+  /// Processes one event and appends the resulting effects.
   public mutating func step(_ event: Event, into effects: inout [Effect]) {
     if hasLostState { return }
     switch event {
@@ -284,19 +271,19 @@ public struct RaftNode: Sendable {
     checkInvariants()
   }
 
-  /// Turns what the step has collected into effects, so that nothing leaves before what it promises.
+  /// Turns the step's output into effects, holding back messages until the state that they depend on is durable.
   private mutating func settle(into effects: inout [Effect]) {
     if hasLostState { return }
     let isNewTerm =
       currentTerm != persistedHardState.term || votedFor != persistedHardState.votedFor
     let learnsVoters = log.committedMembership.map { $0 > persistedHardState.commit } ?? false
     if isNewTerm || learnsVoters || votersPersist != nil {
-      // Whatever is said in a term that could be forgotten waits. So does that a change of the voters is committed: a member
-      // that hears of its removal leaves, and could not say it again.
+      // Hold all messages until the term and vote are durable. The same goes for the commit of a membership change: a
+      // member that learns of its removal leaves, and could not repeat that information.
       promises.append(contentsOf: sends)
       sends.removeAll(keepingCapacity: true)
     }
-    // A leader's entries travel while they are written here.
+    // A leader sends its entries in parallel with writing them.
     releaseSends(into: &effects)
     if isNewTerm || truncation != nil || lastIndex > persistedThrough || learnsVoters {
       let persist = makePersist()
@@ -326,8 +313,8 @@ public struct RaftNode: Sendable {
 
   private mutating func makePersist() -> Persist {
     let state = HardState(term: currentTerm, votedFor: votedFor, commit: commitIndex)
-    // A commit index alone is worth no record, unless it tells of a change of the membership: it goes along when
-    // there is something else to write.
+    // A new commit index does not trigger a write unless it covers a membership change. It is included in any other
+    // write.
     let changed = state != persistedHardState
     persistedHardState = state
     if let truncation {
@@ -367,7 +354,7 @@ public struct RaftNode: Sendable {
     effects.append(.apply(through: through))
   }
 
-  /// Begins the log anew behind a snapshot: nothing that was asked for before matters any more.
+  /// Resets the log to start after a snapshot, which makes pending log writes obsolete.
   mutating func resetLog(to mark: EntryID) {
     log.reset(to: mark)
     truncation = nil
@@ -375,22 +362,22 @@ public struct RaftNode: Sendable {
     persistedThrough = mark.index
   }
 
-  // MARK: Common parts
+  // MARK: Helpers
 
-  /// Queues a message that promises nothing.
+  /// Queues a message that does not depend on durable state.
   mutating func send(_ content: Message.Content, to member: MemberID, term: Term? = nil) {
     sends.append(
       Message(
         from: id, to: member, term: term ?? currentTerm, content: content, instance: instance))
   }
 
-  /// Queues a message that may leave only when everything up to now is durable.
+  /// Queues a message that may be sent only once the current state is durable.
   mutating func promise(_ content: Message.Content, to member: MemberID) {
     promises.append(
       Message(from: id, to: member, term: currentTerm, content: content, instance: instance))
   }
 
-  /// Whether a fault was planted; never outside of tests.
+  /// Returns whether a deliberate bug is enabled. Always false outside test builds.
   @inline(__always)
   func has(_ bug: PlantedBug) -> Bool {
     #if DEBUG || PLANTED_BUGS
@@ -400,7 +387,7 @@ public struct RaftNode: Sendable {
     #endif
   }
 
-  /// Ends the process if the node's state contradicts itself.
+  /// Traps if the node's state is inconsistent.
   public func checkInvariants() {
     log.checkInvariants()
     invariant(

@@ -4,11 +4,11 @@ internal import MVCC
 public import Primitives
 internal import Raft
 
-/// The payload of a log entry: a version byte, who wants it, a kind byte, and the kind's fields in a
-/// fixed order; numbers are varints, bytes are preceded by their length. Version 1 names nobody; version 3 is an
-/// envelope: the member that a client asked, the number by which that knows the request, and one of the others.
+/// The encoding of a log entry's payload: a version byte, the author, a kind byte, and the kind's fields in a fixed
+/// order. Integers are varints, and byte strings are length-prefixed. Version 1 has no author. Version 3 is an
+/// envelope: the forwarding member, its request number, and a payload of one of the other versions.
 extension Command {
-  /// The version of an entry that nobody is named for.
+  /// The version of an entry without an author.
   static let codecVersion: UInt8 = 1
   /// The version of an entry that names its author.
   static let authoredVersion: UInt8 = 2
@@ -22,7 +22,7 @@ extension Command {
     case revokeLease = 6
     case checkpointLeases = 7
     case alarm = 16
-    /// Attributes of the time before there were levels.
+    /// Member attributes from releases before feature levels.
     case unleveledAttributes = 17
     case leaseExpire = 18
     case memberPeerURLs = 19
@@ -42,12 +42,11 @@ extension Command {
   private enum AuthorTag: UInt8 {
     case member = 1
     case user
-    /// A user with the keys about which was decided before; from the level `instances` on.
+    /// A user, and the key range that an external authorizer already checked. Requires feature level `instances`.
     case userWithDecidedKeys
   }
 
-  /// The command and its author as bytes. Cost: one allocation, sized at once, and a copy of keys
-  /// and values.
+  /// Encodes the command and its author. Cost: one presized allocation, and a copy of the keys and values.
   public func encoded(by author: CommandAuthor = .unknown) -> Bytes {
     var writer = ByteWriter(capacity: sizeHint + (author.caller?.sizeHint ?? 0))
     switch author {
@@ -162,16 +161,16 @@ extension Command {
     }
   }
 
-  /// Reads a command back, without its author.
+  /// Decodes a command, discarding its author.
   ///
-  /// - Throws: `DecodingError` for bytes that are no command of a known version, whatever they are.
+  /// - Throws: `DecodingError` for any bytes that are not a command of a known version.
   public static func decode(_ payload: Bytes) throws(DecodingError) -> Command {
     try decodeAuthored(payload).command
   }
 
-  /// Reads a command and its author back.
+  /// Decodes a command and its author.
   ///
-  /// - Throws: `DecodingError` for bytes that are no command of a known version, whatever they are.
+  /// - Throws: `DecodingError` for any bytes that are not a command of a known version.
   public static func decodeAuthored(
     _ payload: Bytes
   ) throws(DecodingError) -> (command: Command, author: CommandAuthor) {
@@ -267,7 +266,7 @@ extension Command {
 }
 
 extension Caller {
-  /// Bytes that naming the caller takes, about.
+  /// The approximate encoded size.
   fileprivate var sizeHint: Int {
     user.bytes.count + (decidedKeys.map { $0.key.count + $0.end.count + 2 } ?? 0)
   }

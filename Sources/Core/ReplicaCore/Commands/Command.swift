@@ -4,27 +4,25 @@ public import MVCC
 public import Primitives
 public import Raft
 
-/// What a log entry asks of the replicated state: everything that changes it.
+/// A mutation of the replicated state, as carried by a log entry.
 public enum Command: Hashable, Sendable {
   /// A change of keys or leases.
   case store(StoreCommand)
   /// Raises or clears an alarm.
   case alarm(AlarmAction, MemberID, AlarmKind)
-  /// Notes what a member is called, where clients reach it, and what its release understands.
+  /// Records a member's name, client URLs and supported feature level.
   case memberAttributes(MemberID, name: String, clientURLs: [String], level: FeatureLevel)
-  /// Notes out of which memory a member speaks that never took part, or that it does so now.
+  /// Records the instance of a member that has never participated, or that the member now participates.
   case memberInstance(MemberID, MemberInstance, takesPart: Bool)
-  /// Notes where other members reach a member.
+  /// Updates a member's peer URLs.
   case memberPeerURLs(MemberID, [String])
-  /// A change of users, roles or of whether they count.
+  /// Changes users or roles, or enables or disables authentication.
   case access(AccessChange)
-  /// Makes a token known to all members: the user's password was checked at an auth revision, and
-  /// if users or roles have changed since, it must be checked again.
+  /// Replicates a token to all members. If users or roles have changed since the password was checked at `checkedAt`,
+  /// the command fails and the password must be checked again.
   case issueToken(Bytes, user: AccessName, checkedAt: AuthRevision)
-  /// Has a member join, leave or vote.
   case membership(MembershipChange)
-  /// Ends a lease whose time is over, as the leader of `term` saw it; in another term it does
-  /// nothing.
+  /// Revokes a lease that the leader of `term` found expired. Does nothing if the entry has a different term.
   case leaseExpire(LeaseID, term: Term)
   /// Records the leader's wall clock for the revisions that follow. From the level `timelines` on.
   case timeMark(WallTime)
@@ -35,64 +33,49 @@ public enum Command: Hashable, Sendable {
   case cleanup(TransactionOperation)
 }
 
-/// One member joins, leaves, or gains or loses its vote.
+/// A change to the membership of one member.
 public enum MembershipChange: Hashable, Sendable {
-  /// Has a member join, with a vote or, as a learner, without. A removed member's identifier must not be
-  /// used again.
+  /// Adds a voter or a learner. The ID of a removed member must not be reused.
   case add(ClusterMember)
-  /// Has a member leave.
   case remove(MemberID)
-  /// Gives a learner its vote.
+  /// Promotes a learner to a voter.
   case promote(MemberID)
-  /// Takes away, for the time being, the vote of a member that may have lost what it had promised before its
-  /// present instance.
+  /// Temporarily demotes a voter that may have lost its votes and log before its current instance.
   case demote(MemberID, MemberInstance)
 }
 
-/// What became of a command.
 public enum CommandResult: Sendable {
-  /// What the store answered.
   case store(StoreResult)
-  /// The alarms that the command raised, or found raised, or cleared; none if there was nothing to
-  /// clear.
+  /// The alarm that the command raised, found already raised, or cleared. Empty if there was nothing to clear.
   case alarms([Alarm])
-  /// The member's attributes, peer URLs or membership were noted.
+  /// A member's attributes, peer URLs or membership were updated.
   case memberUpdated
-  /// Users or roles are as asked for.
   case accessChanged
-  /// The token by which members now know the user: the one that was proposed, with the entry's
-  /// place in the log.
+  /// The final token: the proposed one with the entry's log index appended.
   case tokenIssued(Bytes)
-  /// The lease ended, or was not there any more.
+  /// The lease was revoked, or no longer existed.
   case leaseExpired
   /// The time or the timeline was recorded.
   case historyUpdated
 }
 
-/// What is done to an alarm.
 public enum AlarmAction: UInt8, Hashable, Sendable {
-  /// Raises it.
   case activate = 1
-  /// Clears it.
   case deactivate = 2
 }
 
-/// What an alarm is about.
 public enum AlarmKind: UInt8, CaseIterable, Hashable, Sendable {
-  /// The quota is used up: puts, transactions with a put and lease grants are refused.
+  /// The quota is exhausted. Puts, transactions with a put, and lease grants are rejected.
   case noSpace = 1
   /// Members disagree about the data: every write is refused.
   case corrupt = 2
 }
 
-/// An alarm that stands.
+/// An active alarm.
 public struct Alarm: Hashable, Comparable, Sendable {
-  /// The member that it is about.
   public var member: MemberID
-  /// What it is about.
   public var kind: AlarmKind
 
-  /// Describes an alarm.
   public init(member: MemberID, kind: AlarmKind) {
     self.member = member
     self.kind = kind
@@ -105,7 +88,7 @@ public struct Alarm: Hashable, Comparable, Sendable {
 }
 
 extension Command {
-  /// Whether the command may need more room: what the NOSPACE alarm refuses.
+  /// Whether the command may increase the store's size, and so is rejected under the NOSPACE alarm.
   public var mayGrow: Bool {
     switch self {
     case .store(.put), .store(.grantLease): true
@@ -114,7 +97,7 @@ extension Command {
     }
   }
 
-  /// Whether the command writes keys or leases at a client's wish: what the CORRUPT alarm refuses.
+  /// Whether the command is a client's write to keys or leases, and so is rejected under the CORRUPT alarm.
   public var isClientWrite: Bool {
     switch self {
     case .store(.checkpointLeases): false
@@ -132,7 +115,7 @@ extension Command {
     }
   }
 
-  /// The member that the command gives peer URLs, and those.
+  /// The member and the peer URLs that the command assigns to it, if any.
   var newPeerURLs: (member: MemberID, urls: [String])? {
     switch self {
     case .membership(.add(let member)): (member.id, member.peerURLs)
@@ -143,7 +126,7 @@ extension Command {
 }
 
 extension TransactionOperation {
-  /// Whether a put stands in either branch, nested ones included.
+  /// Whether either branch contains a put, including in nested transactions.
   var containsPut: Bool {
     for step in success where step.containsPut { return true }
     for step in failure where step.containsPut { return true }

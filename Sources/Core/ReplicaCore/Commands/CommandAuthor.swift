@@ -1,15 +1,14 @@
 public import Access
 
-/// Who wants what a log entry says.
+/// The originator of a command.
 public enum CommandAuthor: Hashable, Sendable {
-  /// Nobody has logged in: authentication was off, or the entry is the work of a leader's own clock.
+  /// No authenticated user: authentication was disabled, or the leader proposed the entry on a timer.
   case unknown
-  /// The member itself, for what it does unasked, such as automatic compaction.
+  /// The member itself, for background work such as automatic compaction.
   case member
-  /// A user, checked at the auth revision that stands beside the name.
+  /// An authenticated user.
   case user(Caller)
 
-  /// The user, if there is one.
   public var caller: Caller? {
     if case .user(let caller) = self { return caller }
     return nil

@@ -1,23 +1,22 @@
 public import Primitives
 
-/// Around a command that a follower had the leader propose: which member answers when it applies the entry, and by
-/// what number that knows the request. No two lives of a member use the same number.
+/// The header of a command that a follower forwarded to the leader. It identifies the member that responds to the
+/// client after applying the entry, and that member's request number. Numbers are not reused across restarts.
 public struct Envelope: Hashable, Sendable {
   /// The version byte of a payload that begins with an envelope.
   static let version: UInt8 = 3
 
-  /// The member that a client asked.
+  /// The member that received the client's request.
   public var origin: MemberID
-  /// The request, as that member counts them.
+  /// The request number on the origin member.
   public var number: UInt64
 
-  /// Names a request.
   public init(origin: MemberID, number: UInt64) {
     self.origin = origin
     self.number = number
   }
 
-  /// A command's payload inside of the envelope. Cost: a copy.
+  /// Returns the payload with this envelope prepended. Cost: one copy.
   public func around(_ payload: Bytes) -> Bytes {
     var writer = ByteWriter(capacity: payload.count + 21)
     writer.append(Self.version)

@@ -2,19 +2,19 @@ internal import MVCC
 internal import Primitives
 
 extension ByteWriter {
-  /// A signed number as a varint; negative ones take ten bytes.
+  /// Appends a signed integer as a varint. Negative values take ten bytes.
   mutating func append(_ number: Int64) { appendVarint(UInt64(bitPattern: number)) }
 
-  /// Bytes behind their length.
+  /// Appends length-prefixed bytes.
   mutating func append(counted bytes: Bytes) {
     appendVarint(UInt64(bytes.count))
     append(bytes)
   }
 
-  /// Text behind its length in UTF-8.
+  /// Appends a length-prefixed UTF-8 string.
   mutating func append(text: String) { append(counted: Bytes(text.utf8)) }
 
-  /// Texts behind their number.
+  /// Appends a count followed by the strings.
   mutating func append(texts: [String]) {
     appendVarint(UInt64(texts.count))
     for text in texts { append(text: text) }
@@ -128,8 +128,8 @@ extension ByteReader {
     return value
   }
 
-  /// Reads a number of elements and the elements, each of at least `minimumBytes`: a length that
-  /// the bytes cannot hold is refused before anything is allocated for it.
+  /// Reads a count followed by that many elements of at least `minimumBytes` each. A count that exceeds the remaining
+  /// input is rejected before anything is allocated.
   mutating func readList<Element>(
     minimumBytes: Int, _ element: (inout ByteReader) throws(DecodingError) -> Element
   ) throws(DecodingError) -> [Element] {
@@ -183,8 +183,7 @@ extension ByteReader {
     return range
   }
 
-  /// Transactions are nested no deeper than requests may be, so that reading them needs bounded
-  /// stack.
+  /// Reads a transaction. Nesting is limited as in requests, which bounds stack use.
   mutating func readTransaction(depth: Int) throws(DecodingError) -> TransactionOperation {
     guard depth <= ReplicaLimits.transactionDepth else { throw .malformed }
     var transaction = TransactionOperation()
@@ -225,7 +224,7 @@ extension ByteReader {
 }
 
 extension TransactionOperation {
-  /// About as many bytes as it takes encoded.
+  /// The approximate encoded size.
   var sizeHint: Int {
     var total = 16
     for comparison in comparisons {

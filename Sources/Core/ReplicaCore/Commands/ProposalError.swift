@@ -1,39 +1,36 @@
 public import Access
 public import MVCC
 
-/// Why a proposal, a renewal or a question to the replica was not carried out. Each has its gRPC
-/// status and text at the edge.
+/// Why a proposal, lease renewal or query failed. The API layer maps each case to a gRPC status and message.
 public enum ProposalError: Error, Hashable, Sendable {
   /// The member is stopping or has stopped; nothing was done.
   case stopped
-  /// The member does not lead, and knows of none that does; nothing was done.
+  /// The member is not the leader, and knows of no leader; nothing was done.
   case noLeader
-  /// Too many proposals wait already; nothing was done.
+  /// Too many proposals are pending; nothing was done.
   case tooManyRequests
   /// The encoded command is longer than a request may be; nothing was done.
   case requestTooLarge
-  /// The quota is used up, or the NOSPACE alarm stands; nothing was done.
+  /// The quota is exhausted, or the NOSPACE alarm is active; nothing was done.
   case noSpace
-  /// The CORRUPT alarm stands; nothing was done.
+  /// The CORRUPT alarm is active; nothing was done.
   case corrupt
-  /// The time ran out before the proposal's turn came, and nothing was done; or, where the leader had it from this
-  /// member, it may have been carried out, or may be yet.
+  /// The proposal timed out. If it was still queued, nothing was done. If it had been forwarded, the outcome is
+  /// unknown.
   case timeout
-  /// The leadership was lost on the way: the proposal may have been carried out, or may be yet.
+  /// The leader changed while the proposal was in flight. It may have been applied, or may still be.
   case leaderChanged
-  /// The connection to the leader was lost on the way: the proposal may have been carried out, or may be yet.
+  /// The connection to the leader was lost while the proposal was in flight. It may have been applied, or may still be.
   case connectionLost
   /// The member does not lead, and only a leader can do this; nothing was done.
   case notLeader
-  /// The member that the leadership is to go to has no vote, or did not take it in time.
+  /// The target of a leadership transfer is not a voter, or did not take over in time.
   case badTransferee
-  /// There is no member of that identifier.
   case memberNotFound
-  /// The author may not do this, or the change of users and roles is not possible.
+  /// The author lacks permission, or the change to users or roles is invalid.
   case access(AccessError)
-  /// There is a member of that identifier already.
   case memberExists
-  /// The change would leave nobody who votes, or promote a member that votes already.
+  /// The change would leave no voter, promote a voter, or reuse the ID of a removed member.
   case invalidMembership
   /// A member has one of these peer URLs already.
   case peerURLExists
@@ -41,12 +38,11 @@ public enum ProposalError: Error, Hashable, Sendable {
   case notLearner
   /// The learner has not caught up with the leader yet.
   case learnerNotReady
-  /// The cluster has as many learners as it may.
+  /// The cluster already has the maximum number of learners.
   case tooManyLearners
   /// Too few of the voting members have started for the change to be safe.
   case notEnoughStarted
   /// Too few of the voting members can be reached for the change to be safe.
   case unhealthy
-  /// The store refused.
   case store(StoreError)
 }

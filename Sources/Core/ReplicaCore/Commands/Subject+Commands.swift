@@ -2,12 +2,12 @@ public import Access
 public import MVCC
 public import Primitives
 
-/// What commands need their author to be allowed: decided here for every door, when a command is proposed and
-/// again when it is applied.
+/// The permissions that commands require. They are checked here for every API, when a command is proposed and again
+/// when it is applied.
 extension Subject {
-  /// Throws unless the caller may have a command carried out.
+  /// Throws unless the caller may execute a command.
   ///
-  /// - Parameter store: tells which keys hang on leases. Cost: for a lease, a search for each of its keys.
+  /// - Parameter store: supplies the keys attached to leases. Cost: for a lease, one search per attached key.
   public func check(_ command: Command, in store: Store) throws(AccessError) {
     if isUnrestricted { return }
     switch command {
@@ -15,7 +15,7 @@ extension Subject {
     case .cleanup(let transaction): try check(transaction, in: store)
     case .alarm: try check(.maintenance(.alarm))
     case .access, .memberPeerURLs, .membership, .timeMark, .startTimeline: try check(.root)
-    // What members do by themselves; and who asks for a token has shown a password instead.
+    // Members issue these commands themselves. A token request was authenticated with a password.
     case .issueToken, .memberAttributes, .memberInstance, .leaseExpire: break
     }
   }
@@ -32,9 +32,9 @@ extension Subject {
     }
   }
 
-  /// A key that hangs on a lease goes when the lease ends: whoever puts a further key on it gets a say in that,
-  /// and so needs to be allowed to delete all of them.
-  /// - Parameter isThere: whether the key is there before; nil if nobody knows.
+  /// Checks a put. Attaching a key to a lease ties it to the lease's other keys, so the caller must be allowed to
+  /// delete all of them.
+  /// - Parameter isThere: whether the key already exists, or nil if unknown.
   private func check(
     _ put: PutOperation, isThere: Bool? = nil, in store: Store
   ) throws(AccessError) {
@@ -42,7 +42,7 @@ extension Subject {
     let value = put.ignoresValue ? nil : put.value
     try check(.keys(.write(isThere: isThere, value: value), keys))
     if put.lease != .none {
-      // Permissions make no difference between writing and deleting.
+      // Only an external authorizer distinguishes deleting from writing.
       if hasAuthority { try check(.keys(.delete, keys)) }
       try checkWrites(of: put.lease, in: store)
     }
@@ -54,9 +54,9 @@ extension Subject {
     if deletion.returnsPrevious { try check(.read(deletion.keys)) }
   }
 
-  /// Both branches are checked, nested transactions too: whether one runs would tell about keys.
+  /// Checks both branches and all nested transactions, because which branch runs would leak information about keys.
   private func check(_ transaction: TransactionOperation, in store: Store) throws(AccessError) {
-    // Permissions make no difference between reading a key and depending on it, nor between new keys and others.
+    // Only an external authorizer distinguishes preconditions from reads, and creates from updates.
     let conditions = hasAuthority ? WriteConditions(transaction) : WriteConditions()
     for comparison in transaction.comparisons {
       let use: KeyUse = conditions.areOf(comparison) ? .condition : .read
@@ -77,11 +77,11 @@ extension Subject {
     }
   }
 
-  /// Throws unless the caller has logged in, and owns a lease or may write every key of it. Whoever puts a key on
-  /// somebody's lease leaves it to them when that goes; else one key of a stranger's would take the lease away from them.
+  /// Throws unless the caller is authenticated, and owns the lease or may write all of its keys. The owner is exempt,
+  /// or another user could take the lease away by attaching one key.
   ///
-  /// - Parameter most: keys to look at, for who must not be held up by a lease with very many.
-  /// - Returns: false if it has more, and nothing is decided.
+  /// - Parameter most: the maximum number of keys to check, for callers that must not block.
+  /// - Returns: false if the lease has more keys, in which case nothing was decided.
   @discardableResult
   public func checkWrites(
     of lease: LeaseID, in store: Store, atMost most: Int = .max
@@ -94,21 +94,21 @@ extension Subject {
     return try checkKeys(of: lease, .delete, in: store, atMost: most)
   }
 
-  /// Throws unless the caller has logged in and may read every key of a lease.
+  /// Throws unless the caller is authenticated and may read every key of a lease.
   public func checkReads(of lease: LeaseID, in store: Store) throws(AccessError) {
     try checkReads(of: [lease], in: store)
   }
 
-  /// Throws unless the caller has logged in and may read every key of some leases.
+  /// Throws unless the caller is authenticated and may read every key of the leases.
   public func checkReads(of leases: [LeaseID], in store: Store) throws(AccessError) {
     try check(.login)
     if mayUseAll(.read) { return }
     for lease in leases { _ = try checkKeys(of: lease, .read, in: store, atMost: .max) }
   }
 
-  /// Whether the caller may use all keys so, as root may: then those of a lease need not be looked at.
+  /// Returns whether the caller may perform `use` on all keys, so that a lease's keys need no individual checks.
   private func mayUseAll(_ use: KeyUse) -> Bool {
-    // Other rules tell the use of a range from that of a key: who may delete all objects at once may not delete one.
+    // With an external authorizer, a range does not imply its keys: `deletecollection` does not imply `delete`.
     if hasAuthority { return false }
     do throws(AccessError) {
       try check(.keys(use, .prefix([])))
@@ -137,14 +137,13 @@ extension Subject {
   }
 }
 
-/// What the conditions of a transaction say of the keys that its first branch writes.
+/// What a transaction's comparisons imply about the keys that its success branch writes.
 private struct WriteConditions {
-  /// Whether keys are there when the branch runs, as far as that is known.
+  /// Whether each key exists when the branch runs, where that is known.
   private(set) var presence: [Bytes: Bool] = [:]
-  /// The keys that the branch writes by themselves.
+  /// The single keys that the branch puts or deletes.
   private var written: Set<Bytes> = []
 
-  /// Nothing is known.
   init() {}
 
   init(_ transaction: TransactionOperation) {
@@ -163,14 +162,13 @@ private struct WriteConditions {
     }
   }
 
-  /// Whether a comparison asks for no more than that a key which is written has a certain revision: whoever may write it
-  /// learns that anyway.
+  /// Returns whether a comparison only checks the revision or version of a written key. A writer learns that anyway.
   func areOf(_ comparison: Comparison) -> Bool {
     !written.isEmpty && Self.presence(in: comparison) != nil
       && written.contains(comparison.keys.key)
   }
 
-  /// Whether a key is there if a comparison of its numbers holds; nil if it compares something else.
+  /// Returns whether the key exists if the comparison holds, or nil if the comparison does not determine that.
   private static func presence(in comparison: Comparison) -> Bool? {
     guard comparison.keys.isSingleKey, comparison.relation == .equal else { return nil }
     switch comparison.target {
@@ -182,7 +180,7 @@ private struct WriteConditions {
 }
 
 extension Command {
-  /// Whether nobody but a user, or the member by name, may want this while authentication is on.
+  /// Whether the command needs a user or the member as its author while authentication is enabled.
   var needsAuthor: Bool {
     switch self {
     case .store(.checkpointLeases), .alarm, .memberAttributes, .memberInstance, .leaseExpire,

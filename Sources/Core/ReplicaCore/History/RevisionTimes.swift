@@ -20,14 +20,13 @@ public struct RevisionTimes: Hashable, Sendable {
   static let spansMax = 65_536
   /// A merged span is at most this fraction of its age long. That leaves fewer than 30,000 spans for a year.
   private static let agePerLength: Int64 = 1_024
-  /// How long a clock that went back must last before earlier times are corrected to it.
+  /// How long a clock that went backwards must persist before earlier times are corrected to match it.
   private static let clockProbation = Duration.seconds(3_600)
   private static let keyPrefix = Bytes("replica/time/".utf8)
 
   /// Ascending by revision and by time. A span at revision 0 holds everything from before the first mark.
   private(set) var spans: [Span] = []
 
-  /// An empty table.
   public init() {}
 
   /// Reads the table of an engine.
@@ -90,8 +89,8 @@ public struct RevisionTimes: Hashable, Sendable {
     let time = WallTime(nanoseconds: min(max(0, time.nanoseconds), latest))
     if spans.isEmpty { append(Span(first: .zero, start: time, end: time), &batch) }
     if let last = spans.last, last.end.nanoseconds - time.nanoseconds > Self.resolutionNanoseconds {
-      // Either this clock is behind, or an earlier one was ahead. Until this one has lasted, its revisions join the last
-      // span, whose start notes since when.
+      // Either this clock is behind, or an earlier one was ahead. During the probation period, new revisions join the
+      // last span, whose start records when the period began.
       if time.earlier(by: Self.clockProbation) < last.start {
         if time < last.start {
           spans.removeLast()

@@ -2,41 +2,36 @@ internal import Environment
 internal import MVCC
 internal import Primitives
 
-/// When leases end, by the monotonic clock of the process that leads.
+/// Tracks lease expiry on the leader, by its monotonic clock, so wall clock steps have no effect.
 ///
-/// It decides nothing by itself: it says which leases are over and whose remaining time is due to
-/// be replicated, and the replica proposes that. The calendar plays no part, so steps of the wall
-/// clock have no effect.
+/// It only reports which leases have expired and which are due for a checkpoint of their remaining TTL. The replica
+/// proposes the commands. Expiries and checkpoints have separate queues and rate limits, so a backlog of checkpoints
+/// does not delay an expiry.
 ///
-/// Ends and remainders have a queue and an allowance each, so that a lease ends on time however many others are due to
-/// be noted.
-///
-/// Cost: a renewal is one dictionary access; a lease passes a queue once for each time that it
-/// falls due.
+/// Cost: a renewal is one dictionary access. A lease passes through a queue once each time it falls due.
 struct Lessor {
-  /// What a renewal met.
   enum Renewal: Equatable {
-    /// There is no such lease, or its time is over.
+    /// The lease does not exist, or has expired.
     case notFound
-    /// Its replicated remainder must be removed first, or a restart would shorten it again.
+    /// The lease's checkpoint must be cleared first, or a restart would shorten its TTL again.
     case checkpointed
-    /// It has its whole lifetime again, in seconds.
+    /// The lease has its full TTL again.
     case renewed(seconds: Int64)
   }
 
   private struct Lease {
     var grantedSeconds: Int64
     var deadline: MonotonicTime
-    /// When its remaining time is next replicated; nil for leases that are too short to bother.
+    /// When the remaining TTL is next checkpointed. Nil for leases that are too short to need it.
     var nextCheckpoint: MonotonicTime?
-    /// The remainder that a crash or the next leader may find: the last one that was replicated or is on its way into
-    /// the log, until its removal is replicated. 0: none, so the lease would begin with its whole lifetime.
+    /// The remaining TTL that a restart or a new leader may see: the last checkpoint that was proposed, until clearing
+    /// it is replicated. 0 means none, so the lease would restart with its full TTL.
     var notedRemainder: Int64
-    /// Removals of its remainder that are on their way into the log, each for a renewal.
+    /// The number of in-flight proposals that clear the checkpoint, one per renewal.
     var removals = 0
     /// Whether its expiry has been proposed.
     var isExpiring = false
-    /// The time of its valid place among the ends; other places there are left over and mean nothing.
+    /// The time of the lease's valid entry in the expiry queue. Its other entries there are stale.
     var queuedFor: MonotonicTime
 
     func remainingSeconds(at now: MonotonicTime) -> Int64 {
@@ -45,36 +40,33 @@ struct Lessor {
     }
   }
 
-  /// How many leases may be on their way to their end. Those behind them follow as these have ended, so a crowd of them
-  /// costs others no more than a batch of so many writes at a time.
+  /// The maximum number of in-flight expiries. A mass expiry thus delays other writes by at most a batch of this size.
   static let maxExpiring = 250
-  /// How many remainders are replicated in one go.
+  /// The number of checkpoints per batch.
   static let checkpointBatch = 1_000
-  /// The least time between two such goes: ten thousand remainders a second.
+  /// The minimum pause after a full batch, which gives 10,000 checkpoints per second.
   static let checkpointPause = Duration.milliseconds(100)
-  /// How many places of a queue are looked at in one go: renewals leave places behind.
+  /// The maximum number of queue entries examined per call, because renewals leave stale entries.
   private static let maxPlaces = 10_000
 
-  /// Leases longer than this have their remaining time replicated this often.
+  /// Leases with a longer TTL than this are checkpointed at this interval.
   let checkpointInterval: Duration
 
   private var leases: [LeaseID: Lease] = [:]
   private var ends = LeaseQueue()
   private var checkpoints = LeaseQueue()
-  /// Leases whose expiry has been proposed, and not applied.
+  /// The number of leases whose expiry is proposed but not yet applied.
   private var expiring = 0
   private var nextCheckpoints = MonotonicTime(nanoseconds: 0)
 
-  /// A clock without leases.
   init(checkpointInterval: Duration) { self.checkpointInterval = checkpointInterval }
 
-  /// The number of leases.
   var count: Int { leases.count }
 
-  /// Places in the queues, left-over ones included.
+  /// The number of entries in both queues, including stale ones.
   var queuedPlaces: Int { ends.count + checkpoints.count }
 
-  /// When `takeDue` next has something to do; nil while nothing is due at all.
+  /// When `takeDue` next has work to do, or nil if nothing is scheduled.
   var nextDeadline: MonotonicTime? {
     let end = expiring < Self.maxExpiring ? ends.first?.time : nil
     guard let checkpoint = checkpoints.first.map({ max($0.time, nextCheckpoints) }) else {
@@ -83,7 +75,7 @@ struct Lessor {
     return end.map { min($0, checkpoint) } ?? checkpoint
   }
 
-  /// Starts a lease's time: `remainder` seconds, or its whole lifetime if that is 0.
+  /// Starts a lease's timer with `remainder` seconds, or with its full TTL if that is 0.
   mutating func start(
     _ id: LeaseID, grantedSeconds: Int64, remainder: Int64, now: MonotonicTime
   ) {
@@ -96,7 +88,8 @@ struct Lessor {
     leases[id] = lease
   }
 
-  /// Starts the time of many leases at once, as they are stored: a new leader may have millions, and others wait for it.
+  /// Starts the timers of all stored leases in bulk. A new leader may have millions, and cannot serve until this is
+  /// done.
   mutating func start(_ stored: [MVCC.Lease], now: MonotonicTime) {
     leases.reserveCapacity(leases.count + stored.count)
     for lease in stored {
@@ -105,10 +98,10 @@ struct Lessor {
     }
   }
 
-  /// Forgets a lease that has ended.
+  /// Removes a revoked lease.
   mutating func remove(_ id: LeaseID) {
     if leases.removeValue(forKey: id)?.isExpiring == true { expiring -= 1 }
-    // What is left over in a queue goes when it outweighs what is valid.
+    // Rebuild a queue when its stale entries outnumber the valid ones.
     let most = 2 * leases.count + 1024
     if ends.count > most {
       ends.removeAll()
@@ -122,9 +115,8 @@ struct Lessor {
     }
   }
 
-  /// Gives a lease its whole lifetime again, if nothing has to be replicated first. Where its remainder has to be removed,
-  /// `removes` notes that the caller has that proposed: no new one is noted until it is done, or the renewal that waits
-  /// for it would be forgotten by a crash.
+  /// Resets a lease to its full TTL, unless its checkpoint must be cleared first. Pass `removes` if the caller will
+  /// then propose that. No new checkpoint is taken until it is applied, or a crash could undo the waiting renewal.
   mutating func renew(_ id: LeaseID, now: MonotonicTime, removes: Bool = false) -> Renewal {
     guard let place = leases.index(forKey: id) else { return .notFound }
     let lease = leases.values[place]
@@ -137,19 +129,19 @@ struct Lessor {
     return .renewed(seconds: lease.grantedSeconds)
   }
 
-  /// Notes that a remainder (0: its removal) has been replicated.
+  /// Records that a checkpoint was replicated. A remainder of 0 clears the checkpoint.
   mutating func checkpointed(_ id: LeaseID, remainder: Int64) {
     leases[id]?.notedRemainder = remainder
     if remainder == 0 { endRemoval(id) }
   }
 
-  /// Notes that a removal has reached the log's end, or was refused and never will.
+  /// Records that a proposal to clear the checkpoint was applied or rejected.
   mutating func endRemoval(_ id: LeaseID) {
     guard let place = leases.index(forKey: id), leases.values[place].removals > 0 else { return }
     leases.values[place].removals -= 1
   }
 
-  /// Lifetime and remaining whole seconds of a lease, or nil if there is none.
+  /// Returns the granted and remaining TTL of a lease, rounded down to seconds, or nil if it does not exist.
   func timeToLive(
     _ id: LeaseID, now: MonotonicTime
   ) -> (grantedSeconds: Int64, remainingSeconds: Int64)? {
@@ -158,13 +150,13 @@ struct Lessor {
     return (lease.grantedSeconds, remaining)
   }
 
-  /// When each lease ends, in no particular order.
+  /// The deadline of each lease, in no particular order.
   var deadlines: [LeaseQueue.Place] {
     leases.map { LeaseQueue.Place(time: $0.value.deadline, lease: $0.key) }
   }
 
-  /// What is due: leases that are over, each told once, and remainders to replicate, which count as noted from now on
-  /// (`notes`: tests find out what happens else).
+  /// Returns the expired leases, each only once, and the checkpoints to replicate, which are recorded as proposed.
+  /// Tests pass `notes: false` to plant a bug.
   mutating func takeDue(
     now: MonotonicTime, notes: Bool = true
   ) -> (expired: [LeaseID], checkpoints: [LeaseCheckpoint]) {
@@ -204,7 +196,7 @@ struct Lessor {
       places += 1
       guard var lease = leases[first.lease], lease.nextCheckpoint == first.time else { continue }
       let remaining = lease.remainingSeconds(at: now)
-      // A lease that was renewed just now, or is about to be, has nothing to note.
+      // A lease that was just renewed, or is about to be, needs no checkpoint.
       if remaining < lease.grantedSeconds, lease.removals == 0, !lease.isExpiring {
         if notes { lease.notedRemainder = remaining }
         due.append(LeaseCheckpoint(lease: first.lease, remainingSeconds: remaining))
@@ -216,7 +208,7 @@ struct Lessor {
     return due
   }
 
-  /// Queues a lease again whose proposed expiry did nothing.
+  /// Requeues a lease whose proposed expiry had no effect.
   mutating func reinstate(_ id: LeaseID) {
     guard var lease = leases[id], lease.isExpiring else { return }
     lease.isExpiring = false
@@ -225,8 +217,8 @@ struct Lessor {
     leases[id] = lease
   }
 
-  /// The remainders of all leases that have used some of their time: what a member notes before it
-  /// stops. They count as noted from now on.
+  /// Returns checkpoints for all leases that have used part of their TTL, and records them as proposed. Used at
+  /// shutdown.
   mutating func remainders(now: MonotonicTime) -> [LeaseCheckpoint] {
     var checkpoints: [LeaseCheckpoint] = []
     for place in leases.indices {
@@ -242,8 +234,8 @@ struct Lessor {
     return checkpoints.sorted { $0.lease < $1.lease }
   }
 
-  /// Says when a lease's remaining time is next to be noted, if it ever is: as long as the lease lives, it may be renewed
-  /// up to its last moment, so the time that it has left does not matter.
+  /// Schedules a lease's next checkpoint. That depends on the granted TTL and not on the remaining one, because the
+  /// lease can be renewed at any moment.
   private mutating func planCheckpoint(
     _ id: LeaseID, _ lease: inout Lease, now: MonotonicTime
   ) {
@@ -260,8 +252,7 @@ struct Lessor {
   }
 }
 
-/// Leases by the time at which they fall due: a binary heap. Equal times go by identifier, so that
-/// the order does not depend on how the heap was filled.
+/// A binary min-heap of leases by due time. Ties are broken by ID, so the order does not depend on insertion order.
 struct LeaseQueue {
   struct Place {
     var time: MonotonicTime

@@ -2,19 +2,18 @@ public import Environment
 public import Primitives
 internal import Synchronization
 
-/// The leases' clock, as the replica moves it and as other threads renew leases by it.
+/// A thread-safe `Lessor`, shared by the replica and the threads that renew leases.
 ///
-/// A member that is the only voter, and leads, needs to ask nobody whether a lease goes on: the thread that
-/// received a keep-alive renews the lease itself. Everywhere else renewals go through the replica, which has a
-/// majority confirm that it still leads.
+/// If the leader is the only voter, the thread that receives a keep-alive renews the lease directly. Otherwise renewals
+/// go through the replica, which first confirms its leadership with a quorum.
 public final class SharedLessor: Sendable {
-  /// What became of a renewal at once.
+  /// The result of a direct renewal.
   public enum Renewal: Hashable, Sendable {
-    /// The lease has its whole lifetime again, in seconds.
+    /// The lease has its full TTL again.
     case renewed(seconds: Int64)
-    /// There is no such lease, or its time is over.
+    /// The lease does not exist, or has expired.
     case notFound
-    /// The replica must be asked: others have to confirm, or something has to be replicated first.
+    /// The renewal must go through the replica, to confirm leadership or to clear a checkpoint.
     case needsReplica
   }
 
@@ -26,14 +25,14 @@ public final class SharedLessor: Sendable {
   private let checkpointInterval: Duration
   private let state: Mutex<State>
 
-  /// `checkpointInterval`: leases longer than that have their remaining time replicated that often.
+  /// - Parameter checkpointInterval: leases with a longer TTL than this are checkpointed at this interval.
   init(checkpointInterval: Duration) {
     self.checkpointInterval = checkpointInterval
     state = Mutex(State(clock: Lessor(checkpointInterval: checkpointInterval)))
   }
 
-  /// Renews a lease without the replica where that is allowed; any thread. Cost: a lock, and one
-  /// dictionary access.
+  /// Renews a lease without involving the replica, if that is allowed. Thread-safe. Cost: one lock and one dictionary
+  /// access.
   public func renewAtOnce(_ lease: LeaseID, now: MonotonicTime) -> Renewal {
     state.withLock { state in
       guard state.renewsAtOnce else { return .needsReplica }
@@ -47,20 +46,20 @@ public final class SharedLessor: Sendable {
 
   // MARK: For the replica
 
-  /// Says whether leases may be renewed without it.
+  /// Sets whether leases may be renewed without the replica.
   func setRenewsAtOnce(_ isAllowed: Bool) { state.withLock { $0.renewsAtOnce = isAllowed } }
 
-  /// Forgets everything: another member leads, or nobody.
+  /// Discards all timers when this member stops leading.
   func reset() {
     state.withLock { $0 = State(clock: Lessor(checkpointInterval: checkpointInterval)) }
   }
 
-  /// All leases in the order in which they end, as etcd lists them. Cost: a sort of all, while others renew theirs.
+  /// All leases in order of expiry, as etcd lists them. Cost: a sort, outside the lock.
   var byDeadline: [LeaseID] {
     withClock { $0.deadlines }.sorted { $0.isBefore($1) }.map(\.lease)
   }
 
-  /// Reads or moves the clock.
+  /// Runs `body` with the lessor under the lock.
   func withClock<Result>(_ body: (inout Lessor) -> Result) -> Result {
     state.withLock { body(&$0.clock) }
   }

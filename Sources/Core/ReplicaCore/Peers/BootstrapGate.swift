@@ -38,7 +38,7 @@ public final class BootstrapGate: Sendable {
     isOpen = Atomic(others.isEmpty)
   }
 
-  /// Whether this member and so many others can bootstrap the cluster.
+  /// Returns whether this member and `count` others form a majority of the initial members.
   private func isMajority(_ count: Int) -> Bool { 2 * (count + 1) > others.count + 1 }
 
   /// Returns the messages that need not wait, and those that have waited long enough.

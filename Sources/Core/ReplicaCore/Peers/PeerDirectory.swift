@@ -19,7 +19,7 @@ public struct PeerDirectory: Sendable {
   public var sharesCAWithClients = false
 
   private let advertisedURLs: [String]
-  /// The members that a joining member asks until it has a member list.
+  /// The members that a joining member contacts until it has a member list.
   private let contacts: [ClusterMember]
   private var cluster: ClusterState
   private var removed: Set<MemberID> = []
@@ -27,7 +27,7 @@ public struct PeerDirectory: Sendable {
   private var introduced: [PeerIntroduction] = []
 
   #if DEBUG || PLANTED_BUGS
-    /// A fault for tests to find.
+    /// A deliberate bug that tests must detect.
     package var plantedBug: PlantedBug?
   #endif
 
@@ -102,7 +102,7 @@ public struct PeerDirectory: Sendable {
       instance: peer.instance)
   }
 
-  /// The URLs of which the peer's certificate must match one; none if nothing is known about the peer.
+  /// Returns the URLs, one of which the peer's certificate must match. Empty if the peer is unknown.
   public func certificateURLs(of peer: PeerIntroduction, hasLeader: Bool) -> [String] {
     let known =
       cluster.member(peer.member)?.peerURLs

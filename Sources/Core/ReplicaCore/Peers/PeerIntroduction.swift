@@ -3,20 +3,19 @@ public import Raft
 
 /// What a member tells another one about itself, when it connects and whenever this changes.
 public struct PeerIntroduction: Hashable, Sendable {
-  /// The sender.
   public var member: MemberID
   /// The ID of the sender's data directory.
   public var instance: MemberInstance
   /// The history that the sender's data belongs to; nil if it has applied none.
   public var timeline: TimelineID?
-  /// Where the sender can be reached, which the receiver's member list may not say yet.
+  /// The sender's peer URLs, which may be newer than the receiver's member list.
   public var peerURLs: [String]
   /// The instances in the sender's member list; nil if its release does not send them.
   ///
   /// Clients never see instances, so knowing one proves membership. The timeline is public, and proves nothing.
   public var recordedInstances: [MemberInstance]?
 
-  /// Describes a sender; by default as an earlier release does.
+  /// The default arguments match what an earlier release sends.
   public init(
     member: MemberID, instance: MemberInstance = .unknown, timeline: TimelineID? = nil,
     peerURLs: [String] = [], recordedInstances: [MemberInstance]? = nil
@@ -53,7 +52,8 @@ public enum PeerVerdict: Hashable, Sendable {
     switch self {
     case .accepted: true
     case .unverified: !message.content.isFromLeader
-    // A removed leader hands over last. Without this, the others would wait for an election timeout.
+    // A removed leader's last act is to hand over leadership. Without it, the others would wait for an election
+    // timeout.
     case .removed: message.content == .campaignNow
     case .unknownMember, .otherHistory: false
     }

@@ -2,10 +2,10 @@ internal import Access
 internal import MVCC
 internal import Primitives
 
-/// Users and roles at apply: who may have an entry carried out, and what changes them.
+/// Authorization at apply time, and applying changes to users and roles.
 extension Replica {
-  /// Why an entry is not carried out, or nil. Between the proposal and this moment users, roles and what hangs on
-  /// leases may have changed, so everything is checked again.
+  /// Returns why an entry must be rejected, or nil. Users, roles and the keys of leases may have changed since the
+  /// entry was proposed, so everything is checked again.
   func refusal(of command: Command, by author: CommandAuthor) -> AccessError? {
     switch author {
     case .member: return nil
@@ -34,7 +34,7 @@ extension Replica {
     }
   }
 
-  /// The entry's place makes the token tell, on any member, whether it has been applied there.
+  /// Issues a token. It embeds the entry's index, so any member can tell whether it has applied the token yet.
   func issue(
     _ token: Bytes, to user: AccessName, checkedAt revision: AuthRevision, at index: LogIndex,
     into effects: inout [ReplicaEffect]

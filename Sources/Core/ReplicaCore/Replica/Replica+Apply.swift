@@ -6,16 +6,15 @@ internal import Primitives
 internal import Raft
 internal import WriteAheadLog
 
-/// What committed entries do to the replicated state.
+/// Applying committed entries to the replicated state.
 extension Replica {
   /// Bytes of entries that the start-up replay reads at once.
   private static let replayBytes = 4 * 1024 * 1024
 
-  /// Applies the entries after the last applied one, up to `through`. Those that this leader
-  /// proposed are at hand, and what a follower received lately is in Raft's memory; others, as after a start, are read
-  /// from the log in batches. Of these a step applies one, and none where the engine is far behind: others wait for signs of
-  /// life meanwhile. `applyWaiting` goes on with the rest.
-  /// - Returns: the last entry applied.
+  /// Applies the unapplied entries up to `through`. This leader's own proposals are already decoded. Other entries come
+  /// from Raft's cache or are read from the log in batches. A step applies only one such batch, and none if the engine
+  /// is far behind, so that heartbeats are not delayed. `applyWaiting` continues with the rest.
+  /// - Returns: the last applied index.
   func apply(through: LogIndex, into effects: inout [ReplicaEffect]) -> LogIndex {
     var index = node.lastApplied.next
     var goesOn = true
@@ -30,7 +29,7 @@ extension Replica {
         }
         let last = nextPending.map { min(through, LogIndex($0.index.rawValue - 1)) } ?? through
         index = applyLogged(from: index, through: last, into: &effects)
-        // A start is not over before all is applied.
+        // During startup, apply everything in one step.
         goesOn = !hasStarted
       }
       if hasFailed { break }
@@ -39,24 +38,24 @@ extension Replica {
     return LogIndex(index.rawValue - 1)
   }
 
-  /// Goes on with committed entries that wait, if the engine lets them.
+  /// Resumes applying committed entries, unless the engine is too far behind.
   func applyWaiting(into effects: inout [ReplicaEffect]) {
     guard hasWaitingEntries, !awaitsEngine else { return }
     raftEffects.append(.apply(through: handedOnIndex))
     stepRaft(.applied(through: node.lastApplied), into: &effects)
   }
 
-  /// Whether the engine lacks so much that memory, which holds that, might not do for more. What a leader's clients write
-  /// is held back before it comes into the log.
+  /// Whether the writes that the engine lacks, which are held in memory, exceed their limit. A serving leader applies
+  /// backpressure before writes enter the log instead.
   private var isEngineBehind: Bool {
     !isServing && store.unwrittenBytes > configuration.unwrittenBytes
   }
 
-  /// Whether nothing from the log is applied until the engine has caught up.
+  /// Whether applying is paused until the engine catches up.
   var awaitsEngine: Bool { hasPeers && isEngineBehind }
 
-  /// Whether a message is taken. The log is cut only behind the engine, so one that stays slower than the leader's would
-  /// let it fill the disk. To Raft, entries that are not taken were lost on their way: the leader sends them again.
+  /// Returns whether to accept a message. The log is truncated only up to the engine's state, so a follower with a slow
+  /// engine would fill its disk. Raft treats a dropped append as lost, and the leader resends it.
   func hasRoom(for message: Message) -> Bool {
     guard hasWaitingEntries, awaitsEngine, case .append(let request) = message.content,
       !request.entries.isEmpty
@@ -64,8 +63,8 @@ extension Replica {
     return log.lastIndex(beforeNewest: configuration.unappliedLogBytes) <= node.lastApplied
   }
 
-  /// Has the engine take all that it lacks, where nobody waits for this member: at its start no other thread does that yet.
-  /// If the engine refuses, that thread will find out.
+  /// Flushes the store on this thread, for a member without peers. During startup the engine thread is not running yet.
+  /// If the engine fails, that thread reports it later.
   private func feedEngine() {
     _ = try? store.flush()
     while store.evictValues() {}
@@ -131,8 +130,8 @@ extension Replica {
     return index
   }
 
-  /// The next entries to apply. To read them back would cost a follower a read of the disk for each batch, which a log
-  /// that is written past the page cache has to wait for.
+  /// Returns the next entries to apply, from Raft's cache if possible. The log bypasses the page cache, so reading them
+  /// back would cost a follower one disk read per batch.
   func entriesToApply(
     from first: LogIndex, through last: LogIndex
   ) throws(LogError) -> ArraySlice<LogEntry> {
@@ -140,7 +139,7 @@ extension Replica {
     return try log.entries(from: first, through: last, maxBytes: Self.replayBytes)[...]
   }
 
-  /// Does what a committed command says. The result depends on the replicated state alone.
+  /// Executes a committed command. The result depends only on the replicated state.
   private func carryOut(
     _ command: Command, by author: CommandAuthor, at index: LogIndex, term: Term,
     into effects: inout [ReplicaEffect]
@@ -189,7 +188,7 @@ extension Replica {
       }
       clusterChanged(into: &effects)
       tell(.reconfigured(cluster.raftConfiguration), into: &effects)
-      // Whoever waits for this is told with the next step.
+      // A member that waits for admission is notified in the next step.
       if isServing, !takesPart { note(member, recovering: instance) }
       return .success(.memberUpdated)
     case .memberPeerURLs(let member, let peerURLs):
@@ -220,13 +219,13 @@ extension Replica {
     _ change: StoreCommand, by author: CommandAuthor = .unknown, at index: LogIndex,
     into effects: inout [ReplicaEffect]
   ) -> Result<StoreResult, StoreError> {
-    // Members of earlier releases would not know whose a lease is.
+    // Earlier releases do not record lease owners.
     let user = cluster.level >= .instances ? author.caller?.user.bytes ?? [] : []
     let result = store.apply(change, at: index, for: user)
     switch result {
     case .failure(.corrupt(let detail)), .failure(.engineFull(let detail)),
       .failure(.engineFailed(let detail)):
-      // Other members, or a replay, may not meet the same failure: going on would let them differ.
+      // Other members, or a replay, may not hit the same failure, so continuing would make the replicas diverge.
       fail("entry \(index) could not be applied: \(detail)", into: &effects)
     case .success(.compacted): compactTimes(store.compactedRevision)
     case .success(let outcome) where isServing: follow(change, outcome)
@@ -235,7 +234,7 @@ extension Replica {
     return result
   }
 
-  /// Keeps the leases' clock in step with the store.
+  /// Updates the lease timers to match the store.
   private func follow(_ change: StoreCommand, _ result: StoreResult) {
     switch (change, result) {
     case (.grantLease, .leaseGranted(let lease, let seconds, _)):

@@ -2,21 +2,20 @@ internal import Environment
 public import Primitives
 internal import Raft
 
-/// A client's proposal on its way from the member that was asked to the leader.
+/// A client's proposal that a follower forwards to the leader.
 public struct ForwardedProposal: Hashable, Sendable {
-  /// By what number `ReplicaEvent.forwardRefused` speaks of it.
+  /// The number that identifies the proposal in `ReplicaEvent.forwardRefused`.
   public var number: UInt64
-  /// What the leader shall append: command and author, in an envelope.
+  /// The payload to append: the command and its author, in an envelope.
   public var payload: Bytes
 
-  /// Describes a proposal.
   public init(number: UInt64, payload: Bytes) {
     self.number = number
     self.payload = payload
   }
 }
 
-/// What this member has had the leader propose and not applied yet.
+/// The proposals that this member has forwarded and not yet applied.
 struct ForwardedRequests {
   struct Request {
     var id: RequestID
@@ -27,24 +26,24 @@ struct ForwardedRequests {
   private var requests: [UInt64: Request] = [:]
   private var next: UInt64
 
-  /// `seed` differs from life to life, and so do the numbers.
+  /// `seed` differs between restarts, so request numbers are not reused.
   init(seed: UInt64) { next = seed }
 
   var count: Int { requests.count }
 
-  /// Notes a request, and numbers it.
+  /// Adds a request and returns its number.
   mutating func add(_ request: Request) -> UInt64 {
     next &+= 1
     requests[next] = request
     return next
   }
 
-  /// Takes the request of a number, or nil if it was answered.
+  /// Removes a request. Returns nil if it was already completed.
   mutating func remove(_ number: UInt64) -> RequestID? {
     requests.removeValue(forKey: number)?.id
   }
 
-  /// Takes those that fulfil a condition, in the order in which they came.
+  /// Removes the requests that satisfy a predicate, and returns them in arrival order.
   mutating func remove(where isGone: (Request) -> Bool) -> [RequestID] {
     if requests.isEmpty { return [] }
     let numbers = requests.filter { isGone($0.value) }.keys
@@ -52,10 +51,10 @@ struct ForwardedRequests {
   }
 }
 
-/// Proposals by way of the leader: the follower that a client asked answers when it applies the entry itself, so
-/// that its client then reads there what it wrote.
+/// Forwarding proposals to the leader. The follower responds once it has applied the entry itself, so that its client
+/// can read its own write there.
 extension Replica {
-  /// The leader that requests can be handed to.
+  /// The leader to forward to, if forwarding is enabled and another member leads.
   private var otherLeader: MemberID? {
     guard configuration.forwardTimeout != nil, node.leader != .none,
       node.leader != configuration.member
@@ -63,12 +62,12 @@ extension Replica {
     return node.leader
   }
 
-  /// Hands a proposal to the leader, or answers why not.
+  /// Queues a proposal for forwarding, or fails it.
   func forward(
     _ proposal: Proposal, _ proposals: inout [ForwardedProposal],
     into effects: inout [ReplicaEffect]
   ) {
-    // What another member handed to this one goes no further: it knows better by now whom to ask.
+    // Never forward a proposal twice. The origin member will learn of the new leader itself.
     guard let leader = otherLeader, let timeout = configuration.forwardTimeout,
       Envelope.of(proposal.payload) == nil
     else { return effects.append(.answer(proposal.id, .failure(.noLeader))) }
@@ -86,7 +85,7 @@ extension Replica {
     if !proposals.isEmpty { effects.append(.forward(to: node.leader, proposals)) }
   }
 
-  /// The leader did not take these, or nobody knows whether it did.
+  /// Fails forwarded proposals that the leader rejected, or whose outcome is unknown.
   func refuse(
     _ refusals: [(number: UInt64, error: ProposalError)], into effects: inout [ReplicaEffect]
   ) {
@@ -95,7 +94,7 @@ extension Replica {
     }
   }
 
-  /// An entry was applied: if a client of this member's asked for it, that is its answer.
+  /// Responds to the client if an applied entry was forwarded by this member.
   func answer(
     _ payload: Bytes, _ result: Result<CommandResult, ProposalError>,
     into effects: inout [ReplicaEffect]
@@ -106,7 +105,7 @@ extension Replica {
     effects.append(.answer(id, result.map(ReplicaAnswer.command)))
   }
 
-  /// Another leader may carry out what was handed to the last one; nobody will say so.
+  /// Fails the proposals that were forwarded to a previous leader. The new leader may still commit them.
   func forgetForwarded(into effects: inout [ReplicaEffect]) {
     for id in forwarded.remove(where: { $0.leader != node.leader }) {
       effects.append(.answer(id, .failure(has(.deniedForward) ? .noLeader : .leaderChanged)))

@@ -12,7 +12,7 @@ extension Replica {
   /// September 2020 in microseconds. An earlier clock was never set.
   private static let plausibleTimeMin: Int64 = 1_600_000_000_000_000
 
-  /// Has a leader start a timeline if the store has none or was forked.
+  /// Proposes a new timeline if this member leads and the store has none or was forked.
   ///
   /// This runs at the end of the step in which the leader starts to serve, and clients' writes wait until the entry
   /// is applied. So a member that has a write in its log also knows, even after a crash, to which timeline it belongs.
@@ -65,7 +65,7 @@ extension Replica {
     hasReplicatedTimes = true
   }
 
-  /// Notes in memory when this member applies a batch that ends at `index`.
+  /// Records in memory when this member applies a batch that ends at `index`.
   func noteApplyTime(of index: LogIndex) {
     let time = WallTime(sinceClockStart: now)
     guard index > replayEnd, RevisionTimes.needsMark(at: time, last: lastApplyTime) else { return }

@@ -4,9 +4,9 @@ internal import Primitives
 public import Raft
 internal import WriteAheadLog
 
-/// Carrying out what Raft asks for.
+/// Executing Raft's effects.
 extension Replica {
-  /// Gives Raft an event and carries out what it asks for, until it asks for nothing more.
+  /// Passes an event to Raft, and executes the resulting effects until there are no more.
   func stepRaft(_ event: Raft.Event, into effects: inout [ReplicaEffect]) {
     let before = (node.role, node.leader)
     tell(event, into: &effects)
@@ -29,10 +29,10 @@ extension Replica {
     markLog(into: &effects)
   }
 
-  /// What is committed and durable is applied before something else is written: its clients need not wait for the
-  /// disk to hear of it.
+  /// Moves an `apply` effect ahead of a `persist`, so that clients of committed entries do not wait for an unrelated
+  /// fsync.
   private func applyBeforePersisting(at place: Int) {
-    // A change of the membership is not told of before it is sure to be known after a crash.
+    // A membership change must not become visible before its commit is durable.
     guard case .persist = raftEffects[place], !node.hasUnappliedMembership else { return }
     let apply = raftEffects[(place + 1)...].firstIndex {
       if case .apply = $0 { true } else { false }
@@ -40,7 +40,7 @@ extension Replica {
     if let apply { raftEffects.insert(raftEffects.remove(at: apply), at: place) }
   }
 
-  /// Gives Raft an event; its effects wait in `raftEffects`.
+  /// Passes an event to Raft, and queues its effects in `raftEffects`.
   func tell(_ event: Raft.Event, into effects: inout [ReplicaEffect]) {
     let wasLeader = node.role == .leader
     node.step(event, into: &raftEffects)
@@ -53,7 +53,7 @@ extension Replica {
       if !effects.isEmpty, !mayBeRemovingItself { beforeSync?(&effects) }
       if carryOut(persist, into: &effects) { tell(.persisted(persist.number), into: &effects) }
     case .apply(let through):
-      // What comes behind entries that wait has to wait as well.
+      // Entries after those already waiting must wait too.
       let mustWait = hasWaitingEntries && through > handedOnIndex
       handedOnIndex = through
       if mustWait { return }
@@ -92,8 +92,8 @@ extension Replica {
     }
   }
 
-  /// Whether others could still get the log from its first entry on. What a cluster began with is in no entry, so whoever
-  /// has nothing needs the snapshot, and the first entry, which would pass for everything, is given to nobody.
+  /// Whether the log could still be replicated from its first entry. The cluster's initial state is in no entry, so an
+  /// empty member needs a snapshot. Hiding the first entry from Raft forces that.
   var wouldGiveFirstEntry: Bool { node.terms.base.index == .zero && node.lastApplied > .zero }
 
   private func carryOut(_ persist: Persist, into effects: inout [ReplicaEffect]) -> Bool {
@@ -117,8 +117,8 @@ extension Replica {
     }
   }
 
-  /// A member that writes next to nothing needs no further segment; where the disk is full, asking
-  /// once in a while is enough.
+  /// Schedules preallocation of the next log segment. A nearly idle member needs none, and on a full disk one attempt
+  /// per second is enough.
   private func prepareLog(into effects: inout [ReplicaEffect]) {
     guard appendedBytes >= configuration.snapshotLogBytes / 64, now >= nextPreparation else {
       return
@@ -128,8 +128,8 @@ extension Replica {
     effects.append(.prepareLog(.segment(work)))
   }
 
-  /// Has another thread note how far the log is synced: a second after the first sync that is not noted, however many
-  /// follow, so that writes do not wait for it.
+  /// Schedules a sync mark on another thread, one second after the first unmarked sync, so that writes do not wait for
+  /// it.
   func markLog(atOnce: Bool = false, into effects: inout [ReplicaEffect]) {
     guard log.hasUnmarkedSync, !hasFailed else {
       nextMark = nil
@@ -142,11 +142,11 @@ extension Replica {
     if let work = log.beginMark() { effects.append(.prepareLog(.mark(work))) }
   }
 
-  /// The snapshot that arrived is durable beside the engine: once the log begins behind it, there is no way
-  /// back, and whoever starts the member next finishes the exchange.
+  /// Installs a received snapshot, which is already durable next to the current engine. Resetting the log is the commit
+  /// point: after a crash, the next start completes the switch.
   private func installSnapshot(_ metadata: SnapshotMetadata, into effects: inout [ReplicaEffect]) {
     do throws(LogError) {
-      // Nobody else of this term may have the vote that an earlier instance may have given.
+      // Record a vote for the leader, because an earlier instance may already have voted in this term.
       var state = log.hardState
       if state.term == node.currentTerm, state.votedFor == .none { state.votedFor = node.leader }
       try log.setHardState(state)
@@ -172,13 +172,13 @@ extension Replica {
     }
     effects.append(.statusChanged)
     if lastSuccessor == .none { return }
-    // Nobody else has taken the leadership. As long as it is on offer, no requests are taken.
+    // No other member took over. Abort the transfer, because it blocks proposals.
     lastSuccessor = .none
     stepRaft(.transfer(to: configuration.member), into: &effects)
   }
 
-  /// Leaves the leadership to a member that can serve, where this one would first have to wait for its engine. Those that are
-  /// behind as well do not take it: each is asked in turn.
+  /// Transfers leadership if this member cannot serve until its engine catches up. Members that are also behind
+  /// decline, so the candidates are tried in rotation.
   func leaveLeadership(into effects: inout [ReplicaEffect]) {
     guard hasWaitingEntries, node.acceptsProposals, awaitsEngine else { return }
     let successors = node.followers.filter {
@@ -190,7 +190,7 @@ extension Replica {
     stepRaft(.transfer(to: next), into: &effects)
   }
 
-  /// What this leader proposed may still be carried out, by the next one; its clocks mean nothing more.
+  /// Fails the pending proposals, which the next leader may still commit, and discards the lease timers.
   private func endServing(into effects: inout [ReplicaEffect]) {
     isServing = false
     statesUnderWay = [:]
@@ -212,7 +212,7 @@ extension Replica {
     pendingHead = 0
   }
 
-  /// Whether a fault was planted; never outside of tests.
+  /// Returns whether a deliberate bug is enabled. Always false outside test builds.
   @inline(__always)
   func has(_ bug: PlantedBug) -> Bool {
     #if DEBUG || PLANTED_BUGS
@@ -224,7 +224,6 @@ extension Replica {
 }
 
 extension ClusterState {
-  /// Who votes and who learns.
   public var raftConfiguration: Configuration {
     let known = members.filter { $0.instance != .unknown }
     return Configuration(

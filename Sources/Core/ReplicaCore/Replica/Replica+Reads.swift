@@ -2,12 +2,12 @@ internal import Environment
 internal import Primitives
 internal import Raft
 
-/// Requests that wait until Raft says from which entry on they may be served, and until that is applied.
+/// Requests that wait for Raft to confirm a read index, and then for that index to be applied.
 struct PendingReads {
-  /// What is done then.
+  /// What to do once the read index is applied.
   enum Purpose {
     case answer(RequestID)
-    /// A leader that was deposed and does not know it must not tell a client that its lease goes on.
+    /// A renewal needs confirmation too: a deposed leader must not tell a client that its lease was extended.
     case renewal(RequestID, LeaseID)
 
     var request: RequestID {
@@ -20,10 +20,10 @@ struct PendingReads {
   private var lastID: UInt64 = 0
   private var waiting: [ReadID: Purpose] = [:]
   private var confirmed: [(index: LogIndex, deadline: MonotonicTime, purposes: [Purpose])] = []
-  /// Renewals whose turn has come.
+  /// The confirmed renewals that are ready to execute.
   var renewals: [(request: RequestID, lease: LeaseID)] = []
 
-  /// Adds a request; Raft is asked about the identifier that is returned.
+  /// Adds a request, and returns the read ID to pass to Raft.
   mutating func add(_ purpose: Purpose) -> ReadID {
     lastID += 1
     let id = ReadID(rawValue: lastID)
@@ -31,7 +31,7 @@ struct PendingReads {
     return id
   }
 
-  /// Notes that reads may be served once an entry is applied, if that is before a deadline.
+  /// Records that the reads may be served once `index` is applied, unless the deadline passes first.
   mutating func confirm(_ reads: [ReadID], at index: LogIndex, deadline: MonotonicTime) {
     confirmed.append((index, deadline, remove(reads)))
   }
@@ -44,7 +44,7 @@ struct PendingReads {
     return purposes
   }
 
-  /// Takes requests away that Raft has not confirmed, or has.
+  /// Removes unconfirmed reads and returns their purposes.
   mutating func remove(_ reads: [ReadID]) -> [Purpose] {
     reads.compactMap { waiting.removeValue(forKey: $0) }
   }
@@ -57,7 +57,6 @@ struct PendingReads {
     return purposes
   }
 
-  /// Takes everything.
   mutating func removeAll() -> [Purpose] {
     let purposes = waiting.keys.sorted { $0.rawValue < $1.rawValue }.compactMap { waiting[$0] }
     defer { self = PendingReads() }
@@ -67,7 +66,7 @@ struct PendingReads {
 }
 
 extension Replica {
-  /// Has Raft confirm that the store, once it is far enough, is not behind any acknowledged write.
+  /// Requests a read index from Raft, which covers every acknowledged write.
   func confirm(_ purpose: PendingReads.Purpose, into effects: inout [ReplicaEffect]) {
     if selfRemovalIndex != nil {
       return effects.append(.answer(purpose.request, .failure(.noLeader)))
@@ -75,9 +74,9 @@ extension Replica {
     stepRaft(.read(reads.add(purpose)), into: &effects)
   }
 
-  /// Serves what was confirmed and is applied.
+  /// Serves the confirmed reads whose index has been applied.
   func completeReads(into effects: inout [ReplicaEffect]) {
-    // The revision is about to jump, and clients may have seen a higher one than the present.
+    // The revision is about to jump, and clients may have seen a higher one than the current one.
     if timeline.forkIndex != nil { return }
     for purpose in reads.takeServable(applied: node.lastApplied) {
       switch purpose {
@@ -87,14 +86,14 @@ extension Replica {
     }
   }
 
-  /// Gives up on reads that have waited too long for this member to apply what they must see.
+  /// Fails the reads whose index was not applied in time.
   func expireReads(into effects: inout [ReplicaEffect]) {
     for purpose in reads.takeOverdue(at: now) {
       effects.append(.answer(purpose.request, .failure(.timeout)))
     }
   }
 
-  /// Carries out renewals of leases by a leader that was one when they arrived.
+  /// Executes the lease renewals for which leadership has been confirmed.
   func completeRenewals(into effects: inout [ReplicaEffect]) {
     if reads.renewals.isEmpty || hasFailed { return }
     let renewals = reads.renewals

@@ -1,15 +1,15 @@
 public import Primitives
 internal import Raft
 
-/// What a member can do about a log or an engine of its own that is damaged.
+/// How a member can respond to a corrupt log or engine.
 public enum DamageRepair: Hashable, Sendable {
-  /// A majority holds what it has lost: it begins anew with an empty log and an engine that
-  /// `ClusterTable.bootstrap(joining:as:into:)` marks, and gets the snapshot from the others.
+  /// A quorum of other members has the data. The member restarts with an empty log and an engine initialized by
+  /// `ClusterTable.bootstrap(joining:as:into:)`, and receives a snapshot.
   case askOthers
-  /// Nobody else is sure to have it: the member must not start, and a person must decide.
+  /// No quorum is sure to have the data. The member must not start, and an operator must intervene.
   case refuse(String)
 
-  /// What a member of a cluster can do; `cluster` is nil where even that cannot be read.
+  /// Chooses the repair for a member. `cluster` is nil if the member list is unreadable too.
   public static func repair(for member: MemberID, in cluster: ClusterState?) -> DamageRepair {
     guard let cluster, cluster.member(member) != nil else {
       return .refuse(
@@ -31,14 +31,14 @@ public enum DamageRepair: Hashable, Sendable {
   }
 }
 
-/// A leader looks after members that do not know what they promised. Those that never took part are admitted. From the
-/// others it takes their vote, which lets them take the snapshot, and gives it back when they have caught up. Learners
-/// that were added to get a vote then get it as they do.
+/// The leader's handling of members that may have lost their state. A member that never participated is admitted. Any
+/// other is demoted, receives a snapshot, and is promoted again once it has caught up. Learners that were added for
+/// automatic promotion are promoted in the same way.
 extension Replica {
-  /// Entries behind the leader's commit index at which a member has caught up.
+  /// A member within this many entries of the leader's commit index counts as caught up.
   private static let caughtUpEntries: UInt64 = 16
 
-  /// Notes a member that may have lost its log; what follows is proposed at once, or with one of the next ticks.
+  /// Records a member that may have lost its log. Its repair is proposed in this step or on a later tick.
   func note(_ member: MemberID, recovering instance: MemberInstance) {
     if let place = recoveringMembers.firstIndex(where: { $0.member == member }) {
       recoveringMembers[place].instance = instance
@@ -47,10 +47,10 @@ extension Replica {
     }
   }
 
-  /// Takes the next step for one of them.
+  /// Advances the repair of recovering members, and promotes one that has caught up.
   func repairMembers(into effects: inout [ReplicaEffect]) {
-    // A member may recover with an earlier leader's snapshot before this leader serves, or before it knows that the member's
-    // vote is gone. The member says nothing of its loss any more then.
+    // A member may recover from an earlier leader's snapshot before this leader serves or has applied the demotion. The
+    // member then stops reporting its lost state.
     defer { recoveringMembers.removeAll { !node.awaitsDecision($0.member, in: $0.instance) } }
     guard isServing else { return admitSecondVoter(into: &effects) }
     recordInstances(into: &effects)
@@ -68,7 +68,7 @@ extension Replica {
       }
       if hasFailed || !isServing { return }
     }
-    // One that was added has told its name first: from then on it cannot come back without its data.
+    // A new member must publish its name before promotion. From then on, it cannot rejoin without its data.
     let ready = cluster.members.first {
       $0.gainsVote && !$0.name.isEmpty && hasCaughtUp($0.id)
     }
@@ -76,7 +76,7 @@ extension Replica {
     proposeRepair(.promote(member.id), into: &effects)
   }
 
-  /// Lets the second voter of a cluster vote, if it has never taken part and there is no leader without it.
+  /// Admits the second of two voters if it has never participated, because no leader can be elected without it.
   private func admitSecondVoter(into effects: inout [ReplicaEffect]) {
     for (member, instance) in recoveringMembers where node.mayAdmitAsCandidate(member) {
       guard let known = cluster.member(member), !hasTakenPart(known) else { continue }
@@ -84,8 +84,8 @@ extension Replica {
     }
   }
 
-  /// Whether the only other voter has acknowledged nothing to this leader. A change of the members could not be committed. It
-  /// would stay in the log, and after a restart keep this member from admitting the other.
+  /// Whether the only other voter has acknowledged nothing to this leader. A membership change could then not commit.
+  /// It would stay in the log, and after a restart prevent this member from admitting the other.
   var awaitsSecondVoter: Bool {
     let voters = cluster.voters
     return voters.count == 2
@@ -94,18 +94,18 @@ extension Replica {
       }
   }
 
-  /// Whether an instance of a member may have promised something. Before instances are recorded, nobody can tell.
+  /// Returns whether a member may have voted or acknowledged entries. Below feature level `instances`, that is assumed.
   private func hasTakenPart(_ member: ClusterMember) -> Bool {
     cluster.level < .instances || member.takesPart || !member.clientURLs.isEmpty
   }
 
-  /// Whether a member that never took part is, with this one, all that votes: then nothing can be recorded without it,
-  /// and whatever was decided before, this leader has.
+  /// Returns whether a member is the only other voter. Nothing can then be recorded without it, and this leader has
+  /// every committed entry.
   private func isOnlyOther(_ member: ClusterMember) -> Bool {
     !member.isLearner && cluster.voters.count == 2
   }
 
-  /// Has those recorded that take part: all, when a cluster begins or has been upgraded, and each that joins.
+  /// Records the instances of participating members: all of them after a bootstrap or an upgrade, and each new member.
   private func recordInstances(into effects: inout [ReplicaEffect]) {
     guard cluster.level >= .instances else { return }
     let heard = [(configuration.member, configuration.instance)] + node.heardInstances
@@ -130,7 +130,7 @@ extension Replica {
   }
 }
 
-/// What a leader has had noted of a member's instance, or tries to.
+/// An instance record that this leader has proposed.
 struct Recording: Equatable {
   var member: MemberID
   var instance: MemberInstance

@@ -3,19 +3,19 @@ internal import MVCC
 internal import Primitives
 internal import Raft
 
-/// What comes in: which requests are admitted, and what the leader proposes by itself.
+/// Admitting client requests, and the leader's own proposals.
 extension Replica {
   /// Entries that are about to be proposed together.
   private struct Admission {
     var entries: [ProposedEntry] = []
     var origins: [(origin: Origin, proposal: Proposal)] = []
-    /// Bytes that the puts among them may add, so that a batch does not run past the quota.
+    /// The bytes that the batch's puts may add, so that the batch as a whole stays within the quota.
     var growth: Int64 = 0
 
-    /// Whether a membership change is among them: one at a time.
+    /// Whether the batch has a membership change. Only one is allowed at a time.
     var changesMembership = false
 
-    /// Adds what the replica itself wants.
+    /// Appends a command that the replica itself generated.
     mutating func append(_ origin: Origin, _ command: Command, by author: CommandAuthor = .unknown)
     {
       let payload = command.encoded(by: author)
@@ -41,7 +41,7 @@ extension Replica {
     }
   }
 
-  /// A record's bytes beside key and value, about: what a put adds to the quota's count.
+  /// The approximate overhead that a put adds to the quota, besides its key and value.
   private static let recordOverheadBytes: Int64 = 32
   /// Bytes that cleanup transactions may add even if the quota is small.
   private static let cleanupBytesMin: Int64 = 16 << 20
@@ -51,9 +51,9 @@ extension Replica {
     var forwards: [ForwardedProposal] = []
     admission.entries.reserveCapacity(requests.count)
     admission.origins.reserveCapacity(requests.count)
-    // Asked once: each question to the node costs a copy of it.
+    // Read this once: each access copies the node.
     let takesCommands = node.acceptsProposals
-    // Made once for all who ask together: of a million leases it takes long.
+    // Computed once per batch, because listing a million leases is slow.
     var listed: [LeaseID]?
     for request in requests {
       if case .read(let id) = request {
@@ -80,7 +80,7 @@ extension Replica {
           admission.append(.client(proposal.id), proposal)
         }
       case .renewLease(let id, let lease):
-        // Without others to ask, this member leads.
+        // A sole voter needs no quorum to confirm its leadership.
         if node.readIndex != nil {
           renew(lease, for: id, &admission, into: &effects)
         } else {
@@ -102,17 +102,17 @@ extension Replica {
     }
     send(forwards, into: &effects)
     propose(admission, into: &effects)
-    // What a batch has freed may clear the alarm in the next one already.
+    // The space that this batch freed may already clear the alarm.
     proposeQuotaClearing(into: &effects)
   }
 
-  /// Whether Raft would take a command now.
+  /// Returns whether Raft would accept a proposal now.
   private func mayPropose(_ proposal: Proposal, after admission: Admission) -> Bool {
     guard proposal.changesMembership else { return true }
     return acceptsMembershipChange && !admission.changesMembership
   }
 
-  /// Carries out renewals that a majority has confirmed.
+  /// Executes renewals for which a quorum has confirmed leadership.
   func renew(
     _ renewals: [(request: RequestID, lease: LeaseID)], into effects: inout [ReplicaEffect]
   ) {
@@ -127,7 +127,7 @@ extension Replica {
     propose(admission, into: &effects)
   }
 
-  /// Why a proposal is refused before it reaches the log, or nil.
+  /// Returns why a proposal must be rejected before it reaches the log, or nil.
   private func refusal(of proposal: Proposal, _ admission: inout Admission) -> ProposalError? {
     if alarms.corrupt, proposal.command.isClientWrite { return .corrupt }
     guard proposal.mayGrow else {
@@ -157,8 +157,8 @@ extension Replica {
     return cluster.members.count(where: \.isLearner) >= configuration.learnersMax
   }
 
-  /// Whether a command gives a member a peer URL that another one has, or gets with a command that is on its way into the log.
-  /// The member that the client asked has looked already, but cannot know what was asked of others at the same moment.
+  /// Returns whether a command assigns a peer URL that another member has, or will get from a pending proposal. The
+  /// receiving member has already checked this, but cannot see concurrent requests to other members.
   private func wantsTakenPeerURL(_ command: Command, after admission: Admission) -> Bool {
     guard let wanted = command.newPeerURLs else { return false }
     let earlier = pending[pendingHead...].map(\.proposal) + admission.origins.map(\.proposal)
@@ -185,7 +185,7 @@ extension Replica {
     }
   }
 
-  /// Proposes what the leases' clock and the quota ask for.
+  /// Proposes the lease expiries, checkpoints and alarm changes that are due.
   func proposeDue(into effects: inout [ReplicaEffect]) {
     guard isServing, node.acceptsProposals else { return }
     var admission = Admission()
@@ -201,7 +201,7 @@ extension Replica {
     proposeQuotaClearing(into: &effects)
   }
 
-  /// Proposes the remaining time of every lease, in entries of bounded size.
+  /// Proposes a checkpoint for every lease, in entries of bounded size.
   func proposeRemainders(into effects: inout [ReplicaEffect]) {
     guard isServing, node.acceptsProposals else { return }
     var admission = Admission()
@@ -211,8 +211,8 @@ extension Replica {
     propose(admission, into: &effects)
   }
 
-  /// The leases that clients' commands on their way into the log end: another lease of the same name, granted behind
-  /// that, must not be ended or shortened in their place. If such a command is refused, `reinstate` has its lease end.
+  /// The leases that pending proposals revoke. An expiry or checkpoint for one of them could hit a new lease that is
+  /// granted with the same ID. If the revocation fails, `reinstate` requeues the lease.
   private var leasesToBeRevoked: Set<LeaseID> {
     var revoked: Set<LeaseID> = []
     for entry in pending[pendingHead...] {
@@ -221,7 +221,7 @@ extension Replica {
     return revoked
   }
 
-  /// Adds remainders, in entries of bounded size.
+  /// Appends checkpoints, in entries of bounded size.
   private func append(_ checkpoints: [LeaseCheckpoint], to admission: inout Admission) {
     var rest = checkpoints[...]
     while !rest.isEmpty {
@@ -230,7 +230,7 @@ extension Replica {
     }
   }
 
-  /// Proposes commands of this leader's own; false if there is no room.
+  /// Proposes commands on behalf of this member. Returns false if Raft is not accepting proposals.
   func propose(_ commands: [Command], into effects: inout [ReplicaEffect]) -> Bool {
     guard node.acceptsProposals else { return false }
     var admission = Admission()
@@ -239,7 +239,7 @@ extension Replica {
     return true
   }
 
-  /// Proposes a membership change of this leader's own; nothing while a client's would be refused.
+  /// Proposes a membership change on behalf of this member, unless a client's change would be rejected now.
   func proposeRepair(_ change: MembershipChange, into effects: inout [ReplicaEffect]) {
     guard acceptsMembershipChange else { return }
     var admission = Admission()
@@ -273,10 +273,9 @@ extension Replica {
     admission.append(.own, command)
   }
 
-  /// Whether a store of so many bytes that refused a request of so many keeps the alarm: until the request would
-  /// fit, and at least a fiftieth below the quota, so that a store at its brim does not raise and clear it with
-  /// every request. A request of more than half the quota does not make a store full that is less than half full:
-  /// it alone is refused.
+  /// Returns whether a store of `bytes` keeps the alarm after rejecting a request of that size. It does until the
+  /// request would fit and usage is at least 2% below the quota, so that the alarm does not flap. A request of more
+  /// than half the quota is rejected without an alarm if the store is less than half full.
   private func isFull(for request: Int64, with bytes: Int64) -> Bool {
     let quota = configuration.quotaBytes
     return bytes >= quota - max(quota / 50, min(request, quota / 2))
@@ -316,7 +315,7 @@ extension Replica {
     stepRaft(.propose(admission.entries), into: &effects)
   }
 
-  /// Something between the admission and now took the leadership away; nothing was done.
+  /// Fails an admitted batch because leadership was lost before it was proposed. Nothing was done.
   private func refuse(_ admission: Admission, into effects: inout [ReplicaEffect]) {
     for (origin, _) in admission.origins {
       switch origin {

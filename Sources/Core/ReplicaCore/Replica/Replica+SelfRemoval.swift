@@ -2,25 +2,25 @@ internal import Primitives
 internal import Raft
 internal import WriteAheadLog
 
-/// How far a member that was removed is with going.
+/// The shutdown progress of a removed member.
 struct SelfRemoval: Sendable {
   /// Ticks since it applied the change that removed it.
   var ticks = 0
-  /// Whether its owner was told that it may end.
+  /// Whether the owner has been told that the member may stop.
   var isOver = false
 }
 
-/// A member that was removed goes on for a while, so that others hear from it what is committed if the leader fails: they may
-/// need its vote until they know that they do not. One that led goes on until the majority that is left has written the
-/// change down, or for longer where that does not answer.
+/// A removed member keeps running for a while, so that if the leader fails, the others can learn from it what is
+/// committed. Until then they may need its vote. A removed leader runs until the remaining quorum has persisted the
+/// removal, or until a longer timeout.
 extension Replica {
-  /// Election timeouts for which it goes on. An election begins within two, and its votes tell what is committed.
+  /// The election timeouts to keep running for. An election starts within two, and its votes carry the commit index.
   private static let lingering = 3
-  /// The same for one that led, and has no answer.
+  /// The election timeouts to keep running for as a removed leader whose notice is unacknowledged.
   private static let patience = 10
 
   func depart(into effects: inout [ReplicaEffect]) {
-    // One that joins does not know yet who belongs to the cluster.
+    // A joining member has no member list yet.
     guard !cluster.members.isEmpty, cluster.member(configuration.member) == nil, !selfRemoval.isOver
     else { return }
     selfRemoval.ticks += 1

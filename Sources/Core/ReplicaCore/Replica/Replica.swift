@@ -6,31 +6,29 @@ public import Raft
 internal import Synchronization
 public import WriteAheadLog
 
-/// One member's deterministic core: Raft, the log and the store, joined. Events in, effects out.
+/// A member's deterministic core, which connects Raft, the log and the store. Events in, effects out.
 ///
-/// It reads and writes its log through the file system that the log was opened with, and nothing
-/// else: no clock, no thread, no socket. One thread uses a replica; the store's reads go on beside
-/// it.
+/// Its only I/O is through the log's file system: it has no clock, threads or sockets. One thread uses a replica, while
+/// other threads read the store concurrently.
 ///
-/// The order that holds everywhere: applied ≤ durable in the log, so the engine, which is fed with
-/// what was applied, is never ahead of the log; the log is cut only up to what the engine has
-/// flushed.
+/// Invariant: applied ≤ durable in the log. So the engine is never ahead of the log, and the log is truncated only up
+/// to what the engine has flushed.
 public final class Replica {
-  /// Who waits for an entry.
+  /// The requester that waits for an entry's result.
   enum Origin {
     case client(RequestID)
     case renewal(RequestID, LeaseID)
     case own
   }
 
-  /// An entry of this leader's that is not applied yet.
+  /// An entry that this leader proposed and has not yet applied.
   struct Pending {
     var index: LogIndex
     var origin: Origin
     var proposal: Proposal
   }
 
-  /// Which alarms stand, for every command to be held to.
+  /// The active alarms, cached because every command is checked against them.
   struct StandingAlarms {
     let noSpace: Bool
     let corrupt: Bool
@@ -41,7 +39,6 @@ public final class Replica {
     }
   }
 
-  /// How the replica behaves.
   public let configuration: ReplicaConfiguration
   /// The replicated keys, leases and history.
   public let store: Store
@@ -55,20 +52,19 @@ public final class Replica {
   public let history: StoreHistory
   /// The wall clock, which the owner sets before each step. Without it, the replica records no times and no timeline.
   public var wallTime: WallTime?
-  /// When leases end, as long as this member leads.
+  /// The lease timers, which run while this member leads.
   public let leases: SharedLessor
-  /// Whether the log or the store failed; nothing is done any more.
+  /// Whether the log or the store has failed. The replica then does nothing more.
   public internal(set) var hasFailed = false
   /// The last entry that the engine holds durably.
   public internal(set) var flushedIndex: LogIndex
 
-  /// Leases that have ended here because their time was over.
+  /// The number of leases that have expired on this member.
   public internal(set) var expiredLeases: UInt64 = 0
 
-  /// Called before the replica waits for the disk, with the effects of the step up to there: none of them
-  /// depends on what is about to be written, so the owner may carry out the first of them and take them away.
-  /// So a leader's entries are under way to the others while it writes them itself. Nil: everything comes
-  /// when the step ends.
+  /// Called before each fsync with the step's effects so far. None of them depends on the pending write, so the owner
+  /// may execute and remove a prefix of them. This lets a leader replicate entries in parallel with its own write. If
+  /// nil, all effects are returned at the end of the step.
   public var beforeSync: ((inout [ReplicaEffect]) -> Void)?
 
   let log: WriteAheadLog
@@ -76,41 +72,36 @@ public final class Replica {
   /// Whether leases may be renewed without the replica.
   var renewsAtOnce = false
   var node: RaftNode
-  /// What the leader was asked to propose.
   var forwarded: ForwardedRequests
-  /// What waits for reads to be confirmed, and what has been and waits for the state machine.
   var reads = PendingReads()
   /// Entries that have been proposed and not applied, in order, from `pendingHead` on.
   var pending: [Pending] = []
   var pendingHead = 0
-  /// The last entry that the log held at the start: tokens that entries up to there issued have had
-  /// their time.
+  /// The last entry in the log at startup. Tokens issued by entries up to it are treated as expired.
   let replayEnd: LogIndex
-  /// The last entry that Raft has handed on. Those behind the last applied one wait for their turn, or for the engine.
+  /// The last entry that Raft has released for applying. Unapplied ones wait for a later step, or for the engine.
   var handedOnIndex = LogIndex.zero
-  /// To whom this member has last tried to leave the leadership, because it could not serve.
+  /// The last target of a leadership transfer that this member started because it could not serve.
   var lastSuccessor = MemberID.none
-  /// The term of the last entry applied, as the engine will have it.
+  /// The term of the last applied entry, which is also written to the engine.
   var appliedTerm: Term
   var now = MonotonicTime(nanoseconds: 0)
-  /// Whether this term's first entry is applied: leases run, requests are taken.
+  /// Whether this leader has applied the first entry of its term, so that it runs lease timers and accepts requests.
   var isServing = false
-  /// Changes of members, alarms and term that go to the engine with the present batch.
+  /// Changes to members, alarms and the term, written to the engine with the current batch.
   var batch = EngineBatch()
   var isFlushing = false
   var bytesSinceFlush = 0
-  /// Bytes of payload appended since the start, and when the log's next segment may be prepared
-  /// again.
+  /// The bytes appended to the log since startup.
   var appendedBytes = 0
   var nextPreparation = MonotonicTime(nanoseconds: 0)
-  /// When it is to be noted how far the log is synced; nil if it is.
+  /// When the next sync mark is due, or nil if the mark is current.
   var nextMark: MonotonicTime?
-  /// Whether the NOSPACE alarm's raising or clearing is in the log and not applied.
+  /// Whether a proposal to raise or clear the NOSPACE alarm is pending.
   var hasQuotaProposal = false
-  /// Bytes of the largest put that found no room since the alarm was raised: what must be free to
-  /// clear it.
+  /// The size of the largest put rejected since the alarm was raised. That much must be free to clear it.
   var refusedBytes: Int64 = 0
-  /// The least that the store has held at a cleanup transaction since a write last fitted into the quota.
+  /// The lowest usage seen at a cleanup transaction since a write last fit into the quota.
   var cleanupBaseBytes = Int64.max
   var timeline: Timeline
   /// Whether this leader has proposed a timeline that is not applied yet.
@@ -122,16 +113,15 @@ public final class Replica {
   /// When `history.appliedTimes` got its last mark.
   var lastApplyTime: WallTime?
   var raftEffects: [Raft.Effect] = []
-  /// Members that told this leader that they may have lost their logs.
+  /// The members that have reported lost state to this leader.
   var recoveringMembers: [(member: MemberID, instance: MemberInstance)] = []
-  /// Instances that this leader has had recorded, or tries to.
+  /// The instance records that this leader has proposed.
   var recorded: [Recording] = []
-  /// Whether the member has applied nothing since it began a cluster together with others.
+  /// Whether the member has applied nothing since it bootstrapped a cluster with other members.
   public internal(set) var isInitialMember: Bool
-  /// How the member ends once it was removed.
   var selfRemoval = SelfRemoval()
   #if DEBUG || PLANTED_BUGS
-    /// A fault for tests to find.
+    /// A deliberate bug that tests must detect.
     package var plantedBug: PlantedBug? {
       didSet {
         node.plantedBug = plantedBug
@@ -139,17 +129,17 @@ public final class Replica {
       }
     }
   #endif
-  /// Who is being sent a snapshot, and an entry that it holds at least: those behind it stay in the log, or the
-  /// receiver would need the next snapshot as soon as it has this one.
+  /// The members that are receiving a snapshot, each with an index that its snapshot covers. Later entries are kept in
+  /// the log, or the receiver would immediately need another snapshot.
   var statesUnderWay: [MemberID: LogIndex] = [:]
-  /// Whether the replay of the start is over.
+  /// Whether the startup replay has finished.
   private(set) var hasStarted = false
   private var isStopping = false
-  /// Voters that a leader which stops has not offered the leadership yet, and ticks since its last offer.
+  /// The voters to which a stopping leader has not yet offered leadership.
   private var unasked: [MemberID] = []
   private var offerTicks = 0
 
-  /// Joins an opened log and an opened store; `start` is the first event to follow.
+  /// Creates a replica from an open log and store. The first event must be `start`.
   public convenience init(
     configuration: ReplicaConfiguration, log: WriteAheadLog, store: Store, engine: any Engine
   ) throws(ReplicaError) {
@@ -160,8 +150,8 @@ public final class Replica {
       leases: SharedLessor(checkpointInterval: configuration.leaseCheckpointInterval))
   }
 
-  /// Goes on where another replica ended with `installSnapshot`, with the store as it is now. Its users and roles are
-  /// those of the new snapshot as well.
+  /// Creates the successor of a replica that ended with `installSnapshot`. It reloads users and roles from the
+  /// snapshot.
   public convenience init(
     following last: Replica, configuration: ReplicaConfiguration
   ) throws(ReplicaError) {
@@ -180,7 +170,7 @@ public final class Replica {
     access: AccessStore, history: StoreHistory, leases: SharedLessor
   ) throws(ReplicaError) {
     let (cluster, appliedTerm) = try ClusterTable.load(engine)
-    // A member that joins begins without a cluster; one that was removed has nothing to do.
+    // A joining member starts with an empty member list. A removed member must not start.
     guard cluster.members.isEmpty || cluster.member(configuration.member) != nil else {
       throw .notAMember(configuration.member)
     }
@@ -211,7 +201,7 @@ public final class Replica {
       store.appliedIndex <= log.lastIndex,
       "the engine has applied \(store.appliedIndex), the log ends at \(log.lastIndex)")
     isInitialMember = try ClusterTable.isInitialMember(engine)
-    // One that has voted was found to be new by others, and knows since what it promises.
+    // A recorded vote means that the member was already confirmed as new, and has had its own durable state since.
     let isNew =
       isInitialMember && log.hardState.votedFor == .none
       && log.lastIndex == ClusterTable.bootstrapEntry.index
@@ -226,30 +216,24 @@ public final class Replica {
       settings: configuration.raft, seed: configuration.seed, from: start)
   }
 
-  // MARK: What can be asked
+  // MARK: Queries
 
-  /// The current term.
   public var term: Term { node.currentTerm }
-  /// The leader, or none.
   public var leader: MemberID { node.leader }
-  /// The last committed entry.
   public var commitIndex: LogIndex { node.commitIndex }
-  /// Whether others have still to say that what the member knows is all that it ever promised: until then it takes no
-  /// part.
+  /// Whether the member may have lost votes or entries, and does not participate until other members confirm its state.
   public var isRecovering: Bool { node.recoveryStatus != .normal }
-  /// Whom a member without proof waits for: others that begin the cluster with it, or nobody in particular, where a
-  /// leader has to decide. Nil: it does not wait.
+  /// The initial members that a bootstrapping member is still waiting for. Empty if it waits for a leader instead, and
+  /// nil if it is not waiting.
   public var awaited: [MemberID]? { node.awaited }
-  /// What this member is in its term.
   public var role: RaftNode.Role { node.role }
   /// The terms of the entries in the log.
   public var logTerms: TermRuns { node.terms }
-  /// The entries of a range of the log that are in memory or on disk, for checks.
+  /// Returns the log entries from `first` on, for checks in tests.
   package func logEntries(from first: LogIndex) throws(LogError) -> [LogEntry] {
     try log.entries(from: first, through: log.lastIndex, maxBytes: .max)
   }
-  /// The file of the log that was last written, and where the last write begins: for tests that damage what lies
-  /// before it.
+  /// The file and offset of the log's last write, for tests that corrupt earlier data.
   package var lastWrite: (path: String, offset: Int)? { log.lastWrite }
   /// Whether a membership change proposed now would reach the log.
   package var acceptsMembershipChange: Bool {
@@ -257,14 +241,13 @@ public final class Replica {
   }
   /// Whether the log has a membership change that is not applied.
   package var hasUnappliedMembership: Bool { node.hasUnappliedMembership }
-  /// Whether a leader that was removed has still to be heard by the others.
+  /// Whether this removed leader is still waiting for a quorum to acknowledge its removal.
   package var isAnnouncingRemoval: Bool { node.isAnnouncingRemoval }
-  /// The last entry applied.
   public var appliedIndex: LogIndex { node.lastApplied }
   /// Whether committed entries wait to be applied: for a `timer` event, or until the engine has caught up.
   public var hasWaitingEntries: Bool { handedOnIndex > node.lastApplied }
-  /// Whether a read sees every acknowledged write without asking other members first: only in a
-  /// group of one voter, and only once the start-up replay and the term's first entry are applied.
+  /// Whether reads are linearizable without contacting other members. That requires a single voter that has finished
+  /// the startup replay and applied its term's first entry.
   public var servesReadsAlone: Bool {
     guard isServing, !hasFailed, timeline.forkIndex == nil, let index = node.readIndex else {
       return false
@@ -272,27 +255,25 @@ public final class Replica {
     return index <= node.lastApplied
   }
 
-  /// Whether other members have been asked to confirm reads, and have not answered.
+  /// Whether a read confirmation is waiting for other members.
   public var awaitsReads: Bool { node.awaitsReads }
 
-  /// Whether there is anybody else in the group, so that ticks matter.
+  /// Whether the group has other members, so that ticks are needed.
   public var hasPeers: Bool { node.configuration.members != [configuration.member] }
-  /// Whether this member's vote counts.
   public var isVoter: Bool { node.configuration.isVoter(configuration.member) }
-  /// Whether requests can be taken: by this member or, through it, by the leader.
+  /// Whether this member can accept requests, as the leader or by forwarding them.
   public var canServe: Bool {
     if hasFailed || isRecovering { return false }
     return isServing || node.leader != .none && node.leader != configuration.member
   }
-  /// The other members, how far their logs are known to be durable, and whether they were heard of lately, while
-  /// this member leads.
+  /// The replication progress of each other member, while this member leads.
   public var followers: [(member: MemberID, matchIndex: LogIndex, isActive: Bool)] {
     node.followers
   }
 
-  /// When a `timer` event is due next; nil if only other events can make something happen.
+  /// When the next `timer` event is due, or nil if none is needed.
   public var nextTimer: MonotonicTime? {
-    // At once, also for an owner whose clock has gone back.
+    // Time zero means immediately, even if the owner's clock has gone backwards.
     if hasWaitingEntries, !hasFailed, !awaitsEngine { return MonotonicTime(nanoseconds: 0) }
     guard isServing, !hasFailed else { return nil }
     let quota = alarms.noSpace ? now + .milliseconds(500) : nil
@@ -305,7 +286,7 @@ public final class Replica {
 
   // MARK: Events
 
-  /// Takes one event and appends what it makes necessary to `effects`.
+  /// Processes one event and appends the resulting effects.
   public func step(_ event: ReplicaEvent, into effects: inout [ReplicaEffect]) {
     if hasFailed { return refuseAll(event, into: &effects) }
     switch event {
@@ -342,7 +323,7 @@ public final class Replica {
         if case .readRequest = message.content, selfRemovalIndex != nil { continue }
         stepRaft(.message(message), into: &effects)
       }
-      // A member that joins is not kept waiting.
+      // Do not make a joining member wait for the next tick.
       if !hasFailed, !recoveringMembers.isEmpty { repairMembers(into: &effects) }
     case .snapshotSent(let member, let last):
       statesUnderWay[member] = last
@@ -358,7 +339,7 @@ public final class Replica {
       stepRaft(.transfer(to: member), into: &effects)
     case .prepareStop(let now):
       advance(to: now)
-      // What is renewed after its remainder was noted would end too early at the next start.
+      // A lease renewed after its final checkpoint would expire too early after the restart.
       isStopping = true
       renewsAtOnce = false
       leases.setRenewsAtOnce(false)
@@ -373,11 +354,12 @@ public final class Replica {
     if !hasFailed { checkInvariants() }
   }
 
-  /// Has a leader that stops ask another member, if the last one has not taken over: who is behind does not.
+  /// On a stopping leader, offers leadership to the next voter if the last one has not taken over, for example because
+  /// it lags.
   private func offerToNext(into effects: inout [ReplicaEffect]) {
     guard !unasked.isEmpty, node.role == .leader else { return }
     offerTicks += 1
-    // Not at once: two that stand at the same time may both fail.
+    // Wait first: two simultaneous candidates may split the vote.
     if offerTicks < max(2, configuration.raft.electionTicks / 3) { return }
     let last = node.lastIndex
     let ready = node.followers.filter { $0.matchIndex == last }.map(\.member)
@@ -387,7 +369,7 @@ public final class Replica {
     stepRaft(.transfer(to: next), into: &effects)
   }
 
-  /// The clock that events carry never goes back; one that did must not lengthen leases.
+  /// Advances the time monotonically, so that a clock that goes backwards cannot extend leases.
   private func advance(to time: MonotonicTime) { now = max(now, time) }
 
   private func refuseAll(_ event: ReplicaEvent, into effects: inout [ReplicaEffect]) {
@@ -419,8 +401,8 @@ public final class Replica {
     }
   }
 
-  /// The last entry that nobody needs who was sent a snapshot and has not caught up since; `behind` is what stays for
-  /// everybody. Whoever is not heard of any more is not waited for, nor who is too far behind.
+  /// Returns the last entry that may be truncated without affecting followers that are catching up after a snapshot.
+  /// Entries after `kept` stay anyway. Followers that are inactive or too far behind are not waited for.
   private func heldForStates(behind kept: LogIndex) -> LogIndex {
     var held = LogIndex(UInt64.max)
     if statesUnderWay.isEmpty { return held }
@@ -444,7 +426,7 @@ public final class Replica {
     effects.append(.fatal(line))
   }
 
-  /// Ends the process if the parts contradict each other.
+  /// Traps if Raft, the log and the engine are inconsistent.
   public func checkInvariants() {
     invariant(
       node.lastApplied <= log.durableIndex,
@@ -463,7 +445,6 @@ public final class Replica {
 }
 
 extension ReplicaRequest {
-  /// What the answer is known by.
   public var id: RequestID {
     switch self {
     case .propose(let proposal): proposal.id

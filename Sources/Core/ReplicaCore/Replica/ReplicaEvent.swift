@@ -4,32 +4,27 @@ public import Primitives
 public import Raft
 public import WriteAheadLog
 
-/// What the owner of a replica knows a request by; the replica only hands it back.
+/// An opaque request ID, chosen by the replica's owner and returned with the response.
 public struct RequestID: RawRepresentable, Hashable, Sendable {
-  /// A number of the owner's choice.
   public var rawValue: UInt64
 
-  /// Wraps a plain number.
   public init(rawValue: UInt64) { self.rawValue = rawValue }
 }
 
-/// A command on its way into the log.
+/// A command to be appended to the log.
 public struct Proposal: Sendable {
-  /// What the answer will be known by.
   public var id: RequestID
-  /// What is asked for.
   public var command: Command { content.command }
-  /// Who asks.
   public var author: CommandAuthor { content.author }
   /// Command and author, encoded.
   public var payload: Bytes { content.payload }
 
   /// Whether it adds, removes or promotes a member.
   var changesMembership: Bool { content.changesMembership }
-  /// Whether it may need room.
+  /// Whether the command may increase the store's size.
   var mayGrow: Bool { content.mayGrow }
 
-  /// Shared, because a proposal goes from hand to hand on its way into the log and out of it again.
+  /// Boxed, because a proposal is copied many times between admission and apply.
   private final class Content: Sendable {
     let command: Command
     let author: CommandAuthor
@@ -48,7 +43,7 @@ public struct Proposal: Sendable {
 
   private let content: Content
 
-  /// Describes a proposal; encode on the thread that asks, not on the replica's.
+  /// Creates a proposal. Encode the payload on the requesting thread, not on the replica thread.
   public init(
     id: RequestID, command: Command, by author: CommandAuthor = .unknown, payload: Bytes
   ) {
@@ -57,158 +52,152 @@ public struct Proposal: Sendable {
   }
 }
 
-/// What is asked of a replica.
 public enum ReplicaRequest: Sendable {
-  /// Replicates and applies a command. Answered with `.command`.
+  /// Replicates and applies a command. The response is `.command`.
   case propose(Proposal)
-  /// Gives a lease its whole lifetime again. Answered with `.leaseRenewed`.
+  /// Resets a lease to its full TTL. The response is `.leaseRenewed`.
   case renewLease(RequestID, LeaseID)
-  /// Asks what a lease has left. Answered with `.leaseTimeToLive`.
+  /// Queries a lease's remaining TTL. The response is `.leaseTimeToLive`.
   case leaseTimeToLive(RequestID, LeaseID)
-  /// Asks for all leases. Answered with `.leases`.
+  /// Lists all leases. The response is `.leases`.
   case leases(RequestID)
-  /// Asks to be told when the store shows everything that was acknowledged before, by any member.
-  /// Answered with `.readable`. Taken by followers, too.
+  /// Waits until the store reflects every write that any member has acknowledged. The response is `.readable`.
+  /// Followers accept this too.
   case read(RequestID)
 }
 
-/// What became of a request.
+/// The response to a `ReplicaRequest`.
 public enum ReplicaAnswer: Sendable {
   case command(CommandResult)
   case leaseRenewed(seconds: Int64)
   case leaseTimeToLive(grantedSeconds: Int64, remainingSeconds: Int64)
-  /// All leases, in the order in which they end.
+  /// All leases, in order of expiry.
   case leases([LeaseID])
-  /// The store shows everything that was acknowledged before the request.
+  /// The store reflects every write that was acknowledged before the request.
   case readable
 }
 
-/// What happens to a replica.
+/// An input to a replica.
 public enum ReplicaEvent: Sendable {
-  /// Begin: replay the log and, in a group of one, stand for election. The first event, once.
+  /// Replays the log and, as the only voter, campaigns. Must be the first event, and occur once.
   case start(MonotonicTime)
-  /// Requests that have queued, in order. Their log entries share one sync.
+  /// A batch of requests, in order. Their log entries share one fsync.
   case requests([ReplicaRequest], MonotonicTime)
-  /// A moment that `nextTimer` asked for has come; earlier or more often does no harm.
+  /// The time given by `nextTimer` has come. Early or extra timer events are harmless.
   case timer(MonotonicTime)
   /// The engine holds everything up to an entry durably.
   case engineFlushed(through: LogIndex)
-  /// A deletion of many keys has been written down (`Store.writeTombstones`): watches can be told of more.
+  /// A lazy range deletion has written all its tombstones (`Store.writeTombstones`), so more events can be published.
   case deletionsWritten
-  /// A fixed share of the election timeout has passed; a group of one needs none.
+  /// One tick of Raft's logical clock. A group of one member needs none.
   case tick(MonotonicTime)
-  /// Messages from other members, in the order in which they arrived. A snapshot's comes only when the
-  /// snapshot that it names is whole, verified, durable and at hand.
+  /// Messages from other members, in arrival order. A snapshot message is delivered only once its snapshot is complete,
+  /// verified and durable.
   case messages([Message], MonotonicTime)
-  /// A transfer of the snapshot that `sendSnapshot` asked for ended; nil where it failed, else the last
-  /// entry in what was sent.
+  /// A `sendSnapshot` transfer finished. `last` is the snapshot's last index, or nil if it failed.
   case snapshotSent(to: MemberID, last: LogIndex?)
-  /// What was sent to a member lately may be lost.
+  /// Recent messages to a member may have been lost.
   case unreachable(MemberID)
   /// Another member refuses this one because this one was removed from the cluster.
   case removalKnown(by: MemberID)
-  /// The leader refused proposals that `forward` handed to it, or whether it took them will never be known.
+  /// The leader rejected forwarded proposals, or their outcome will never be known.
   case forwardRefused([(number: UInt64, error: ProposalError)])
   /// Hand the leadership to another member, if this one leads.
   case transferLeadership(to: MemberID)
-  /// The member is about to stop: replicate what leases have left.
+  /// The member is about to stop, so checkpoint the remaining lease TTLs.
   case prepareStop(MonotonicTime)
 }
 
-/// What a replica asks its owner to do, in the order given.
+/// An action that the replica's owner must perform, in the order given.
 public enum ReplicaEffect: Sendable {
-  /// Complete a request. What it reports is durable and applied.
+  /// Complete a request. Any write that it reports is durable and applied.
   case answer(RequestID, Result<ReplicaAnswer, ProposalError>)
-  /// The store shows readers a new revision: tell the watches.
+  /// A new revision is visible to readers: notify the watches.
   case publish(Revision)
-  /// The store has something for the engine, or deletions to write down: do so when convenient, from behind.
+  /// The store has batches or tombstones to write: do so in the background.
   case writeToEngine
-  /// Feed the engine, flush it, and report that with `engineFlushed`: the log can then be cut. Not
-  /// asked for again before that.
+  /// Write to the engine, flush it, and report with `engineFlushed`, so that the log can be truncated. Not repeated
+  /// until then.
   case flushEngine
-  /// Run this on any thread but the replica's, once: it makes the log's next segment ready ahead of
-  /// its use, or notes how far the log is synced. Only the last of each kind matters.
+  /// Run this once, off the replica thread. It preallocates the next log segment or writes the sync mark. Only the
+  /// latest of each kind matters.
   case prepareLog(LogMaintenance)
-  /// Send these to other members. They promise nothing that is not durable.
+  /// Send these to other members. Any state that they depend on is already durable.
   case send([Message])
-  /// Have the leader propose these. Those that it refuses, or that it may never have seen, come back with
-  /// `forwardRefused`; the others are answered when they are applied here.
+  /// Forward these proposals to the leader. Report those that are rejected or possibly lost with `forwardRefused`. The
+  /// others complete when they are applied here.
   case forward(to: MemberID, [ForwardedProposal])
-  /// Send a member the store's state (`Store.snapshotView`, as `RaftSnapshotReader` cuts it), and report that with
-  /// `snapshotSent`.
+  /// Send a member a snapshot (`Store.snapshotView`, chunked by `RaftSnapshotReader`), and report with `snapshotSent`.
   case sendSnapshot(to: MemberID)
-  /// The log now begins behind the snapshot that just arrived. Put that in the engine's place, and begin
-  /// again with a new store and a new replica: this one does nothing more.
+  /// The log now starts after the received snapshot. Switch to the snapshot's engine and create a new replica. This
+  /// replica does nothing more.
   case installSnapshot(SnapshotMetadata)
-  /// Another member runs with data whose place other data of it have taken, and was told so: it will stop. Once for each
-  /// such data directory.
+  /// Another member runs on a data directory that a newer one has replaced. It has been notified, and will stop.
+  /// Emitted once per data directory.
   case superseded(MemberID)
-  /// The member has lost what it promised, for the reason given: it must begin anew, with an empty log, an engine as
-  /// `ClusterTable.bootstrap(joining:as:into:)` makes it, and another instance. This replica does nothing more.
+  /// The member has lost durable state, for the given reason. It must restart with an empty log, an engine initialized
+  /// by `ClusterTable.bootstrap(joining:as:into:)`, and a new instance. This replica does nothing more.
   case reinitialize(String)
-  /// The member and another one know different entries to be committed, from the one given on. Neither follows the other
-  /// there: tell a person. Repeated.
+  /// This member and another have committed different entries from the given index on. Neither overwrites the other:
+  /// alert an operator. May be repeated.
   case contradicted(by: MemberID, at: LogIndex)
-  /// The member was removed, and has nothing left to do; unless `isHeard`, too few of the others may know of it.
+  /// The member was removed and may stop. Unless `isHeard`, the remaining members may not know of the removal yet.
   case retired(isHeard: Bool)
   /// Members, alarms or the timeline have changed.
   case clusterChanged(ClusterState)
-  /// Users, roles or whether they count have changed: tokens that no longer count must go, and who
-  /// watches must be checked again.
+  /// Users or roles changed, or authentication was enabled or disabled. Invalidate these tokens, and reauthorize
+  /// watches.
   case accessChanged(AccessOutcome.VoidTokens)
-  /// From now on a token stands for a user.
+  /// A token is now valid for a user.
   case tokenIssued(Bytes, user: AccessName)
   /// Term or leader have changed, or the start-up replay is done.
   case statusChanged
-  /// End the process with this line: something failed that must not be retried. The replica does
-  /// nothing more, and requests that it took are never answered.
+  /// Exit the process with this message, after a failure that must not be retried. The replica does nothing more, and
+  /// its pending requests never complete.
   case fatal(String)
 }
 
-/// How a replica behaves.
 public struct ReplicaConfiguration: Sendable {
-  /// This member.
   public var member: MemberID
-  /// The number of its data directory; unknown where there is none, as in tests.
+  /// The ID of the member's data directory. Unknown if there is none, as in tests.
   public var instance = MemberInstance.unknown
-  /// Bytes that keys and values may take.
+  /// The maximum total size of keys and values.
   public var quotaBytes: Int64
   /// Whether old versions count towards the quota. If not, the owner must bound them by compaction.
   public var quotaCountsHistory = true
-  /// Applied entries after which a flush of the engine is asked for.
+  /// The number of applied entries that triggers an engine flush.
   public var snapshotCount: UInt64
-  /// Bytes of log payload after which a flush of the engine is asked for.
+  /// The size of applied log payload that triggers an engine flush.
   public var snapshotLogBytes: Int
   /// Flushed entries that stay in the log for followers that lag; those further behind get the snapshot.
   public var catchUpEntries: UInt64
-  /// Bytes that those entries may take. Without this bound, 5,000 large entries would take gigabytes.
+  /// The maximum size of those entries. Without it, 5,000 large entries would take gigabytes.
   public var catchUpEntriesBytesMax: Int
-  /// Flushed bytes of the log that stay, too, where there are other members: whoever was away for a while comes
-  /// back by what it missed instead of by the whole snapshot.
+  /// The size of flushed log that is also kept if there are other members, so that one that was down briefly can catch
+  /// up without a snapshot.
   public var catchUpBytes: Int
-  /// Bytes that the engine may lack before entries wait in the log to be applied, unless the member leads or is alone.
+  /// The size of writes that the engine may lack before applying pauses, unless the member leads or has no peers.
   public var unwrittenBytes = Int.max
-  /// Bytes of the log that may wait so, to whole segments. Beyond them, the member takes no further entries.
+  /// The maximum size of unapplied log, rounded to whole segments. Above it, the member accepts no more entries.
   public var unappliedLogBytes = ReplicaLimits.unappliedLogBytes
-  /// Bytes of the log that stay at most for a member that is being sent a snapshot.
+  /// The maximum size of log kept for a member that is receiving a snapshot.
   public var bytesHeldForState = ReplicaLimits.bytesHeldForState
-  /// Raft's times and bounds.
   public var raft: RaftSettings
-  /// A number that no other start and no other member has: elections are timed by it.
+  /// A random seed, unique to this member and this start. It randomizes election timeouts.
   public var seed: UInt64
-  /// How long a proposal that was handed to the leader is waited for; nil: a follower refuses proposals.
+  /// The timeout of forwarded proposals. If nil, a follower rejects proposals instead of forwarding them.
   public var forwardTimeout: Duration?
-  /// Leases longer than this have their remaining time replicated this often, so that a new leader does not give them
-  /// their whole lifetime again.
+  /// Leases with a longer TTL than this are checkpointed at this interval, so that a new leader does not reset them to
+  /// their full TTL.
   public var leaseCheckpointInterval = Duration.seconds(300)
   /// The number of learners at which this member, as the leader, refuses to add another.
   public var learnersMax = Int.max
-  /// What this member's release understands.
+  /// The highest feature level that this member's release supports.
   public var level = FeatureLevel.newest
-  /// Whether changes of the membership in the log are passed over: for a member that begins again alone.
+  /// Whether membership changes in the log are ignored, for `--force-new-cluster`.
   public var ignoresMembership = false
 
-  /// Describes a replica; by default with etcd's figures.
+  /// The defaults match etcd's.
   public init(
     member: MemberID, quotaBytes: Int64 = ReplicaLimits.quotaBytes, snapshotCount: UInt64 = 10_000,
     snapshotLogBytes: Int = 64 * 1024 * 1024, catchUpEntries: UInt64 = 5_000,
@@ -240,14 +229,14 @@ public enum ReplicaError: Error, Hashable, Sendable {
   case unreadableAccessState
   /// The member is not in its own cluster.
   case notAMember(MemberID)
-  /// The cluster writes what this release does not understand.
+  /// The cluster's feature level is higher than this release supports.
   case tooOld(FeatureLevel, cluster: FeatureLevel)
   /// The log begins after the first entry that the engine lacks: one of the two is an older copy.
   case missingEntries(from: LogIndex, logBegins: LogIndex)
   /// The engine could not be read.
   case engine(String)
 
-  /// What a person is told whose release is too old for the cluster.
+  /// Returns the error message for a release that is too old for the cluster.
   public static func describe(tooOld level: FeatureLevel, cluster: FeatureLevel) -> String {
     "the cluster has reached feature level \(cluster), and this release knows level \(level) at most; run the "
       + "release that the other members run"

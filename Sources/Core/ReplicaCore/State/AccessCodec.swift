@@ -3,7 +3,7 @@ public import Primitives
 
 /// Users and roles as etcd stores them: `authpb.User` and `authpb.Role`.
 public enum AccessCodec {
-  /// An `authpb.User`. Its options are always there, if only empty, as etcd writes them.
+  /// Encodes an `authpb.User`. As in etcd, the options field is always present, even if empty.
   public static func encode(_ user: User) -> Bytes {
     var writer = ByteWriter(capacity: 96)
     writer.appendBytesField(1, user.name.bytes)
@@ -15,7 +15,7 @@ public enum AccessCodec {
     return writer.bytes
   }
 
-  /// An `authpb.Role`.
+  /// Encodes an `authpb.Role`.
   public static func encode(_ role: Role) -> Bytes {
     var writer = ByteWriter(capacity: 96)
     writer.appendBytesField(1, role.name.bytes)
@@ -23,7 +23,7 @@ public enum AccessCodec {
     return writer.bytes
   }
 
-  /// Appends each permission as field 2, which is its number in `authpb.Role` and in the answer to RoleGet alike.
+  /// Appends each permission as field 2, its number in both `authpb.Role` and the RoleGet response.
   public static func append(_ permissions: [KeyPermission], to writer: inout ByteWriter) {
     for permission in permissions {
       var nested = ByteWriter(capacity: 64)

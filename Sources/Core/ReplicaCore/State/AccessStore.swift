@@ -1,12 +1,12 @@
 public import Access
 internal import Synchronization
 
-/// The replicated users and roles, as one thread changes and any thread reads them.
+/// The replicated users and roles. One thread changes them, and any thread may read them.
 ///
-/// A change is seen by readers as soon as it is applied, before anything that is applied after it.
+/// Readers see a change as soon as it is applied, and before any later entry.
 public final class AccessStore: Sendable {
   private let state: Mutex<AccessState>
-  /// The number of changes since the start, doubled, and one while authentication is on.
+  /// The number of changes since startup, shifted left by one. The low bit is set while authentication is enabled.
   private let marker: Atomic<UInt64>
 
   init(_ state: AccessState) {
@@ -14,38 +14,35 @@ public final class AccessStore: Sendable {
     self.state = Mutex(state)
   }
 
-  /// Whether permissions count. Cost: one atomic load.
+  /// Whether authentication is enabled. Cost: one atomic load.
   public var isEnabled: Bool { marker.load(ordering: .acquiring) & 1 == 1 }
 
   /// A number that differs after every change. Cost: one atomic load.
   public var generation: UInt64 { marker.load(ordering: .acquiring) }
 
-  /// The auth revision.
   public var revision: AuthRevision { state.withLock { $0.revision } }
 
-  /// What decides about a caller's requests, as of now.
+  /// Returns a snapshot of the caller's permissions.
   public func subject(_ caller: Caller?) -> Subject { state.withLock { $0.subject(caller) } }
 
-  /// What decides about the requests of a user who has been proved to be one just now.
+  /// Returns a snapshot of the permissions of a user that has just been authenticated.
   public func subject(user: AccessName) -> Subject {
     state.withLock { $0.subject(Caller(user: user, revision: $0.revision)) }
   }
 
-  /// A user, and the auth revision at which that is the user.
+  /// Returns a user and the current auth revision, read atomically.
   public func userAndRevision(_ name: AccessName) -> (user: User?, revision: AuthRevision) {
     state.withLock { ($0.user(name), $0.revision) }
   }
 
-  /// All of it, as of now.
+  /// A copy of the current state.
   public var snapshot: AccessState { state.withLock { $0 } }
 
-  /// A user, or nil.
   public func user(_ name: AccessName) -> User? { state.withLock { $0.user(name) } }
 
-  /// A role, or nil.
   public func role(_ name: AccessName) -> Role? { state.withLock { $0.role(name) } }
 
-  /// Carries out a change. For the thread that applies entries.
+  /// Applies a change. Only the thread that applies log entries may call this.
   func apply(_ change: AccessChange) -> Result<AccessOutcome, AccessError> {
     state.withLock { state in
       do throws(AccessError) {
@@ -61,7 +58,7 @@ public final class AccessStore: Sendable {
     }
   }
 
-  /// Goes on with another state: that of a later moment, which came whole.
+  /// Replaces the state with that of an installed snapshot.
   func replace(with new: AccessState) {
     state.withLock { state in
       state = new
@@ -75,7 +72,7 @@ public final class AccessStore: Sendable {
     try state.withLock { (state) throws(AccessError) in
       if !state.isEnabled { throw .notEnabled }
       guard state.user(user)?.passwordHash != nil else { throw .authenticationFailed }
-      // The password that was checked may be another one by now.
+      // The password may have changed since it was checked.
       if revision != state.revision { throw .revisionOld }
     }
   }

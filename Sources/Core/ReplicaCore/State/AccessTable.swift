@@ -2,8 +2,8 @@ public import Access
 public import Engine
 internal import Primitives
 
-/// Where users and roles lie in the engine's meta table: each under its name, as etcd's messages `authpb.User` and
-/// `authpb.Role`, so that a change writes what it touches and snapshots copy bytes.
+/// The layout of users and roles in the engine's meta table. Each is stored under its name as etcd's `authpb.User` or
+/// `authpb.Role`, so a change writes only what it touches, and snapshots copy the bytes unchanged.
 public enum AccessTable {
   /// A version byte, whether authentication is on, and the auth revision as a varint.
   static let stateKey = Bytes("access/state".utf8)
@@ -11,14 +11,14 @@ public enum AccessTable {
   static let rolePrefix = Bytes("access/role/".utf8)
   private static let codecVersion: UInt8 = 1
 
-  /// Adds all of a state: what a restored member's engine must hold before its first start.
+  /// Writes a whole state, as a restored member's engine needs before its first start.
   public static func bootstrap(_ state: AccessState, into batch: inout EngineBatch) {
     putState(state, into: &batch)
     for name in state.userNames { put(user: name, state, into: &batch) }
     for name in state.roleNames { put(role: name, state, into: &batch) }
   }
 
-  /// Adds what a change has touched.
+  /// Writes the users and roles that a change touched.
   static func put(_ outcome: AccessOutcome, of state: AccessState, into batch: inout EngineBatch) {
     if outcome.hasNewRevision { putState(state, into: &batch) }
     for name in outcome.users { put(user: name, state, into: &batch) }
@@ -55,7 +55,7 @@ public enum AccessTable {
     }
   }
 
-  /// Reads an engine's users and roles; those of a new store where it holds none.
+  /// Reads an engine's users and roles. An engine without any gives the state of a new store.
   public static func load(_ engine: any Engine) throws(ReplicaError) -> AccessState {
     try load(
       value: { (key) throws(EngineError) in try engine.value(.meta, key) },
@@ -64,7 +64,7 @@ public enum AccessTable {
       })
   }
 
-  /// Reads a pinned engine's users and roles.
+  /// Reads the users and roles of an engine snapshot.
   public static func load(_ engine: any EngineSnapshot) throws(ReplicaError) -> AccessState {
     try load(
       value: { (key) throws(EngineError) in try engine.value(.meta, key) },

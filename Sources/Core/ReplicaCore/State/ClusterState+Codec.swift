@@ -1,16 +1,16 @@
 public import Primitives
 internal import Raft
 
-/// What the engine's meta table holds of the cluster, under one key and written only when it
-/// changes.
+/// The encoding of the cluster state. It is stored under one key of the engine's meta table, and written only on
+/// change.
 extension ClusterState {
   /// Version 1 had no level, 2 no removed members, and 3 no instances.
   private static let codecVersion: UInt8 = 4
 
-  /// The state as bytes, for the engine and for members that ask.
+  /// Encodes the state, for the engine and for other members.
   public func encoded() -> Bytes {
     var writer = ByteWriter(capacity: 256)
-    // Members of earlier releases read it as long as the level is below.
+    // Below that feature level, members of earlier releases must still be able to read it.
     writer.append(level >= .instances ? Self.codecVersion : 3)
     writer.appendVarint(cluster.rawValue)
     writer.appendVarint(UInt64(members.count))
@@ -26,9 +26,9 @@ extension ClusterState {
     return writer.bytes
   }
 
-  /// Reads a state back.
+  /// Decodes a state.
   ///
-  /// - Throws: `DecodingError` for bytes that are no state of a known version, whatever they are.
+  /// - Throws: `DecodingError` for any bytes that are not a state of a known version.
   public static func decode(_ bytes: Bytes) throws(DecodingError) -> ClusterState {
     var reader = ByteReader(bytes)
     let version = try reader.readByte()

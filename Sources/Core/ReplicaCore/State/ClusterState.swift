@@ -1,31 +1,28 @@
 public import Primitives
 public import Raft
 
-/// A member of the cluster, as all members know it.
+/// A member's entry in the replicated member list.
 public struct ClusterMember: Hashable, Sendable {
-  /// Its identifier.
   public var id: MemberID
-  /// What it is called; empty until it has started for the first time.
+  /// Empty until the member has started for the first time.
   public var name: String
-  /// Where other members reach it.
   public var peerURLs: [String]
-  /// Where clients reach it; empty until it has started for the first time.
+  /// Empty until the member has started for the first time.
   public var clientURLs: [String]
-  /// Whether it receives the log without a vote.
   public var isLearner: Bool
-  /// What its release understands; unknown until it has started for the first time.
+  /// The highest feature level that the member's release supports. Unknown until it has started for the first time.
   public internal(set) var level = FeatureLevel.unknown
-  /// Out of which memory it speaks: what other instances of it say does not count. Unknown until it takes part, and
-  /// in clusters below the level `instances`.
+  /// The ID of the member's data directory. Responses from other instances are ignored. Unknown until the member
+  /// participates, and below feature level `instances`.
   public internal(set) var instance = MemberInstance.unknown
-  /// Whether an instance of it has taken part, so that another one does not know what was promised.
+  /// Whether an instance of the member has participated, so that any other instance lacks its votes and log.
   public internal(set) var takesPart = false
-  /// The instance before which it has forgotten everything, until it has its vote again.
+  /// The instance that is recovering from lost state, until the member is promoted again.
   public internal(set) var recoveringInstance: MemberInstance?
-  /// Whether it is a learner that gets its vote when it has caught up: it was added so, or had one and was damaged.
+  /// Whether this learner is promoted automatically once it has caught up, because it was added that way or was
+  /// demoted.
   public internal(set) var gainsVote: Bool
 
-  /// Describes a member.
   public init(
     id: MemberID, name: String, peerURLs: [String], clientURLs: [String], isLearner: Bool,
     gainsVote: Bool = false
@@ -39,21 +36,20 @@ public struct ClusterMember: Hashable, Sendable {
   }
 }
 
-/// What is replicated beside keys and leases: the cluster's members, alarms and level.
+/// The replicated state besides keys and leases: members, alarms and the feature level.
 public struct ClusterState: Hashable, Sendable {
-  /// The cluster.
   public var cluster: ClusterID
-  /// The members by ascending identifier.
+  /// Sorted by ID.
   public private(set) var members: [ClusterMember]
-  /// The alarms that stand, in order.
+  /// The active alarms, sorted.
   public private(set) var alarms: [Alarm]
-  /// What may be written, since every member has understood it once. It never falls: what was written stays.
+  /// The highest feature level that all members have supported at some time. It never decreases, because written data
+  /// stays.
   public private(set) var level: FeatureLevel
-  /// Members that were removed, in the order in which they were, the latest `ReplicaLimits.removedMembers` of them: one
-  /// that comes back with its old data is told so.
+  /// The last `ReplicaLimits.removedMembers` removed members, in order of removal. One that returns with its old data
+  /// is told that it was removed.
   public private(set) var removed: [MemberID]
 
-  /// Describes a cluster.
   public init(
     cluster: ClusterID, members: [ClusterMember], alarms: [Alarm] = [],
     level: FeatureLevel = .first, removed: [MemberID] = []
@@ -65,38 +61,37 @@ public struct ClusterState: Hashable, Sendable {
     self.alarms = alarms.sorted()
   }
 
-  /// The state as anybody may know it: members are known to each other by their instances.
+  /// The state without instances, safe to expose to clients. Members use instances to prove their membership.
   public var withoutInstances: ClusterState {
     var state = self
     for place in state.members.indices { state.members[place].instance = .unknown }
     return state
   }
 
-  /// The member of an identifier, or nil.
   public func member(_ id: MemberID) -> ClusterMember? { members.first { $0.id == id } }
 
   /// Whether any member has raised an alarm of a kind.
   public func hasAlarm(_ kind: AlarmKind) -> Bool { alarms.contains { $0.kind == kind } }
 
-  /// Whether a member's own alarm of a kind stands.
+  /// Returns whether a member has an active alarm of a kind.
   public func hasAlarm(_ kind: AlarmKind, of member: MemberID) -> Bool {
     alarms.contains(Alarm(member: member, kind: kind))
   }
 
-  /// Raises an alarm, and answers with it; one that stands already is left as it is.
+  /// Raises an alarm and returns it. Idempotent.
   mutating func activate(_ alarm: Alarm) -> [Alarm] {
     if !alarms.contains(alarm) { alarms = (alarms + [alarm]).sorted() }
     return [alarm]
   }
 
-  /// Clears an alarm, and answers with it, or with nothing if it does not stand.
+  /// Clears an alarm and returns it. Returns nothing if it was not active.
   mutating func deactivate(_ alarm: Alarm) -> [Alarm] {
     guard let place = alarms.firstIndex(of: alarm) else { return [] }
     alarms.remove(at: place)
     return [alarm]
   }
 
-  /// Notes a member's name, client URLs and what it understands; false if there is no such member.
+  /// Sets a member's name, client URLs and feature level. Returns false if the member does not exist.
   mutating func setAttributes(
     _ id: MemberID, name: String, clientURLs: [String], level: FeatureLevel
   ) -> Bool {
@@ -108,7 +103,7 @@ public struct ClusterState: Hashable, Sendable {
     return true
   }
 
-  /// Notes out of which memory a member speaks, and whether it takes part; false if there is no such member.
+  /// Records a member's instance, and whether it participates. Returns false if the member does not exist.
   mutating func setInstance(
     _ id: MemberID, _ instance: MemberInstance, takesPart: Bool
   ) -> Bool {
@@ -118,18 +113,18 @@ public struct ClusterState: Hashable, Sendable {
     return true
   }
 
-  /// Raises the cluster's level to what all members understand.
+  /// Raises the cluster's feature level to the highest one that all members support.
   private mutating func raiseLevel() {
     guard let common = members.map(\.level).min() else { return }
     level = max(level, common)
   }
 
-  /// Carries out a change of the membership, or says why not: the same on every member.
+  /// Applies a membership change, or returns why it is invalid. The result is the same on every member.
   mutating func change(_ change: MembershipChange) -> ProposalError? {
     switch change {
     case .add(let member):
       if self.member(member.id) != nil { return .memberExists }
-      // It may have promised what the new one would not know.
+      // The removed member may have cast votes that a new member with its ID would not know of.
       if removed.contains(member.id) { return .invalidMembership }
       members = (members + [member]).sorted { $0.id < $1.id }
     case .remove(let id):
@@ -158,15 +153,14 @@ public struct ClusterState: Hashable, Sendable {
     return nil
   }
 
-  /// Notes members that do not belong to the cluster any more.
+  /// Records removed members.
   mutating func noteRemoved(_ gone: [MemberID]) {
     removed = (removed + gone).suffix(ReplicaLimits.removedMembers)
   }
 
-  /// The members that vote.
   var voters: [MemberID] { members.filter { !$0.isLearner }.map(\.id) }
 
-  /// Notes where other members reach a member; false if there is no such member.
+  /// Sets a member's peer URLs. Returns false if the member does not exist.
   mutating func setPeerURLs(_ id: MemberID, _ peerURLs: [String]) -> Bool {
     guard let place = members.firstIndex(where: { $0.id == id }) else { return false }
     members[place].peerURLs = peerURLs

@@ -2,42 +2,40 @@ public import Engine
 public import Primitives
 public import Raft
 
-/// Where the replicated state beside keys and leases lies in the engine's meta table.
+/// The layout of the cluster state in the engine's meta table.
 public enum ClusterTable {
   /// The encoded `ClusterState`.
   static let stateKey = Bytes("replica/cluster".utf8)
-  /// Members that one that joins can ask, encoded as a `ClusterState`; gone once it has the replicated one.
+  /// The members that a joining member can contact, encoded as a `ClusterState`. Absent once it has a snapshot.
   static let contactsKey = Bytes("replica/contacts".utf8)
-  /// The term of the last entry applied, eight bytes, most significant first.
+  /// The term of the last applied entry, as eight big-endian bytes.
   static let termKey = Bytes("replica/term".utf8)
-  /// The instance of a member that does not know what earlier ones promised, eight bytes; gone once it has the snapshot
-  /// from others.
+  /// The instance of a recovering member, as eight bytes. Absent once it has installed a snapshot.
   static let unprovenKey = Bytes("replica/life".utf8)
-  /// There, without a value, as long as a member has applied nothing since it began a cluster together with others.
+  /// Present, with an empty value, until an initial member of a multi-member cluster applies its first entry.
   static let founderKey = Bytes("replica/founder".utf8)
 
-  /// Adds what a new member's engine must hold before its first start.
+  /// Writes the initial state of a new member's engine.
   public static func bootstrap(_ state: ClusterState, term: Term, into batch: inout EngineBatch) {
     put(state, into: &batch)
     put(term, into: &batch)
   }
 
-  /// The entry behind which members begin a cluster together; nobody's log has it.
+  /// The entry after which the logs of a new multi-member cluster start. No log contains it.
   public static let bootstrapEntry = EntryID(index: LogIndex(1), term: Term(1))
 
-  /// Adds what the engine of each of several members must hold that begin a cluster together, behind `bootstrapEntry`.
-  /// They take part when a majority of them have found each other as new.
+  /// Writes the initial state of each member of a new multi-member cluster, as of `bootstrapEntry`. The members
+  /// participate once a majority of them have found each other to be new.
   public static func bootstrap(founding state: ClusterState, into batch: inout EngineBatch) {
     bootstrap(state, term: bootstrapEntry.term, into: &batch)
     batch.put(.meta, key: founderKey, value: [])
   }
 
-  /// Notes that the member has applied something.
+  /// Clears the initial-member marker, once the member has applied an entry.
   static func forgetBootstrap(_ batch: inout EngineBatch) { batch.delete(.meta, key: founderKey) }
 
-  /// Adds what the engine of a member without data must hold that joins a cluster, or has lost its part in it: a cluster
-  /// without members, since who they are comes with the snapshot, whom it can ask until then, and that an earlier
-  /// instance than its present one may have promised what it does not know.
+  /// Writes the initial state of a member that joins a cluster or has lost its data: an empty member list, which the
+  /// snapshot will replace, the members to contact until then, and the marker that it is recovering.
   public static func bootstrap(
     joining cluster: ClusterState, as instance: MemberInstance, into batch: inout EngineBatch
   ) {
@@ -48,7 +46,7 @@ public enum ClusterTable {
     batch.put(.meta, key: unprovenKey, value: writer.bytes)
   }
 
-  /// Whom a member that joins can ask until the snapshot has arrived; nobody afterwards.
+  /// Returns the members that a joining member can contact. Empty once it has installed a snapshot.
   public static func contacts(_ engine: any Engine) throws(ReplicaError) -> [ClusterMember] {
     do throws(EngineError) {
       guard let encoded = try engine.value(.meta, contactsKey) else { return [] }
@@ -58,21 +56,21 @@ public enum ClusterTable {
     }
   }
 
-  /// Whether the member waits for the snapshot from others, and does not know what an earlier instance promised.
+  /// Returns whether the member may have lost state, and is waiting for a snapshot.
   static func isRecovering(_ engine: any Engine) throws(ReplicaError) -> Bool {
     do throws(EngineError) { return try engine.value(.meta, unprovenKey) != nil } catch {
       throw .engine("\(error)")
     }
   }
 
-  /// Whether the member has applied nothing since it began a cluster together with others.
+  /// Returns whether the member has applied nothing since it bootstrapped a cluster with other members.
   static func isInitialMember(_ engine: any Engine) throws(ReplicaError) -> Bool {
     do throws(EngineError) { return try engine.value(.meta, founderKey) != nil } catch {
       throw .engine("\(error)")
     }
   }
 
-  /// Makes a member the only one of its cluster, with a vote, and has it fork its timeline after its log's last entry.
+  /// Makes a member the sole voter of its cluster, and marks its timeline to fork after the last log entry.
   public static func reduce(
     _ engine: any Engine, to member: MemberID, instance: MemberInstance, lastIndex: LogIndex
   ) throws(ReplicaError) {
@@ -84,7 +82,7 @@ public enum ClusterTable {
     // The member's own vote must count, even if another data directory is recorded for it.
     if only.instance != .unknown { only.instance = instance }
     var batch = EngineBatch()
-    // Older members may have held the level back, and this one does not tell its own again.
+    // Members of older releases may have held the level back, and this member will not publish its level again.
     var reduced = ClusterState(
       cluster: state.cluster, members: [only], alarms: state.alarms,
       level: max(state.level, .newest), removed: state.removed)
@@ -94,7 +92,7 @@ public enum ClusterTable {
     do throws(EngineError) { try engine.apply(batch) } catch { throw .engine("\(error)") }
   }
 
-  /// Has a restored store jump above the revisions of all earlier timelines when its cluster starts.
+  /// Marks a restored store to jump above the revisions of all earlier timelines when its cluster starts.
   public static func forkTimeline(into batch: inout EngineBatch) {
     Timeline.fork(after: .zero, into: &batch)
   }
@@ -116,7 +114,7 @@ public enum ClusterTable {
     try load { (key) throws(EngineError) in try engine.value(.meta, key) }
   }
 
-  /// Reads the same of a pinned snapshot.
+  /// Reads the cluster state and applied term of an engine snapshot.
   static func load(
     _ snapshot: any EngineSnapshot
   ) throws(ReplicaError) -> (state: ClusterState, term: Term) {

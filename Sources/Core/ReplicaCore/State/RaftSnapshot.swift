@@ -3,18 +3,16 @@ public import MVCC
 public import Primitives
 public import Raft
 
-/// A part of a member's snapshot on its way to another: records in key order, with a checksum of its own.
+/// A checksummed chunk of a snapshot in transit, with records in key order.
 public struct RaftSnapshotChunk: Hashable, Sendable {
-  /// The chunk's place, from 0.
+  /// The sequence number, from 0.
   public var number: UInt32
-  /// Whether it is the last.
   public var isLast: Bool
-  /// Records one behind the other: table, lengths, key and value.
+  /// Concatenated records: the table byte, then the length-prefixed key and value.
   public var content: Bytes
-  /// CRC-32C of the place, the mark of the last one and the content.
+  /// The CRC-32C of `number`, `isLast` and `content`.
   public var checksum: UInt32
 
-  /// Makes a chunk, with its checksum.
   public init(number: UInt32, isLast: Bool, content: Bytes) {
     self.number = number
     self.isLast = isLast
@@ -22,7 +20,7 @@ public struct RaftSnapshotChunk: Hashable, Sendable {
     checksum = Self.checksum(number, isLast, content)
   }
 
-  /// Whether the chunk arrived as it was sent.
+  /// Whether the checksum matches.
   public var isIntact: Bool { checksum == Self.checksum(number, isLast, content) }
 
   private static func checksum(_ number: UInt32, _ isLast: Bool, _ content: Bytes) -> UInt32 {
@@ -33,11 +31,10 @@ public struct RaftSnapshotChunk: Hashable, Sendable {
   }
 }
 
-/// Cuts a pinned snapshot into chunks.
+/// Splits a snapshot into chunks.
 ///
-/// Cost: one chunk in memory at a time; the engine keeps the snapshot pinned until the reader goes.
+/// It holds one chunk in memory at a time. The engine snapshot stays pinned until the reader is released.
 public final class RaftSnapshotReader {
-  /// What the snapshot is: its last entry, and who belonged to the group.
   public let metadata: SnapshotMetadata
 
   private let snapshot: StoreSnapshot
@@ -46,7 +43,6 @@ public final class RaftSnapshotReader {
   private var table: Table? = Table.allCases.first
   private var from: Bytes = []
 
-  /// Begins with the first record of a snapshot.
   public init(
     _ snapshot: StoreSnapshot, chunkBytes: Int = ReplicaLimits.stateChunkBytes
   ) throws(ReplicaError) {
@@ -58,7 +54,7 @@ public final class RaftSnapshotReader {
     self.chunkBytes = chunkBytes
   }
 
-  /// The next chunk; nil behind the last.
+  /// Returns the next chunk, or nil after the last one.
   public func next() throws(EngineError) -> RaftSnapshotChunk? {
     guard table != nil else { return nil }
     var writer = ByteWriter(capacity: min(chunkBytes, 65_536))
@@ -85,29 +81,28 @@ public final class RaftSnapshotReader {
   }
 }
 
-/// Why a snapshot that arrives cannot be taken; nothing of it is used.
+/// Why a received snapshot was rejected. None of it is used.
 public enum RaftSnapshotError: Error, Hashable, Sendable {
   /// A chunk does not follow the one before it.
   case outOfOrder(expected: UInt32, found: UInt32)
-  /// A chunk is damaged, or holds no records.
+  /// A chunk fails its checksum, or cannot be decoded.
   case damaged(chunk: UInt32)
-  /// The new engine refused.
+  /// The new engine failed.
   case engine(EngineError)
 }
 
-/// Builds an engine from a snapshot's chunks, beside the one that is in use.
+/// Builds a new engine from a snapshot's chunks, next to the engine in use.
 public final class RaftSnapshotBuilder {
-  /// The engine that is being filled; empty when the first chunk arrives.
+  /// The engine being filled. It must be empty before the first chunk.
   public let engine: any Engine
-  /// Whether the last chunk is in it, and all of it is durable.
+  /// Whether the last chunk has been applied and flushed.
   public private(set) var isComplete = false
   /// The chunk that is expected next.
   public private(set) var expected: UInt32 = 0
 
-  /// Begins with an empty engine.
   public init(engine: any Engine) { self.engine = engine }
 
-  /// Takes the next chunk; the last one makes the engine durable.
+  /// Applies the next chunk. The last one also flushes the engine.
   public func append(_ chunk: RaftSnapshotChunk) throws(RaftSnapshotError) {
     guard chunk.number == expected, !isComplete else {
       throw .outOfOrder(expected: expected, found: chunk.number)
