@@ -2,10 +2,10 @@ import Glibc
 import Primitives
 import Synchronization
 
-/// Whether an interrupt asked to stop after the present seed.
+/// Whether SIGINT has requested a stop after the current seed.
 private let isInterrupted = Atomic(false)
 
-/// `keelson-simulator`: whole clusters in one thread, from a seed.
+/// Runs deterministic cluster simulations, one per seed.
 @main
 enum KeelsonSimulator {
   static let usage = """
@@ -38,7 +38,7 @@ enum KeelsonSimulator {
       complain("keelson-simulator: \(error.text)\n\(usage)")
       exit(2)
     }
-    // Once to stop and report, twice to stop at once.
+    // The first SIGINT stops after the current seed and reports. The second exits immediately.
     _ = signal(SIGINT) { _ in
       if isInterrupted.exchange(true, ordering: .relaxed) { _exit(130) }
     }
@@ -50,7 +50,7 @@ enum KeelsonSimulator {
     var total = Report()
     for seed in options.seed..<options.seed + options.seeds {
       if isInterrupted.load(ordering: .relaxed) { break }
-      // An invariant ends the process: what replays it must have been said before.
+      // Print the replay command first, because a failed invariant terminates the process.
       let replay = options.replay(seed)
       if options.seeds > 1 || options.plantedBug != nil { note("running: \(replay)") }
       let cluster = SimulatedCluster(seed: seed, plantedBug: options.plantedBug)
@@ -67,7 +67,7 @@ enum KeelsonSimulator {
     return 3
   }
 
-  /// On a terminal the line is written over by the next.
+  /// Prints a progress line, which the next one overwrites on a terminal.
   private static func note(_ line: String) {
     write(isatty(STDERR_FILENO) == 0 ? line + "\n" : "\r\u{1B}[K" + line)
   }

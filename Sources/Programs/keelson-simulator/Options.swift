@@ -1,16 +1,16 @@
 import Primitives
 
-/// Why the command line cannot be understood; empty where only help was asked for.
+/// A command-line error. The text is empty for `--help`.
 struct UsageError: Error {
   var text: String
 }
 
-/// The faults that this program can be told to have.
+/// The planted bugs that `--plant` accepts.
 enum SimulatorPlants {
   static let all = PlantedBug.allCases
 }
 
-/// What the command line asks for.
+/// The parsed command line.
 struct Options {
   var seed: UInt64 = 1
   var seeds: UInt64 = 1

@@ -2,21 +2,19 @@ internal import COpenSSL
 internal import Glibc
 internal import Primitives
 
-/// A name that a certificate, or a request for one, has beside its subject (RFC 5280, section 4.2.1.6).
+/// A subject alternative name (SAN) of a certificate or a CSR (RFC 5280, section 4.2.1.6).
 public struct AlternativeName: Hashable, Sendable {
-  /// What a name is for.
   public enum Kind: Hashable, Sendable {
     case host
     case address
     case mailbox
     case uri
-    /// Nothing that is known here.
+    /// An unsupported type.
     case other
   }
 
-  /// What it is for.
   public let kind: Kind
-  /// The name as people write it; empty if it is of another kind.
+  /// The name in its usual notation; empty for `.other`.
   public let text: String
 
   private init(_ name: UnsafeMutablePointer<GENERAL_NAME>?) {
@@ -45,7 +43,7 @@ public struct AlternativeName: Hashable, Sendable {
     (kind, text) = (address == nil ? .other : .address, address ?? "")
   }
 
-  /// Reads a list of libcrypto's, and frees it; nil is none.
+  /// Converts a libcrypto `GENERAL_NAMES`, and frees it. A nil list is empty.
   static func all(in list: UnsafeMutableRawPointer?) -> [AlternativeName] {
     guard let list = unsafe list else { return [] }
     let names = OpaquePointer(list)
@@ -56,8 +54,8 @@ public struct AlternativeName: Hashable, Sendable {
     }
   }
 
-  /// A host as the library takes it: a name, with at most one asterisk in front, or an address. Names are held to what host
-  /// names are made of, because a comma would begin another.
+  /// Formats a DNS name, with an optional leading wildcard, or an IP address in libcrypto's configuration syntax. Names
+  /// are validated, because a comma would inject another SAN.
   static func setting(_ name: String) throws(CertificateError) -> String {
     var address = in6_addr()
     if unsafe inet_pton(AF_INET, name, &address) == 1
@@ -83,7 +81,7 @@ public struct AlternativeName: Hashable, Sendable {
     return "DNS:" + name
   }
 
-  /// Why no certificate can be for it, though it is a host's; nil if there is no reason.
+  /// Why this DNS name is invalid in a certificate; nil if it is valid or of another kind.
   public var complaint: String? {
     guard kind == .host else { return nil }
     do throws(CertificateError) { _ = try Self.setting(text) } catch { return error.description }
@@ -100,6 +98,6 @@ public struct AlternativeName: Hashable, Sendable {
 }
 
 extension [AlternativeName] {
-  /// Those by which a server is found.
+  /// The DNS names and IP addresses.
   var hosts: [String] { filter { $0.kind == .host || $0.kind == .address }.map(\.text) }
 }

@@ -2,7 +2,7 @@ internal import COpenSSL
 internal import Glibc
 internal import Primitives
 
-/// An X.509 certificate of libcrypto's.
+/// Wraps a libcrypto `X509`.
 @safe
 final class Certificate {
   let pointer: OpaquePointer
@@ -17,7 +17,7 @@ final class Certificate {
     unsafe pointer = certificate
   }
 
-  /// All certificates in a text, in their order.
+  /// Parses all certificates in PEM data, in order.
   static func all(pem: Bytes) -> [Certificate] {
     let found = unsafe PEMText.read(pem) { bio -> [Certificate]? in
       var found: [Certificate] = []
@@ -41,12 +41,12 @@ final class Certificate {
     unsafe pointer = certificate
   }
 
-  /// Takes a reference that somebody hands over.
+  /// Takes ownership of a reference.
   init(owned pointer: OpaquePointer) { unsafe self.pointer = pointer }
 
   deinit { unsafe X509_free(pointer) }
 
-  /// A certificate without extensions and signature.
+  /// Creates an unsigned certificate without extensions.
   init(
     describing description: CertificateDescription, key: PrivateKey, issuer: Certificate?
   ) throws(CertificateError) {
@@ -82,8 +82,8 @@ final class Certificate {
     guard isDone else { throw CertificateError("no certificate can be made: \(LibraryError.last)") }
   }
 
-  /// A certificate for the subject and the key of a request, without extensions and signature.
-  /// - Parameter times: its beginning and its end, in seconds since 1970.
+  /// Creates an unsigned certificate without extensions for a CSR's subject and key.
+  /// - Parameter times: the validity period, in Unix time.
   init(
     for request: CertificateRequest, from times: Range<Int64>, issuer: Certificate
   ) throws(CertificateError) {
@@ -102,7 +102,7 @@ final class Certificate {
   /// `MBSTRING_UTF8`, which is a macro with a cast: `MBSTRING_FLAG` alone.
   private var MBSTRING_UTF8: Int32 { 0x1000 }
 
-  /// Random, 159 bits: it tells nothing of those before, and is positive (RFC 5280, section 4.1.2.2).
+  /// Sets a random 159-bit serial number, which is unpredictable and positive (RFC 5280, section 4.1.2.2).
   private func setSerialNumber() -> Bool {
     let number = unsafe BN_new()
     defer { unsafe BN_free(number) }
@@ -143,10 +143,10 @@ final class Certificate {
     return Int64(days) * 86_400 + Int64(seconds)
   }
 
-  /// When it begins to count, in seconds since 1970.
+  /// notBefore, in Unix time.
   var begin: Int64? { unsafe Self.seconds(X509_get0_notBefore(pointer)) }
 
-  /// When it ends, in seconds since 1970.
+  /// notAfter, in Unix time.
   var end: Int64? { unsafe Self.seconds(X509_get0_notAfter(pointer)) }
 
   private static func seconds(_ time: UnsafePointer<ASN1_TIME>?) -> Int64? {
@@ -165,7 +165,7 @@ final class Certificate {
   /// The first common name of the subject, which etcd compares too; nil if there is none.
   var commonName: String? { unsafe Self.commonName(X509_get_subject_name(pointer)) }
 
-  /// The first common name of who signed it; nil if there is none.
+  /// The first common name of the issuer; nil if there is none.
   var issuerName: String? { unsafe Self.commonName(X509_get_issuer_name(pointer)) }
 
   private static func commonName(_ name: OpaquePointer?) -> String? {
@@ -173,7 +173,7 @@ final class Certificate {
     return unsafe SubjectText.text(at: place, of: name)
   }
 
-  /// Whether it has alternative names, of hosts or others.
+  /// Whether the certificate has SANs of any type.
   var hasAlternativeNames: Bool {
     unsafe X509_get_ext_by_NID(pointer, NID_subject_alt_name, -1) >= 0
   }
@@ -183,7 +183,7 @@ final class Certificate {
     unsafe AlternativeName.all(in: X509_get_ext_d2i(pointer, NID_subject_alt_name, nil, nil)).hosts
   }
 
-  /// Whether a host's name or an address is among the alternative names; the common name does not count.
+  /// Returns whether a host name or IP address matches a SAN. The common name is ignored.
   func names(_ host: String) -> Bool {
     let onlyAlternatives = UInt32(X509_CHECK_FLAG_NEVER_CHECK_SUBJECT)
     return unsafe X509_check_ip_asc(pointer, host, onlyAlternatives) == 1

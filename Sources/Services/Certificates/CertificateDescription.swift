@@ -1,16 +1,16 @@
 public import Primitives
 
-/// What a certificate is to say.
+/// The template for a new certificate.
 public struct CertificateDescription: Sendable, Hashable {
-  /// What a certificate is good for.
+  /// The extended key usages.
   public struct Usage: OptionSet, Sendable, Hashable {
     public let rawValue: UInt8
 
     public init(rawValue: UInt8) { self.rawValue = rawValue }
 
-    /// Proving who one is to those that connect.
+    /// TLS server authentication.
     public static let server = Usage(rawValue: 1)
-    /// Proving who one is to those that one connects to.
+    /// TLS client authentication.
     public static let client = Usage(rawValue: 2)
   }
 
@@ -18,17 +18,15 @@ public struct CertificateDescription: Sendable, Hashable {
   public var commonName: String
   /// The subject's organizations: for Kubernetes the groups that the user is in.
   public var organizations: [String]
-  /// Host names, with at most one asterisk in front, and addresses.
+  /// DNS names, with an optional leading wildcard, and IP addresses.
   public var alternativeNames: [String]
-  /// What it is good for.
   public var usage: Usage
-  /// Seconds from now to its end.
+  /// Seconds from now until expiry.
   public var validSeconds: Int64
-  /// When it begins at the earliest, in seconds since 1970. It begins some minutes ago if it may, since clocks differ.
+  /// The lower bound of notBefore, in Unix time. Otherwise notBefore is backdated a few minutes, for clock skew.
   public var earliestBegin: Int64 = 0
 
-  /// Describes a certificate.
-  /// - Parameter organization: the subject's; empty for none.
+  /// - Parameter organization: the subject's organization; empty for none.
   public init(
     commonName: String, organization: String = "", alternativeNames: [String] = [],
     usage: Usage, validSeconds: Int64
@@ -43,22 +41,20 @@ public struct CertificateDescription: Sendable, Hashable {
 
 /// A certificate with its private key, both in PEM.
 public struct CertifiedKey: Sendable, Hashable {
-  /// The certificate.
   public var certificate: Bytes
-  /// Its private key, PKCS #8, without a password.
+  /// Unencrypted PKCS #8.
   public var privateKey: Bytes
 
-  /// Takes what was read from files.
   public init(certificate: Bytes, privateKey: Bytes) {
     self.certificate = certificate
     self.privateKey = privateKey
   }
 }
 
-/// Why a certificate cannot be made or read, for a person.
+/// An error issuing, reading or verifying a certificate, with a description for the operator.
 public struct CertificateError: Error, Hashable, CustomStringConvertible {
   public let description: String
-  /// Whether it is about a certificate that no known authority has signed.
+  /// Whether the certificate was not signed by a trusted CA.
   let isForeign: Bool
 
   init(_ description: String, isForeign: Bool = false) {

@@ -2,19 +2,19 @@ internal import COpenSSL
 internal import Glibc
 public import Primitives
 
-/// What a certificate says of itself, for people.
+/// The fields of a certificate, for log and error messages.
 public struct CertificateDetails: Hashable, Sendable {
-  /// Whom it is for: the common name, or the first host where there is none.
+  /// The common name, or the first host if there is none.
   public let subject: String
-  /// The whole name of whom it is for, in DER: authorities with the same one stand for one another.
+  /// The full subject in DER. CAs with the same subject are interchangeable.
   public let name: Bytes
-  /// Who signed it.
+  /// The issuer's common name.
   public let issuer: String
-  /// The host names and addresses that it is for.
+  /// The DNS names and IP addresses among the SANs.
   public let hosts: [String]
-  /// When it begins to count, Unix time.
+  /// notBefore, in Unix time.
   public let begin: Int64
-  /// When it ends, Unix time.
+  /// notAfter, in Unix time.
   public let end: Int64
 
   init(_ certificate: Certificate) {
@@ -26,23 +26,23 @@ public struct CertificateDetails: Hashable, Sendable {
     end = certificate.end ?? 0
   }
 
-  /// Reads a certificate in DER; nil if it is none.
+  /// Parses a DER certificate; nil if it is invalid.
   public init?(der: Bytes) {
     guard let certificate = Certificate(der: der) else { return nil }
     self.init(certificate)
   }
 
-  /// The certificates in a PEM file, in their order; one at least.
+  /// Reads the certificates in a PEM file, in order. Throws if there is none.
   public static func file(_ path: String) throws(CertificateError) -> [CertificateDetails] {
     let found = Certificate.all(pem: try BinaryFile.contents(of: path))
     if found.isEmpty { throw CertificateError("there is no certificate in \(path)") }
     return found.map { CertificateDetails($0) }
   }
 
-  /// Why it does not count now, as what follows "the certificate"; nil if it does.
+  /// Why the certificate is expired or not yet valid, as a phrase to follow "the certificate"; nil if it is valid now.
   public var lapse: String? {
     let now = Int64(time(nil))
-    if now > end { return "ended on \(Self.moment(end)): renew it" }
+    if now > end { return "expired on \(Self.moment(end)): renew it" }
     if now < begin {
       return "is not valid before \(Self.moment(begin)), and here it is \(Self.moment(now)):"
         + " check the clocks"
@@ -50,11 +50,9 @@ public struct CertificateDetails: Hashable, Sendable {
     return nil
   }
 
-  /// Why a client does not take a server's certificate, as what follows "the certificate".
-  /// - Parameters:
-  ///   - der: the certificate.
-  ///   - host: by what name or address the client knows the server.
-  ///   - authorityFile: whom the client trusts; nil: the authorities that the system trusts.
+  /// Explains why a client rejects a server's certificate, as a phrase to follow "the certificate".
+  /// - Parameter host: the name or address that the client connected to.
+  /// - Parameter authorityFile: the client's CA bundle; nil for the system's root CAs.
   public static func refusal(ofServer der: Bytes, host: String?, authorityFile: String?) -> String {
     guard let certificate = Certificate(der: der) else { return "is none" }
     let details = CertificateDetails(certificate)
@@ -70,13 +68,13 @@ public struct CertificateDetails: Hashable, Sendable {
       ?? "is not trusted: \(details.distrust(authorityFile: authorityFile))"
   }
 
-  /// Why nobody who trusts the authorities of a file trusts it, as a sentence about who signed it.
-  /// - Parameter authorityFile: nil: the authorities that the system trusts.
+  /// Explains that the certificate's issuer is not trusted.
+  /// - Parameter authorityFile: the CA bundle; nil for the system's root CAs.
   func distrust(authorityFile: String?) -> String {
-    let until = "(the certificate ends on \(Self.moment(end)))"
+    let until = "(the certificate expires on \(Self.moment(end)))"
     guard let authorityFile else {
       return "it was signed by \"\(issuer)\", which this system does not know; name the file with"
-        + " that authority \(until)"
+        + " that CA \(until)"
     }
     let known = ((try? Self.file(authorityFile)) ?? []).map(\.subject)
     return known.contains(issuer)
@@ -84,7 +82,7 @@ public struct CertificateDetails: Hashable, Sendable {
       : "it was signed by \"\(issuer)\", which is not in \(authorityFile) \(until)"
   }
 
-  /// A moment as `2026-12-01 14:05 UTC`.
+  /// Formats a Unix time as `2026-12-01 14:05 UTC`.
   public static func moment(_ seconds: Int64) -> String {
     var (time, parts) = (time_t(seconds), unsafe tm())
     unsafe gmtime_r(&time, &parts)
@@ -95,10 +93,10 @@ public struct CertificateDetails: Hashable, Sendable {
     return "\(year)-\(numbers[0])-\(numbers[1]) \(numbers[2]):\(numbers[3]) UTC"
   }
 
-  /// Whoever made a certificate chose its names, and they end up on terminals.
+  /// Replaces control characters, because a certificate's names are untrusted and are printed to terminals.
   private static func printable(_ name: String) -> String {
     var text = ""
-    // No host's name is longer.
+    // 253 is the maximum length of a DNS name.
     for scalar in name.unicodeScalars.prefix(253) {
       text.unicodeScalars.append(scalar.properties.generalCategory == .control ? "?" : scalar)
     }

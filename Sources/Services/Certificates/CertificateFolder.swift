@@ -2,16 +2,15 @@ internal import Descriptors
 internal import Glibc
 internal import Primitives
 
-/// A folder of certificates and keys, as files.
+/// A directory of certificate and key files.
 public struct CertificateFolder: Sendable {
-  /// The folder.
   public let path: String
   private static let fileBytesMax = 1_048_576
 
-  /// Names a folder, which `write` makes if need be.
+  /// The directory need not exist: `write` creates it.
   public init(_ path: String) { self.path = path }
 
-  /// Writes a certificate (0644) and its key (0600), both of which must not be there; on disk when it returns.
+  /// Writes and fsyncs a certificate (0644) and its key (0600). Neither file may exist yet.
   public func write(
     _ pair: CertifiedKey, _ certificateFile: String, _ keyFile: String
   ) throws(CertificateError) {
@@ -28,7 +27,7 @@ public struct CertificateFolder: Sendable {
     try write(pair.certificate, certificateFile, 0o644)
   }
 
-  /// The same, in place of files that are there.
+  /// Writes a certificate and its key, deleting any existing files first.
   public func replace(
     _ pair: CertifiedKey, _ certificateFile: String, _ keyFile: String
   ) throws(CertificateError) {
@@ -39,8 +38,8 @@ public struct CertificateFolder: Sendable {
     try write(pair, certificateFile, keyFile)
   }
 
-  /// Puts a certificate and its key in the place of files that may be in use: who reads meanwhile finds no half of one, and
-  /// whoever could read the old files can read the new ones.
+  /// Replaces a certificate and a key that may be in use. Each file is replaced atomically, and keeps its owner and
+  /// mode.
   public func exchange(
     _ pair: CertifiedKey, _ certificateFile: String, _ keyFile: String
   ) throws(CertificateError) {
@@ -54,19 +53,18 @@ public struct CertificateFolder: Sendable {
     }
   }
 
-  /// Reads a certificate and its key.
   public func read(
     _ certificateFile: String, _ keyFile: String
   ) throws(CertificateError) -> CertifiedKey {
     CertifiedKey(certificate: try read(certificateFile), privateKey: try read(keyFile))
   }
 
-  /// - Parameter former: a file whose owner, group and mode the new one gets, if it is there.
+  /// - Parameter former: an existing file whose owner, group and mode to copy.
   private func write(
     _ bytes: Bytes, _ file: String, _ mode: mode_t, replacing former: String? = nil
   ) throws(CertificateError) {
     let full = path + "/" + file
-    // Exclusive: whatever appears in between is not overwritten either.
+    // O_EXCL also protects a file that was created since the check.
     let descriptor = unsafe open(full, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, mode)
     guard descriptor >= 0 else { throw Self.failure("make", full) }
     defer { close(descriptor) }

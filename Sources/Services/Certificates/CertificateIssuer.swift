@@ -2,11 +2,11 @@ internal import COpenSSL
 internal import Glibc
 public import Primitives
 
-/// Makes certificates with new keys (ECDSA on P-256, RFC 5280).
+/// Issues certificates with new keys (ECDSA on P-256, RFC 5280).
 ///
-/// Cost: below a millisecond each, but for the random numbers that the system gives.
+/// Cost: under a millisecond each, plus the time to get random numbers from the system.
 public enum CertificateIssuer {
-  /// Makes an authority that signs others, and no further authorities.
+  /// Creates a CA that can only sign leaf certificates.
   public static func makeAuthority(
     commonName: String, organization: String = "", validSeconds: Int64
   ) throws(CertificateError) -> CertifiedKey {
@@ -20,29 +20,27 @@ public enum CertificateIssuer {
     return try certificate.sign(by: key, key: key)
   }
 
-  /// Makes a certificate that an authority signs.
+  /// Issues a certificate signed by a CA.
   ///
-  /// - Throws: also where the authority's certificate ends before that which is asked for.
+  /// - Throws: also if the CA expires before the requested validity ends.
   public static func issue(
     _ description: CertificateDescription, by authority: CertifiedKey
   ) throws(CertificateError) -> CertifiedKey {
     let (issuer, issuerKey) = try signer(authority)
     if let left = issuer.secondsLeft, left < description.validSeconds {
       throw CertificateError(
-        "the authority's certificate ends in \(left / 3_600) hours, and this one should last"
-          + " \(description.validSeconds / 3_600): make it shorter, or make another authority")
+        "the CA's certificate expires in \(left / 3_600) hours, and this one should last"
+          + " \(description.validSeconds / 3_600): make it shorter, or create a new CA")
     }
     return try make(description, issuer: issuer, issuerKey: issuerKey)
   }
 
-  /// Makes a certificate for the subject and the key of a request. That of a server is for the hosts that the request names;
-  /// that of a client says who somebody is, and not where a server is found.
+  /// Issues a certificate for a CSR's subject and key. The CSR's SANs are copied to server certificates only.
   ///
-  /// - Parameter usage: what the certificate is good for.
-  /// - Parameter keyUsages: what the key may do, in the library's words, such as `digitalSignature`.
-  /// - Parameter validSeconds: how long it is to last; it ends with the authority at the latest.
-  /// - Parameter earliest: when it begins at the earliest, in seconds since 1970.
-  /// - Parameter now: the same for the present.
+  /// - Parameter keyUsages: key usages by libcrypto's names, such as `digitalSignature`.
+  /// - Parameter validSeconds: the validity, which is capped at the CA's expiry.
+  /// - Parameter earliest: the lower bound of notBefore, in Unix time.
+  /// - Parameter now: the current Unix time.
   /// - Returns: the certificate in PEM.
   public static func issue(
     _ request: CertificateRequest, for usage: CertificateDescription.Usage = .client,
@@ -51,9 +49,11 @@ public enum CertificateIssuer {
   ) throws(CertificateError) -> Bytes {
     let (issuer, issuerKey) = try signer(authority)
     let end = min(now + validSeconds, issuer.end ?? now)
-    guard end > now else { throw CertificateError("the authority's certificate has ended") }
+    guard end > now else { throw CertificateError("the CA's certificate has expired") }
     let begin = begin(at: now, earliest: earliest)
-    guard begin < end else { throw CertificateError("the certificate would end before it begins") }
+    guard begin < end else {
+      throw CertificateError("the certificate would expire before it becomes valid")
+    }
     let certificate = try Certificate(for: request, from: begin..<end, issuer: issuer)
     try certificate.add(NID_basic_constraints, "critical,CA:FALSE", issuer: issuer)
     if !keyUsages.isEmpty {
@@ -69,7 +69,7 @@ public enum CertificateIssuer {
     return certificate.pem
   }
 
-  /// When a new certificate begins: some minutes ago if it may, since clocks differ.
+  /// Returns notBefore for a new certificate: five minutes ago to allow for clock skew, but not before `earliest`.
   static func begin(at now: Int64, earliest: Int64) -> Int64 { max(now - 300, earliest) }
 
   private static func signer(
@@ -78,15 +78,15 @@ public enum CertificateIssuer {
     let issuer = try Certificate(pem: authority.certificate)
     let issuerKey = try PrivateKey(pem: authority.privateKey)
     guard unsafe X509_check_private_key(issuer.pointer, issuerKey.pointer) == 1 else {
-      throw CertificateError("the authority's key is not that of its certificate")
+      throw CertificateError("the CA's key does not match its certificate")
     }
     guard unsafe X509_check_ca(issuer.pointer) == 1 else {
-      throw CertificateError("the certificate that should sign is no authority's")
+      throw CertificateError("the signing certificate is not a CA")
     }
     return (issuer, issuerKey)
   }
 
-  /// When a certificate in PEM ends, in seconds since 1970; nil if it is none.
+  /// Returns the expiry of a PEM certificate in Unix time; nil if it cannot be parsed.
   public static func end(of certificate: Bytes) -> Int64? {
     (try? Certificate(pem: certificate))?.end
   }
@@ -99,14 +99,14 @@ public enum CertificateIssuer {
     return begin..<end
   }
 
-  /// Makes a certificate that vouches for itself: traffic is encrypted, and nobody knows with whom.
+  /// Creates a self-signed certificate, which encrypts traffic but authenticates no one.
   public static func makeSelfSigned(
     _ description: CertificateDescription
   ) throws(CertificateError) -> CertifiedKey {
     try make(description, issuer: nil, issuerKey: nil)
   }
 
-  /// The seconds until a certificate in PEM ends, below zero if it has ended.
+  /// Returns the seconds until a PEM certificate expires; negative if it has expired.
   public static func secondsLeft(of certificate: Bytes) throws(CertificateError) -> Int64 {
     guard let seconds = try Certificate(pem: certificate).secondsLeft else {
       throw CertificateError("the certificate's end is no time")
@@ -119,7 +119,7 @@ public enum CertificateIssuer {
     _ certificate: Bytes, for hosts: [String]
   ) throws(CertificateError) -> Bool {
     let certificate = try Certificate(pem: certificate)
-    // A star is no host's name: it is for any.
+    // A wildcard is not a host name, so test it with an arbitrary label.
     return hosts.allSatisfy { certificate.names($0.hasPrefix("*.") ? "any" + $0.dropFirst() : $0) }
   }
 
@@ -152,7 +152,7 @@ extension Certificate {
     try add(NID_ext_key_usage, purposes.joined(separator: ","), issuer: issuer)
   }
 
-  /// Has it be for hosts: names, with at most one asterisk in front, and addresses.
+  /// Adds SANs: DNS names, with an optional leading wildcard, and IP addresses.
   fileprivate func add(hosts: [String], issuer: Certificate) throws(CertificateError) {
     if hosts.isEmpty { return }
     let names = try hosts.map { name throws(CertificateError) in try AlternativeName.setting(name) }

@@ -1,14 +1,14 @@
 internal import COpenSSL
 public import Primitives
 
-/// A request for a certificate (PKCS #10, RFC 2986), whose sender has proved to have the key.
+/// A certificate signing request (CSR; PKCS #10, RFC 2986) whose self-signature has been verified.
 @safe
 public final class CertificateRequest {
   let pointer: OpaquePointer
 
-  /// Reads a request from a text that is exactly one PEM block, so that no other reader can see a different request.
-  /// - Throws: for any other text, and where the request is not signed with its own key.
-  /// - Cost: a signature to verify, a tenth of a millisecond.
+  /// Parses exactly one PEM block, so that no other parser can see a different request.
+  /// - Throws: for any other input, or if the request is not signed with its own key.
+  /// - Cost: one signature verification, about 0.1 ms.
   public init(pem: Bytes) throws(CertificateError) {
     guard let block = PEMBlock(only: pem), block.type == "CERTIFICATE REQUEST" else {
       throw CertificateError(
@@ -33,7 +33,7 @@ public final class CertificateRequest {
 
   deinit { unsafe X509_REQ_free(pointer) }
 
-  /// The common name of its subject: the user. Of several it is the last one, as in Go.
+  /// The subject's common name, which is the user. If there are several, the last one wins, as in Go.
   public var commonName: String? { subject(NID_commonName).last }
 
   /// Whether its subject has more than one common name. A certificate with such a subject identifies no user.
@@ -53,7 +53,7 @@ public final class CertificateRequest {
     }
   }
 
-  /// The names that it asks for beside its subject.
+  /// The requested SANs.
   public var alternativeNames: [AlternativeName] {
     // libcrypto would fall back to Microsoft's attribute for extensions, which kubectl does not show.
     guard unsafe X509_REQ_get_attr_by_NID(pointer, NID_ext_req, -1) >= 0 else { return [] }
@@ -69,9 +69,9 @@ public final class CertificateRequest {
   }
 }
 
-/// The parts of a subject, as text.
+/// Decodes the attributes of an X.509 name.
 enum SubjectText {
-  /// The part at a place; nil if there is none, or no text.
+  /// Returns the attribute at an index as a string; nil if it is missing or not a string.
   static func text(at place: Int32, of subject: OpaquePointer?) -> String? {
     guard place >= 0,
       let entry = unsafe X509_NAME_get_entry(subject, place),

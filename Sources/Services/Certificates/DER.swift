@@ -1,10 +1,10 @@
 package import Primitives
 
-/// Writes DER (ITU-T X.690): elements by themselves, and what libcrypto writes.
+/// Encodes DER (ITU-T X.690), directly or through libcrypto.
 package enum DER {
   private static let integer: UInt8 = 0x02
 
-  /// An element with its content.
+  /// Encodes an element with its tag and length.
   package static func element(_ tag: UInt8, _ content: Bytes) -> Bytes {
     if content.count < 0x80 { return [tag, UInt8(content.count)] + content }
     var length: Bytes = []
@@ -16,16 +16,16 @@ package enum DER {
     return [tag, 0x80 | UInt8(length.count)] + length + content
   }
 
-  /// A number that is not negative, by its bytes, the most significant one first.
+  /// Encodes a non-negative INTEGER from its big-endian bytes.
   package static func number(_ digits: some Sequence<UInt8>) -> Bytes {
     var digits = Bytes(digits.drop { $0 == 0 })
-    // Else it would be a negative one.
+    // A leading zero keeps the value from being negative.
     if digits.first.map({ $0 >= 0x80 }) ?? true { digits.insert(0, at: 0) }
     return element(integer, digits)
   }
 
-  /// What one of libcrypto's functions writes.
-  /// - Parameter write: tells the length, and writes where a place is given.
+  /// Returns the output of a libcrypto `i2d` function.
+  /// - Parameter write: returns the length, and also writes if it is given a pointer.
   package static func written(
     by write: (UnsafeMutablePointer<UnsafeMutablePointer<UInt8>?>?) -> Int32
   ) -> Bytes {

@@ -1,16 +1,16 @@
 public import Primitives
 
-/// Which hosts a certificate is for.
+/// Checks the subject alternative names (SANs) of a certificate.
 public enum HostNames {
-  /// Whether a host's name is among the alternative names of a certificate; the common name does not count.
+  /// Returns whether a host name matches a SAN. The common name is ignored.
   /// - Parameter certificate: in DER.
   public static func include(_ host: String, in certificate: Bytes) -> Bool {
-    // The root of all names may be written, and no certificate has it.
+    // A fully qualified name may end with a dot, which SANs never have.
     let name = host.hasSuffix(".") ? String(host.dropLast()) : host
     return Certificate(der: certificate)?.names(name) ?? false
   }
 
-  /// Whether a certificate has alternative names at all, of hosts or others.
+  /// Returns whether a certificate has SANs of any type.
   /// - Parameter certificate: in DER.
   public static func areStated(in certificate: Bytes) -> Bool {
     Certificate(der: certificate)?.hasAlternativeNames ?? false

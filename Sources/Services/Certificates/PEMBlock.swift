@@ -16,7 +16,7 @@ public struct PEMBlock: Sendable {
   private static let (begin, end) = (Bytes("-----BEGIN ".utf8), Bytes("-----END ".utf8))
   private static let dashes = Bytes("-----".utf8)
 
-  /// All well-formed blocks of a text. Whatever else it contains is skipped.
+  /// Returns all well-formed blocks, and skips any other content.
   public static func all(in text: Bytes) -> [PEMBlock] {
     let lines = lines(of: text)
     let starts = lines.indices.filter { lines[$0].starts(with: begin) }
@@ -26,7 +26,7 @@ public struct PEMBlock: Sendable {
     }
   }
 
-  /// Reads a text that is one block, with nothing before it and only blank lines after it.
+  /// Parses input that is exactly one block, with nothing before it and only blank lines after it.
   init?(only text: Bytes) {
     let lines = Self.lines(of: text)
     guard let last = lines.lastIndex(where: { !$0.isEmpty }) else { return nil }

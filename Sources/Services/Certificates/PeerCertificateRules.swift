@@ -1,29 +1,26 @@
 internal import COpenSSL
 public import Primitives
 
-/// Who is let in by certificate: signed by a known authority, not revoked, with one of the names allowed.
+/// The requirements for a TLS peer's certificate: signed by a trusted CA, not revoked, and with an allowed name.
 public struct PeerCertificateRules: Sendable, Hashable {
-  /// The role in which the other end shows its certificate.
+  /// The role of the peer that presents the certificate.
   public enum Role: Sendable, Hashable {
-    /// It connects.
     case client
-    /// It is connected to.
     case server
   }
 
-  /// The authorities, PEM.
+  /// The CA bundle, PEM.
   public var authorityFile: String
-  /// Lists of revoked certificates, PEM or DER; nil: none is revoked. With it, each authority of a chain needs a list that
-  /// it signed and that has not ended: without news nobody is let in.
+  /// An optional file of CRLs, PEM or DER. If set, every CA in a chain needs an unexpired CRL, so verification fails
+  /// closed.
   public var revocationFile: String?
-  /// Common names of which the certificate must have one; empty: any.
+  /// The allowed common names; empty allows any.
   public var commonNames: [String]
-  /// Host names or addresses of which the certificate must have one among its alternative names; empty: any.
+  /// Host names or IP addresses, one of which must be among the SANs; empty allows any.
   public var hostNames: [String]
-  /// What certificates must be good for.
+  /// The extended key usage to require.
   public var role: Role
 
-  /// Describes who is let in.
   public init(
     authorityFile: String, revocationFile: String? = nil, commonNames: [String] = [],
     hostNames: [String] = [], role: Role = .client
@@ -36,7 +33,7 @@ public struct PeerCertificateRules: Sendable, Hashable {
   }
 }
 
-/// Checks the other end's certificates against rules whose files were read once.
+/// Verifies peer certificates against rules whose files are loaded once.
 ///
 /// `@unchecked`: libcrypto's store is only read after it was filled, and counts its references itself.
 @safe
@@ -45,8 +42,9 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
   private let store: OpaquePointer
   private let other: PeerCertificateVerifier?
 
-  /// Reads the files.
-  /// - Parameter other: decides about certificates that none of these authorities has signed; nil: they are refused.
+  /// Loads the files.
+  /// - Parameter other: a fallback verifier for certificates that none of these CAs signed. Without one, they are
+  ///   rejected.
   public init(
     _ rules: PeerCertificateRules, or other: PeerCertificateVerifier? = nil
   ) throws(CertificateError) {
@@ -55,7 +53,8 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
     guard let store = unsafe X509_STORE_new() else { throw CertificateError("no memory") }
     unsafe self.store = store
     guard unsafe X509_STORE_load_file(store, rules.authorityFile) == 1 else {
-      throw CertificateError("\(rules.authorityFile) holds no authorities: \(LibraryError.last)")
+      throw CertificateError(
+        "\(rules.authorityFile) holds no CA certificates: \(LibraryError.last)")
     }
     if let file = rules.revocationFile { try loadLists(file) }
   }
@@ -72,7 +71,7 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
     unsafe X509_STORE_set_flags(store, flags)
   }
 
-  /// Reads lists in DER, one behind the other where several authorities need theirs.
+  /// Loads one or more concatenated DER CRLs.
   private func loadBinaryLists(_ file: String) throws(CertificateError) {
     var rest = try BinaryFile.contents(of: file)[...]
     repeat {
@@ -93,9 +92,9 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
 
   /// Checks certificates as they were presented, leaf first, in DER.
   ///
-  /// - Returns: the chain from the leaf to the authority.
-  /// - Throws: why the other end is not let in.
-  /// - Cost: two signatures to verify, a fifth of a millisecond.
+  /// - Returns: the chain from the leaf to the CA.
+  /// - Throws: the reason for rejecting the peer.
+  /// - Cost: two signature verifications, about 0.2 ms.
   public func verify(_ presented: [Bytes]) throws(CertificateError) -> [Bytes] {
     do throws(CertificateError) { return try verifyAlone(presented) } catch {
       guard let other, error.isForeign else { throw error }
@@ -110,7 +109,7 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
       try checkNames(of: certificates[0])
       let chain = unsafe X509_STORE_CTX_get1_chain(context)
       defer { unsafe OPENSSL_sk_free(chain) }
-      // The stack hands its references over one by one.
+      // `X509_STORE_CTX_get1_chain` retained each certificate, so take ownership of each.
       return unsafe (0..<OPENSSL_sk_num(chain)).compactMap { place in
         unsafe OPENSSL_sk_value(chain, place).map {
           unsafe Certificate(owned: OpaquePointer($0)).der
@@ -119,11 +118,11 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
     }
   }
 
-  /// Why somebody who was let in must go: a certificate of the chain is revoked, or the authority is none any more.
-  /// Nil if neither is so.
+  /// Returns the reason to close an established connection: a certificate in its chain was revoked, or its CA is no
+  /// longer trusted. Returns nil otherwise.
   ///
-  /// That a certificate or a list has ended meanwhile is no reason: time alone takes nobody's trust back, and a list
-  /// that is renewed too late must not end every connection at once.
+  /// Expiry of a certificate or a CRL is not a reason, because a CRL that is renewed late must not close every
+  /// connection at once.
   public func withdrawal(of chain: [Bytes]) -> CertificateError? {
     let reason = withdrawalAlone(of: chain)
     guard let other, reason?.isForeign ?? false else { return reason }
@@ -141,7 +140,8 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
     } catch { return error }
   }
 
-  /// Why a certificate in DER is refused, as what follows "the certificate"; nil if it would be let in, whatever its names.
+  /// Explains why a DER certificate is rejected, as a phrase to follow "the certificate"; nil if it is accepted. Names
+  /// are not checked.
   public func reason(against certificate: Bytes) -> String? {
     guard let certificate = Certificate(der: certificate) else { return "is none" }
     do throws(CertificateError) {
@@ -151,7 +151,7 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
     } catch { return "is refused: \(error)" }
   }
 
-  /// What is found of certificates that no authority has signed.
+  /// The verification errors that mean that no trusted CA signed the certificate.
   private static let foreign: Set<Int32> = [
     X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT,
     X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY, X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN,
@@ -163,7 +163,7 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
   private static func read(_ presented: [Bytes]) throws(CertificateError) -> [Certificate] {
     let certificates = presented.compactMap { Certificate(der: $0) }
     guard !certificates.isEmpty, certificates.count == presented.count else {
-      throw CertificateError("what was presented is no certificate")
+      throw CertificateError("the presented data is not a certificate")
     }
     return certificates
   }
@@ -177,7 +177,7 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
       isForeign: Self.foreign.contains(code))
   }
 
-  /// What is wrong and what to do about it, as what follows "the certificate".
+  /// Describes a verification error and its remedy, as a phrase to follow "the certificate".
   private func reason(
     against leaf: Certificate, _ context: OpaquePointer, _ code: Int32
   ) -> String {
@@ -185,13 +185,13 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
     switch code {
     case X509_V_ERR_CERT_HAS_EXPIRED, X509_V_ERR_CERT_NOT_YET_VALID:
       if let lapse = details.lapse { return lapse }
-      // Otherwise one above it has ended.
+      // Otherwise a CA in the chain is expired or not yet valid.
       let above = unsafe X509_STORE_CTX_get_current_cert(context).flatMap { pointer in
         unsafe X509_up_ref(pointer)
         return unsafe CertificateDetails(Certificate(owned: pointer))
       }
-      return "has an authority, \"\(above?.subject ?? details.issuer)\", that "
-        + (above?.lapse ?? "has ended")
+      return "has a CA, \"\(above?.subject ?? details.issuer)\", that "
+        + (above?.lapse ?? "has expired")
     case X509_V_ERR_CERT_REVOKED: return "is revoked"
     case X509_V_ERR_INVALID_PURPOSE:
       return "is not good for \(rules.role == .client ? "clients" : "servers")"
@@ -199,7 +199,7 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
       return "cannot be checked: \(rules.revocationFile ?? "") has no list of \"\(details.issuer)\""
     case X509_V_ERR_CRL_HAS_EXPIRED:
       return "cannot be checked: a list of revoked certificates in \(rules.revocationFile ?? "")"
-        + " has ended; put the next one there"
+        + " has expired; replace it"
     case _ where Self.withdrawals.contains(code):
       return "is not trusted: \(details.distrust(authorityFile: rules.authorityFile))"
     default:
@@ -208,7 +208,7 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
     }
   }
 
-  /// Has the library check a chain, and hands on what it finds: `X509_V_OK`, or its reason.
+  /// Verifies a chain with libcrypto, and passes `X509_V_OK` or the error code to `body`.
   private func examine<Result>(
     _ certificates: [Certificate], flags: UInt = 0,
     _ body: (OpaquePointer, Int32) throws(CertificateError) -> Result
@@ -227,7 +227,7 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
     unsafe _ = X509_STORE_CTX_set_purpose(context, purpose)
     unsafe X509_STORE_CTX_set_flags(context, flags)
     let isGood = unsafe X509_verify_cert(context) == 1
-    // Whatever the library noted on its way must not be taken for the next caller's failure.
+    // Clear libcrypto's error queue, so that the next caller does not see these errors.
     ERR_clear_error()
     let code = unsafe X509_STORE_CTX_get_error(context)
     return try unsafe body(context, isGood ? X509_V_OK : max(code, X509_V_ERR_UNSPECIFIED))

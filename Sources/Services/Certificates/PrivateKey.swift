@@ -1,12 +1,12 @@
 internal import COpenSSL
 internal import Primitives
 
-/// A private key of libcrypto's.
+/// Wraps a libcrypto `EVP_PKEY`.
 @safe
 final class PrivateKey {
   let pointer: OpaquePointer
 
-  /// Makes a new one on P-256.
+  /// Generates a P-256 key.
   init() throws(CertificateError) {
     let context = unsafe EVP_PKEY_CTX_new_id(EVP_PKEY_EC, nil)
     defer { unsafe EVP_PKEY_CTX_free(context) }
@@ -20,7 +20,7 @@ final class PrivateKey {
 
   init(pem: Bytes) throws(CertificateError) {
     let key = unsafe PEMText.read(pem) { bio in
-      // Without a callback of its own the library would ask at the terminal.
+      // Without this callback, libcrypto would prompt for a passphrase on the terminal.
       unsafe PEM_read_bio_PrivateKey(bio, nil, { _, _, _, _ in 0 }, nil)
     }
     guard let key = unsafe key else {
@@ -38,7 +38,7 @@ final class PrivateKey {
   }
 }
 
-/// Memory as the library's input and output.
+/// Runs libcrypto's PEM functions on memory buffers.
 enum PEMText {
   static func read<Result>(_ text: Bytes, _ body: (OpaquePointer?) -> Result?) -> Result? {
     unsafe text.withUnsafeBytes { bytes in
@@ -63,7 +63,7 @@ enum PEMText {
   }
 }
 
-/// Files as they are.
+/// Reads whole files.
 enum BinaryFile {
   static func contents(of path: String) throws(CertificateError) -> Bytes {
     guard let file = unsafe BIO_new_file(path, "rb") else {
@@ -81,7 +81,7 @@ enum BinaryFile {
   }
 }
 
-/// What the library says of its last failure.
+/// Returns and clears libcrypto's pending error.
 enum LibraryError {
   static var last: String {
     let code = ERR_get_error()

@@ -4,37 +4,36 @@ internal import Glibc
 public import LinuxEnvironment
 public import Primitives
 
-/// How callers prove who they are.
+/// The configuration of client authentication.
 public struct AuthenticatorConfiguration: Sendable {
-  /// What tokens are made of.
+  /// The type of auth tokens.
   public enum Tokens: Sendable {
-    /// Random ones, remembered by every member, that end so long after their last use.
+    /// Random tokens that every member stores, and that expire `lifetime` after their last use.
     case simple(lifetime: Duration)
-    /// Signed ones (JWT), which say themselves whom they stand for.
+    /// Self-contained signed tokens (JWT).
     case signed(SignedTokenConfiguration)
   }
 
-  /// What tokens are made of (`--auth-token`, `--auth-token-ttl`).
+  /// `--auth-token` and `--auth-token-ttl`.
   public var tokens = Tokens.simple(lifetime: .seconds(300))
-  /// What a password's hash costs (`--bcrypt-cost`).
+  /// `--bcrypt-cost`.
   public var hashCost = PasswordHash.standardCost
-  /// Whether a verified client certificate stands for the user of its common name (`--client-cert-auth`).
+  /// Whether a verified client certificate authenticates the user in its common name (`--client-cert-auth`).
   public var usesCertificates = false
 
   /// etcd's defaults.
   public init() {}
 }
 
-/// Who somebody has proved to be.
+/// The authenticated identity of a caller.
 public struct VerifiedCaller: Hashable, Sendable {
-  /// The user, whether or not there is one of that name.
+  /// The user name. The user does not necessarily exist.
   public var user: AccessName
-  /// The auth revision that a signed token names; nil where what counts is what is known now.
+  /// The auth revision in a signed token; nil if the current revision applies.
   public var revision: AuthRevision?
-  /// Whether it was a token, which ends with the password that it was given for; else a certificate.
+  /// Whether the caller used a token, which a password change invalidates, rather than a certificate.
   public var isToken: Bool
 
-  /// Describes a proof.
   public init(user: AccessName, revision: AuthRevision? = nil, isToken: Bool = true) {
     self.user = user
     self.revision = revision
@@ -42,23 +41,22 @@ public struct VerifiedCaller: Hashable, Sendable {
   }
 }
 
-/// Tells who calls: by token, by certificate, by password. What they may do is decided elsewhere.
+/// Authenticates callers by token, certificate or password. Authorization happens elsewhere.
 public final class Authenticator: Sendable {
-  /// How callers prove who they are.
   public let configuration: AuthenticatorConfiguration
-  /// The random tokens that this member knows; empty where tokens are signed.
+  /// The simple tokens on this member; empty if tokens are signed.
   public let simpleTokens: SimpleTokens
   private let signedTokens: SignedTokens?
   private let pool: PasswordHashingPool
   private let entropy: any Entropy
 
-  /// Reads the keys, if there are any.
+  /// Loads the signing keys, if any.
   public init(
     _ configuration: AuthenticatorConfiguration = AuthenticatorConfiguration(),
     clock: any Clock = LinuxClock(), entropy: any Entropy = LinuxEntropy()
   ) throws(IdentityError) {
     guard PasswordHash.costs.contains(configuration.hashCost) else {
-      throw .options("\(configuration.hashCost) is no cost of bcrypt; give one from 4 to 31")
+      throw .options("\(configuration.hashCost) is not a valid bcrypt cost; use one from 4 to 31")
     }
     self.configuration = configuration
     self.entropy = entropy
@@ -75,16 +73,17 @@ public final class Authenticator: Sendable {
 
   // MARK: Tokens and certificates
 
-  /// Whether tokens are signed; otherwise every member must be told of each.
+  /// Whether tokens are signed. Otherwise each token must be replicated to every member.
   public var signsTokens: Bool { signedTokens != nil }
 
-  /// Whom a token stands for; nil if it is forged, unknown or another cluster's, or has ended.
+  /// Returns a token's identity; nil if it is forged, unknown, expired or from another cluster.
   public func proof(ofToken token: String, in cluster: ClusterID) -> VerifiedCaller? {
     if let signedTokens { return signedTokens.proof(of: token, in: cluster) }
     return simpleTokens.user(of: Bytes(token.utf8)).map { VerifiedCaller(user: $0) }
   }
 
-  /// Whom a verified client certificate in DER stands for; nil if certificates do not count, or it names nobody.
+  /// Returns the identity of a verified DER client certificate; nil if certificate auth is off or there is no common
+  /// name.
   public func proof(ofCertificate certificate: Bytes) -> VerifiedCaller? {
     guard configuration.usesCertificates else { return nil }
     return CertificateSubject.commonName(certificate).map {
@@ -92,7 +91,7 @@ public final class Authenticator: Sendable {
     }
   }
 
-  /// The beginning of a new simple token: 16 letters, 91 bits of which nobody knows any.
+  /// Returns the prefix of a new simple token: 16 random letters, which is 91 bits of entropy.
   public func makeTokenPrefix() -> Bytes {
     (0..<16).map { _ in
       let place = UInt8(entropy.next(below: 52))
@@ -100,7 +99,7 @@ public final class Authenticator: Sendable {
     }
   }
 
-  /// Signs a token for a user; not for the event loops' threads.
+  /// Signs a token for a user. Do not call this on an event loop.
   ///
   /// - Throws: `verifyOnly`.
   public func signToken(
@@ -112,8 +111,8 @@ public final class Authenticator: Sendable {
 
   // MARK: Passwords
 
-  /// Hashes a password on a thread of its own.
-  /// - Parameter completion: told the hash, or nil when too many wait already; any thread.
+  /// Hashes a password on the hashing pool.
+  /// - Parameter completion: called on any thread with the hash, or with nil if the queue is full.
   public func hash(
     _ password: Bytes, for source: LoginSource,
     completion: @escaping @Sendable (_ hash: Bytes?) -> Void
@@ -127,11 +126,10 @@ public final class Authenticator: Sendable {
     }
   }
 
-  /// Compares a password with a hash, or with none, on a thread of its own.
-  /// - Parameters:
-  ///   - leastCost: what a refusal costs at least: that of the costliest hash there is, so that the time does not tell
-  ///     whose hash it was, or that there was none.
-  ///   - completion: told whether it matches, or nil when too many wait already; any thread.
+  /// Verifies a password on the hashing pool. A nil hash matches nothing.
+  /// - Parameter leastCost: the minimum bcrypt cost of a failure. Pass the highest cost of any stored hash, so that
+  ///   timing does not reveal the user or whether it exists.
+  /// - Parameter completion: called on any thread with the result, or with nil if the queue is full.
   public func verify(
     _ password: Bytes, against hash: Bytes?, leastCost: Int, for source: LoginSource,
     completion: @escaping @Sendable (_ isRight: Bool?) -> Void
@@ -145,7 +143,7 @@ public final class Authenticator: Sendable {
   }
 
   private static func random(_ count: Int, _ entropy: any Entropy) -> Bytes {
-    // Without zero bytes, where bcrypt would end.
+    // Avoid zero bytes, which bcrypt treats as a terminator.
     (0..<count).map { _ in UInt8(1 + entropy.next(below: 255)) }
   }
 }

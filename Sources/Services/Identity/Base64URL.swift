@@ -26,7 +26,7 @@ enum Base64URL {
     return text
   }
 
-  /// Nil for anything but the one encoding that `encode` gives.
+  /// Returns nil for anything but the canonical encoding.
   static func decode(_ text: ArraySlice<UInt8>) -> Bytes? {
     guard text.count % 4 != 1 else { return nil }
     var bytes: Bytes = []

@@ -1,11 +1,11 @@
 public import Primitives
 
-/// From when until when an X.509 certificate counts (RFC 5280, section 4.1.2.5): connections may last longer than what was
-/// shown at their beginning.
+/// The validity period of an X.509 certificate (RFC 5280, section 4.1.2.5). A connection can outlive the certificate
+/// that it was opened with.
 public struct CertificateLifetime: Hashable, Sendable {
-  /// Its first second, since 1970.
+  /// notBefore, in Unix time.
   public let begin: Int64
-  /// Its last second.
+  /// notAfter, in Unix time, inclusive.
   public let end: Int64
 
   private static let sequence: UInt8 = 0x30
@@ -17,7 +17,7 @@ public struct CertificateLifetime: Hashable, Sendable {
 
   /// Reads a certificate in DER; nil if that fails.
   ///
-  /// Cost: a walk over the fields before it, without allocations.
+  /// Cost: one pass over the preceding fields, without allocations.
   public init?(_ certificate: Bytes) {
     var outer = DERReader(certificate)
     guard var contents = outer.enter(Self.sequence), var fields = contents.enter(Self.sequence)
@@ -50,7 +50,7 @@ public struct CertificateLifetime: Hashable, Sendable {
     return days(year, part(0), part(1)) * 86_400 + part(2) * 3_600 + part(3) * 60 + part(4)
   }
 
-  /// Days from 1970 to a date of the Gregorian calendar, whose year counts from March here.
+  /// Returns the days since 1970 of a Gregorian date. The calculation starts each year in March.
   private static func days(_ year: Int64, _ month: Int64, _ day: Int64) -> Int64 {
     let year = month > 2 ? year : year - 1
     let dayOfYear = (153 * (month > 2 ? month - 3 : month + 9) + 2) / 5 + day - 1

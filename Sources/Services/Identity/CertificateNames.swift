@@ -1,11 +1,11 @@
 public import Primitives
 
-/// The names in the "subject alternative name" of an X.509 certificate (RFC 5280, section 4.2.1.6): the hosts that
-/// it stands for.
+/// The DNS names and IP addresses among the subject alternative names of an X.509 certificate (RFC 5280, section
+/// 4.2.1.6).
 public struct CertificateNames: Hashable, Sendable {
   /// Host names, lower-case; the first label may be `*`.
   public private(set) var hosts: [String] = []
-  /// Addresses: four bytes, or sixteen.
+  /// IP addresses of 4 or 16 bytes.
   public private(set) var addresses: [Bytes] = []
 
   private static let sequence: UInt8 = 0x30
@@ -18,7 +18,7 @@ public struct CertificateNames: Hashable, Sendable {
   private static let hostTag: UInt8 = 0x82
   private static let addressTag: UInt8 = 0x87
 
-  /// Reads the names of a certificate in DER; none if it has none, or cannot be read.
+  /// Parses a DER certificate. The result is empty if it has no SANs or is malformed.
   public init(_ certificate: Bytes) {
     var outer = DERReader(certificate)
     guard var body = outer.enter(Self.sequence), var fields = body.enter(Self.sequence) else {
@@ -50,7 +50,7 @@ public struct CertificateNames: Hashable, Sendable {
     }
   }
 
-  /// Whether the certificate stands for a host: by that name, or by one whose first label is `*`.
+  /// Returns whether a host matches a DNS name, exactly or by a wildcard in the first label.
   public func matches(host: String) -> Bool {
     let host = host.lowercased()
     if hosts.contains(host) { return true }

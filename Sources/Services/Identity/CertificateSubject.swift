@@ -1,7 +1,7 @@
 public import Access
 public import Primitives
 
-/// The subject of an X.509 certificate (RFC 5280, section 4.1), as far as it names a user.
+/// Extracts the user from the subject of an X.509 certificate (RFC 5280, section 4.1).
 public enum CertificateSubject {
   private static let sequence: UInt8 = 0x30
   private static let set: UInt8 = 0x31
@@ -11,11 +11,11 @@ public enum CertificateSubject {
   private static let commonNameIdentifier: Bytes = [0x55, 0x04, 0x03]
   /// `id-at-organizationName`, 2.5.4.10.
   private static let organizationIdentifier: Bytes = [0x55, 0x04, 0x0A]
-  /// UTF8String, PrintableString, IA5String and TeletexString: those whose bytes can be taken as they are.
+  /// UTF8String, PrintableString, IA5String and TeletexString, whose bytes need no transcoding.
   private static let textTags: Set<UInt8> = [0x0C, 0x13, 0x16, 0x14]
 
-  /// The common name of a certificate in DER that has been verified; nil if it has none, if it has several, which
-  /// readers understand differently, or if it is not ASCII or UTF-8.
+  /// Returns the common name of a verified DER certificate. Nil if it has none, if it is not UTF-8, or if there are
+  /// several, because implementations disagree on which one counts.
   ///
   /// Cost: a walk over the fields before the subject, without allocations.
   public static func commonName(_ certificate: Bytes) -> AccessName? {
@@ -30,8 +30,8 @@ public enum CertificateSubject {
     return isReadable ? found : nil
   }
 
-  /// The user that a verified certificate in DER stands for as Kubernetes reads it, with the organizations as groups; nil
-  /// where `commonName` has none, or an organization cannot be read.
+  /// Returns the Kubernetes user of a verified DER certificate, with the organizations as groups. Nil if it has no
+  /// usable common name, or an organization cannot be decoded.
   public static func user(_ certificate: Bytes) -> (name: String, groups: [String])? {
     var name: String?
     var groups: [String] = []
@@ -50,9 +50,9 @@ public enum CertificateSubject {
     return (name, groups)
   }
 
-  /// Goes through the subject's attributes, with the places of their identifiers and values, until `body` answers false.
-  /// - Parameter body: gets no value where that is no text whose bytes can be taken as they are.
-  /// - Returns: whether it came to the end.
+  /// Calls `body` with the byte ranges of each subject attribute's OID and value, until it returns false.
+  /// - Parameter body: gets a nil value if the string type is not in `textTags`.
+  /// - Returns: whether all attributes were visited.
   private static func visit(
     _ certificate: Bytes, _ body: (_ identifier: Range<Int>, _ value: Range<Int>?) -> Bool
   ) -> Bool {
@@ -78,7 +78,7 @@ public enum CertificateSubject {
   }
 }
 
-/// Reads DER: tags of one byte, definite lengths. Whatever does not fit ends in nil.
+/// A DER reader for single-byte tags and definite lengths. Malformed input yields nil.
 struct DERReader {
   private let bytes: Bytes
   private var position: Int
@@ -96,13 +96,12 @@ struct DERReader {
 
   var nextTag: UInt8? { position < end ? bytes[position] : nil }
 
-  /// Passes an element of a tag, and tells where its content lies.
+  /// Consumes an element with this tag, and returns the range of its content.
   mutating func read(_ tag: UInt8) -> Range<Int>? { nextTag == tag ? next() : nil }
 
-  /// Passes an element of a tag, and reads its content.
+  /// Consumes an element with this tag, and returns a reader for its content.
   mutating func enter(_ tag: UInt8) -> DERReader? { read(tag).map { DERReader(bytes, $0) } }
 
-  /// Passes an element.
   mutating func skip() -> Bool { next() != nil }
 
   private mutating func next() -> Range<Int>? {

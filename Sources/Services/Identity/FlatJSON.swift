@@ -1,11 +1,11 @@
 internal import Primitives
 
-/// The top level of a JSON object (RFC 8259): what a token's header and claims are read from. Values that are arrays
-/// or objects are passed over.
+/// The top-level members of a JSON object (RFC 8259), for a JWT's header and claims. Nested arrays and objects are
+/// skipped.
 struct FlatJSON {
   enum Value: Equatable {
     case text(String)
-    /// As it is written.
+    /// The unparsed literal.
     case number(String)
     case other
   }
@@ -13,7 +13,7 @@ struct FlatJSON {
   private var members: [String: Value] = [:]
   private static let depthMax = 16
 
-  /// Nil if it is no object, or names a member twice: readers would differ in what it means.
+  /// Returns nil if the input is not an object, or has a duplicate key, on which parsers disagree.
   init?(_ bytes: Bytes) {
     var reader = Reader(bytes: bytes)
     guard reader.take("{") else { return nil }
@@ -30,13 +30,13 @@ struct FlatJSON {
 
   func contains(_ name: String) -> Bool { members[name] != nil }
 
-  /// A member that is text, or nil.
+  /// Returns a string member, or nil.
   func text(_ name: String) -> String? {
     if case .text(let text)? = members[name] { return text }
     return nil
   }
 
-  /// A member that is a number of at least 0, rounded down; or nil.
+  /// Returns a non-negative number member, rounded down, or nil.
   func whole(_ name: String) -> UInt64? {
     guard case .number(let text)? = members[name] else { return nil }
     if let whole = UInt64(text) { return whole }

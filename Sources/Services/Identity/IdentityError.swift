@@ -1,8 +1,8 @@
-/// Why callers cannot be told apart as asked for; the text is for a person.
+/// An error in the authentication configuration, with a description for the operator.
 public enum IdentityError: Error, Hashable, Sendable, CustomStringConvertible {
   /// A key file cannot be read, or holds no key for the method.
   case key(file: String, reason: String)
-  /// The options do not fit each other.
+  /// The options are invalid or inconsistent.
   case options(String)
   /// Tokens can be checked here, but there is no key to sign them with.
   case verifyOnly

@@ -1,18 +1,18 @@
 public import Primitives
 
-/// A signed token in its short form (RFC 7515, section 7.1), of which nothing counts until a key has checked it.
+/// A JWT in compact serialization (RFC 7515, section 7.1). Its contents are untrusted until the signature is verified.
 public struct JSONWebToken: Sendable {
-  /// How it is signed, as it says.
+  /// The `alg` header.
   public let method: SigningMethod
-  /// The name of the key that has signed it; nil if it names none.
+  /// The `kid` header, if any.
   public let keyID: String?
-  /// What it says, as JSON.
+  /// The payload, as JSON.
   public let claims: Bytes
   /// The bytes that are signed.
   let signed: Bytes
   let signature: Bytes
 
-  /// Nil for anything else, for a longer one than is read, and for one that asks for what is not known here.
+  /// Returns nil if the token is malformed, is longer than `bytesMax`, or has an unknown algorithm or a `crit` header.
   public init?(_ token: Bytes, bytesMax: Int = IdentityLimits.signedTokenBytes) {
     guard token.count <= bytesMax else { return nil }
     let parts = token.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)

@@ -3,30 +3,30 @@ public import Primitives
 
 /// bcrypt, as etcd stores passwords: `$2a$`, the cost, the salt and the hash, 60 characters.
 ///
-/// Ours begin with `$2b$`, which etcd reads as well. It tells that the password was no longer than what bcrypt looks at,
-/// so that a longer one can't be the right one. Of a hash under `$2a$` nobody knows.
+/// Keelson's hashes start with `$2b$`, which etcd also accepts. That prefix implies that the password had at most 72
+/// bytes, so a longer one can be rejected. A `$2a$` hash may be of a truncated password.
 ///
 /// Cost: about 50 ms at cost 10, doubling with each step, on the caller's thread.
 public enum PasswordHash {
-  /// The costs that bcrypt knows.
+  /// The valid bcrypt costs.
   public static let costs = 4...31
-  /// etcd's cost.
+  /// etcd's default cost.
   public static let standardCost = 10
-  /// Bytes of a password that bcrypt looks at. A longer one is refused rather than cut short.
+  /// The number of password bytes that bcrypt uses. A longer password is rejected rather than truncated.
   public static let passwordBytesMax = 72
 
   private static let byteCount = 60
 
-  /// Whether a password can be hashed: bcrypt ends at a zero byte, and looks at no more than 72.
+  /// Returns whether a password can be hashed: bcrypt stops at a zero byte, and after 72 bytes.
   public static func accepts(_ password: Bytes) -> Bool {
     password.count <= passwordBytesMax && !password.contains(0)
   }
 
-  /// Hashes a password that `accepts` lets pass, with 16 random bytes as its salt.
+  /// Hashes a password that passes `accepts`, with 16 random bytes as its salt.
   public static func make(_ password: Bytes, cost: Int, random: Bytes) -> Bytes {
     invariant(accepts(password), "a password of \(password.count) bytes cannot be hashed")
     invariant(random.count == 16, "a salt has 16 bytes, not \(random.count)")
-    invariant(costs.contains(cost), "\(cost) is no cost of bcrypt")
+    invariant(costs.contains(cost), "\(cost) is not a bcrypt cost")
     var setting = [CChar](repeating: 0, count: Int(CRYPT_GENSALT_OUTPUT_SIZE))
     let bytes = random.map { CChar(bitPattern: $0) }
     let isKnown = unsafe keelson_bcrypt_setting(UInt(cost), bytes, &setting)
@@ -37,10 +37,10 @@ public enum PasswordHash {
     return hash
   }
 
-  /// Whether a password has a hash. One that is no bcrypt hash matches nothing.
+  /// Returns whether a password matches a hash. A malformed hash matches nothing.
   public static func verify(_ password: Bytes, against stored: Bytes) -> Bool {
     guard cost(of: stored) != nil, !password.contains(0) else { return false }
-    // `$2a$` has a provision against an old fault of one implementation, which Go's never had; `$2b$` is without.
+    // Hash as `$2b$`: libcrypt's `$2a$` has a countermeasure for an old bug, which Go's implementation does not apply.
     guard let hash = hash(password, setting: marker + stored[4...]) else { return false }
     var difference: UInt8 = 0
     for place in 4..<byteCount { difference |= hash[place] ^ stored[place] }
@@ -48,21 +48,21 @@ public enum PasswordHash {
     return difference == 0 && !isTooLong
   }
 
-  /// The same, and if the answer is no, it takes as long as with a hash of at least `leastCost`, or with none.
+  /// Verifies a password, and pads a failure to at least the time of `leastCost`, even without a stored hash.
   static func verify(_ password: Bytes, against stored: Bytes?, leastCost: Int) -> Bool {
-    // What bcrypt would refuse at once is no password, and takes its time all the same.
+    // A password with a zero byte is invalid, but must take the same time to fail.
     let tried = password.filter { $0 != 0 }
     guard let stored, let cost = cost(of: stored) else {
       spend(tried, leastCost)
       return false
     }
     if verify(tried, against: stored) { return tried.count == password.count }
-    // Each cost is twice the work of the one below: all from here on make up what is missing.
+    // Each cost doubles the work, so hashing once at each cost up to `leastCost` makes up the difference.
     for missing in cost..<max(cost, leastCost) { spend(tried, missing) }
     return false
   }
 
-  /// The cost of a hash; nil if it is none of bcrypt's.
+  /// Returns the cost of a hash; nil if it is not a bcrypt hash.
   public static func cost(of stored: Bytes) -> Int? {
     guard stored.count == byteCount, isBcrypt(stored),
       let cost = Int(String(decoding: stored[4..<6], as: UTF8.self)), costs.contains(cost)
@@ -70,7 +70,7 @@ public enum PasswordHash {
     return cost
   }
 
-  /// Does the work of a comparison.
+  /// Computes a dummy hash, to take the time of a verification.
   private static func spend(_ password: Bytes, _ cost: Int) {
     let digits = (cost < 10 ? "0" : "") + "\(cost)$"
     _ = hash(password, setting: marker + Bytes(digits.utf8) + Bytes(repeating: 0x2E, count: 22))

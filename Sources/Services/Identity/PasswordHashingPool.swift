@@ -4,9 +4,9 @@ internal import Glibc
 internal import Primitives
 internal import Synchronization
 
-/// For whom a password is hashed: what waits is served in turn by address, and within one by user.
+/// The fairness key of a hashing request. Requests are served round-robin by address, and within an address by user.
 public struct LoginSource: Hashable, Sendable {
-  /// An IPv4 address, or the first half of an IPv6 address, of which anybody has as many as there are second halves.
+  /// An IPv4 address, or the /64 prefix of an IPv6 address, because one client can use all addresses in its prefix.
   let network: Bytes
   let user: AccessName
 
@@ -30,19 +30,19 @@ public struct LoginSource: Hashable, Sendable {
 
 /// A few threads that hash passwords, so that no event loop does.
 ///
-/// Whoever tries passwords by the thousand waits for itself: addresses take turns, and so do the users that are tried
-/// from one. When too much waits, the address with the most of it is refused what came last.
+/// Fair queuing by address and by user means that a brute-force attack mostly delays itself. When the queue is full,
+/// the newest request of the address with the longest queue is rejected.
 final class PasswordHashingPool: Sendable {
   private struct Work: Sendable {
     var body: @Sendable () -> Void
     var refuse: @Sendable () -> Void
   }
 
-  /// What waits for one address.
+  /// The queue of one address.
   private struct Lane {
     var count = 0
     var works: [AccessName: [Work]] = [:]
-    /// The users for whom something waits, the next one first.
+    /// The users with queued work, in round-robin order.
     var turns: [AccessName] = []
 
     mutating func append(_ work: Work, for user: AccessName) {
@@ -60,7 +60,7 @@ final class PasswordHashingPool: Sendable {
       return work
     }
 
-    /// Takes the latest work of the user for whom most waits.
+    /// Removes the newest work item of the user with the longest queue.
     mutating func removeLast() -> Work? {
       guard let user = turns.max(by: { length(of: $0) < length(of: $1) }),
         let work = works[user]?.popLast()
@@ -78,7 +78,7 @@ final class PasswordHashingPool: Sendable {
 
   private struct State {
     var lanes: [Bytes: Lane] = [:]
-    /// The addresses for which something waits, the next one first.
+    /// The addresses with queued work, in round-robin order.
     var turns: [Bytes] = []
     var count = 0
     var busyThreads = 0
@@ -94,7 +94,8 @@ final class PasswordHashingPool: Sendable {
     self.maxCount = maxCount
   }
 
-  /// Runs `body` on one of the threads when its turn comes, or `refuse` on any when too much waits.
+  /// Queues `body` to run on a pool thread. If it is shed because the queue is full, `refuse` runs instead, on any
+  /// thread.
   func run(
     for source: LoginSource, _ body: @escaping @Sendable () -> Void,
     refuse: @escaping @Sendable () -> Void

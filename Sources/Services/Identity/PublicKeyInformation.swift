@@ -1,7 +1,7 @@
 internal import Certificates
 internal import Primitives
 
-/// Public keys as certificates have them: `SubjectPublicKeyInfo` (RFC 5280, section 4.1.2.7) in DER.
+/// Encodes and decodes public keys as a DER `SubjectPublicKeyInfo` (RFC 5280, section 4.1.2.7).
 enum PublicKeyInformation {
   private static let sequence: UInt8 = 0x30
   private static let integer: UInt8 = 0x02
@@ -12,31 +12,31 @@ enum PublicKeyInformation {
     [0x06, 0x09, 0x2A, 0x86, 0x48, 0x86, 0xF7, 0x0D, 0x01, 0x01, 0x01, 0x05, 0x00]
   /// `id-ecPublicKey`, 1.2.840.10045.2.1.
   private static let ellipticAlgorithm: Bytes = [0x2A, 0x86, 0x48, 0xCE, 0x3D, 0x02, 0x01]
-  /// The curves by their names in web keys, with the bytes of a coordinate.
+  /// The curves by their JWK names, with the size of a coordinate.
   private static let curves: [String: (identifier: Bytes, coordinateBytes: Int)] = [
     "P-256": ([0x2A, 0x86, 0x48, 0xCE, 0x3D, 0x03, 0x01, 0x07], 32),
     "P-384": ([0x2B, 0x81, 0x04, 0x00, 0x22], 48), "P-521": ([0x2B, 0x81, 0x04, 0x00, 0x23], 66),
   ]
 
-  /// A key of RSA by its two numbers, most significant byte first.
+  /// Encodes an RSA key from its big-endian modulus and exponent.
   static func rsa(modulus: Bytes, exponent: Bytes) -> Bytes {
     let key = DER.element(sequence, DER.number(modulus) + DER.number(exponent))
     return DER.element(sequence, DER.element(sequence, rsaAlgorithm) + DER.element(bits, [0] + key))
   }
 
-  /// A point of a curve; nil if there is no such curve, or no such point could be on it.
+  /// Encodes an elliptic curve key; nil if the curve is unknown or a coordinate is too long.
   static func elliptic(curve: String, x: Bytes, y: Bytes) -> Bytes? {
     guard let (curve, count) = curves[curve], x.count <= count, y.count <= count else { return nil }
     func padded(_ number: Bytes) -> Bytes {
       Bytes(repeating: 0, count: count - number.count) + number
     }
     let algorithm = DER.element(identifier, ellipticAlgorithm) + DER.element(identifier, curve)
-    // 4: both coordinates follow.
+    // The 4 marks an uncompressed point.
     let point: Bytes = [0, 4] + padded(x) + padded(y)
     return DER.element(sequence, DER.element(sequence, algorithm) + DER.element(bits, point))
   }
 
-  /// The two numbers of a key of RSA; nil if it is none.
+  /// Returns the modulus and exponent of an RSA key; nil for any other key.
   static func rsaNumbers(_ information: Bytes) -> (modulus: Bytes, exponent: Bytes)? {
     var outer = DERReader(information)
     guard var fields = outer.enter(sequence), fields.skip(), let content = fields.read(bits) else {

@@ -1,23 +1,22 @@
 internal import Primitives
 internal import Synchronization
 
-/// What is known of tokens whose signatures were checked: that costs tens of microseconds, and clients send one token often.
+/// A cache of token verification results. Verifying a signature takes tens of microseconds, and clients reuse their
+/// tokens.
 public final class RememberedTokens<Finding: Sendable>: Sendable {
   private struct State {
     var findings: [String: Finding] = [:]
-    /// Bytes of the tokens.
+    /// The total size of the cached tokens.
     var byteCount = 0
   }
 
   private let state = Mutex(State())
 
-  /// Nothing is known yet.
   public init() {}
 
-  /// What is known of a token; nil: nothing.
   public func finding(for token: String) -> Finding? { state.withLock { $0.findings[token] } }
 
-  /// Keeps what was found out. At the bound all that is known is forgotten, and found out again.
+  /// Caches a result. A full cache is emptied first.
   public func note(_ finding: Finding, for token: String) {
     let byteCount = token.utf8.count
     state.withLock { state in
@@ -33,6 +32,5 @@ public final class RememberedTokens<Finding: Sendable>: Sendable {
     }
   }
 
-  /// Forgets all tokens.
   public func forgetAll() { state.withLock { $0 = State() } }
 }

@@ -4,16 +4,15 @@ internal import Primitives
 
 /// How tokens are signed and checked (`--auth-token jwt,…`).
 public struct SignedTokenConfiguration: Sendable {
-  /// How tokens are signed; one that says otherwise is invalid.
+  /// The signing algorithm. A token with any other is invalid.
   public var method: SigningMethod
-  /// Files with the keys that tokens are checked with, PEM; several while one takes the place of another.
+  /// PEM files with verification keys. There can be several during a key rotation.
   public var publicKeyFiles: [String]
-  /// Files with private keys, PEM, or secrets for HMAC. The first one signs; all of them check.
+  /// Files with PEM private keys or HMAC secrets. The first one signs, and all of them verify.
   public var privateKeyFiles: [String]
-  /// The time from a token's signing to its end.
+  /// The TTL of a token.
   public var lifetime: Duration
 
-  /// Describes signed tokens.
   public init(
     method: SigningMethod, publicKeyFiles: [String] = [], privateKeyFiles: [String] = [],
     lifetime: Duration = .seconds(300)
@@ -25,13 +24,13 @@ public struct SignedTokenConfiguration: Sendable {
   }
 }
 
-/// Signs and checks JSON web tokens (RFC 7519) with etcd's claims, `username`, `revision` and `exp`, and with `cluster`,
-/// without which users of one cluster would be those of every other that has the same key.
+/// Signs and verifies JWTs (RFC 7519) with etcd's claims `username`, `revision` and `exp`. An additional `cluster`
+/// claim keeps a token from being accepted by other clusters that have the same key.
 final class SignedTokens: Sendable {
   private struct Verified: Sendable {
     var proof: VerifiedCaller
     var end: UInt64
-    /// Nil if the token names none, as those of etcd and of the first release.
+    /// Nil for tokens from etcd and from Keelson's first release, which have no `cluster` claim.
     var cluster: String?
 
     func stands(in cluster: ClusterID, at time: UInt64) -> Bool {
@@ -65,7 +64,6 @@ final class SignedTokens: Sendable {
     self.keys = keys
   }
 
-  /// A token for a user.
   func sign(
     for user: AccessName, at revision: AuthRevision, in cluster: ClusterID
   ) throws(IdentityError) -> Bytes {
@@ -78,8 +76,7 @@ final class SignedTokens: Sendable {
     return try JSONWebToken.make(header: header, claims: Bytes(claims.utf8), by: signer)
   }
 
-  /// Whom a token stands for; nil if it has ended, does not begin yet, names another cluster, or any part of it is not
-  /// as it should be.
+  /// Returns a token's identity; nil if it is invalid, expired, not yet valid, or from another cluster.
   func proof(of token: String, in cluster: ClusterID) -> VerifiedCaller? {
     let now = now
     if let known = verified.finding(for: token) {

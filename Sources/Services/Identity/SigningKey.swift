@@ -3,15 +3,14 @@ internal import Certificates
 internal import Glibc
 internal import Primitives
 
-/// A key that checks tokens, and signs them if it is private.
+/// A key that verifies tokens, and signs them if it is private.
 ///
 /// `@unchecked`: libcrypto's keys do not change once they are loaded, and may be used by many threads.
 @safe
 final class SigningKey: @unchecked Sendable {
-  /// Whether it can sign.
   let isPrivate: Bool
   private let method: SigningMethod
-  /// The secret of an HMAC; else empty.
+  /// The HMAC secret; empty for other methods.
   private let secret: Bytes
   private let key: OpaquePointer?
 
@@ -27,8 +26,8 @@ final class SigningKey: @unchecked Sendable {
     }
   }
 
-  /// - Parameter pem: a key without a password.
-  /// - Parameter file: what messages call it.
+  /// - Parameter pem: an unencrypted private key.
+  /// - Parameter file: the key's name in error messages.
   convenience init(
     privateKey pem: Bytes, method: SigningMethod, name file: String
   ) throws(IdentityError) {
@@ -58,8 +57,8 @@ final class SigningKey: @unchecked Sendable {
     try unsafe self.init(key: key, isPrivate: false, method: method, file: file)
   }
 
-  /// - Parameter information: a public key as certificates have it (`SubjectPublicKeyInfo`), in DER.
-  /// - Parameter name: what messages call it.
+  /// - Parameter information: a DER `SubjectPublicKeyInfo`.
+  /// - Parameter name: the key's name in error messages.
   convenience init(
     publicKey information: Bytes, method: SigningMethod, name: String
   ) throws(IdentityError) {
@@ -69,13 +68,13 @@ final class SigningKey: @unchecked Sendable {
     }
     guard let key = unsafe key else {
       ERR_clear_error()
-      throw .key(file: name, reason: "it is no public key")
+      throw .key(file: name, reason: "it is not a public key")
     }
     try unsafe self.init(key: key, isPrivate: false, method: method, file: name)
   }
 
   private init(secret: Bytes, method: SigningMethod, file: String) throws(IdentityError) {
-    // RFC 7518, section 3.2: whoever has one token can try shorter ones at leisure.
+    // RFC 7518, section 3.2: a short secret can be brute-forced offline from a single token.
     let least = method.hashBits / 8
     if secret.count < least {
       throw .key(
@@ -108,7 +107,7 @@ final class SigningKey: @unchecked Sendable {
     let bits = unsafe Int(EVP_PKEY_get_bits(key))
     switch unsafe (method.family, EVP_PKEY_get_base_id(key)) {
     case (.rsa, EVP_PKEY_RSA), (.pss, EVP_PKEY_RSA):
-      return bits < Self.rsaBitsMin ? "it has \(bits) bits, and 2048 are the least" : nil
+      return bits < Self.rsaBitsMin ? "it has \(bits) bits, and at least 2048 are required" : nil
     case (.ecdsa, EVP_PKEY_EC):
       return bits == method.curveBits ? nil : "its curve has \(bits) bits"
     case (.edwards, EVP_PKEY_ED25519): return nil
@@ -116,7 +115,7 @@ final class SigningKey: @unchecked Sendable {
     }
   }
 
-  /// The public part as certificates have it, in DER; empty for a secret.
+  /// The public key as a DER `SubjectPublicKeyInfo`; empty for an HMAC secret.
   var publicKey: Bytes {
     guard let key = unsafe key else { return [] }
     return unsafe DER.written { unsafe i2d_PUBKEY(key, $0) }
@@ -248,8 +247,8 @@ final class SigningKey: @unchecked Sendable {
   }
 }
 
-/// The two forms of an ECDSA signature: two numbers of fixed length side by side in tokens (RFC 7518, section 3.4),
-/// a sequence of two integers in libcrypto.
+/// Converts ECDSA signatures between the fixed-width `r || s` of JWTs (RFC 7518, section 3.4) and libcrypto's DER
+/// sequence.
 enum ECDSASignature {
   static func der(_ plain: Bytes, numberBytes: Int) -> Bytes? {
     guard plain.count == 2 * numberBytes else { return nil }

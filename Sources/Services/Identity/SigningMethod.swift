@@ -1,4 +1,4 @@
-/// How a token is signed (RFC 7518, section 3; RFC 8037).
+/// A JWT signing algorithm (RFC 7518, section 3; RFC 8037).
 public struct SigningMethod: Hashable, Sendable {
   enum Family: String, Hashable, Sendable {
     case rsa = "RS"
@@ -12,12 +12,12 @@ public struct SigningMethod: Hashable, Sendable {
   /// Bits of the hash; 0 for EdDSA, which hashes by itself.
   let hashBits: Int
 
-  /// The names that there are.
+  /// The names of the supported algorithms.
   public static let names =
     ["RS", "PS", "ES", "HS"].flatMap { family in [256, 384, 512].map { "\(family)\($0)" } }
     + ["EdDSA"]
 
-  /// Nil for a name that there is not.
+  /// Returns nil for an unsupported name.
   public init?(_ name: String) {
     guard Self.names.contains(name) else { return nil }
     if name == "EdDSA" {
@@ -29,10 +29,10 @@ public struct SigningMethod: Hashable, Sendable {
     }
   }
 
-  /// As it stands in tokens.
+  /// The value of the `alg` header.
   public var name: String { hashBits == 0 ? "EdDSA" : "\(family.rawValue)\(hashBits)" }
 
-  /// Whether one secret both signs and checks.
+  /// Whether one secret both signs and verifies.
   public var isSymmetric: Bool { family == .hmac }
 
   /// Bytes of each of the two numbers of an ECDSA signature.

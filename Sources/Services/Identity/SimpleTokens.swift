@@ -3,7 +3,7 @@ public import Environment
 public import Primitives
 internal import Synchronization
 
-/// Random tokens that this member remembers for a while: each use gives one its whole time again.
+/// This member's simple tokens. Each use of a token resets its TTL.
 public final class SimpleTokens: Sendable {
   private struct Entry {
     var user: AccessName
@@ -15,7 +15,7 @@ public final class SimpleTokens: Sendable {
   private let clock: any Clock
   private let maxCount: Int
 
-  /// - Parameter lifetime: from a token's last use to its end (`--auth-token-ttl`).
+  /// - Parameter lifetime: the TTL since a token's last use (`--auth-token-ttl`).
   public init(
     lifetime: Duration, clock: any Clock, maxCount: Int = IdentityLimits.simpleTokens
   ) {
@@ -24,10 +24,10 @@ public final class SimpleTokens: Sendable {
     self.maxCount = maxCount
   }
 
-  /// The number of tokens, those included that have ended and were not asked for since.
+  /// The number of tokens, including expired ones that have not been removed yet.
   public var count: Int { entries.withLock { $0.count } }
 
-  /// Lets a token stand for a user. At the bound those that have ended go, and then the one that would end first.
+  /// Adds a token for a user. If the table is full, evicts expired tokens, and then the one that expires first.
   public func assign(_ token: Bytes, to user: AccessName) {
     let now = clock.now()
     entries.withLock { entries in
@@ -41,7 +41,7 @@ public final class SimpleTokens: Sendable {
     }
   }
 
-  /// Whom a token stands for; nil if it is unknown or has ended. Cost: a lock and a lookup.
+  /// Returns a token's user and resets its TTL; nil if it is unknown or expired. Cost: a lock and a lookup.
   public func user(of token: Bytes) -> AccessName? {
     let now = clock.now()
     return entries.withLock { entries in
@@ -55,11 +55,11 @@ public final class SimpleTokens: Sendable {
     }
   }
 
-  /// Forgets the tokens of a user.
+  /// Invalidates the tokens of a user.
   public func void(_ user: AccessName) {
     entries.withLock { $0 = $0.filter { $0.value.user != user } }
   }
 
-  /// Forgets all tokens.
+  /// Invalidates all tokens.
   public func voidAll() { entries.withLock { $0.removeAll() } }
 }

@@ -1,16 +1,12 @@
 public import Primitives
 
-/// Bearer tokens that an administrator has written down, with whose they are: the file of kube-apiserver's `--token-auth-file`.
+/// The static bearer tokens of `--token-auth-file`, in kube-apiserver's format.
 ///
 /// Source: "Static token file" in https://kubernetes.io/docs/reference/access-authn-authz/authentication.
 public struct StaticTokens: Sendable {
-  /// Who has a token.
   public struct User: Hashable, Sendable {
-    /// The name.
     public var name: String
-    /// What tells users of one name apart.
     public var uid: String
-    /// The groups that the user is in.
     public var groups: [String]
   }
 
@@ -18,16 +14,15 @@ public struct StaticTokens: Sendable {
 
   private static let byteOrderMark: Bytes = [0xEF, 0xBB, 0xBF]
 
-  /// There are none.
   public init() {}
 
-  /// Reads lines of comma-separated values (RFC 4180): token, name, identifier, and perhaps groups between further commas, in
-  /// quotes if they are several. Of two lines with one token the last one counts.
-  /// - Throws: `IdentityError.options`, with what a person can act on.
+  /// Parses CSV (RFC 4180) with the columns token, user name, UID and optional groups, which are quoted if there are
+  /// several. The last line for a token wins.
+  /// - Throws: `IdentityError.options` for malformed input.
   public init(_ text: Bytes) throws(IdentityError) {
-    // Else two names could become one.
+    // Replacing invalid UTF-8 could make two different names equal.
     guard String(validating: text, as: UTF8.self) != nil else { throw .options("it is not UTF-8") }
-    // Some editors put a mark in front, which belongs to no token.
+    // Skip the byte-order mark that some editors add.
     let start = text.starts(with: Self.byteOrderMark) ? Self.byteOrderMark.count : 0
     for (line, fields) in try Self.records(Bytes(text[start...])) {
       guard fields.count >= 3 else {
@@ -43,8 +38,7 @@ public struct StaticTokens: Sendable {
     }
   }
 
-  /// Whose token a text is; nil if it is nobody's. Its place in the table depends on a secret of the process, so that the
-  /// time that it takes tells nothing.
+  /// Returns a token's user, or nil. The hash table is seeded per process, so the lookup time reveals nothing.
   public func user(of token: String) -> User? { users[Bytes(token.utf8)] }
 
   // MARK: Comma-separated values
@@ -76,7 +70,7 @@ public struct StaticTokens: Sendable {
       case UInt8(ascii: "\"") where isQuoted: isQuoted = false
       case UInt8(ascii: "\"") where fields[fields.count - 1].isEmpty && !wasQuoted:
         (isQuoted, wasQuoted) = (true, true)
-      case UInt8(ascii: "\""): throw .options("line \(line): a quote stands within a value")
+      case UInt8(ascii: "\""): throw .options("line \(line): unexpected quote inside a value")
       case UInt8(ascii: ",") where !isQuoted:
         fields.append([])
         wasQuoted = false

@@ -1,11 +1,11 @@
 internal import COpenSSL
 public import Primitives
 
-/// A key of somebody who issues tokens, as web keys describe it (RFC 7517): it checks them, and signs them if it is private.
+/// A token issuer's key (JWK, RFC 7517). It verifies tokens, and signs them if it is private.
 public struct TokenKey: Sendable {
-  /// The name by which tokens refer to it; nil if it has none.
+  /// The key ID (`kid`), if any.
   public let id: String?
-  /// The key for each of the methods that it is used with.
+  /// The key, loaded once per accepted algorithm.
   private let keys: [(method: SigningMethod, key: SigningKey)]
 
   private static let rsaBits: Int32 = 2_048
@@ -13,7 +13,7 @@ public struct TokenKey: Sendable {
 
   // MARK: Own keys
 
-  /// Makes a private key of RSA, PEM. Cost: some tenths of a second.
+  /// Generates an RSA private key as PEM. Cost: a few hundred milliseconds.
   public static func makePrivateKey() throws(IdentityError) -> Bytes {
     let context = unsafe EVP_PKEY_CTX_new_id(EVP_PKEY_RSA, nil)
     defer { unsafe EVP_PKEY_CTX_free(context) }
@@ -38,8 +38,7 @@ public struct TokenKey: Sendable {
     return Bytes(pem.prefix(max(0, Int(count))))
   }
 
-  /// Reads a private key of RSA. Its name is made of the public part, as kube-apiserver makes it.
-  /// - Parameter pem: without a password.
+  /// Loads an unencrypted RSA private key. The key ID is derived from the public key, as in kube-apiserver.
   public init(privateKey pem: Bytes) throws(IdentityError) {
     guard let method = SigningMethod(Self.rsaMethod) else { fatalError("RS256 is no method") }
     let key = try SigningKey(privateKey: pem, method: method, name: "the key of tokens")
@@ -50,8 +49,7 @@ public struct TokenKey: Sendable {
     id = String(decoding: Base64URL.encode(hash), as: UTF8.self)
   }
 
-  /// A token that says something.
-  /// - Parameter claims: as JSON.
+  /// Signs a token with these JSON claims.
   /// - Throws: `verifyOnly` if the key is not private.
   public func sign(_ claims: Bytes) throws(IdentityError) -> String {
     guard let (method, key) = keys.first, let id else { throw .verifyOnly }
@@ -60,7 +58,7 @@ public struct TokenKey: Sendable {
       decoding: try JSONWebToken.make(header: header, claims: claims, by: key), as: UTF8.self)
   }
 
-  /// The public part as a web key, in JSON; nil for a key that is not of RSA.
+  /// The public key as a JWK in JSON; nil unless it is an RSA key.
   public var webKey: String? {
     guard let (method, key) = keys.first, let id,
       let (modulus, exponent) = PublicKeyInformation.rsaNumbers(key.publicKey)
@@ -72,10 +70,10 @@ public struct TokenKey: Sendable {
       + "\"n\":\"\(text(modulus))\",\"e\":\"\(text(exponent))\"}"
   }
 
-  // MARK: Keys of others
+  // MARK: External keys
 
-  /// Reads a public web key; nil if it is none that checks tokens of these methods.
-  /// - Parameter members: those of its members that are texts.
+  /// Parses a public JWK; nil if it cannot verify tokens with any of these methods.
+  /// - Parameter members: the JWK's string members.
   public init?(webKey members: [String: String], for methods: [SigningMethod]) {
     func number(_ name: String) -> Bytes? {
       members[name].flatMap { Base64URL.decode(Bytes($0.utf8)[...]) }

@@ -1,16 +1,16 @@
 internal import CResolver
 internal import Glibc
 
-/// Asks the system's name servers, by the C library's resolver: `/etc/resolv.conf` says which.
+/// DNS lookups through the C library's resolver, as configured in `/etc/resolv.conf`.
 public enum ServiceLookup {
-  /// The longest answer over TCP.
+  /// The maximum size of a DNS response over TCP.
   private static let answerBytes = 65_535
   /// Names are at most 255 bytes on the wire, and at most four times as long in text, with escapes.
   private static let nameBytes = 1_025
 
-  /// The records of `_SERVICE._tcp.DOMAIN`, those to be tried first in front.
+  /// Returns the SRV records of `_SERVICE._tcp.DOMAIN`, in the order to try them.
   ///
-  /// Cost: blocks until a name server answers, or for the resolver's own timeout, by default 10 s.
+  /// Cost: blocks until a name server responds, or for the resolver's timeout, by default 10 s.
   public static func records(
     of service: String, in domain: String
   ) throws(ServiceLookupError) -> [ServiceRecord] {
@@ -26,7 +26,7 @@ public enum ServiceLookup {
     return try parse(Array(answer[..<Int(length)]), of: name)
   }
 
-  /// Reads a name server's answer; any bytes give records or an error.
+  /// Parses a DNS response. Malformed input throws, and never traps.
   static func parse(
     _ answer: [UInt8], of name: String
   ) throws(ServiceLookupError) -> [ServiceRecord] {
@@ -53,7 +53,7 @@ public enum ServiceLookup {
       var host = String(
         decoding: target.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
       if host.hasSuffix(".") { host.removeLast() }
-      // The root alone as target means: there is no such service here.
+      // A target of "." means that the service is not available in this domain.
       if host.isEmpty { continue }
       records.append(
         ServiceRecord(host: host, port: fields[2], priority: fields[0], weight: fields[1]))
@@ -64,7 +64,7 @@ public enum ServiceLookup {
     }
   }
 
-  /// The addresses of a host in text, from the hosts file or a name server; none if it has none.
+  /// Resolves a host name through the hosts file or DNS. Returns an empty set on failure.
   ///
   /// Cost: blocks as `records` does.
   public static func addresses(of host: String) -> Set<String> {

@@ -1,15 +1,13 @@
-/// Where a service is, as a name server says: a record of type SRV (RFC 2782).
+/// A DNS SRV record (RFC 2782).
 public struct ServiceRecord: Hashable, Sendable {
-  /// The host's name, without a dot at its end.
+  /// The target, without the trailing dot.
   public var host: String
-  /// The port.
   public var port: UInt16
-  /// The lower, the earlier it is to be tried.
+  /// Lower values are tried first.
   public var priority: UInt16
-  /// How much of the load it is to get among those of equal priority.
+  /// The relative share of the load among records of equal priority.
   public var weight: UInt16
 
-  /// Describes a record.
   public init(host: String, port: UInt16, priority: UInt16 = 0, weight: UInt16 = 0) {
     self.host = host
     self.port = port
@@ -17,28 +15,25 @@ public struct ServiceRecord: Hashable, Sendable {
     self.weight = weight
   }
 
-  /// Host and port, as they stand in a URL.
+  /// `host:port`.
   public var address: String { "\(host):\(port)" }
 }
 
-/// Why a name server gave no records.
+/// A failed SRV lookup.
 public struct ServiceLookupError: Error, Hashable, CustomStringConvertible {
-  /// What went wrong.
   public enum Reason: Hashable, Sendable {
-    /// There is no such name, or it has no records of this kind.
+    /// The name does not exist, or has no SRV records.
     case unknown
-    /// No name server answered in time, or none could; asking again may help.
+    /// The lookup timed out or the server failed. A retry may succeed.
     case unavailable
-    /// What was answered is no answer.
+    /// The response is malformed.
     case malformed
   }
 
-  /// The name that was asked for.
+  /// The queried name.
   public var name: String
-  /// What went wrong.
   public var reason: Reason
 
-  /// Describes an error.
   public init(name: String, reason: Reason) {
     self.name = name
     self.reason = reason

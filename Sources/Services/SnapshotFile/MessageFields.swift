@@ -1,11 +1,10 @@
 internal import Primitives
 
-/// Walks over the fields of one protobuf message, where it lies in longer bytes.
+/// Iterates over the fields of a protobuf message, which may be a range of a larger buffer.
 struct MessageFields {
-  /// What a field holds.
   enum Content: Hashable {
     case number(UInt64)
-    /// Where the content of a string, of bytes or of a message lies.
+    /// The range of a length-delimited field's content.
     case bytes(Range<Int>)
   }
 
@@ -15,7 +14,7 @@ struct MessageFields {
 
   init(_ bytes: Bytes, in range: Range<Int>) { reader = ByteReader(bytes, in: range) }
 
-  /// The next field that holds a number or bytes; nil at the end.
+  /// Returns the next varint or length-delimited field; nil at the end.
   mutating func next() throws(DecodingError) -> (field: UInt64, content: Content)? {
     while !reader.isAtEnd {
       let tag = try reader.readTag()

@@ -1,20 +1,18 @@
 internal import Glibc
 public import Primitives
 
-/// Bytes of which any part can be read: a file, or memory.
+/// Random read access to a file or to memory.
 public protocol RandomAccess {
-  /// How many bytes there are.
   var byteCount: Int64 { get }
 
-  /// Reads exactly `count` bytes from `offset` on; both lie within `byteCount`.
+  /// Reads exactly `count` bytes at `offset`. The range must be within `byteCount`.
   func read(at offset: Int64, count: Int) throws(SnapshotError) -> Bytes
 }
 
-/// Memory, for tests and for what is small.
+/// Random access to bytes in memory, for tests and small inputs.
 public struct BytesAccess: RandomAccess {
   private let bytes: Bytes
 
-  /// Reads from `bytes`.
   public init(_ bytes: Bytes) { self.bytes = bytes }
 
   public var byteCount: Int64 { Int64(bytes.count) }
@@ -35,14 +33,13 @@ public final class FileAccess: RandomAccess {
   /// The file's size when it was opened.
   public let byteCount: Int64
 
-  /// Opens a file for reading.
   public convenience init(path: String) throws(SnapshotError) {
     try self.init(path: path, lockedBy: nil)
   }
 
-  /// Opens a file for reading that a server locks while it runs, and shares the lock, so that none can start.
+  /// Opens a file that a running server locks, and takes a shared lock so that no server can start.
   ///
-  /// - Parameter directory: whose server to name where there is one; nil takes no lock.
+  /// - Parameter directory: the data directory to report in `.inUse`; nil takes no lock.
   /// - Throws: `.inUse` if a server runs.
   init(path: String, lockedBy directory: String?) throws(SnapshotError) {
     let opened = unsafe open(path, O_RDONLY | O_CLOEXEC)

@@ -1,11 +1,9 @@
 internal import COpenSSL
 package import Primitives
 
-/// SHA-256 (FIPS 180-4) over bytes that come in pieces. Cost: about 0.6 ns a byte with SHA instructions, 3
-/// without.
+/// An incremental SHA-256 (FIPS 180-4). Cost: about 0.6 ns per byte with SHA instructions, 3 ns without.
 @safe
 package final class SHA256Stream {
-  /// Bytes of a hash.
   static let byteCount = 32
 
   private let context: OpaquePointer
@@ -18,7 +16,6 @@ package final class SHA256Stream {
 
   deinit { unsafe EVP_MD_CTX_free(context) }
 
-  /// Adds bytes.
   package func update(_ bytes: Bytes) {
     let result = unsafe bytes.withUnsafeBytes {
       unsafe EVP_DigestUpdate(context, $0.baseAddress, $0.count)

@@ -217,7 +217,7 @@ struct CertificateTests {
     let foreign = try Self.client("s", ["a.example"], by: other, usage: .server)
     #expect(
       reason(foreign).hasPrefix(
-        "is not trusted: it was signed by \"other\", which is not in \(folder)/ca.crt (the certificate ends on 2"
+        "is not trusted: it was signed by \"other\", which is not in \(folder)/ca.crt (the certificate expires on 2"
       ))
     #expect(reason(foreign, "a.example", nil).contains("which this system does not know"))
   }

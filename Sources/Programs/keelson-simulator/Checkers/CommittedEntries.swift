@@ -2,17 +2,17 @@ import ClientHistory
 import Primitives
 import Raft
 
-/// An entry that any member knew to be committed is the one that every member has there, for ever.
+/// Checks that once any member has committed an entry, no member ever commits a different one at that index.
 struct CommittedEntries {
-  /// The terms of the committed entries, from index 1 on, and the term in which each was first known to be
-  /// committed; nil where a state hid them.
+  /// For each index from 1, the committed entry's term, and the term in which it was first seen committed. Nil if a
+  /// snapshot covered the entry before it was seen.
   private var entries: [(term: Term, knownIn: Term)?] = []
   private var seen: [MemberID: LogIndex] = [:]
 
-  /// A member starts, with whatever its disk has.
+  /// Resets the progress of a member that restarts.
   mutating func forget(_ member: MemberID) { seen[member] = nil }
 
-  /// Looks at a member after one of its steps.
+  /// Checks a member after one of its steps.
   mutating func look(
     at id: MemberID, commit: LogIndex, term: Term, log: @autoclosure () -> TermRuns
   ) -> Violation? {
@@ -38,7 +38,7 @@ struct CommittedEntries {
     return nil
   }
 
-  /// The first entry that was known to be committed before `term` and that a log lacks or has otherwise.
+  /// Returns the first entry committed before `term` that a log lacks or contradicts.
   func firstMissing(in log: TermRuns, before term: Term) -> EntryID? {
     for number in stride(
       from: log.base.index.next.rawValue, through: UInt64(entries.count), by: 1)

@@ -2,15 +2,15 @@ import ClientHistory
 import MVCC
 import Primitives
 
-/// Nothing that was acknowledged is lost: in the end whoever leads has every revision that a client was told of,
-/// and every one that any member ever showed.
+/// Checks that no acknowledged write is lost: the final leader has every revision that a client received or any member
+/// exposed.
 struct Durability {
   private var acknowledged = Revision.zero
 
-  /// A client was told of a revision.
+  /// Records a revision that a client received.
   mutating func acknowledge(_ revision: Revision) { acknowledged = max(acknowledged, revision) }
 
-  /// Looks at the leader's store when everything is healed.
+  /// Checks the leader's store after all faults are healed.
   func look(at store: Store, _ history: RevisionHistory) -> Violation? {
     let owed = max(acknowledged, history.last)
     guard store.currentRevision < owed else { return nil }

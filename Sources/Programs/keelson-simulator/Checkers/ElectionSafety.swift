@@ -8,7 +8,7 @@ struct ElectionSafety {
   private var leaders: [Term: MemberID] = [:]
   private(set) var elections = 0
 
-  /// Looks at a member after one of its steps.
+  /// Checks a member after one of its steps.
   mutating func look(
     at id: MemberID, role: RaftNode.Role, term: Term, log: TermRuns, committed: CommittedEntries
   ) -> Violation? {

@@ -3,8 +3,8 @@ import Environment
 import MVCC
 import Primitives
 
-/// No lease ends before its time, counted from when the last renewal that was acknowledged was asked for, by the
-/// fastest clock that a machine may have.
+/// Checks that no lease expires early. The TTL counts from when the last acknowledged renewal was sent, on the fastest
+/// possible clock.
 struct LeaseLifetimes {
   private struct Lifetime {
     var seconds: Int64
@@ -12,13 +12,13 @@ struct LeaseLifetimes {
     var mayBeRevoked = false
   }
 
-  /// Leases that are known at once; so many are enough.
+  /// The maximum number of concurrent leases in the workload.
   static let most = 12
 
   private var lifetimes: [LeaseID: Lifetime] = [:]
   private var seen: [MemberID: Set<LeaseID>] = [:]
   private(set) var ended = 0
-  /// The leases that clients know of, in order.
+  /// The leases granted to clients, in order.
   private(set) var known: [LeaseID] = []
 
   mutating func granted(_ lease: LeaseID, seconds: Int64, askedAt time: MonotonicTime) {
@@ -32,19 +32,19 @@ struct LeaseLifetimes {
     lifetimes[lease]?.renewedAt = max(incarnation.renewedAt, time)
   }
 
-  /// Whether a client that takes its time would renew a lease now: most of its lifetime is over.
+  /// Returns whether 70% of a lease's TTL has elapsed, which is when a lazy client renews it.
   func isWorn(_ lease: LeaseID, now: MonotonicTime) -> Bool {
     guard let incarnation = lifetimes[lease] else { return false }
     return (now - incarnation.renewedAt).saturatingNanoseconds > incarnation.seconds * 700_000_000
   }
 
-  /// A client has asked for its end.
+  /// Records that a client has requested the lease's revocation.
   mutating func revoking(_ lease: LeaseID) { lifetimes[lease]?.mayBeRevoked = true }
 
-  /// A member starts.
+  /// Resets the leases seen on a member that restarts.
   mutating func forget(_ member: MemberID) { seen[member] = nil }
 
-  /// Looks at what leases a member has.
+  /// Checks the leases that have disappeared from a member's store.
   mutating func look(
     at member: MemberID, _ store: Store, now: MonotonicTime
   ) -> Violation? {

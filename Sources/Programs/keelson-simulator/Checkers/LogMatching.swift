@@ -3,8 +3,8 @@ import Primitives
 import Raft
 import ReplicaCore
 
-/// Two logs that have an entry of the same index and term are equal up to there: figure 3 of the Raft paper.
-/// It reads what the members' disks hold.
+/// Checks Log Matching (figure 3 of the Raft paper) on the members' disks: two logs with an entry of the same index and
+/// term are equal up to that entry.
 struct LogMatching {
   private struct Content: Equatable {
     var checksum: UInt32
@@ -13,14 +13,14 @@ struct LogMatching {
   }
 
   private var entries: [EntryID: Content] = [:]
-  /// The last entry of each member that was looked at.
+  /// The last checked entry of each member.
   private var seen: [MemberID: EntryID] = [:]
   private(set) var compared = 0
 
-  /// A member starts, with whatever its disk has.
+  /// Resets the progress of a member that restarts.
   mutating func forget(_ member: MemberID) { seen[member] = nil }
 
-  /// Looks at a member's log from where it was the same as last time.
+  /// Checks the entries of a member's log that have changed since the last call.
   mutating func look(at replica: Replica, _ id: MemberID) -> Violation? {
     let terms = replica.logTerms
     let last = terms.last
@@ -28,7 +28,7 @@ struct LogMatching {
     var from = terms.base.index.next
     if let seen = seen[id], terms.contains(seen) { from = max(from, seen.index.next) }
     seen[id] = last
-    // What cannot be read is for the replica to find.
+    // Detecting an unreadable log is the replica's job.
     guard from <= last.index, let found = try? replica.logEntries(from: from) else { return nil }
     for entry in found {
       compared += 1

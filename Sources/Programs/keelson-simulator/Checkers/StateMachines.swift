@@ -4,15 +4,16 @@ import MVCC
 import Primitives
 import ReplicaCore
 
-/// Members that have applied the same entries hold the same: revisions, history, leases, members and alarms.
+/// Checks that members that have applied the same entries have the same revisions, history, leases, membership and
+/// alarms.
 struct StateMachines {
-  /// What each revision wrote.
+  /// The changes of each revision.
   private(set) var history = RevisionHistory()
   private var states: [LogIndex: Int] = [:]
   private var hashes: [[Int64]: UInt32] = [:]
   private(set) var compared = 0
 
-  /// Compares what a member's store wrote from `revision` on with what others wrote there.
+  /// Compares a member's changes from `revision` on with those of the other members.
   mutating func compareHistory(
     of member: MemberID, _ store: Store, from revision: Revision
   ) -> Violation? {
@@ -32,7 +33,7 @@ struct StateMachines {
     return nil
   }
 
-  /// Compares what a member holds beside keys at its applied index with what others held there.
+  /// Compares a member's state other than keys with that of the other members at the same applied index.
   mutating func compareState(of member: MemberID, _ replica: Replica) -> Violation? {
     var hasher = Hasher()
     hasher.combine(replica.store.currentRevision)
@@ -53,7 +54,7 @@ struct StateMachines {
       "\(member) holds other leases, members, revisions or times at \(replica.appliedIndex)")
   }
 
-  /// Compares all the bytes of a member's history, by etcd's hash, with others' at the same revisions.
+  /// Compares a member's HashKV with that of the other members at the same revisions.
   mutating func compareBytes(of member: MemberID, _ store: Store) -> Violation? {
     guard let hash = try? store.hashKV() else { return nil }
     compared += 1

@@ -1,28 +1,26 @@
 import Environment
 import Simulation
 
-/// Which faults a cluster suffers, and how often: each seed draws its own mixture, so that some meet nothing but
-/// one kind all the time.
+/// The kinds and frequency of faults in one run. Each seed draws its own mix, so some runs are dominated by one kind.
 struct FaultPlan {
-  /// What can be done to a cluster.
   enum Fault: String, CaseIterable {
     case crash
-    case powerLoss = "power lost during a call of the disk"
-    case diskError = "error of the disk"
+    case powerLoss = "power loss during a disk operation"
+    case diskError = "disk error"
     case fullDisk = "full disk"
     case slowDisk = "slow disk"
     case pause
-    case clockJump = "jump of a clock"
+    case clockJump = "clock jump"
     case tickBurst = "timer that runs ahead"
     case isolation = "member cut off"
     case split = "network split"
     case weather = "worse or better network"
     case healing = "network healed"
-    case transfer = "leadership handed on"
+    case transfer = "leadership transfer"
     case duel = "two candidates, and voters that crash"
     case overtaking = "old leader comes back"
     case massCrash = "power lost everywhere"
-    case rot = "bits of a log rot"
+    case rot = "bit rot in a log"
     case engineDamage = "damaged engine"
     case unreadableSector = "unreadable sector of a log"
     case wipe = "machine lost"
@@ -39,16 +37,16 @@ struct FaultPlan {
   private var bag: [Fault] = []
   /// The longest time between two faults.
   let mostMilliseconds: Int
-  /// Whether leaders are struck right after their election.
+  /// Whether leaders are crashed or isolated right after their election.
   let strikesNewLeaders: Bool
 
   init(_ entropy: SeededEntropy) {
     for fault in Fault.allCases {
-      // A third of the kinds is left out, and some come thick.
+      // A third of the kinds are disabled, and some are six times as likely.
       let weight = [0, 0, 1, 1, 2, 6][Int(entropy.next(below: 6))]
       bag += Array(repeating: fault, count: weight)
     }
-    // Without it nothing would ever be whole again.
+    // Always include healing, or partitions would never end.
     bag += Array(repeating: .healing, count: max(2, bag.count / 5))
     mostMilliseconds = [150, 600, 600, 1_500][Int(entropy.next(below: 4))]
     strikesNewLeaders = entropy.next(below: 3) == 0

@@ -7,11 +7,11 @@ import ReplicaCore
 import Simulation
 import WriteAheadLog
 
-/// A request that waits for its answer.
+/// A client request that is waiting for its response.
 struct Request {
   enum Kind {
     case read(key: Bytes)
-    /// A guarded write; nil deletes.
+    /// A conditional write. A nil value deletes the key.
     case write(key: Bytes, value: Bytes?, guarded: Revision)
     case grant(LeaseID, seconds: Int64)
     case renew(LeaseID)
@@ -22,7 +22,7 @@ struct Request {
   var kind: Kind
   var sentAt: MonotonicTime
 
-  /// What is checked of it in the end; nil for what is no matter of keys.
+  /// Returns the operation for the linearizability check; nil if the request is not a key operation.
   func operation(_ outcome: ClientOperation.Outcome, endedAt: MonotonicTime?) -> ClientOperation? {
     let action: ClientOperation.Action
     switch kind {
@@ -36,8 +36,8 @@ struct Request {
   }
 }
 
-/// The workload: objects as Kubernetes keeps them, created if absent, updated and deleted if unchanged, read
-/// linearizably, and hung on leases. Each client has one request at a time, at whatever member it likes.
+/// The workload, modelled on Kubernetes: create if absent, update or delete if unchanged, linearizable reads, and
+/// leases. Each client has one request in flight, at any member.
 extension SimulatedCluster {
   func act(_ number: Int) {
     if isQuiet || number == Self.nobody { return }
@@ -49,14 +49,14 @@ extension SimulatedCluster {
     let (kind, request) = makeRequest(id, at: member)
     requests[id] = Request(client: number, kind: kind, sentAt: now)
     queue.plan(.overdue(id), at: now + .seconds(2))
-    // It may find a member that is stopped, and wait there.
+    // The member may be paused, in which case the request waits.
     queue.plan(
       .request(request, member.id, incarnation: member.incarnation),
       at: now + .microseconds(50 + below(200)))
     if below(16) == 0 { readStale(members[below(members.count)]) }
   }
 
-  /// The member that a client asks: mostly one that leads, or believes so.
+  /// Picks the member for a request: usually the leader, or a member that believes it leads.
   private func wanted() -> SimulatedMember? {
     let up = members.filter(\.isUp)
     guard !up.isEmpty else { return nil }
@@ -87,7 +87,7 @@ extension SimulatedCluster {
       )
     case 7...9 where !leases.known.isEmpty:
       let lease = leases.known[below(leases.known.count)]
-      // Every other lease is left alone for most of its time.
+      // Half of the leases are only renewed late in their TTL.
       if lease.rawValue % 2 == 0, !leases.isWorn(lease, now: now) {
         return (.read(key: key), .read(id))
       }
@@ -106,11 +106,10 @@ extension SimulatedCluster {
     }
   }
 
-  /// The client of a request after whose answer no other one follows.
+  /// The client number of one-off requests, which are not followed by another request.
   private static let nobody = -1
 
-  /// A leader is about to propose what its leases have left: renewals come a moment before, and now and then the leader
-  /// goes soon after.
+  /// Renews leases just before the leader proposes a lease checkpoint, and sometimes fails the leader soon afterwards.
   func renewMeanwhile(at member: SimulatedMember) {
     let worn = leases.known.filter { leases.isWorn($0, now: now) }
     if isQuiet || worn.isEmpty { return }
@@ -152,7 +151,7 @@ extension SimulatedCluster {
       put.lease = leases.known[below(leases.known.count)]
     }
     transaction.success = [.put(put)]
-    // Some write an event beside it, as controllers do.
+    // Some transactions also write an Event, as controllers do.
     if below(6) == 0 {
       let event = Bytes("/registry/events/e\(below(20))".utf8)
       transaction.success.append(.put(PutOperation(key: event, value: anyValue)))
@@ -163,7 +162,7 @@ extension SimulatedCluster {
     )
   }
 
-  /// No two writes have the same.
+  /// A value that is unique to this write.
   private var anyValue: Bytes {
     nextValue += 1
     if hasForgers, nextValue % 2 == 0 { return Bytes("\(nextValue)".utf8) + ForgedRecord.value }
@@ -174,9 +173,9 @@ extension SimulatedCluster {
     .propose(Proposal(id: id, command: command, payload: command.encoded()))
   }
 
-  // MARK: Answers
+  // MARK: Responses
 
-  /// The client does not wait any longer; what became of its request, it never learns.
+  /// Times out a request, whose outcome stays unknown.
   func giveUp(_ id: RequestID) {
     guard let request = requests.removeValue(forKey: id) else { return }
     mark(.unknownOutcome)
@@ -205,7 +204,7 @@ extension SimulatedCluster {
       outcome = .unknown
     case (_, .failure(.connectionLost)), (_, .failure(.timeout)): outcome = .unknown
     case (_, .failure(.store)):
-      // A lease that was to hold the key is gone: the transaction was not carried out.
+      // The key's lease no longer exists, so the transaction was not applied.
       if case .write(let key, _, _) = request.kind { known[key] = nil }
     case (_, .failure): count(\.refusals)
     default: break
@@ -237,7 +236,7 @@ extension SimulatedCluster {
     }
   }
 
-  /// A serializable read may show the past, but only what was true then: time says nothing about it.
+  /// A serializable read may be stale, so it has no real-time constraint, but it must match its revision.
   private func readStale(_ member: SimulatedMember) {
     guard let store = member.replica?.store else { return }
     let key = anyKey

@@ -6,21 +6,21 @@ import ReplicaCore
 import Simulation
 import Storage
 
-/// A disk that goes back to an older image of itself. Its member can only notice that from a leader that remembers what it
-/// had acknowledged: from before until then nothing else goes wrong.
+/// A disk that is rolled back to an older image. The member can only detect this through a leader that remembers its
+/// acknowledgements, so no other fault is injected from shortly before the rollback until then.
 struct Rollback {
   var member: MemberID
   var since: MonotonicTime
-  /// The last entry that the leader had applied when the disk went back; nil while everything calms down before.
+  /// The leader's applied index at the rollback; nil while the cluster is still settling beforehand.
   var restoredAt: LogIndex?
 }
 
-/// Machines that go on under their names with a new disk, or with an older one.
+/// Faults in which a member keeps its name but gets a new or an older disk.
 extension SimulatedCluster {
   // MARK: New disks
 
-  /// A machine gets a new disk, and starts as its flags say: with the cluster, if it began it, or else as one that joins.
-  /// Others may be away meanwhile.
+  /// Replaces a machine's disk. It restarts with its original flags, as an initial or a joining member. Other members
+  /// may be unavailable meanwhile.
   func replaceDisk(of victim: SimulatedMember) -> Bool {
     guard canLose(victim) else { return false }
     mark(.newDisk)
@@ -37,7 +37,7 @@ extension SimulatedCluster {
     return true
   }
 
-  /// Power goes in all machines at once, and takes one disk with it; they come back one by one.
+  /// Cuts the power of all machines, and destroys one disk. The machines restart at different times.
   func cutPower(andDiskOf victim: SimulatedMember) -> Bool {
     guard canLose(victim) else { return false }
     mark(.powerCut)
@@ -48,7 +48,7 @@ extension SimulatedCluster {
     return true
   }
 
-  /// As many voters as the cluster can bear get new disks, initial members first.
+  /// Replaces the disks of the largest minority of voters, initial members first.
   ///
   /// They may be a majority of the initial members. Nothing can stop their bootstrap unless a member with data reaches
   /// them, so no further fault happens until then.
@@ -71,7 +71,7 @@ extension SimulatedCluster {
   private func giveNewDisk(to victim: SimulatedMember, downMilliseconds: Int) {
     let known = victim.replica?.cluster ?? initialState
     crash(victim, losingPower: true, downMilliseconds: downMilliseconds)
-    // One that began alone has nobody to ask: with the flags of then it would begin another cluster.
+    // A member that bootstrapped alone must join, because its original flags would bootstrap a second cluster.
     let isInitialMember = initialState.members.count > 1 && initialState.member(victim.id) != nil
     victim.replaceDisk(isInitialMember ? initialState : known, joins: !isInitialMember)
     victim.health = .recovering
@@ -103,21 +103,22 @@ extension SimulatedCluster {
     }
   }
 
-  /// The disk goes back when all others are up and level, and a while later its member is whole or has noticed.
+  /// Rolls the disk back once all members are up and caught up, and then waits for the member to progress or detect the
+  /// rollback.
   func advanceRollback() {
     guard let rollback, let leader, let replica = leader.replica else { return }
     let victim = member(rollback.member)
     if let mark = rollback.restoredAt {
       if let own = victim.replica, own.appliedIndex > mark {
-        // It had lost nothing that mattered.
+        // The member lost nothing that mattered.
         victim.health = .sound
         self.rollback = nil
       } else if rollback.since + .seconds(5) < now {
-        fail(.progress, "\(victim.id) neither notices that its disk is an older one nor gets on")
+        fail(.progress, "\(victim.id) neither detects its disk's rollback nor makes progress")
       }
       return
     }
-    // What was under way before has arrived by now.
+    // Wait for the messages in flight to arrive.
     guard rollback.since + .seconds(1) < now else { return }
     guard canLose(victim), victim.hasOlderImage, leader.id != victim.id, isLevel(replica) else {
       if rollback.since + .seconds(3) < now { self.rollback = nil }
@@ -140,10 +141,10 @@ extension SimulatedCluster {
     }
   }
 
-  /// A member has found out that it lost what it promised: it begins anew, as one that joins.
+  /// Handles a member that has detected the loss of acknowledged state: it reinitializes and rejoins.
   func notice(_ member: SimulatedMember, _ reason: String) {
     guard member.health == .setBack else {
-      return fail(.operation, "\(member.id) has lost its memory: \(reason)")
+      return fail(.operation, "\(member.id) has lost acknowledged state: \(reason)")
     }
     mark(.noticedOldImage)
     self.rollback = nil
@@ -151,7 +152,7 @@ extension SimulatedCluster {
     do {
       try member.directory.noteReinitialization(leader?.replica?.cluster ?? initialState)
     } catch {
-      return fail(.operation, "\(member.id) cannot note that it begins anew: \(error)")
+      return fail(.operation, "\(member.id) cannot record its reinitialization: \(error)")
     }
     crash(member, losingPower: false, downMilliseconds: below(300))
   }

@@ -4,7 +4,7 @@ import Raft
 import ReplicaCore
 import Simulation
 
-/// What goes wrong.
+/// Fault injection.
 extension SimulatedCluster {
   func harm() {
     let fault = plan.next(entropy)
@@ -13,7 +13,7 @@ extension SimulatedCluster {
     report.injected[fault, default: 0] += 1
   }
 
-  /// Has something go wrong; false if it cannot at present.
+  /// Injects a fault. Returns false if it is not possible now.
   private func inject(_ fault: FaultPlan.Fault, _ victim: SimulatedMember) -> Bool {
     switch fault {
     case .crash:
@@ -21,7 +21,7 @@ extension SimulatedCluster {
       let downTime = below(3) == 0 ? below(2_000) : below(200)
       crash(victim, losingPower: below(3) > 0, downMilliseconds: 1 + downTime)
     case .powerLoss:
-      // The power goes in the middle of one of the next calls of the disk.
+      // The power fails during one of the next disk operations.
       guard victim.isUp else { return false }
       victim.disk.inject(DiskFault(call: 1 + below(12), duration: .forGood, kind: .powerLoss))
     case .diskError:
@@ -80,7 +80,7 @@ extension SimulatedCluster {
     return usable.isEmpty ? members[0] : usable[below(usable.count)]
   }
 
-  /// The clock of a machine goes back, or, where nothing is measured by it, ahead.
+  /// Makes a machine's clock jump. A leader's only jumps backwards, because it measures lease expiry.
   private func jump(_ victim: SimulatedMember) -> Bool {
     guard victim.isUp else { return false }
     mark(.clockJump)
@@ -112,8 +112,8 @@ extension SimulatedCluster {
     }
   }
 
-  /// What befalls a leader that has just been elected, or a voter whose vote matters just now: the latter is back
-  /// before anybody noticed.
+  /// Crashes or isolates a newly elected leader, or crashes a voter during an election. The voter restarts within
+  /// milliseconds.
   func strike(_ member: SimulatedMember) {
     count(\.faults)
     if member.replica?.role != .leader {
@@ -125,9 +125,9 @@ extension SimulatedCluster {
     }
   }
 
-  /// The leader goes, two members stand at once, and those that vote crash in the middle of it.
+  /// Crashes the leader, makes two members campaign at once, and crashes voters during the election.
   private func duel() {
-    // By then their timers have run out.
+    // By then the election timeouts have expired.
     let begin = settings.electionMilliseconds * 1_050
     if let leader { crash(leader, losingPower: true, downMilliseconds: 60 + below(300)) }
     let voters = members.filter { $0.isUp && $0.busyUntil <= now }

@@ -4,25 +4,25 @@ import Primitives
 import ReplicaCore
 import Simulation
 
-/// Calls by which followers hand their clients' proposals to the leader. Like those of the server they are made
-/// once: the network may lose one or its answer, and then the asker is told so, sooner or later.
+/// The calls that forward proposals from followers to the leader. As in the server, they are not retried: if the
+/// network loses a call or its response, the follower eventually gets an error.
 struct ForwardedCalls {
-  /// One proposal that the leader was asked to make.
+  /// One proposal of a forwarded call.
   struct Place {
     var call: Call
     var number: UInt64
   }
 
-  /// Proposals that travel together.
+  /// A batch of forwarded proposals.
   struct Call {
     var from: MemberID
-    /// The asker's life; another one has no use for the answer.
+    /// The sender's incarnation. A later incarnation ignores the response.
     var incarnation: Int
     var to: MemberID
     var proposals: [ForwardedProposal]
   }
 
-  /// What the leader knows them by.
+  /// The forwarded proposals by their request ID on the leader.
   var places: [RequestID: Place] = [:]
 }
 
@@ -32,12 +32,12 @@ extension SimulatedCluster {
     let call = ForwardedCalls.Call(
       from: member.id, incarnation: member.incarnation, to: leader, proposals: proposals)
     let arrivals = arrivals(from: member.id, to: leader)
-    // A connection doubles nothing.
+    // A connection never duplicates a call.
     guard let incomingSnapshot = arrivals.first else { return lose(call) }
     queue.plan(.forwarded(call), at: incomingSnapshot)
   }
 
-  /// The call reaches the member that led when it was made.
+  /// Delivers a call to the member that was leader when it was sent.
   func take(_ call: ForwardedCalls.Call) {
     let leader = member(call.to)
     guard leader.isUp else { return lose(call) }
@@ -56,8 +56,8 @@ extension SimulatedCluster {
     step(leader, .requests(requests, leader.time(now)))
   }
 
-  /// Whether an answer of the leader's is that to a forwarded proposal. What it did is answered where it was asked;
-  /// only what it refused travels back.
+  /// Handles the leader's result for a forwarded proposal, and returns false for any other request. Only rejections are
+  /// sent back, because the follower responds to an accepted proposal when it applies the entry.
   func isForwarded(
     _ id: RequestID, _ result: Result<ReplicaAnswer, ProposalError>
   ) -> Bool {
@@ -75,7 +75,7 @@ extension SimulatedCluster {
     return true
   }
 
-  /// The asker finds that the connection is gone; whether its proposals arrived it never learns.
+  /// Reports a lost connection to the sender, which never learns whether its proposals arrived.
   private func lose(_ call: ForwardedCalls.Call) {
     mark(.lostForward)
     let refusals = call.proposals.map { ($0.number, ProposalError.connectionLost) }
@@ -86,8 +86,8 @@ extension SimulatedCluster {
 }
 
 extension ProposalError {
-  /// Whether the leader may refuse a proposal with it; anything else is an outcome, which every member finds by
-  /// itself.
+  /// Whether the leader rejects a proposal with this error. Any other error results from applying the entry, which
+  /// every member does itself.
   fileprivate var isRefusal: Bool {
     switch self {
     case .stopped, .noLeader, .tooManyRequests, .timeout, .leaderChanged: true

@@ -6,7 +6,7 @@ import Raft
 import ReplicaCore
 import Simulation
 
-/// How everything ends well, and what must hold then.
+/// The liveness phase: heals all faults, and runs the final checks.
 extension SimulatedCluster {
   func heal() {
     isHealing = true
@@ -23,7 +23,7 @@ extension SimulatedCluster {
     }
   }
 
-  /// Progress within a bound; then the clients rest, and all that they saw is looked at.
+  /// Requires progress within a bound, then stops the clients and checks their history.
   func finish() {
     let before = report.operations - report.refusals
     run(until: now + .seconds(3))
@@ -32,18 +32,18 @@ extension SimulatedCluster {
       return fail(.progress, "\(lack): \(recoveryStatus)")
     }
     if report.operations - report.refusals < before + 50 {
-      return fail(.progress, "clients get no answers")
+      return fail(.progress, "clients get no responses")
     }
     isQuiet = true
     run(until: now + .seconds(3))
-    // A lease may end at this very moment, and a slow engine may have much left.
+    // A lease may be expiring right now, and a slow engine may have a long backlog.
     for _ in 0..<500 where violation == nil && !isLevel { run(until: now + .milliseconds(20)) }
     if violation == nil { checkEnd() }
   }
 
-  /// What is not as it should be when everything has been healed for a while.
-  /// - Parameter excusingSlowEngines: whether a member may be behind that takes entries only as fast as its engine does.
-  ///   Clients may write faster than that. It has to catch up when they rest.
+  /// Describes why the cluster has not recovered yet; nil if it has.
+  /// - Parameter excusingSlowEngines: whether a member may lag because its engine throttles it. Clients can outpace
+  ///   such a member, so it only has to catch up once they stop.
   private func lack(excusingSlowEngines: Bool = false) -> String? {
     guard let leader, let replica = leader.replica else { return "there is no leader" }
     if let (id, _) = membership.weakened.first { return "\(id) has not been repaired or replaced" }
@@ -69,7 +69,7 @@ extension SimulatedCluster {
     return nil
   }
 
-  /// What each machine that was not given up is, for a person who looks for the reason.
+  /// The state of each machine that is not lost, for diagnosing a failure.
   private var recoveryStatus: String {
     members.filter { $0.health != .lost }.map { member in
       guard let replica = member.replica else { return "\(member.id) is down, \(member.health)" }
@@ -91,7 +91,7 @@ extension SimulatedCluster {
     }
   }
 
-  /// Has a member write down what is deleted, so that watches hear of everything.
+  /// Makes a member write its pending tombstones, so that watches receive all events.
   private func writeDeletions(_ member: SimulatedMember) {
     guard let store = member.replica?.store else { return }
     while store.writeTombstones() {}
@@ -99,13 +99,15 @@ extension SimulatedCluster {
   }
 
   private func checkEnd() {
-    guard let replica = leader?.replica else { return fail(.progress, "nobody leads in the end") }
+    guard let replica = leader?.replica else {
+      return fail(.progress, "there is no leader at the end")
+    }
     for member in members where member.isUp { writeDeletions(member) }
     for known in replica.cluster.members {
       let other = member(known.id)
       compareHistory(other)
       guard let its = other.replica, its.appliedIndex == replica.appliedIndex else {
-        fail(.progress, "\(known.id) does not come to where \(replica.appliedIndex) is applied")
+        fail(.progress, "\(known.id) does not reach the applied index \(replica.appliedIndex)")
         continue
       }
       check(logs.look(at: its, known.id))

@@ -8,21 +8,21 @@ import Simulation
 import Storage
 import WriteAheadLog
 
-/// What the operator of a cluster wants, and knows of its machines.
+/// The simulated operator's desired membership and its view of the machines.
 struct Membership {
-  /// How many voters there should be.
+  /// The desired number of voters.
   var voters: Int
-  /// How many members there should be that never get a vote.
+  /// The desired number of permanent learners.
   var learners: Int
-  /// Those that were added as such.
+  /// The members that were added as permanent learners.
   var staying: [MemberID] = []
-  /// The machines that have lost something, and have not been replaced or repaired.
+  /// The machines that have lost data, and have not been replaced or repaired.
   var weakened: [(id: MemberID, since: MonotonicTime)] = []
-  /// The member that was last taken down for long.
+  /// The member that was last taken down for a long time.
   var absent: MemberID?
   /// A member that restarts at a new address when the cluster has recorded it.
   var move: (id: MemberID, address: String)?
-  /// When a change was last asked for.
+  /// When the last membership change was requested.
   var askedAt = MonotonicTime(nanoseconds: 0)
 
   init(voters: Int, learners: Int) {
@@ -31,10 +31,10 @@ struct Membership {
   }
 }
 
-/// The operator: replaces machines that are lost, adds and removes members one at a time. And damage, which never
-/// strikes again before all machines are repaired: a majority always holds what was acknowledged.
+/// The simulated operator, which replaces lost machines and adds or removes one member at a time, and the faults that
+/// destroy data. No data is destroyed until all machines are repaired, so a quorum always has every acknowledged write.
 extension SimulatedCluster {
-  /// As many machines as a cluster may use up.
+  /// The maximum number of machines in a run.
   private static let mostMachines = 14
 
   func operate() {
@@ -59,7 +59,7 @@ extension SimulatedCluster {
       return advanceMove(of: id, to: address, leader)
     }
     if let change = nextChange(replica) { return ask(leader, change) }
-    // The absent member is to come back to a leader that it does not know.
+    // Transfer leadership so that the absent member returns to a leader that it does not know.
     if let absent = membership.absent, !member(absent).isUp, member(absent).isUsable,
       let newest = cluster.raftConfiguration.voters.last, newest != leader.id, member(newest).isUp
     {
@@ -67,8 +67,8 @@ extension SimulatedCluster {
     }
   }
 
-  /// Starts the machine of a member that was added with a vote, now or at a later look; false if there is none. The first
-  /// voter cannot lead for long without it.
+  /// Starts the machine of a member that was added directly as a voter, now or in a later call. Returns false if there
+  /// is none. The first voter cannot stay leader for long without it.
   private func startSecondVoter() -> Bool {
     let id = MemberID(UInt64(members.count + 1))
     let first = members.lazy.compactMap(\.replica).first {
@@ -124,20 +124,20 @@ extension SimulatedCluster {
     let staying = cluster.members.filter { membership.staying.contains($0.id) }
     let voting = cluster.members.filter { !membership.staying.contains($0.id) }
     if let learner = voting.first(where: { $0.isLearner && !$0.gainsVote }) {
-      // One that does not take part yet must not be needed for a majority: with two voters nobody would lead again.
+      // Do not promote a learner that has not caught up: with two voters, the cluster could never elect a leader again.
       guard let own = member(learner.id).replica, !own.isRecovering, own.appliedIndex > .zero,
         own.appliedIndex.rawValue + 20 >= replica.appliedIndex.rawValue
       else { return nil }
       mark(.memberPromoted)
       return .promote(learner.id)
     }
-    // Those who get their vote again are counted.
+    // Recovering members that will regain their vote count as voters.
     let id = MemberID(UInt64(members.count + 1))
     if voting.count < membership.voters {
-      // As etcd's guide has it.
+      // Add the second member directly as a voter, as etcd's guide does.
       if voting.count == 1, below(3) != 0 { return .add(Self.description(id, isLearner: false)) }
       mark(.memberAdded)
-      // Every other one gets its vote without being asked for it.
+      // Half of the learners are promoted automatically.
       return .add(Self.description(id, isLearner: true, gainsVote: id.rawValue % 2 == 0))
     }
     if staying.count < membership.learners {
@@ -160,7 +160,7 @@ extension SimulatedCluster {
     step(leader, .requests([request], leader.time(now)))
   }
 
-  /// A member leaves, and another one comes for it.
+  /// Removes a member, which the operator then replaces.
   func replaceMember() -> Bool {
     guard let leader, let cluster = leader.replica?.cluster, isWhole(cluster),
       cluster.members.count > 1, leader.replica?.acceptsMembershipChange == true,
@@ -171,7 +171,7 @@ extension SimulatedCluster {
     return true
   }
 
-  /// A member is down for long, and the cluster grows or shrinks meanwhile.
+  /// Takes a member down for a long time, and changes the cluster size meanwhile.
   func beginAbsence(of victim: SimulatedMember) -> Bool {
     guard victim.isUp, membership.voters >= 3, members.allSatisfy({ $0.isUp || !$0.isUsable })
     else { return false }
@@ -206,8 +206,8 @@ extension SimulatedCluster {
     member(id).address = address
   }
 
-  /// A follower has received a change of the membership, and acknowledges it. Now and then nobody hears from the leader for
-  /// some election timeouts that it is committed.
+  /// Called when a follower has appended a membership change. Sometimes mutes the leader for a few election timeouts,
+  /// so that the followers do not learn that the change is committed.
   func muteLeader(of replica: Replica) {
     guard !isCalm, replica.role != .leader, replica.leader != .none, below(3) == 0 else { return }
     mark(.unheardChange)
@@ -216,7 +216,7 @@ extension SimulatedCluster {
     queue.plan(.heal, at: now + .milliseconds(settings.electionMilliseconds * timeouts))
   }
 
-  /// Whether everybody is there, and nobody is about to leave.
+  /// Returns whether all members are healthy, and no membership change is pending.
   private func isWhole(_ cluster: ClusterState) -> Bool {
     membership.weakened.isEmpty && membership.askedAt + .seconds(3) < now
       && cluster.members.allSatisfy {
@@ -230,8 +230,8 @@ extension SimulatedCluster {
 
   // MARK: Damage
 
-  /// Whether a machine may lose something: everybody is whole, the cluster has recorded out of which memory each member
-  /// speaks, and the others decide without it.
+  /// Returns whether a machine can safely lose data: all members are healthy, the cluster has recorded each member's
+  /// instance, and the others have a quorum without it.
   func canLose(_ victim: SimulatedMember) -> Bool {
     guard let cluster = leader?.replica?.cluster, isWhole(cluster),
       cluster.member(victim.id) != nil, members.count < Self.mostMachines
@@ -240,7 +240,7 @@ extension SimulatedCluster {
       && DamageRepair.repair(for: victim.id, in: cluster) == .askOthers
   }
 
-  /// Damages what a machine has stored, if the others can do without it.
+  /// Damages a machine's storage, if the cluster can tolerate that.
   func damage(_ victim: SimulatedMember, _ fault: FaultPlan.Fault) -> Bool {
     guard canLose(victim) else { return false }
     switch fault {
@@ -266,7 +266,7 @@ extension SimulatedCluster {
     return true
   }
 
-  /// A member found its log or its engine damaged, and the others cannot give it back what it lost.
+  /// Handles a member whose log or engine is damaged, and that its peers cannot repair.
   func refused(_ member: SimulatedMember, _ reason: String) {
     switch member.health {
     case .rotten, .damagedEngine: member.health = .lost

@@ -3,16 +3,15 @@ import Primitives
 import ReplicaCore
 import Simulation
 
-/// Figure 8 of the Raft paper, which chance alone hardly ever draws: a leader goes with entries that nobody else
-/// has, the next one goes with an entry of its own that nobody else has, the first comes back and spreads its old
-/// entries, and goes again when the second returns. Nothing of that may be committed before an entry of the
-/// first one's new term is.
+/// Stages figure 8 of the Raft paper, which random faults almost never produce. A leader fails with unreplicated
+/// entries, and so does its successor. The first leader returns, replicates its old entries, and fails again as the
+/// second returns. None of those entries may be committed before an entry of the first leader's new term is.
 struct FigureEight {
   enum Stage {
     case none
-    /// The next leader, if it is not this one, is to be alone with its entry.
+    /// The next leader other than `first` is cut off with an unreplicated entry.
     case awaitsSecond(first: MemberID)
-    /// The next leader, if it is not this one, is to go soon.
+    /// The next leader other than `second` crashes soon after its election.
     case awaitsFirst(second: MemberID)
   }
 
@@ -33,7 +32,7 @@ extension SimulatedCluster {
     return true
   }
 
-  /// A member was elected, and nothing of what it says has left yet.
+  /// Called when a member has been elected, before any of its messages are sent.
   func elected(_ member: SimulatedMember) {
     let timeout = settings.electionMilliseconds
     switch overtaking.stage {

@@ -6,7 +6,7 @@ import Raft
 import ReplicaCore
 import Simulation
 
-/// What a running member keeps about its peers: the server's own logic, without sockets.
+/// A running member's peer state. It uses the server's own logic, without sockets.
 struct SimulatedPeers {
   var directory: PeerDirectory
   let gate: BootstrapGate
@@ -59,7 +59,7 @@ extension SimulatedCluster {
     member.peers = SimulatedPeers(directory, gate: gate)
   }
 
-  /// When something arrives that a member sends now: never, once or twice.
+  /// Returns the arrival times of a message sent now: none if it is lost, two if it is duplicated.
   func arrivals(from sender: MemberID, to receiver: MemberID) -> [MonotonicTime] {
     guard Int(receiver.rawValue) <= members.count,
       let route = member(sender).peers?.routes.first(where: { $0.id == receiver }),
@@ -78,7 +78,7 @@ extension SimulatedCluster {
     }
   }
 
-  /// Connects to the members that have no current connection from this one, as the transport does without messages too.
+  /// Connects to the peers that have no current connection from this member. The real transport also dials while idle.
   func dial(from sender: SimulatedMember) {
     guard let peers = sender.peers else { return }
     let introduction = peers.directory.introduction

@@ -8,9 +8,8 @@ import ReplicaCore
 import Simulation
 import Storage
 
-/// States on their way from one member to another.
+/// The snapshot transfers between members.
 struct SnapshotTransfers {
-  /// One of them.
   struct Transfer: Hashable {
     var number: UInt64
     var from: MemberID
@@ -18,7 +17,7 @@ struct SnapshotTransfers {
     var term: Term
   }
 
-  /// A snapshot at its receiver; another life of that has no use for it.
+  /// A snapshot that is being received. A later incarnation of the receiver discards it.
   struct Arriving {
     var transfer: Transfer
     var incarnation: Int
@@ -29,7 +28,7 @@ struct SnapshotTransfers {
 
   var readers: [Transfer: (reader: RaftSnapshotReader, last: RaftSnapshotChunk)] = [:]
   var arriving: [MemberID: Arriving] = [:]
-  /// States that are whole and wait for their replica's turn.
+  /// The number of complete snapshots that each replica has yet to process.
   var waiting: [MemberID: Int] = [:]
   var nextNumber: UInt64 = 0
 }
@@ -48,7 +47,7 @@ extension SimulatedCluster {
       transfers.readers[transfer] = (reader, chunk)
       send(chunk, transfer)
     } catch {
-      fail(.operation, "a state cannot be read: \(error)")
+      fail(.operation, "a snapshot cannot be read: \(error)")
     }
   }
 
@@ -82,7 +81,7 @@ extension SimulatedCluster {
       guard var arriving = transfers.arriving[member.id], arriving.transfer == transfer,
         arriving.incarnation == member.incarnation, chunk.number <= arriving.expected
       else { return }
-      // A chunk that arrives twice was taken.
+      // A duplicate chunk is acknowledged again.
       if chunk.number == arriving.expected {
         try arriving.state.append(chunk)
         if chunk.isLast {
@@ -106,7 +105,7 @@ extension SimulatedCluster {
     }
   }
 
-  /// A snapshot begins to arrive; one that is not whole yet gives way.
+  /// Starts receiving a snapshot, and abandons any incomplete one.
   private func begin(
     _ transfer: SnapshotTransfers.Transfer, _ metadata: SnapshotMetadata, at member: SimulatedMember
   ) throws {
@@ -121,7 +120,7 @@ extension SimulatedCluster {
     )
   }
 
-  /// The replica's thread has other things to do first, now and then for long.
+  /// Delays the delivery to the replica, sometimes for long, as a busy replica thread would.
   private func wait(with state: IncomingRaftSnapshot, _ member: SimulatedMember) {
     transfers.waiting[member.id, default: 0] += 1
     queue.plan(
@@ -138,7 +137,7 @@ extension SimulatedCluster {
       transfers.readers[transfer] = (reader, chunk)
       send(chunk, transfer)
     } catch {
-      fail(.operation, "a state cannot be read: \(error)")
+      fail(.operation, "a snapshot cannot be read: \(error)")
     }
   }
 
@@ -148,9 +147,9 @@ extension SimulatedCluster {
     step(member(transfer.from), .snapshotSent(to: transfer.to, last: last))
   }
 
-  // MARK: Putting a snapshot in place
+  // MARK: Installing a snapshot
 
-  /// A fault of a disk at one of the steps in which a member makes or opens its data directory.
+  /// Draws a disk fault for one of the steps that create or open a data directory.
   func faultAtStart() -> DiskFault {
     // An ordinary start rewrites the end of the log from its third call on.
     if below(2) == 0 {
@@ -161,7 +160,7 @@ extension SimulatedCluster {
     return DiskFault(call: call, duration: .once, kind: below(2) == 0 ? .inputOutput : .noSpace)
   }
 
-  /// A whole snapshot comes to the replica; now and then the power goes at one of the steps that follow.
+  /// Offers a complete snapshot to the replica. Sometimes the power fails in one of the following steps.
   func snapshotArrived(_ state: IncomingRaftSnapshot, _ member: SimulatedMember, incarnation: Int) {
     transfers.waiting[member.id, default: 0] -= 1
     guard member.incarnation == incarnation, member.isUp else { return }
@@ -178,27 +177,27 @@ extension SimulatedCluster {
     if !member.isUp { mark(.crashWhileInstalling) }
   }
 
-  /// The replica goes on with the snapshot that arrived.
+  /// Replaces the replica with one that runs on the received snapshot.
   func installSnapshot(_ member: SimulatedMember) {
     guard let state = member.incomingSnapshot.take(), let last = member.replica else {
-      return fail(.operation, "\(member.id) is to go on with a state that did not arrive")
+      return fail(.operation, "\(member.id) must install a snapshot that did not arrive")
     }
     do {
       let (replica, engine) = try state.takePlace(of: last)
       member.goOn(with: replica, plantedBug: plantedBug)
       member.peers?.update(replica)
-      // While somebody reads the last one it stays, if need be until the next start.
+      // A reader can keep the old engine in use, possibly until the next start.
       if below(2) == 0 { member.directory.engines.remove(engine) }
       member.directory.note(startOf: replica)
     } catch StorageError.file {
-      // The next start finishes the exchange.
+      // The next start completes the installation.
       return crash(
         member, losingPower: member.disk.hasLostPower, downMilliseconds: 1 + below(300))
     } catch ReplicaError.notAMember {
-      // It was removed while the state was on its way: its next start finds that, and ends.
+      // The member was removed during the transfer. Its next start detects that, and exits.
       return crash(member, losingPower: false, downMilliseconds: 1)
     } catch {
-      return fail(.operation, "\(member.id) cannot go on with a state: \(error)")
+      return fail(.operation, "\(member.id) cannot install a snapshot: \(error)")
     }
     mark(.installedState)
     if member.health == .recovering { mark(.repairedMember) }

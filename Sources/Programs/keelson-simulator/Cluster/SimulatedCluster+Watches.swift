@@ -3,13 +3,13 @@ import MVCC
 import Primitives
 import ReplicaCore
 
-/// A client that watches, from member to member.
+/// A watching client that fails over between members.
 struct Watcher {
   var checker: WatchChecker
   let range: KeyRange
   var connection: (stream: WatchStream, member: MemberID, incarnation: Int)?
 
-  /// Watches all objects, or but a few.
+  /// Watches all keys, or only a narrow range.
   init(isNarrow: Bool = false) {
     let from = Bytes((isNarrow ? "/registry/pods/default/p1" : "/").utf8)
     let end = Bytes((isNarrow ? "/registry/pods/default/p3" : "0").utf8)
@@ -27,8 +27,8 @@ extension SimulatedCluster {
         disconnect(place)
         mark(.watchMoved)
       } else {
-        // A hash, a flush or a snapshot may have written a deletion of many keys down since the last publication. A watch
-        // that reads the history has such events at once.
+        // A hash, a flush or a snapshot may have written the tombstones of a lazy range deletion since the last
+        // publication. A watch that reads history sees those events immediately.
         compareHistory(member)
         drain(place, present.stream)
       }
@@ -47,7 +47,7 @@ extension SimulatedCluster {
     let member = up[below(up.count)]
     guard let hub = member.hub, let store = member.replica?.store else { return }
     if watchers[place].checker.last < store.compactedRevision {
-      // What it missed is compacted: it begins anew, as a client that lists first.
+      // The missed events are compacted, so restart at the current revision, like a client that relists.
       mark(.watchCompacted)
       compareHistory(member)
       watchers[place].checker.begin(after: store.currentRevision)

@@ -9,8 +9,8 @@ import Simulation
 import Storage
 import WriteAheadLog
 
-/// A whole cluster in one thread: real replicas, logs and stores on simulated machines, a network that loses,
-/// and clients. Everything follows from the seed.
+/// A whole cluster in one thread: real replicas, logs and stores on simulated machines, with a lossy network and
+/// clients. The seed determines the entire run.
 final class SimulatedCluster {
   enum Happening {
     case message(Message, PeerIntroduction)
@@ -49,14 +49,14 @@ final class SimulatedCluster {
   var network: SimulatedNetwork
   var queue = EventQueue<Happening>()
   var now = MonotonicTime(nanoseconds: 1_000_000_000)
-  /// Every machine that ever was; identifiers are never used again.
+  /// Every machine of the run so far. IDs are never reused.
   var members: [SimulatedMember] = []
   var isHealing = false
   /// The first violation that was found.
   private(set) var violation: Violation?
   var report = Report()
 
-  // What clients do and know.
+  // The clients' state.
   var requests: [RequestID: Request] = [:]
   var nextRequest: UInt64 = 0
   var nextValue: UInt64 = 0
@@ -65,7 +65,7 @@ final class SimulatedCluster {
   var watchers: [Watcher] = []
   var operations: [ClientOperation] = []
 
-  // What is held against them.
+  // The invariant checkers.
   var elections = ElectionSafety()
   var committed = CommittedEntries()
   var logs = LogMatching()
@@ -77,9 +77,9 @@ final class SimulatedCluster {
   var forwardedCalls = ForwardedCalls()
   var overtaking = FigureEight()
   var membership: Membership
-  /// What the machines' founding state is, for those that begin the cluster.
+  /// The membership that the initial members bootstrap with.
   let initialState: ClusterState
-  /// A disk that is about to go back to its older image, or has.
+  /// The disk rollback that is pending or in progress.
   var rollback: Rollback?
   /// Initial members with new disks that could bootstrap a cluster together, until a member with data has reached them.
   var unwarnedFounders: [MemberID] = []
@@ -91,7 +91,7 @@ final class SimulatedCluster {
     network = SimulatedNetwork(entropy: entropy)
     hasForgers = seed % 8 == 7
     var settings = SimulatedSettings(entropy, forwards: seed % 4 == 1)
-    // What they forge is meant for the log's first segment: that one lasts.
+    // The forged records target the log's first segment, so make that segment large.
     if hasForgers { (settings.segmentBytes, settings.directIO) = (1 << 20, DirectIOLayout()) }
     self.settings = settings
     plan = FaultPlan(entropy)
@@ -117,7 +117,7 @@ final class SimulatedCluster {
       gainsVote: gainsVote)
   }
 
-  /// Adds a machine: one of those with which the cluster begins, or one that joins it.
+  /// Adds a machine, as an initial member or as one that joins.
   func addMachine(_ id: MemberID, _ cluster: ClusterState, joins: Bool = false) {
     let member = SimulatedMember(
       id, cluster: cluster, joins: joins, settings: settings, entropy: entropy,
@@ -128,7 +128,7 @@ final class SimulatedCluster {
     start(member)
   }
 
-  /// Whether nothing may go wrong at present.
+  /// Whether fault injection is suspended.
   var isCalm: Bool { isHealing || rollback != nil || !unwarnedFounders.isEmpty }
 
   func member(_ id: MemberID) -> SimulatedMember { members[Int(id.rawValue) - 1] }
@@ -136,7 +136,7 @@ final class SimulatedCluster {
   func mark(_ mark: Mark) { report.marks[mark, default: 0] += 1 }
   func count(_ path: WritableKeyPath<Report, Int>) { report[keyPath: path] += 1 }
 
-  /// The leader that a majority would follow, as somebody who sees everything knows.
+  /// The running, unpaused leader with the highest term.
   var leader: SimulatedMember? {
     var newest: SimulatedMember?
     for member in members where member.isUp && member.busyUntil <= now {
@@ -156,7 +156,7 @@ final class SimulatedCluster {
 
   // MARK: Running
 
-  /// Faults for a while; then everything is healed, and the cluster must go on.
+  /// Runs with faults for a while, then heals them and requires progress.
   func run(seconds: Int) -> Report {
     let begin = now
     run(until: now + .seconds(seconds))
@@ -250,7 +250,7 @@ final class SimulatedCluster {
     }
   }
 
-  /// A member that is paused, or waits for its disk, finds later what came meanwhile.
+  /// Defers an event while its member is paused or blocked on its disk. Returns whether it did.
   private func wait(_ id: MemberID, _ happening: Happening) -> Bool {
     guard member(id).busyUntil > now else { return false }
     queue.plan(happening, at: member(id).busyUntil)
@@ -271,7 +271,7 @@ final class SimulatedCluster {
     compare(member)
   }
 
-  /// What is too dear to be looked at after each step.
+  /// Runs the checks that are too expensive for every step.
   private func compare(_ member: SimulatedMember) {
     guard let replica = member.replica else { return }
     if member.ticks % 16 == 0 { check(logs.look(at: replica, member.id)) }
@@ -353,7 +353,7 @@ final class SimulatedCluster {
       queue.plan(
         .strike(member.id, incarnation: member.incarnation), at: now + .microseconds(below(delay)))
     }
-    // A write takes the disk's time, and now and then much of it.
+    // A step that used the disk takes time, occasionally a lot.
     if member.disk.calls != calls {
       let isSlow = !isCalm && (member.slowUntil > now || below(300) == 0)
       if isSlow { count(\.slowWrites) }
@@ -389,7 +389,7 @@ final class SimulatedCluster {
       fail(.committedEntries, "\(member.id) and \(other) contradict each other at \(index)")
     case .retired:
       member.close(losingPower: false, entropy)
-      // Now and then somebody starts it again, and it finds out.
+      // Sometimes the removed member is restarted, and must detect its removal.
       if below(2) == 0 {
         queue.plan(.restart(member.id), at: now + .milliseconds(below(300)))
       } else {
@@ -407,7 +407,7 @@ final class SimulatedCluster {
     let isPlanned =
       line.contains("(errno ") || line.contains("no space")
       || member.health == .rotten && line.contains("damaged")
-    guard isPlanned else { return fail(.operation, "\(member.id) ends itself: \(line)") }
+    guard isPlanned else { return fail(.operation, "\(member.id) fails fatally: \(line)") }
     mark(.failedDisk)
     crash(member, losingPower: !member.disk.wasKilled, downMilliseconds: 1 + below(500))
   }
@@ -423,9 +423,9 @@ final class SimulatedCluster {
     let written = store.writtenDeletions
     var slices = below(8)
     while slices > 0, store.writeTombstones() { slices -= 1 }
-    do { try store.writeToEngine() } catch { fail(.operation, "the engine refuses: \(error)") }
+    do { try store.writeToEngine() } catch { fail(.operation, "the engine fails: \(error)") }
     _ = store.compactSlice()
-    do { _ = try store.purge() } catch { fail(.operation, "the engine refuses: \(error)") }
+    do { _ = try store.purge() } catch { fail(.operation, "the engine fails: \(error)") }
     if store.writtenDeletions != written { step(member, .deletionsWritten) }
   }
 
@@ -438,7 +438,7 @@ final class SimulatedCluster {
         return step(member, .engineFlushed(through: index))
       }
     } catch {
-      fail(.operation, "the engine refuses: \(error)")
+      fail(.operation, "the engine fails: \(error)")
     }
     queue.plan(
       .flushed(member.id, incarnation: member.incarnation), at: now + .milliseconds(1 + below(300)))

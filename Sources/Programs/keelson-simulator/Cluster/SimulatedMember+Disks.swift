@@ -4,9 +4,9 @@ import ReplicaCore
 import Simulation
 import Storage
 
-/// Disks that are replaced, go back to what they were, or lose a sector.
+/// Disk replacement, rollback and unreadable sectors.
 extension SimulatedMember {
-  /// Gives a member that does not run a new disk: it begins the cluster at its next start, or joins it.
+  /// Gives a stopped member an empty disk. At its next start it bootstraps or joins the cluster.
   func replaceDisk(_ cluster: ClusterState, joins: Bool) {
     disk.inject(nil)
     disk.setCapacity(.max)
@@ -17,10 +17,10 @@ extension SimulatedMember {
     self.joins = joins
   }
 
-  /// Whether there is an older image of its disk: from when it last ended.
+  /// Whether there is a disk image from the member's last shutdown.
   var hasOlderImage: Bool { images.now != nil }
 
-  /// Sets the disk of a member that does not run back to where it began its last life; false if there is no image.
+  /// Rolls a stopped member's disk back to the start of its last incarnation. Returns false if there is no image.
   func setBack() -> Bool {
     guard let image = images.before else { return false }
     disk.restore(image.disk)
@@ -30,7 +30,7 @@ extension SimulatedMember {
     return true
   }
 
-  /// Has a sector of the log unreadable from now on; false if there is no log.
+  /// Makes a sector of the log unreadable. Returns false if there is no log.
   func loseSector(_ entropy: SeededEntropy) -> Bool {
     let files = ((try? disk.list(directory.logPath)) ?? []).filter { $0.hasSuffix(".wal") }
     guard !files.isEmpty else { return false }

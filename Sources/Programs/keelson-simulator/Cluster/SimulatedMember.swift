@@ -10,32 +10,32 @@ import WriteAheadLog
 
 /// One machine of a simulated cluster: a disk with a data directory, and the real replica on it while it runs.
 final class SimulatedMember {
-  /// What became of a start.
+  /// The result of starting a member.
   enum Opening {
     case running
-    /// The member finds that it does not belong to the cluster any more.
+    /// The member has been removed from the cluster.
     case removed
-    /// The disk refuses; it may be tried again.
+    /// A disk error, after which the start can be retried.
     case unavailable
-    /// The log or the engine is damaged, and the member cannot begin anew.
+    /// The log or the engine is damaged, and the member cannot reinitialize.
     case damaged(String)
-    /// The member does not start, and should.
+    /// An unexpected failure, which is a violation.
     case refused(String)
   }
 
-  /// What has befallen a machine for good.
+  /// The persistent condition of a machine.
   enum Health {
     case sound
-    /// Bits of its log have rotted.
+    /// The log has bit rot or an unreadable sector.
     case rotten
     case damagedEngine
-    /// Its disk has come back as it was some time ago.
+    /// The disk was rolled back to an older image.
     case setBack
-    /// It has begun anew, without what it had promised.
+    /// The member has reinitialized, and has lost its votes and log entries.
     case recovering
-    /// Its disk is gone.
+    /// The disk is lost permanently.
     case lost
-    /// It was removed from the cluster, and stops sooner or later.
+    /// The member was removed from the cluster.
     case retired
   }
 
@@ -47,41 +47,41 @@ final class SimulatedMember {
   let directory: DataDirectory
   let settings: SimulatedSettings
   var health = Health.sound
-  /// The snapshot that takes the place of the replica's own.
+  /// The received snapshot that is about to be installed.
   var incomingSnapshot: IncomingRaftSnapshot?
   var replica: Replica?
   var hub: WatchHub?
   var peers: SimulatedPeers?
-  /// The peer URL at which it listens.
+  /// The member's peer URL.
   var address: String
-  /// Its limit for client requests.
+  /// The member's size limit for client requests.
   var requestBytes = 0
-  /// How often it has started; what was planned for an earlier life does not happen.
+  /// The number of starts. Events scheduled for an earlier incarnation are dropped.
   var incarnation = 0
-  /// Of a thousand ticks of the world's clock, how many more or fewer this machine's has.
+  /// The drift of the machine's clock, in parts per thousand.
   var drift: Int64 = 0
-  /// When it last started, and what its own clock showed.
+  /// The simulation time and the machine's own time at the last start.
   var startedAt = MonotonicTime(nanoseconds: 0)
   var clockAtStart = MonotonicTime(nanoseconds: 0)
-  /// Until when it does nothing: a pause, or a slow disk.
+  /// The member is paused or blocked on its disk until this time.
   var busyUntil = MonotonicTime(nanoseconds: 0)
-  /// Until when each write takes long, and until when there is no more room.
+  /// The disk is slow, or full, until these times.
   var slowUntil = MonotonicTime(nanoseconds: 0)
   var fullUntil = MonotonicTime(nanoseconds: 0)
-  /// When it stops because it was removed.
+  /// When a removed member stops.
   var retiresAt: MonotonicTime?
-  /// The flush that is under way, and the last entry in it.
+  /// The flush in progress, and its last entry.
   private var flush: (engine: MemoryEngine, through: LogIndex)?
   var ticks = 0
-  /// Up to where its store has been compared with the others'.
+  /// How far the store has been compared with the other members' stores.
   var compared = Revision(1)
   var comparedIndex = LogIndex.zero
-  /// The cluster that it begins, or joins, while it has no data.
+  /// The cluster to bootstrap or join while the member has no data.
   var cluster: ClusterState
   var joins: Bool
   private var lock: (any DirectoryLock)?
-  /// What disk and engines held when the process last ended, and the time before that; nil where the member was not
-  /// whole then, or alone: from such an image it would lead at once, and nobody it knows of could tell it better.
+  /// Images of the disk and engines at the last two shutdowns. Nil if the member was unhealthy or the only voter: from
+  /// such an image it would become leader at once, and no known peer could correct it.
   var images: (before: Image?, now: Image?)
 
   init(
@@ -110,9 +110,9 @@ final class SimulatedMember {
   }
 
   var isUp: Bool { replica != nil }
-  /// The number of its data directory, while it runs.
+  /// The ID of the data directory, while the member runs.
   var instance: MemberInstance { replica?.configuration.instance ?? .unknown }
-  /// Whether it may be started.
+  /// Whether the machine can be started.
   var isUsable: Bool { health != .lost && health != .retired }
 
   // MARK: Time
@@ -123,9 +123,9 @@ final class SimulatedMember {
     return clockAtStart + .nanoseconds(elapsed + elapsed / 1_000 * drift)
   }
 
-  // MARK: Starting and ending
+  // MARK: Starting and stopping
 
-  /// Opens the data directory, or makes it, as a member does; `note` is told of rare paths.
+  /// Opens or creates the data directory, as the server does. `note` is called for each rare path taken.
   func open(
     _ entropy: SeededEntropy, plantedBug: PlantedBug?, note: (Mark) -> Void
   ) -> Opening {
@@ -153,7 +153,7 @@ final class SimulatedMember {
     }
     guard case .running = opening else { return end(opening, entropy) }
     if before.isBeginningAnew { note(.finishedBeginning) }
-    // It may have begun anew at an earlier start, which then failed.
+    // The member may have reinitialized during an earlier start that then failed.
     if health != .sound, replica?.isRecovering == true { health = .recovering }
     if !before.isBeginningAnew, damage == nil, let engine = before.engine,
       engine != Stage(self).engine
@@ -215,15 +215,15 @@ final class SimulatedMember {
     _ id: MemberID, _ plantedBug: PlantedBug?
   ) -> StoreConfiguration {
     var configuration = StoreConfiguration()
-    // Some members write deletions down later than others; nobody may see a difference.
+    // Some members defer their tombstones, which must not be observable.
     if id.rawValue.isMultiple(of: 2) { configuration.keysDeletedAtOnce = 0 }
     configuration.tombstoneSliceKeys = 1
-    // Some give the space of old versions back at once, some late.
+    // Members reclaim the space of old versions at different thresholds.
     configuration.droppedBytes = [0, 2_000, 100_000][Int(id.rawValue / 2 % 3)]
-    // As in a large store.
+    // Load values lazily, as a large store does.
     configuration.wholeLoadBytes = -1
     configuration.leftValueBytes = 1
-    // Some have room for all values, some for few, some for none.
+    // Members have memory for all values, a few, or none.
     configuration.memoryBytes = [Int.max, 100_000, 0][Int(id.rawValue % 3)]
     #if DEBUG || PLANTED_BUGS
       configuration.plantedBug = plantedBug
@@ -231,13 +231,13 @@ final class SimulatedMember {
     return configuration
   }
 
-  /// A start that failed leaves nothing open.
+  /// Closes everything after a failed start.
   private func end(_ opening: Opening, _ entropy: SeededEntropy) -> Opening {
     close(losingPower: disk.hasLostPower, entropy)
     return opening
   }
 
-  /// Ends the process; with the power, unsynced writes go as well.
+  /// Stops the process. A power loss also discards unsynced writes.
   func close(losingPower: Bool, _ entropy: SeededEntropy) {
     let hasOthers = replica.map { $0.cluster.members.count { !$0.isLearner } > 1 } ?? false
     let isWhole = health == .sound && replica?.isRecovering == false && hasOthers
@@ -258,7 +258,7 @@ final class SimulatedMember {
 
   // MARK: The engine
 
-  /// Begins to flush what the store has applied; nil if a flush is under way already.
+  /// Starts flushing the applied entries; nil if a flush is already in progress.
   func beginFlush() throws -> LogIndex? {
     guard flush == nil, let store = replica?.store, let engine = store.engine as? MemoryEngine
     else { return nil }
@@ -269,10 +269,10 @@ final class SimulatedMember {
     return store.fedIndex
   }
 
-  /// Leaves a flush that is under way unfinished.
+  /// Abandons the flush in progress.
   func forgetFlush() { flush = nil }
 
-  /// Completes the flush that is under way, in whatever engine that was; returns the last entry in it.
+  /// Completes the flush in progress, even if its engine has been replaced, and returns its last entry.
   func completeFlush() -> LogIndex? {
     guard let (engine, index) = flush.take() else { return nil }
     engine.completeFlush()
@@ -281,9 +281,9 @@ final class SimulatedMember {
 
   // MARK: Damage
 
-  /// Flips a bit of the log somewhere before the last write; false if there is nothing there.
+  /// Flips a bit in the log before the last write. Returns false if there is no such data.
   ///
-  /// A last write that rots cannot be told from one that was never finished: that this does not happen is assumed.
+  /// The fault model excludes bit rot in the last write, which is indistinguishable from a torn write.
   func rot(_ entropy: SeededEntropy) -> Bool {
     guard let replica else { return false }
     let files = ((try? disk.list(directory.logPath)) ?? []).filter { $0.hasSuffix(".wal") }
@@ -302,7 +302,7 @@ final class SimulatedMember {
     return true
   }
 
-  /// Damages the engine in use, of a member that does not run.
+  /// Corrupts the current engine of a stopped member.
   func damageEngine() {
     guard let name = try? directory.engines.currentName() else { return }
     engines.last(in: directory.engines.path(name))?.setFault {
@@ -311,9 +311,9 @@ final class SimulatedMember {
   }
 }
 
-/// How far a data directory is, by its files.
+/// The lifecycle stage of a data directory, derived from its files.
 private struct Stage {
-  /// The file that names the engine in use; nil if the first one is, or there is none.
+  /// The contents of `engine.current`: empty if that file is missing, and nil if the directory has not been created.
   var engine: [UInt8]?
   var isMade: Bool
   var isBeginningAnew: Bool
@@ -325,7 +325,7 @@ private struct Stage {
     engine = isMade ? member.disk.content(of: path + "/engine.current") ?? [] : nil
   }
 
-  /// What a crash interrupted that came between this stage and another one.
+  /// Returns the mark for a crash between this stage and a later one.
   func markOfCrash(_ later: Stage) -> Mark? {
     if !isMade { return .crashWhileCreating }
     return isBeginningAnew || later.isBeginningAnew ? .crashWhileBeginningAnew : .crashWhileOpening

@@ -5,13 +5,13 @@ import ReplicaCore
 import Simulation
 import WriteAheadLog
 
-/// How the members of one cluster are set up; each seed draws its own.
+/// The configuration of a cluster's members, drawn from the seed.
 struct SimulatedSettings {
   var snapshotCount: UInt64
   var catchUpEntries: UInt64
   var catchUpBytes: Int
   var raft: RaftSettings
-  /// The time of Raft's tick.
+  /// The Raft tick interval.
   var tick: Duration
   var segmentBytes: Int
   /// How writes to the log are split.
@@ -23,7 +23,7 @@ struct SimulatedSettings {
   var learners: Int
   var chunkBytes: Int
   var keys: Int
-  /// Whether clients may write at followers, or are sent away.
+  /// Whether followers forward writes, or reject them.
   var forwards: Bool
   /// Whether each start of a member draws its own limits and timeouts.
   var hasSkewedFlags: Bool
@@ -44,7 +44,7 @@ struct SimulatedSettings {
     keys = draw([3, 6, 30])
     catchUpBytes = draw([0, 0, 20_000])
     segmentBytes = draw([1_024, 4_096, 8_192, 8_192, 65_536, 1 << 20])
-    // The real one costs much memory and time.
+    // The production segment size is rare, because it costs much memory and time.
     if entropy.next(below: 100) == 0 { segmentBytes = LogConfiguration.usualSegmentBytes }
     // Small pieces would make the zeroing of large segments slow.
     if segmentBytes <= 8_192 {
@@ -57,12 +57,12 @@ struct SimulatedSettings {
     hasSkewedFlags = draw([false, true])
   }
 
-  /// How many members vote: mostly three.
+  /// Draws the number of voters, most often three.
   static func drawVoters(_ entropy: SeededEntropy) -> Int {
     [1, 2, 3, 3, 3, 4, 5, 5, 6, 7][Int(entropy.next(below: 10))]
   }
 
-  /// The shortest time without a leader after which a member stands, in milliseconds.
+  /// The minimum election timeout.
   var electionMilliseconds: Int {
     raft.electionTicks * Int(tick.saturatingNanoseconds / 1_000_000)
   }
@@ -73,7 +73,7 @@ struct SimulatedSettings {
       catchUpEntries: catchUpEntries, catchUpBytes: catchUpBytes, raft: raft, seed: seed,
       forwardTimeout: forwards ? .milliseconds(1_500) : nil)
     configuration.leaseCheckpointInterval = leaseCheckpointInterval
-    // Some fall behind when their engine does.
+    // Some members throttle applying when their engine falls behind.
     configuration.unwrittenBytes = [Int.max, 20_000, 5_000][Int(seed % 3)]
     configuration.unappliedLogBytes = [Int.max, 0][Int(seed / 3 % 2)]
     if hasSkewedFlags {

@@ -1,16 +1,16 @@
 public import Primitives
 
-/// A bucket that is to be written: its name, and where its pairs come from.
+/// A bucket to write, with the source of its key-value pairs.
 ///
-/// The pairs are read twice, because the file's first pages tell where the last ones lie: once for their sizes
-/// alone and once for their contents. Both closures are called until they answer nil, and each only in one pass.
+/// The pairs are read in two passes, first their sizes and then their contents, because the file's first pages point to
+/// its last ones. Each closure serves one pass, and is called until it returns nil.
 public struct BoltBucket {
-  /// The bucket's name; the buckets of a file are in the order of their names.
+  /// A file's buckets are sorted by name.
   public let name: Bytes
   let nextSize: () throws -> (key: Int, value: Int)?
   let nextPair: () throws -> (key: Bytes, value: Bytes)?
 
-  /// A bucket whose pairs are pulled, in ascending order of their keys.
+  /// Creates a bucket whose pairs are streamed in ascending key order.
   public init(
     name: Bytes,
     nextSize: @escaping () throws -> (key: Int, value: Int)?,
@@ -21,7 +21,7 @@ public struct BoltBucket {
     self.nextPair = nextPair
   }
 
-  /// A bucket whose pairs are at hand, in any order.
+  /// Creates a bucket from pairs in memory, in any order.
   public init(name: Bytes, pairs: [(key: Bytes, value: Bytes)]) {
     let sorted = pairs.sorted { isOrdered($0.key, before: $1.key) }
     var sizes = sorted.makeIterator()
@@ -32,6 +32,6 @@ public struct BoltBucket {
       nextPair: { contents.next() })
   }
 
-  /// The name as text, for messages.
+  /// The name for error messages.
   var label: String { String(decoding: name, as: UTF8.self) }
 }

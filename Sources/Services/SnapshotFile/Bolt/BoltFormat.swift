@@ -1,6 +1,6 @@
 internal import Primitives
 
-/// The numbers of bbolt's file format, version 2, and its fixed structures. All integers are little-endian.
+/// The constants and fixed structures of bbolt's file format, version 2. All integers are little-endian.
 enum Bolt {
   static let magic: UInt32 = 0xED0C_DAED
   static let version: UInt32 = 2
@@ -11,13 +11,12 @@ enum Bolt {
   /// size u32, page u64).
   static let elementBytes = 16
   static let metaBytes = 64
-  /// "The free pages are not listed": the reader finds them.
+  /// Marks a file without a stored freelist, which bbolt then rebuilds on opening.
   static let noFreelist = UInt64.max
   /// bbolt's `MaxKeySize` and `MaxValueSize`.
   static let longestKey = 32_768
   static let longestValue = 0x7FFF_FFFE
 
-  /// The kinds of pages.
   enum PageFlags {
     static let branch: UInt16 = 0x01
     static let leaf: UInt16 = 0x02
@@ -28,7 +27,7 @@ enum Bolt {
   /// The flag of a leaf element whose value is a bucket.
   static let bucketElement: UInt32 = 1
 
-  /// The number of pages that so many bytes take.
+  /// Returns the number of pages needed for `bytes`.
   static func pages(_ bytes: Int, of pageSize: Int = Bolt.pageSize) -> Int {
     (bytes + pageSize - 1) / pageSize
   }
@@ -40,7 +39,6 @@ enum Bolt {
     return hash
   }
 
-  /// The header of a page.
   static func appendHeader(
     _ page: UInt64, flags: UInt16, count: Int, overflow: Int, to writer: inout ByteWriter
   ) {
@@ -50,7 +48,7 @@ enum Bolt {
     writer.appendLittleEndian(UInt32(overflow))
   }
 
-  /// The value of a bucket that has no pairs: it carries its only page, an empty leaf, with it.
+  /// The value of an empty bucket: an inline bucket with an empty leaf page.
   static let emptyBucket: Bytes = {
     var writer = ByteWriter(capacity: 32)
     writer.appendLittleEndian(UInt64(0))
@@ -68,12 +66,12 @@ enum Bolt {
   }
 }
 
-/// What a meta page says.
+/// The contents of a meta page.
 struct BoltMeta: Hashable {
   var pageSize: Int
   var rootPage: UInt64
   var freelistPage: UInt64
-  /// The number of pages that are in use or were: no page has this number or a higher one.
+  /// The high-water mark: all page numbers are below it.
   var highWater: UInt64
   var transaction: UInt64
 
@@ -94,7 +92,7 @@ struct BoltMeta: Hashable {
     return writer.bytes + Bytes(repeating: 0, count: pageSize - writer.count)
   }
 
-  /// Reads a meta page, header included; nil if it is none or damaged.
+  /// Parses a meta page, including its header; nil if it is invalid.
   init?(page: Bytes) {
     var reader = ByteReader(page)
     let body = Bolt.headerBytes..<Bolt.headerBytes + Bolt.metaBytes

@@ -1,15 +1,15 @@
 internal import Primitives
 
-/// Decides which elements share a page; the layout and the writer go by it alike.
+/// Decides which elements share a page. The layout pass and the writer both use it, so they agree.
 struct PageFill {
-  /// A branch of one child would not bring the tree nearer to its root.
+  /// A branch needs two children, or the levels would never converge to a root.
   let leastElements: Int
   private(set) var bytes = Bolt.headerBytes
   private(set) var count = 0
 
   init(isLeaf: Bool) { leastElements = isLeaf ? 1 : 2 }
 
-  /// Whether an element of so many bytes of key and value joins the page, or begins the next one.
+  /// Returns whether an element with `contentBytes` of key and value fits on this page.
   func admits(_ contentBytes: Int) -> Bool {
     count < leastElements || bytes + Bolt.elementBytes + contentBytes <= Bolt.pageSize
   }
@@ -19,13 +19,13 @@ struct PageFill {
     count += 1
   }
 
-  /// The number of pages of the file that it takes: more than one if an element is long.
+  /// The number of file pages, including overflow pages for a large element.
   var pages: Int { Bolt.pages(bytes) }
 }
 
-/// Where one B+tree lies in the file: leaves first, then each level of branches, the root last.
+/// The position of one B+tree in the file: leaves first, then each level of branches, the root last.
 struct TreeLayout: Hashable {
-  /// The root's page; nil if the tree is empty and takes none.
+  /// The root's page; nil for an empty tree, which has no pages.
   private(set) var rootPage: UInt64?
   /// The first page after the tree.
   private(set) var endPage: UInt64
@@ -54,7 +54,7 @@ struct TreeLayout: Hashable {
     while keySizes.count > 1 { keySizes = branches(over: keySizes) }
   }
 
-  /// Lays out one level of branches and answers the sizes of their first keys.
+  /// Lays out one level of branches, and returns the sizes of their first keys.
   private mutating func branches(over keySizes: [UInt32]) -> [UInt32] {
     var firsts: [UInt32] = []
     var fill = PageFill(isLeaf: false)

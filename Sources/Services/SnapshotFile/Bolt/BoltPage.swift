@@ -1,6 +1,6 @@
 internal import Primitives
 
-/// A page of a bbolt file as it was read, with its overflow; every access is checked against its bytes.
+/// A page of a bbolt file, including its overflow pages. Every access is bounds-checked.
 struct BoltPage {
   /// A key and value of a leaf.
   struct Element {
@@ -32,7 +32,7 @@ struct BoltPage {
   var isLeaf: Bool { flags == Bolt.PageFlags.leaf }
   var isBranch: Bool { flags == Bolt.PageFlags.branch }
 
-  /// The pair at a place of a leaf.
+  /// Returns the leaf element at an index.
   func element(_ place: Int) throws(SnapshotError) -> Element {
     let start = Bolt.headerBytes + place * Bolt.elementBytes
     var reader = try elementReader(start)
@@ -49,7 +49,7 @@ struct BoltPage {
       value: Bytes(bytes[value..<value + Int(valueCount)]))
   }
 
-  /// The page below a place of a branch.
+  /// Returns the child page at an index of a branch.
   func child(_ place: Int) throws(SnapshotError) -> UInt64 {
     var reader = try elementReader(Bolt.headerBytes + place * Bolt.elementBytes)
     guard (try? reader.readRange(8)) != nil,

@@ -1,24 +1,24 @@
 public import Primitives
 
-/// Reads a bbolt database. It believes nothing: a damaged or hostile file ends in `SnapshotError.corrupt`, in
-/// bounded memory, and never in a crash or an endless walk.
+/// Reads an untrusted bbolt database. A corrupt or malicious file throws `SnapshotError.corrupt` in bounded memory, and
+/// never causes a crash or an infinite loop.
 ///
-/// Memory: the pages on the path to the present leaf, each at most `longestPage` bytes.
+/// Memory: the pages on the path to the current leaf, each at most `longestPage` bytes.
 public struct BoltReader {
-  /// Bytes of the longest page, with its overflow. Beyond: `.corrupt`; etcd's values are far shorter.
+  /// The maximum size of a page with its overflow. etcd's values are far smaller.
   static let longestPage = 256 << 20
-  /// Levels of a tree. Beyond: `.corrupt`; four hold any file of 4 KiB pages that a disk can.
+  /// The maximum depth of a tree, far more than any valid file needs.
   static let deepestTree = 32
 
   private let access: any RandomAccess
   private let meta: BoltMeta
 
-  /// Bytes that the database counts as its own: its high-water mark in bytes, as etcd's tools print it.
+  /// The database size as etcd's tools print it: the high-water mark in bytes.
   public var totalBytes: Int64 { Int64(meta.highWater) * Int64(meta.pageSize) }
 
-  /// Reads the two meta pages and takes the newer one that is sound.
+  /// Reads both meta pages, and uses the newer valid one.
   ///
-  /// Throws `.corrupt` if neither is, or if the file is shorter than it says.
+  /// Throws `.corrupt` if neither is valid, or if the file is truncated.
   public init(_ access: any RandomAccess) throws(SnapshotError) {
     self.access = access
     let metas = try Self.metas(access)
@@ -43,8 +43,8 @@ public struct BoltReader {
     return names
   }
 
-  /// Passes the pairs of a bucket in ascending order of their keys, until `body` answers false. Answers false if
-  /// there is no such bucket. What `body` throws passes as it is.
+  /// Calls `body` with each pair of a bucket in key order, until it returns false. Returns false if the bucket does not
+  /// exist.
   @discardableResult
   public func forEachPair(
     in bucket: Bytes, _ body: (_ key: Bytes, _ value: Bytes) throws -> Bool
@@ -59,7 +59,7 @@ public struct BoltReader {
     return true
   }
 
-  /// Passes the name of each bucket in order, and the value that describes it.
+  /// Calls `body` with the name and root bucket value of each bucket, in order.
   func forEachBucket(_ body: (_ name: Bytes, _ value: Bytes) throws -> Bool) throws {
     var walk = BoltWalk(reader: self, label: "(root)")
     _ = try walk.visit(meta.rootPage) { element in
@@ -70,7 +70,7 @@ public struct BoltReader {
     }
   }
 
-  /// Passes the pairs of the bucket that a value of the root bucket describes.
+  /// Calls `body` with each pair of the bucket that a value of the root bucket describes.
   func forEachPair(
     inBucketValue value: Bytes, name: Bytes, _ body: (Bytes, Bytes) throws -> Bool
   ) throws {
@@ -115,7 +115,7 @@ public struct BoltReader {
     return page
   }
 
-  /// The most pages that a walk can meet if it meets none twice.
+  /// The upper bound on the pages that a traversal without cycles can visit.
   var pageCount: UInt64 { meta.highWater }
 
   private static func metas(_ access: any RandomAccess) throws(SnapshotError) -> [BoltMeta] {
@@ -123,7 +123,7 @@ public struct BoltReader {
     let length = Bolt.headerBytes + Bolt.metaBytes
     guard access.byteCount >= Int64(length) else { return [] }
     if let first = BoltMeta(page: try access.read(at: 0, count: length)) { metas.append(first) }
-    // Where the first is damaged the page size is unknown, and the second may lie at any.
+    // If the first meta page is corrupt, the page size is unknown, so try each for the second.
     let sizes =
       metas.first.map { [$0.pageSize] } ?? [512, 1024, 2048, 4096, 8192, 16_384, 32_768, 65_536]
     for size in sizes where access.byteCount >= Int64(size + length) {
@@ -134,7 +134,7 @@ public struct BoltReader {
   }
 }
 
-/// One walk over a tree, from its first key to its last.
+/// An in-order traversal of one tree.
 struct BoltWalk {
   private let reader: BoltReader
   private let label: String
@@ -146,10 +146,9 @@ struct BoltWalk {
     self.label = label
   }
 
-  /// Passes every element below a page until `body` answers false, and answers whether it never did.
+  /// Calls `body` with every element below a page. Returns false if `body` stopped the traversal by returning false.
   ///
-  /// The keys have to ascend and the pages to be no more than the file has: a cycle or a page with two parents
-  /// ends the walk.
+  /// Keys must ascend, and no more pages may be visited than the file has. This detects cycles and shared pages.
   mutating func visit(
     _ number: UInt64, depth: Int = 0, _ body: (BoltPage.Element) throws -> Bool
   ) throws -> Bool {
@@ -170,7 +169,7 @@ struct BoltWalk {
     return true
   }
 
-  /// Passes the elements of a bucket that lies in the value describing it.
+  /// Calls `body` with each element of an inline bucket.
   mutating func visitInline(
     _ bytes: Bytes, _ body: (BoltPage.Element) throws -> Bool
   ) throws -> Bool {

@@ -25,11 +25,11 @@ struct TreeWriter {
   private let elementFlags: UInt32
   private let label: String
   private var page: UInt64
-  /// The pair that did not fit into the page before.
+  /// The pair that did not fit on the previous page.
   private var waiting: (key: Bytes, value: Bytes)?
   private var lastKey: Bytes?
   private var leavesAreDone = false
-  /// The level that is being written, and the one below it with the place up to which it is covered.
+  /// The level being written, the level below it, and how many pages of that lower level already have a parent.
   private var level = PageIndex()
   private var below = PageIndex()
   private var covered = 0
@@ -43,7 +43,7 @@ struct TreeWriter {
   /// The first page that is not written yet.
   var nextPage: UInt64 { page }
 
-  /// The next page, with those that belong to it; nil when the tree is complete.
+  /// Returns the next page with its overflow; nil when the tree is complete.
   mutating func next(_ nextPair: () throws -> (key: Bytes, value: Bytes)?) throws -> Bytes? {
     if !leavesAreDone {
       if let leaf = try nextLeaf(nextPair) { return leaf }

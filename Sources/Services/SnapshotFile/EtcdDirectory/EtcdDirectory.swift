@@ -1,42 +1,40 @@
 internal import Glibc
 public import Primitives
 
-/// The data directory of an etcd that does not run: its database, and the entries of its log that the database has
-/// not applied.
+/// The data directory of a stopped etcd: its database, and the WAL entries that the database has not applied.
 ///
-/// etcd commits to its database now and then; what it has acknowledged since lies in the log alone.
+/// etcd commits its database periodically, so recently acknowledged writes exist only in the WAL.
 public struct EtcdDirectory {
-  /// The database.
   public let reader: SnapshotReader
-  /// What the database holds beside records.
+  /// The database's contents other than key-value records.
   public let state: SnapshotState
-  /// The entries that a start of etcd would apply to the database; empty if it lacks none.
+  /// The entries that etcd would replay on startup; nil if there are none.
   public let missing: ClosedRange<LogIndex>?
-  /// Entries at the log's end that are not known to be committed, and so are left out. Only where several members
-  /// vote: others may have decided otherwise.
+  /// The number of trailing entries that are skipped because they are not known to be committed. Always 0 with a single
+  /// voter.
   public let uncommittedCount: UInt64
-  /// What was being written when etcd ended, and is passed over.
+  /// Describes the torn write at the end of the WAL, if any, which is ignored.
   public let tornTail: String?
   private let log: EtcdLog
 
-  /// Whether a path is a directory that etcd made.
+  /// Returns whether a path is an etcd data directory.
   public static func isOne(_ path: String) -> Bool {
     var status = stat()
     let result = unsafe stat(path + "/member/snap", &status)
     return result == 0 && status.st_mode & S_IFMT == S_IFDIR
   }
 
-  /// Opens a directory, and keeps etcd from opening it meanwhile.
+  /// Opens a directory, and locks it so that etcd cannot start.
   ///
-  /// - Parameter walPath: where the log lies, if not in `member/wal` (`--wal-dir`).
-  /// - Throws: `.inUse` if etcd runs in it, `.corrupt` naming file and offset, `.failed`.
+  /// - Parameter walPath: etcd's `--wal-dir`, if not `member/wal`.
+  /// - Throws: `.inUse` if etcd is running, `.corrupt` with the file and offset, or `.failed`.
   public init(path: String, walPath: String? = nil) throws(SnapshotError) {
     let snapPath = path + "/member/snap"
     let marks = try EtcdSnapshotMark.all(in: snapPath)
     var database = try SnapshotReader(
       FileAccess(path: snapPath + "/db", lockedBy: path), integrity: .skipped)
     var state = try Self.state(database)
-    // A member that lagged behind was sent a database, and ended before it took it for its own.
+    // A lagging member received a snapshot, and stopped before installing it as its database.
     if let mark = marks.last, mark.index > state.consistentIndex {
       let received = snapPath + "/" + hexadecimal(mark.index.rawValue) + ".snap.db"
       if unsafe access(received, F_OK) == 0 {
@@ -45,7 +43,7 @@ public struct EtcdDirectory {
       }
     }
     let applied = state.consistentIndex
-    // The database has the voters since etcd 3.5; before, they are in the newest mark.
+    // Since etcd 3.5 the database stores the voters. Before that, only the newest `.snap` file does.
     var voters = (index: applied, value: EtcdVoters(state.voters))
     if state.voters.isEmpty {
       voters = marks.last.map { ($0.index, $0.voters) } ?? (.zero, EtcdVoters([]))
@@ -56,12 +54,12 @@ public struct EtcdDirectory {
     guard log.lastIndex >= applied else {
       throw .corrupt(
         detail: "the database has applied entry \(applied), and the log ends at entry "
-          + "\(log.lastIndex): they are not of one time")
+          + "\(log.lastIndex): they do not belong together")
     }
     var last = max(applied, min(log.commit, log.lastIndex))
     let voting = try log.voters(voters.value, after: voters.index, through: last).voters
     let uncommitted = log.lastIndex.rawValue - last.rawValue
-    // A voter that is alone commits whatever its log holds.
+    // With a single voter, every entry in the log is committed.
     if voting.count <= 1 { last = log.lastIndex }
     reader = database
     self.state = state
@@ -71,7 +69,7 @@ public struct EtcdDirectory {
     tornTail = log.tornTail
   }
 
-  /// Passes the missing entries in order, until `body` answers false.
+  /// Calls `body` with each missing entry in order, until it returns false.
   public func forEachMissing(_ body: (EtcdLogEntry) throws -> Bool) throws {
     guard let missing else { return }
     var index = missing.lowerBound
@@ -97,7 +95,7 @@ public struct EtcdDirectory {
     return files
   }
 
-  /// The names in a directory, in order.
+  /// Returns the sorted file names in a directory.
   static func names(in path: String) throws(SnapshotError) -> [String] {
     guard let directory = unsafe opendir(path) else {
       throw .failed(detail: "\(path): " + (unsafe String(cString: strerror(errno))))
@@ -114,12 +112,12 @@ public struct EtcdDirectory {
   }
 }
 
-/// What etcd notes when it cuts its log (`member/snap/TERM-INDEX.snap`): where, and who votes there.
+/// The index and voters of an etcd Raft snapshot file (`member/snap/TERM-INDEX.snap`).
 struct EtcdSnapshotMark: Hashable {
   var index: LogIndex
   var voters: EtcdVoters
 
-  /// The marks that are sound, in the order of their entries. A damaged one is passed over, as etcd does.
+  /// Returns the valid snapshots, sorted by index. Corrupt ones are skipped, as in etcd.
   static func all(in path: String) throws(SnapshotError) -> [EtcdSnapshotMark] {
     var marks: [EtcdSnapshotMark] = []
     for name in try EtcdDirectory.names(in: path) {
@@ -133,10 +131,10 @@ struct EtcdSnapshotMark: Hashable {
     return marks.sorted { $0.index < $1.index }
   }
 
-  /// Bytes of the longest mark that is looked at; the v2 store, which it also holds, is small.
+  /// Larger files are skipped. Their main content, the v2 store, is normally small.
   private static let longest: Int64 = 1 << 30
 
-  /// Reads a `snappb.Snapshot` around a `raftpb.Snapshot`; nil if it is none, or damaged.
+  /// Parses a `snappb.Snapshot` that wraps a `raftpb.Snapshot`; nil if it is invalid.
   init?(_ bytes: Bytes) {
     index = .zero
     voters = EtcdVoters([])

@@ -1,8 +1,8 @@
 internal import Primitives
 
-/// The little JSON (RFC 8259) that etcd's files contain: one object of numbers, strings, booleans and lists.
+/// A minimal JSON (RFC 8259) parser for the values in etcd's files.
 enum EtcdJSON {
-  /// A value; a number keeps its text, because member numbers need all 64 bits.
+  /// A JSON value. Numbers stay strings, because member IDs need all 64 bits.
   enum Value: Hashable {
     case null
     case bool(Bool)
@@ -12,12 +12,12 @@ enum EtcdJSON {
     case object([String: Value])
   }
 
-  /// A list of strings.
+  /// Encodes an array of strings.
   static func array(_ texts: [String]) -> String {
     "[" + texts.map { JSONText.quoted($0) }.joined(separator: ",") + "]"
   }
 
-  /// Reads one value that makes up all of `bytes`; nil if they are no JSON, or are nested deeper than 16.
+  /// Parses `bytes` as exactly one value; nil if they are invalid or nested deeper than 16.
   static func parse(_ bytes: Bytes) -> Value? {
     var parser = JSONParser(bytes)
     guard let value = parser.value(depth: 0), parser.isAtEnd else { return nil }
@@ -35,7 +35,7 @@ extension EtcdJSON.Value {
   var unsigned: UInt64? { if case .number(let text) = self { UInt64(text) } else { nil } }
   var isTrue: Bool { self == .bool(true) }
 
-  /// The elements of a list; none for `null` and for anything else.
+  /// The elements of an array; empty for any other value.
   var elements: [EtcdJSON.Value] { if case .array(let elements) = self { elements } else { [] } }
 }
 

@@ -1,6 +1,6 @@
 internal import Primitives
 
-/// etcd's log, as far as it goes beyond an index: scanned once for what counts, then read entry by entry.
+/// The part of etcd's WAL after an index. It is scanned once to locate the entries, which are then read on demand.
 ///
 /// Memory: 40 bytes for each entry beyond the index.
 struct EtcdLog {
@@ -10,23 +10,21 @@ struct EtcdLog {
     var isMembership: Bool
   }
 
-  /// The entries that count begin behind it.
+  /// Only entries after this index are tracked.
   let base: LogIndex
-  /// What the last hard state says is committed.
+  /// The commit index of the last hard state.
   private(set) var commit = LogIndex.zero
-  /// Why the log ends before its last record, if it does: that record was being written when etcd ended.
+  /// Describes the torn write that ends the log, if any.
   private(set) var tornTail: String?
   private let files: [EtcdLogFile]
   private var locations: [Location] = []
 
-  /// The last entry.
   var lastIndex: LogIndex { LogIndex(base.rawValue + UInt64(locations.count)) }
 
-  /// Scans the files for entries behind `base`; checks every checksum on the way.
+  /// Scans the files for entries after `base`, and verifies every checksum.
   ///
   /// - Parameter files: all files of the log, in order.
-  /// - Throws: `.corrupt` with the file and the offset for damage anywhere but at the log's very end, and if files
-  ///   or entries are missing.
+  /// - Throws: `.corrupt` for missing files or entries, and for corruption other than a torn final write.
   init(_ files: [EtcdLogFile], after base: LogIndex) throws(SnapshotError) {
     self.base = base
     guard let first = files.lastIndex(where: { $0.firstIndex <= base }) else {
@@ -69,7 +67,7 @@ struct EtcdLog {
     }
   }
 
-  /// Ends the scan where the log was being written when etcd ended; anything else is damage.
+  /// Ends the scan at a torn final write. Any other invalid record is corruption.
   private mutating func stop(
     _ file: EtcdLogFile, at offset: Int64, _ reason: String, mayBeTorn: Bool
   ) throws(SnapshotError) {
@@ -78,7 +76,7 @@ struct EtcdLog {
     tornTail = place
   }
 
-  /// Whether a record has the checksum that runs through all of them.
+  /// Verifies a record against the rolling checksum, and updates it.
   private func isSound(_ record: EtcdLogFile.Record, _ checksum: inout UInt32) -> Bool {
     if record.kind == EtcdLogFile.Kind.checksum.rawValue {
       guard checksum == 0 || checksum == record.checksum else { return false }
@@ -107,7 +105,7 @@ struct EtcdLog {
           detail: "\(name): offset \(record.place.offset): entry \(entry.index) follows entry "
             + "\(lastIndex)")
       }
-      // A later leader's entries take the place of what an earlier one could not commit.
+      // A later leader's entries overwrite the uncommitted entries of an earlier one.
       locations.removeSubrange(Int(position)...)
       locations.append(
         Location(file: file, place: record.place, isMembership: entry.kind != .request))
@@ -136,7 +134,7 @@ struct EtcdLog {
     return entry
   }
 
-  /// Who votes after everything up to `last`, if `voters` did after `from`.
+  /// Returns the voters at index `last`, given the voters at index `from`.
   func voters(
     _ voters: EtcdVoters, after from: LogIndex, through last: LogIndex
   ) throws(SnapshotError) -> EtcdVoters {

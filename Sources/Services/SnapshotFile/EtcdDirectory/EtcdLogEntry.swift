@@ -1,10 +1,10 @@
 public import Primitives
 
-/// One entry of etcd's log, as it was proposed.
+/// An entry of etcd's Raft log.
 public struct EtcdLogEntry: Hashable, Sendable {
-  /// What an entry is about; the raw values are etcd's.
+  /// The entry type, with etcd's raw values.
   public enum Kind: UInt64, Sendable {
-    /// An `etcdserverpb.InternalRaftRequest`; empty for the entry that begins a term.
+    /// An `etcdserverpb.InternalRaftRequest`; empty for a new leader's no-op entry.
     case request = 0
     /// A `raftpb.ConfChange`.
     case membership = 1
@@ -12,16 +12,12 @@ public struct EtcdLogEntry: Hashable, Sendable {
     case jointMembership = 2
   }
 
-  /// The entry's place in the log.
   public var index: LogIndex
-  /// The term in which it was proposed.
   public var term: Term
-  /// What it is about.
   public var kind: Kind
   /// The encoded request or change of membership.
   public var data: Bytes
 
-  /// Describes an entry.
   public init(index: LogIndex, term: Term, kind: Kind, data: Bytes) {
     self.index = index
     self.term = term
@@ -29,7 +25,7 @@ public struct EtcdLogEntry: Hashable, Sendable {
     self.data = data
   }
 
-  /// Reads a `raftpb.Entry`; nil if it is none.
+  /// Parses a `raftpb.Entry`; nil if it is invalid.
   init?(encoded: Bytes) {
     var fields = MessageFields(encoded)
     self.init(index: .zero, term: .zero, kind: .request, data: [])
@@ -52,20 +48,20 @@ public struct EtcdLogEntry: Hashable, Sendable {
   }
 }
 
-/// Who votes, followed through the changes in a log.
+/// The set of voters, updated by the membership changes in a log.
 struct EtcdVoters: Hashable {
   private(set) var voters: Set<MemberID>
 
   init(_ voters: [MemberID]) { self.voters = Set(voters) }
 
-  /// Reads a `raftpb.ConfState`; nil if it is none.
+  /// Parses a `raftpb.ConfState`; nil if it is invalid.
   init?(confState bytes: Bytes, in range: Range<Int>) {
     voters = []
     var fields = MessageFields(bytes, in: range)
     do throws(DecodingError) {
       while let (field, content) = try fields.next() {
         if case (1, .number(let id)) = (field, content) { voters.insert(MemberID(id)) }
-        // Packed numbers, as newer writers may have them.
+        // Newer writers may use the packed encoding.
         if case (1, .bytes(let range)) = (field, content) {
           var reader = ByteReader(bytes, in: range)
           while !reader.isAtEnd { voters.insert(MemberID(try reader.readVarint())) }
@@ -76,7 +72,7 @@ struct EtcdVoters: Hashable {
     }
   }
 
-  /// Follows a change of membership; false if the entry cannot be read.
+  /// Applies a membership change. Returns false if the entry cannot be decoded.
   mutating func follow(_ entry: EtcdLogEntry) -> Bool {
     let numbers: (kind: UInt64, member: UInt64) = entry.kind == .membership ? (2, 3) : (1, 2)
     var fields = MessageFields(entry.data)
@@ -107,7 +103,7 @@ struct EtcdVoters: Hashable {
   }
 
   private mutating func take(_ kind: UInt64, _ member: MemberID) {
-    // A change that etcd found invalid is applied to nobody.
+    // etcd neutralizes an invalid change by setting its member ID to 0.
     if member.rawValue == 0 { return }
     switch kind {
     case 0: voters.insert(member)

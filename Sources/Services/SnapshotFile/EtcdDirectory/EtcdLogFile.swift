@@ -2,7 +2,7 @@ internal import Primitives
 
 /// One file of etcd's log (`member/wal/SEQUENCE-INDEX.wal`): frames of a length field, a `walpb.Record` and padding.
 struct EtcdLogFile {
-  /// What a record is about; the raw values are etcd's.
+  /// The record type, with etcd's raw values.
   enum Kind: UInt64 {
     case metadata = 1
     case entry = 2
@@ -12,7 +12,7 @@ struct EtcdLogFile {
     case snapshot = 5
   }
 
-  /// A record, and where it lies.
+  /// A decoded record and its location.
   struct Record {
     var kind: UInt64 = 0
     var checksum: UInt32 = 0
@@ -20,31 +20,31 @@ struct EtcdLogFile {
     var place: Place
   }
 
-  /// Where a record lies in its file.
+  /// The location of a record in its file.
   struct Place: Hashable {
     var offset: Int64
     var byteCount: Int
   }
 
-  /// What comes next in a file.
+  /// The result of reading at an offset.
   enum Step {
     case record(Record, next: Int64)
     /// Nothing was written from here on.
     case end
     /// The file ends inside a record.
     case cutOff(reason: String)
-    /// Bytes that are no record.
+    /// The bytes are not a valid record.
     case unreadable(reason: String)
   }
 
-  /// etcd fills files with zeroes up to their size beforehand, and writes in sectors.
+  /// etcd preallocates WAL files with zeros, and disks write whole sectors.
   private static let sectorBytes: Int64 = 512
   private static let lengthBytes: Int64 = 8
 
   let name: String
-  /// The number in the name by which files follow each other.
+  /// The sequence number in the file name.
   let sequence: UInt64
-  /// The entry in the name: the file's entries follow it, or begin with it.
+  /// The index in the file name. The file's entries start at or after it.
   let firstIndex: LogIndex
   private let access: any RandomAccess
 
@@ -55,7 +55,7 @@ struct EtcdLogFile {
     self.access = access
   }
 
-  /// Reads a name of two numbers of 16 hexadecimal digits; nil if it is none of etcd's.
+  /// Parses a file name of two 16-digit hexadecimal numbers; nil for any other name.
   static func numbers(inName name: String, suffix: String) -> (first: UInt64, second: UInt64)? {
     guard name.hasSuffix(suffix) else { return nil }
     let parts = name.dropLast(suffix.count).split(separator: "-", omittingEmptySubsequences: false)
@@ -65,7 +65,7 @@ struct EtcdLogFile {
     return (first, second)
   }
 
-  /// Reads what lies at `offset`. Its checksum is the caller's matter, because it runs on from the records before.
+  /// Reads the record at `offset`. The caller verifies its checksum, which continues from the preceding records.
   func step(at offset: Int64) throws(SnapshotError) -> Step {
     guard offset + Self.lengthBytes <= access.byteCount else { return .end }
     var reader = ByteReader(try access.read(at: offset, count: Int(Self.lengthBytes)))
@@ -82,7 +82,7 @@ struct EtcdLogFile {
     return .record(record, next: place.offset + length + padding)
   }
 
-  /// Reads the record at a place again.
+  /// Rereads the record at a known location.
   func record(at place: Place) throws(SnapshotError) -> Record {
     guard let record = try decode(place) else {
       throw .corrupt(detail: "\(name): the record at offset \(place.offset) cannot be read")
@@ -90,8 +90,7 @@ struct EtcdLogFile {
     return record
   }
 
-  /// Whether a record may have been cut short by a crash: one of the sectors that it lies in holds zeroes alone,
-  /// because it was never written. etcd's own rule.
+  /// Returns whether a record may be a torn write. As in etcd, that is the case if one of its sectors is all zeros.
   func isTorn(at offset: Int64) throws(SnapshotError) -> Bool {
     guard offset + Self.lengthBytes <= access.byteCount else { return true }
     var reader = ByteReader(try access.read(at: offset, count: Int(Self.lengthBytes)))

@@ -1,20 +1,20 @@
-/// Why a snapshot could not be read or written. What a source, a sink or a file access throws passes as it is.
+/// An error reading or writing a snapshot. Errors from a source, a sink or a file access are rethrown unchanged.
 public enum SnapshotError: Error, Hashable, Sendable {
-  /// The file is not what it claims to be; `detail` says where.
+  /// The file is malformed; `detail` says where.
   case corrupt(detail: String)
-  /// The file ends in no SHA-256, or in one that its bytes do not have.
+  /// The trailing SHA-256 is missing or wrong.
   case badHash(detail: String)
-  /// The file is sound, but has something that etcd's files have not.
+  /// The file is valid, but uses a feature that etcd's files do not.
   case unsupported(detail: String)
-  /// What is to be written breaks a rule of the format: keys out of order, empty, or too long.
+  /// The data to write violates the format: keys are out of order, empty, or too long.
   case invalidSource(detail: String)
-  /// A source gave other sizes when it was read for the second time.
+  /// A source returned different sizes in its second pass.
   case sourceChanged(bucket: String)
-  /// A server runs in the directory that is to be read.
+  /// A server is running in the directory.
   case inUse(directory: String)
-  /// A revision was asked for that the file does not have.
+  /// The requested revision is compacted or in the future.
   case noSuchRevision(detail: String)
-  /// The operating system refused to read.
+  /// An I/O error.
   case failed(detail: String)
 }
 

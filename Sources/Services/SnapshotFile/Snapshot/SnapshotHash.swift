@@ -1,23 +1,23 @@
 public import Primitives
 
-/// etcd's HashKV over the history in a snapshot: what a member answers that holds the same at the same revision, so
-/// that a file can be compared with the store that it was taken of.
+/// etcd's HashKV over the history in a snapshot. It equals the hash of a member with the same data at the same
+/// revision.
 public struct SnapshotHash: Hashable, Sendable {
-  /// The hash: CRC-32C over the keys and values of the bucket `key` that count.
+  /// CRC-32C over the included keys and values of the `key` bucket.
   public var hash: UInt32
   /// The revision up to which history was hashed.
   public var revision: Revision
   /// The revision that was compacted last; zero if none was.
   public var compacted: Revision
 
-  /// Hashes a snapshot's history up to a revision; zero: all of it.
+  /// Hashes a snapshot's history up to a revision; zero means all of it.
   ///
-  /// Above the compacted revision every version counts; at or below it what is its key's newest version at the
-  /// revision that is hashed, unless it is a deletion.
+  /// Every version above the compacted revision is included. At or below it, a version is only included if it is its
+  /// key's latest at the hashed revision, and is not a tombstone.
   ///
-  /// Cost: two walks over the records, and about 40 bytes of memory for each key. Keys are told apart by 64 bits of
-  /// a hash that is another in each process: two of ten million keys are taken for one once in 300,000 runs.
-  /// - Throws: `.corrupt` for what cannot be read, `.noSuchRevision`.
+  /// Cost: two passes over the records, and about 40 bytes per key. Keys are identified by a 64-bit hash that is seeded
+  /// per process, so ten million keys collide once in 300,000 runs.
+  /// - Throws: `.corrupt` or `.noSuchRevision`.
   public init(of reader: SnapshotReader, at revision: Revision = .zero) throws {
     let floor = try reader.state().compacted
     var newest = try NewestVersions(reader, through: revision == .zero ? nil : revision)
@@ -28,7 +28,7 @@ public struct SnapshotHash: Hashable, Sendable {
     if revision > .zero, revision < floor {
       throw SnapshotError.noSuchRevision(detail: "required revision has been compacted")
     }
-    // Where nothing is live, etcd counts what its compaction has left.
+    // If no key is live, etcd hashes the versions that survived its compaction.
     if newest.liveKeys == 0 { newest = try NewestVersions(reader, through: floor) }
     var crc = CRC32C.checksum(Bytes("key".utf8))
     var ordinal: UInt64 = 0
@@ -51,13 +51,13 @@ public struct SnapshotHash: Hashable, Sendable {
   }
 }
 
-/// Which record of a snapshot is each key's newest.
+/// Tracks the latest record of each key in a snapshot.
 private struct NewestVersions {
-  /// By the hash of the key, the record's place and, in the lowest bit, whether it is a deletion.
+  /// Maps a key's hash to its record's ordinal, shifted left, with the tombstone flag in the lowest bit.
   private var places: [Int: UInt64] = [:]
   /// The revision of the last record.
   private(set) var last = Revision.zero
-  /// Whether there are records behind the last one that counts.
+  /// Whether the snapshot has records after the end revision.
   private(set) var isCut = false
 
   init(_ reader: SnapshotReader, through end: Revision?) throws {
@@ -89,7 +89,7 @@ private struct NewestVersions {
 }
 
 extension SnapshotRecord {
-  /// The key that was written, from the stored form; nil if that cannot be read.
+  /// The user key inside the stored `KeyValue`; nil if it cannot be decoded.
   fileprivate var userKey: Bytes? {
     var reader = ByteReader(stored)
     while !reader.isAtEnd {

@@ -2,22 +2,21 @@ internal import Primitives
 
 /// Reads a snapshot file that etcd or Keelson wrote, or a database file (`member/snap/db`) of etcd's.
 public struct SnapshotReader {
-  /// Whether a file has to carry the hash of its bytes.
+  /// Whether a file must end with its SHA-256.
   public enum Integrity: Hashable, Sendable {
     /// A snapshot that was streamed ends in its SHA-256. Costs one more read of the file.
     case required
-    /// What ends in 32 bytes behind its pages must have their hash there, and what does not needs none.
+    /// Verifies the hash if the file has one.
     case present
-    /// A database file has none; one that is there is not looked at.
+    /// Ignores the hash. A raw database file has none.
     case skipped
   }
 
-  /// The database inside.
   public let database: BoltReader
 
   /// Checks the hash, unless it is skipped, and opens the database.
   ///
-  /// Throws `.badHash` if the hash is missing or wrong, `.corrupt` if the file is no database.
+  /// Throws `.badHash` if the hash is missing or wrong, and `.corrupt` if the file is not a database.
   public init(_ access: any RandomAccess, integrity: Integrity = .required) throws(SnapshotError) {
     switch integrity {
     case .required: try Self.checkHash(access)
@@ -27,16 +26,16 @@ public struct SnapshotReader {
     database = try BoltReader(access)
   }
 
-  /// Passes the records in ascending order of their revisions, until `body` answers false.
+  /// Calls `body` with each record in revision order, until it returns false.
   ///
-  /// Throws `.corrupt` for a bucket key that is no revision; the stored bytes are passed unchecked.
+  /// Throws `.corrupt` for a bucket key that is not a revision. The stored values are not validated.
   public func forEachRecord(_ body: (SnapshotRecord) throws -> Bool) throws {
     try database.forEachPair(in: SnapshotBucket.key) { key, value in
       try body(try SnapshotRecord(key: key, value: value))
     }
   }
 
-  /// Reads everything but the records. Memory: what it answers.
+  /// Reads everything except the key-value records into memory.
   public func state() throws -> SnapshotState {
     var state = SnapshotState()
     try database.forEachBucket { name, value in
@@ -50,7 +49,7 @@ public struct SnapshotReader {
     return state
   }
 
-  /// A database is whole pages of 512 bytes at least.
+  /// A database's size is a multiple of 512 bytes, so a remainder of 32 is the hash.
   private static func endsInHash(_ access: any RandomAccess) -> Bool {
     access.byteCount % 512 == Int64(SHA256Stream.byteCount)
   }

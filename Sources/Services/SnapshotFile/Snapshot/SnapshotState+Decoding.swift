@@ -1,7 +1,7 @@
 internal import Primitives
 
 extension SnapshotState {
-  /// Takes in one pair of a bucket; buckets and keys that it does not know it passes over, as etcd does.
+  /// Decodes one pair of a bucket. Unknown buckets and keys are ignored, as in etcd.
   mutating func take(bucket: Bytes, key: Bytes, value: Bytes) throws(SnapshotError) {
     switch bucket {
     case SnapshotBucket.meta: try takeMeta(key, value)
@@ -94,7 +94,7 @@ extension SnapshotAlarm {
   }
 }
 
-/// The varint fields of a protobuf message; the last of equal numbers counts.
+/// Returns the varint fields of a protobuf message. The last occurrence of a field wins.
 private func varints(_ encoded: Bytes, _ bucket: String) throws(SnapshotError) -> [UInt64: UInt64] {
   var fields: [UInt64: UInt64] = [:]
   do throws(DecodingError) {

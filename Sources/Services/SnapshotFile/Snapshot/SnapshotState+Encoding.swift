@@ -2,12 +2,10 @@ internal import Primitives
 
 /// The sizes of a record, for the pass that lays a snapshot out.
 public struct SnapshotRecordSize: Hashable, Sendable {
-  /// Whether the record is a deletion.
   public var isTombstone: Bool
   /// Bytes of its encoded `mvccpb.KeyValue`.
   public var storedCount: Int
 
-  /// Describes a record's size.
   public init(isTombstone: Bool, storedCount: Int) {
     self.isTombstone = isTombstone
     self.storedCount = storedCount
@@ -15,8 +13,8 @@ public struct SnapshotRecordSize: Hashable, Sendable {
 }
 
 extension SnapshotWriter {
-  /// Writes a snapshot as etcd 3.5 and later read it. The records come in ascending order of their revisions,
-  /// twice: once their sizes alone, then they themselves. Throws as `init(buckets:)` does.
+  /// Creates a writer for a snapshot that etcd 3.5 and later can read. The records are read twice in revision order:
+  /// first their sizes, then their contents. Throws as `init(buckets:)` does.
   public convenience init(
     state: SnapshotState,
     nextSize: @escaping () throws -> SnapshotRecordSize?,
@@ -50,7 +48,7 @@ enum SnapshotBucket {
 }
 
 extension SnapshotState {
-  /// Every bucket but that of the records.
+  /// Returns all buckets except `key`.
   func buckets() -> [BoltBucket] {
     [
       BoltBucket(name: SnapshotBucket.alarm, pairs: alarms.map { ($0.encoded, []) }),

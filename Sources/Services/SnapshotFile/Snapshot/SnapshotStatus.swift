@@ -1,6 +1,6 @@
 public import Primitives
 
-/// What `etcdutl snapshot status` tells about a file.
+/// The values that `etcdutl snapshot status` reports.
 public struct SnapshotStatus: Hashable, Sendable {
   /// CRC-32C over each bucket's name, and each of its keys and values, in order.
   public var hash: UInt32 = 0
@@ -8,7 +8,7 @@ public struct SnapshotStatus: Hashable, Sendable {
   public var revision = Revision.zero
   /// The number of pairs in all buckets.
   public var totalKeys = 0
-  /// Bytes of the database, without the hash behind it.
+  /// The size of the database, without the trailing hash.
   public var totalSize: Int64 = 0
   /// The format's version; empty before etcd 3.6.
   public var version = ""
@@ -34,7 +34,7 @@ public struct SnapshotStatus: Hashable, Sendable {
   }
 }
 
-/// Reads arbitrary bytes as a snapshot in every way there is, for fuzzing: it returns, whatever they are.
+/// The fuzzing entry point: runs every reader on arbitrary bytes, which must neither crash nor hang.
 public func fuzzSnapshot(_ bytes: [UInt8]) {
   _ = try? SnapshotReader(BytesAccess(bytes), integrity: .required)
   guard let reader = try? SnapshotReader(BytesAccess(bytes), integrity: .skipped) else { return }

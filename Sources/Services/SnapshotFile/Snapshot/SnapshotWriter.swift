@@ -1,10 +1,9 @@
 public import Primitives
 
-/// Writes a snapshot file: a bbolt database of the given buckets, and the SHA-256 of its bytes behind it.
+/// Writes a snapshot file: a bbolt database of the given buckets, followed by its SHA-256.
 ///
-/// It is made in two passes over the buckets: `init` reads their sizes, so that the file's length is known
-/// before its first byte; `next()` then gives the file piece by piece, in order. Memory: a page, and about 33
-/// bytes for each leaf page of the largest bucket (17 MB at 2 GiB).
+/// It makes two passes over the buckets. `init` reads their sizes, so the file's length is known up front, and `next()`
+/// then streams the file. Memory: one page, and about 33 bytes per leaf page of the largest bucket (17 MB at 2 GiB).
 public final class SnapshotWriter {
   private let buckets: [BoltBucket]
   private let layouts: [TreeLayout]
@@ -21,7 +20,7 @@ public final class SnapshotWriter {
     case done
   }
 
-  /// The number of bytes that `next()` gives in all.
+  /// The total size of the file.
   public let byteCount: Int64
 
   /// The number of bytes of the database alone, without the hash.
@@ -29,7 +28,7 @@ public final class SnapshotWriter {
 
   /// Reads the buckets' sizes and lays the file out. The buckets' names are distinct and in ascending order.
   ///
-  /// Throws `.invalidSource` for what cannot be written, and whatever a bucket's source throws.
+  /// Throws `.invalidSource` for data that violates the format, and rethrows a source's errors.
   public init(buckets: [BoltBucket]) throws {
     for (left, right) in zip(buckets, buckets.dropFirst())
     where !isOrdered(left.name, before: right.name) {
@@ -60,7 +59,7 @@ public final class SnapshotWriter {
   /// The next piece of the file, at least a page unless it is the last one; nil at the end.
   ///
   /// Throws `.sourceChanged` if a source's second pass differs from its first, `.invalidSource` for keys out of
-  /// order, and whatever a source throws; the file is void then.
+  /// order, and any error of a source. The file is then invalid.
   public func next() throws -> Bytes? {
     while true {
       switch phase {
@@ -68,12 +67,12 @@ public final class SnapshotWriter {
         phase = startBucket(0)
         guard let root = rootLayout.rootPage else { fatalError("a root without a page") }
         let end = rootLayout.endPage
-        // The transaction's number decides which of the two pages counts, and bbolt alternates.
+        // bbolt uses the meta page with the higher transaction ID, and alternates between the two.
         return hashed(
           BoltMeta(rootPage: root, highWater: end, transaction: 2).page(0)
             + BoltMeta(rootPage: root, highWater: end, transaction: 1).page(1))
       case .bucket(let place, var tree):
-        // Taken out, so that the tree's index has one owner and grows in place. An error leaves the file void.
+        // Release the phase's copy, so that the tree's index is uniquely referenced and is not copied on write.
         phase = .done
         if let page = try tree.next(buckets[place].nextPair) {
           guard tree.nextPage <= layouts[place].endPage else { throw changed(place) }

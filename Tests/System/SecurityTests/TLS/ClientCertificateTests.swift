@@ -1,7 +1,7 @@
-import TestSupport
 import Foundation
 import HTTPTransport
 import ProcessHarness
+import TestSupport
 import Testing
 
 /// Who is let in by certificate, against real processes and openssl as the client.
@@ -76,8 +76,9 @@ struct ClientCertificateTests {
     let server = try await SecureServer(
       authority, flags: SecureServer.clientCertificates(authority))
     let late = try await errors(server, authority, "late")
-    #expect(late.contains(/refuses the certificate .*late.pem, which ended on 20\d\d-/), "\(late)")
-    try await waits(for: "127.0.0.1: the certificate of late ended on ", in: server)
+    #expect(
+      late.contains(/refuses the certificate .*late.pem, which expired on 20\d\d-/), "\(late)")
+    try await waits(for: "127.0.0.1: the certificate of late expired on ", in: server)
     // The client does not know the server, and the server sees that.
     let stranger = try await errors(server, other, "stranger")
     #expect(
@@ -92,9 +93,9 @@ struct ClientCertificateTests {
         "--cert-file", authority.path("late.pem"), "--key-file", authority.path("late.key"),
       ])
     let refused = try await errors(outdated, authority, "server")
-    #expect(refused.contains("its certificate ended on "), "\(refused)")
+    #expect(refused.contains("its certificate expired on "), "\(refused)")
     try await waits(for: "a certificate has expired", in: outdated)
-    try await waits(for: "late.pem, which ended on ", in: outdated)
+    try await waits(for: "late.pem, which expired on ", in: outdated)
   }
 
   @Test("GHSA-3wh4-j44w-pg92: a revoked certificate is refused, at once, and in a resumed session")
@@ -189,7 +190,7 @@ struct ClientCertificateTests {
       let late = try await health(version, "-sess_in")
       #expect(late.map(SecureServer.isHealthy) == [false, true], "\(version)")
     }
-    #expect(server.server.log.contains("the certificate of short ended on "))
+    #expect(server.server.log.contains("the certificate of short expired on "))
   }
 
   @Test("a connection ends when a list names its certificate, and without any other that comes")

@@ -1,6 +1,6 @@
-import TestSupport
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
 /// Certificates that `openssl` has made, at the Kubernetes API of a real process.
@@ -37,7 +37,8 @@ struct KubernetesCertificateTests {
       #expect(answer.contains(#"User \"\#(name)\" cannot list resource"#), "\(answer)")
     }
     let late = try await ask("late", of: authority)
-    #expect(late.contains("HTTP/1.1 401 ") && late.contains("the certificate of late ended on 20"))
+    #expect(
+      late.contains("HTTP/1.1 401 ") && late.contains("the certificate of late expired on 20"))
     let unknown = try await ask("eve", of: stranger)
     #expect(
       unknown.contains("HTTP/1.1 401 ") && unknown.contains("the certificate of eve is not trusted")
