@@ -101,8 +101,7 @@ let package = Package(
     .package(url: "https://github.com/apple/swift-distributed-tracing", from: "1.7.3"),
     .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
   ],
-  // Floor by floor from below, and within a floor each module behind those that it may import: `Tests/House` holds the
-  // sources to this order.
+  // Ordered by layer, lowest first. A module may import only the modules before it, which `Tests/House` checks.
   targets: [
     // C, and the system's libraries.
     codeInC("C/CChecksum"),
@@ -152,10 +151,51 @@ let package = Package(
         "COpenSSL",
       ]),
     module("Services/ServiceRecords", ["CResolver"]),
-    module("Services/CEL", ["Primitives"]),
-    module("Services/Registry", ["Primitives", "CEL", "CYAML"]),
-    module("Services/Objects", ["Primitives", "CEL", "Certificates", "Registry"]),
-    module("Services/ObjectClient", ["Primitives", "Registry", "Objects"]),
+
+    // Kubernetes: the behaviour of kube-apiserver and its controllers, without I/O.
+    module("Kubernetes/Documents", ["CYAML", "Primitives"]),
+    module("Kubernetes/CEL", ["Primitives"]),
+    module("Kubernetes/APIMachinery", ["Primitives", "Documents", "CEL"]),
+    module("Kubernetes/Kinds", ["Certificates", "Primitives", "Documents", "APIMachinery"]),
+    module("Kubernetes/Serialization", ["Primitives", "Documents", "APIMachinery", "Kinds"]),
+    module(
+      "Kubernetes/Requests", ["Primitives", "Documents", "APIMachinery", "Kinds", "Serialization"]),
+    module(
+      "Kubernetes/FieldManager",
+      ["Primitives", "Documents", "APIMachinery", "Kinds", "Serialization", "Requests"]),
+    module(
+      "Kubernetes/Encoding",
+      ["Primitives", "Documents", "APIMachinery", "Kinds", "Serialization", "Requests"]),
+    module(
+      "Kubernetes/Authorization",
+      [
+        "Primitives", "Documents", "APIMachinery", "Kinds", "Serialization", "Requests",
+        "FieldManager",
+      ]),
+    module(
+      "Kubernetes/Admission",
+      [
+        "Certificates", "Primitives", "Documents", "CEL", "APIMachinery", "Kinds", "Serialization",
+        "Requests", "FieldManager", "Encoding", "Authorization",
+      ]),
+    module(
+      "Kubernetes/Registry",
+      [
+        "Primitives", "Documents", "APIMachinery", "Kinds", "Serialization", "Requests",
+        "FieldManager", "Encoding", "Authorization", "Admission",
+      ]),
+    module(
+      "Kubernetes/Controllers",
+      [
+        "Certificates", "Primitives", "Documents", "APIMachinery", "Kinds", "Serialization",
+        "Requests", "FieldManager", "Authorization", "Admission", "Registry",
+      ]),
+    module(
+      "Kubernetes/Manifests",
+      [
+        "Primitives", "Documents", "APIMachinery", "Kinds", "Serialization", "Requests",
+        "Admission", "Registry", "Controllers",
+      ]),
 
     // Wire: protocols, without what is said in them.
     module(
@@ -203,7 +243,9 @@ let package = Package(
       "Edges/KubernetesAPI",
       [
         "Primitives", "Environment", "LinuxEnvironment", "Access", "MVCC", "ReplicaCore", "Member",
-        "Identity", "Registry", "Objects", "HTTPTransport", "Telemetry", "CPrefetch",
+        "Identity", "Registry", "HTTPTransport", "Telemetry", "CPrefetch", "Documents",
+        "APIMachinery", "Serialization", "Requests", "FieldManager", "Encoding", "Authorization",
+        "Admission", "Controllers",
       ]),
     module(
       "Edges/KeelsonClient",
@@ -226,17 +268,16 @@ let package = Package(
       "Programs/keelson",
       nio + [
         "Primitives", "MVCC", "Member", "EtcdAPI", "HTTPTransport", "PeerTransport", "Telemetry",
-        "Jobs", "Registry", "Objects", "Identity", "Certificates", "ServiceRecords",
-        "KeelsonClient",
-        "KubernetesAPI", "Access", "Descriptors", "LinuxEnvironment", "ReplicaCore",
-        .product(name: "Logging", package: "swift-log"),
+        "Jobs", "Identity", "Certificates", "ServiceRecords", "KeelsonClient", "KubernetesAPI",
+        "Access", "Descriptors", "LinuxEnvironment", "ReplicaCore", "Documents", "Authorization",
+        "Controllers", .product(name: "Logging", package: "swift-log"),
       ], settings: unoptimized),
     program(
       "Programs/keelsonctl",
       [
-        "Primitives", "KeelsonClient", "EtcdProtocol", "Registry", "Objects", "ObjectClient",
-        "SnapshotFile", "Member", "Certificates", "EtcdReplay", "ServiceRecords", "Descriptors",
-        "Identity", "Jobs",
+        "Primitives", "KeelsonClient", "EtcdProtocol", "Registry", "SnapshotFile", "Member",
+        "Certificates", "EtcdReplay", "ServiceRecords", "Descriptors", "Identity", "Jobs",
+        "Documents", "APIMachinery", "Serialization", "Authorization", "Controllers", "Manifests",
         .product(name: "SwiftProtobuf", package: "swift-protobuf"),
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ], settings: unoptimized),
@@ -268,7 +309,7 @@ let package = Package(
       ["keelson-simulator", "Storage", "ReplicaCore", "Environment", "Primitives"]),
     tests("Base/ClientHistory", ["ClientHistory", "Primitives"]),
     tests("Core/Access", ["Access", "Primitives"]),
-    tests("Services/CEL", ["CEL", "Primitives"]),
+    tests("Kubernetes/CEL", ["CEL", "Primitives"]),
     tests("Services/Identity", ["Identity", "Access", "Environment", "Primitives", "Simulation"]),
     tests(
       "Core/Raft", ["Raft", "Primitives", "Simulation", "Environment"], exclude: ["Scenarios"]),
@@ -329,9 +370,10 @@ let package = Package(
     tests(
       "Edges/KubernetesAPI",
       [
-        "KubernetesAPI", "HTTPTransport", "Member", "MVCC", "Raft", "ReplicaCore", "Objects",
-        "Registry", "Identity", "Primitives", "ProcessHarness", "Telemetry", "Access",
-        "Certificates", "EtcdAPI", "EtcdProtocol", "Environment",
+        "KubernetesAPI", "HTTPTransport", "Member", "MVCC", "Raft", "ReplicaCore", "Registry",
+        "Identity", "Primitives", "ProcessHarness", "Telemetry", "Access", "Certificates",
+        "EtcdAPI", "EtcdProtocol", "Environment", "Documents", "APIMachinery", "Serialization",
+        "Requests", "Encoding", "Authorization", "Admission", "Controllers",
         .product(name: "SwiftProtobuf", package: "swift-protobuf"),
       ], exclude: ["Golden"]),
     tests("Services/ServiceRecords", ["ServiceRecords"]),
@@ -339,17 +381,32 @@ let package = Package(
       "Programs/Keelson",
       [
         "keelson", "Member", "HTTPTransport", "Telemetry", "Jobs", "ServiceRecords", "Certificates",
-        "KubernetesAPI", "Objects", "MVCC", "Primitives", "ProcessHarness", "Registry",
-        "ReplicaCore", "EtcdAPI", .product(name: "Logging", package: "swift-log"),
+        "KubernetesAPI", "MVCC", "Primitives", "ProcessHarness", "ReplicaCore", "EtcdAPI",
+        "Documents", "Authorization", .product(name: "Logging", package: "swift-log"),
       ]),
-    tests("Services/Registry", ["Registry", "Primitives"]),
     tests(
-      "Services/ObjectClient", ["ObjectClient", "Objects", "Registry", "Primitives"],
+      "Kubernetes/APIMachinery",
+      [
+        "Primitives", "Documents", "APIMachinery", "Kinds", "Serialization", "FieldManager",
+        "Authorization", "Admission", "Manifests",
+      ]),
+    tests(
+      "Kubernetes/Manifests",
+      [
+        "Registry", "Primitives", "Documents", "APIMachinery", "Kinds", "Serialization", "Requests",
+        "FieldManager", "Authorization", "Admission", "Manifests",
+      ],
       exclude: ["Broken"]),
-    support("KubernetesRecordings", ["Registry", "Primitives", "TestSupport"]),
+    support(
+      "KubernetesRecordings",
+      ["Primitives", "TestSupport", "Documents", "APIMachinery", "Serialization"]),
     tests(
-      "Services/Objects",
-      ["Objects", "Registry", "Primitives", "Certificates", "KubernetesRecordings"]),
+      "Kubernetes/Registry",
+      [
+        "Registry", "Primitives", "Certificates", "KubernetesRecordings", "Documents",
+        "APIMachinery", "Kinds", "Serialization", "Requests", "FieldManager", "Encoding",
+        "Authorization", "Admission", "Controllers", "Manifests",
+      ]),
     support("TestPeers", ["TestSupport"]),
     tests(
       "Edges/KeelsonClient",
@@ -381,16 +438,15 @@ let package = Package(
     tests(
       "Programs/keelson-bench",
       nio + [
-        "keelson-bench", "EtcdProtocol", "Primitives", "Registry",
+        "keelson-bench", "EtcdProtocol", "Primitives", "Documents",
         .product(name: "SwiftProtobuf", package: "swift-protobuf"),
       ]),
     .target(
       name: "FuzzEntries",
       dependencies: [
         "CEL", "EtcdAPI", "EtcdProtocol", "Environment", "HTTPTransport", "MVCC", "PeerTransport",
-        "Primitives",
-        "Raft", "Registry", "ReplicaCore", "Simulation", "SnapshotFile", "WriteAheadLog",
-        .product(name: "SwiftProtobuf", package: "swift-protobuf"),
+        "Primitives", "Raft", "ReplicaCore", "Simulation", "SnapshotFile", "WriteAheadLog",
+        "Documents", "Serialization", .product(name: "SwiftProtobuf", package: "swift-protobuf"),
       ],
       path: "Fuzzing/FuzzEntries", swiftSettings: strict),
     tests("House/Fuzz", ["FuzzEntries", "Primitives", "keelsonctl"]),
@@ -408,8 +464,8 @@ let package = Package(
     tests(
       "System/Kubernetes",
       nio + [
-        "ProcessHarness", "KubernetesRecordings", "Registry", "EtcdProtocol", "Primitives",
-        .product(name: "NIOHTTP1", package: "swift-nio"),
+        "ProcessHarness", "KubernetesRecordings", "EtcdProtocol", "Primitives", "Documents",
+        "APIMachinery", "Serialization", .product(name: "NIOHTTP1", package: "swift-nio"),
         .product(name: "NIOSSL", package: "swift-nio-ssl"),
         .product(name: "SwiftProtobuf", package: "swift-protobuf"),
       ], exclude: ["Exchanges"]),

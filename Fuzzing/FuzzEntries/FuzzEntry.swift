@@ -1,10 +1,10 @@
-public import Primitives
-
 internal import CEL
+internal import Documents
 internal import EtcdAPI
 internal import HTTPTransport
-internal import Registry
+public import Primitives
 internal import ReplicaCore
+internal import Serialization
 internal import SnapshotFile
 internal import WriteAheadLog
 

@@ -1,5 +1,6 @@
+internal import Documents
 internal import Primitives
-internal import Registry
+internal import Serialization
 
 /// Objects of several kinds, with most forms of fields, as kube-apiserver stores them.
 enum ObjectSeeds {

@@ -1,9 +1,13 @@
+internal import APIMachinery
+internal import Authorization
+public import Controllers
+internal import Encoding
 public import HTTPTransport
-public import Member
 internal import MVCC
-public import Objects
+public import Member
 public import Primitives
-internal import Registry
+internal import Requests
+internal import Serialization
 internal import Synchronization
 
 /// The Kubernetes API of a member: typed objects over HTTP, for kubectl and every other client of Kubernetes.

@@ -1,8 +1,10 @@
 import Foundation
 import Primitives
 import ProcessHarness
-import Registry
 import Testing
+
+@testable import APIMachinery
+@testable import Documents
 
 /// Who may do what, by each door, as a table that people read. `KEELSON_REWRITE=1` writes it anew.
 @Suite("The matrix of access")

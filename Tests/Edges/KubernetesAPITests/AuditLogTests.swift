@@ -1,16 +1,17 @@
 import EtcdProtocol
 import Foundation
 import Member
-import Objects
 import Primitives
 import ProcessHarness
-import Registry
 import SwiftProtobuf
 import Synchronization
 import Telemetry
 import Testing
 
+@testable import Authorization
+@testable import Documents
 @testable import KubernetesAPI
+@testable import Requests
 
 @Suite("The audit log", .serialized)
 struct AuditLogTests {

@@ -1,11 +1,11 @@
 import Certificates
 import Foundation
 import HTTPTransport
-import Objects
 import Primitives
-import Registry
 import Testing
 
+@testable import APIMachinery
+@testable import Authorization
 @testable import KubernetesAPI
 
 @Suite("Client certificates")

@@ -1,8 +1,11 @@
-import Registry
 import Testing
 
+@testable import APIMachinery
+@testable import Controllers
+@testable import Documents
 @testable import KubernetesAPI
-@testable import Objects
+@testable import Registry
+@testable import Requests
 
 @Suite("Writes of controllers")
 struct ControllerWritesTests {

@@ -3,8 +3,9 @@ import Foundation
 import HTTPTransport
 import Primitives
 import ProcessHarness
-import Registry
 import Synchronization
+
+@testable import Documents
 
 /// A webhook that converts cups: in v1 their size is a text, in v2 an amount.
 final class CupWebhook: HTTPHandler {

@@ -1,9 +1,11 @@
-import Objects
-import Registry
 import Synchronization
 import Testing
 
+@testable import APIMachinery
+@testable import Documents
+@testable import Encoding
 @testable import KubernetesAPI
+@testable import Requests
 
 @Suite("Documents that are kept")
 struct DocumentCacheTests {

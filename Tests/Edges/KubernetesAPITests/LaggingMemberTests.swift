@@ -1,8 +1,8 @@
 import Foundation
-import Registry
 import TestSupport
 import Testing
 
+@testable import Authorization
 @testable import KubernetesAPI
 
 @Suite("A member that lags", .timeLimit(.minutes(2)))

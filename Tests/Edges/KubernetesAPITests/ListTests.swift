@@ -1,10 +1,10 @@
-import MVCC
 import Foundation
+import MVCC
 import Primitives
-import Registry
 import Testing
 
 @testable import KubernetesAPI
+@testable import Serialization
 
 @Suite("Lists of objects", .serialized)
 struct ListTests {

@@ -1,14 +1,14 @@
-import TestSupport
 import Certificates
 import Foundation
 import HTTPTransport
 import Identity
-import Objects
 import Primitives
 import ProcessHarness
 import Synchronization
+import TestSupport
 import Testing
 
+@testable import Authorization
 @testable import KubernetesAPI
 
 /// An issuer of OpenID Connect on this machine, with a certificate of its own authority.

@@ -1,10 +1,12 @@
-import TestSupport
 import Foundation
 import KubernetesAPI
 import Primitives
 import ProcessHarness
-import Registry
+import TestSupport
 import Testing
+
+@testable import APIMachinery
+@testable import Documents
 
 /// `KEELSON_TEST_DATA=FOLDER make check FILTER=RecordedDoorTests` checks both APIs against the decisions of a kube-apiserver.
 @Suite(

@@ -1,10 +1,10 @@
 import HTTPTransport
-import Registry
 import Telemetry
 import Testing
 
+@testable import APIMachinery
 @testable import KubernetesAPI
-@testable import Objects
+@testable import Requests
 
 @Suite("Metrics of requests")
 struct RequestMetricsTests {

@@ -1,11 +1,11 @@
 import MVCC
 import Member
-import Objects
 import Primitives
-import Registry
 import Testing
 
+@testable import Admission
 @testable import KubernetesAPI
+@testable import Serialization
 
 @Suite("Addresses of services that come at once", .serialized)
 struct ServiceAddressTests {

@@ -1,14 +1,14 @@
-import TestSupport
 import Dispatch
 import MVCC
 import Member
-import Objects
 import Primitives
 import ReplicaCore
-import Registry
 import Synchronization
+import TestSupport
 import Testing
 
+@testable import APIMachinery
+@testable import Authorization
 @testable import KubernetesAPI
 
 @Suite("Objects by which requests are decided", .timeLimit(.minutes(1)))

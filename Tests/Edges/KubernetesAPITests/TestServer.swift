@@ -1,15 +1,15 @@
-import TestSupport
 import Foundation
 import HTTPTransport
 import Identity
 import MVCC
 import Member
-import Objects
 import Primitives
 import ProcessHarness
 import ReplicaCore
 import Synchronization
+import TestSupport
 
+@testable import Controllers
 @testable import KubernetesAPI
 
 /// What a server answered.

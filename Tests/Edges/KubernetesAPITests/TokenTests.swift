@@ -1,14 +1,14 @@
-import TestSupport
 import Access
 import Foundation
 import Identity
-import Objects
 import Primitives
 import ProcessHarness
-import Registry
 import Synchronization
+import TestSupport
 import Testing
 
+@testable import Authorization
+@testable import Documents
 @testable import KubernetesAPI
 
 @Suite("Tokens of service accounts at a server", .serialized)

@@ -1,10 +1,9 @@
-import TestSupport
-import Registry
-import Primitives
-import Objects
 import Foundation
+import Primitives
+import TestSupport
 import Testing
 
+@testable import Documents
 @testable import KubernetesAPI
 
 @Suite("Watches of objects", .serialized)

@@ -1,14 +1,18 @@
-import TestSupport
 import MVCC
 import Member
 import Primitives
 import ProcessHarness
-import Registry
 import Telemetry
+import TestSupport
 import Testing
 
+@testable import APIMachinery
+@testable import Admission
+@testable import Documents
 @testable import KubernetesAPI
-@testable import Objects
+@testable import Registry
+@testable import Requests
+@testable import Serialization
 
 @Suite("Calls of webhooks")
 struct WebhookClientTests {

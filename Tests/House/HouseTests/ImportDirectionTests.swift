@@ -1,14 +1,16 @@
 import Foundation
 import Testing
 
-/// Holds the sources to the direction of dependencies that ARCHITECTURE.md draws.
+/// Checks that imports follow the layers in ARCHITECTURE.md.
 @Suite("The direction of imports")
 struct ImportDirectionTests {
-  /// The folders below Sources, from the lowest. A module may import those of lower floors, and in its own floor those
+  /// The folders below Sources, from the lowest. A module may import those of lower layers, and in its own layer those
   /// that Package.swift names before it.
-  static let floors = ["C", "Base", "Core", "Services", "Wire", "Runtime", "Edges", "Programs"]
+  static let layers = [
+    "C", "Base", "Core", "Services", "Kubernetes", "Wire", "Runtime", "Edges", "Programs",
+  ]
 
-  /// What a module must not import although its floor would allow it, from the design's last column.
+  /// The modules and layers that a module or layer must not import, although they are below it.
   static let forbidden: [String: Set<String>] = [
     "Raft": ["Environment", "WriteAheadLog", "Engine", "MVCC"],
     "WriteAheadLog": ["Raft", "Engine", "MVCC"],
@@ -16,17 +18,17 @@ struct ImportDirectionTests {
     "Access": ["Environment"],
     "CEL": ["Environment", "Descriptors"],
     "MVCC": ["Raft", "WriteAheadLog", "Environment", "Telemetry", "Simulation"],
-    "ReplicaCore": ["Telemetry", "HTTPTransport", "EtcdProtocol", "Registry", "LinuxEnvironment"],
+    "ReplicaCore": [
+      "Telemetry", "HTTPTransport", "EtcdProtocol", "Kubernetes", "LinuxEnvironment",
+    ],
     "Storage": ["Telemetry", "LinuxEnvironment", "Simulation", "SnapshotFile"],
-    "Member": ["HTTPTransport", "EtcdProtocol", "Registry", "KeelsonClient"],
-    "Jobs": ["HTTPTransport", "EtcdProtocol", "Registry", "KeelsonClient", "Engine", "Raft"],
-    "PeerTransport": ["MVCC", "Engine", "WriteAheadLog", "EtcdProtocol", "Registry"],
-    "EtcdAPI": ["PeerTransport", "Engine", "WriteAheadLog", "Raft", "Registry", "KeelsonClient"],
+    "Member": ["HTTPTransport", "EtcdProtocol", "Kubernetes", "KeelsonClient"],
+    "Jobs": ["HTTPTransport", "EtcdProtocol", "Kubernetes", "KeelsonClient", "Engine", "Raft"],
+    "PeerTransport": ["MVCC", "Engine", "WriteAheadLog", "EtcdProtocol", "Kubernetes"],
+    "EtcdAPI": ["PeerTransport", "Engine", "WriteAheadLog", "Raft", "Kubernetes", "KeelsonClient"],
     "KubernetesAPI": ["EtcdAPI", "Engine", "WriteAheadLog", "Raft", "EtcdProtocol"],
     "KeelsonClient": ["MVCC", "Engine", "Raft", "WriteAheadLog", "Telemetry", "SnapshotFile"],
-    "Objects": ["MVCC", "Engine", "Raft", "Environment", "LinuxEnvironment"],
-    "ObjectClient": ["MVCC", "Engine", "Raft", "Environment", "LinuxEnvironment"],
-    "Registry": ["HTTPTransport", "MVCC", "Engine", "Raft"],
+    "Kubernetes": ["MVCC", "Engine", "Raft", "Environment", "LinuxEnvironment"],
     "HTTPTransport": ["MVCC", "Engine", "Raft", "EtcdProtocol", "Telemetry"],
     "Simulation": ["CRocksDB"],
   ]
@@ -35,7 +37,7 @@ struct ImportDirectionTests {
   static let cImporters: [String: Set<String>] = [
     "CRocksDB": ["Engine"], "CRocksFlush": ["Engine"], "CNGHTTP2": ["HTTPTransport"],
     "CZlib": ["HTTPTransport"],
-    "COpenSSL": ["SnapshotFile", "Identity", "Certificates"], "CYAML": ["Registry"],
+    "COpenSSL": ["SnapshotFile", "Identity", "Certificates"], "CYAML": ["Documents"],
     "CChecksum": ["Primitives"],
     "CPrefetch": ["KubernetesAPI"],
     "CFutex": ["Member"], "CCrypt": ["Identity"], "CResolver": ["ServiceRecords"],
@@ -49,7 +51,7 @@ struct ImportDirectionTests {
     "Access", "Certificates", "Identity", "ReplicaCore", "Storage", "Simulation", "ClientHistory",
     "Member",
     "Telemetry", "SnapshotFile", "Jobs", "HTTPTransport", "PeerTransport", "EtcdAPI",
-    "Registry", "ServiceRecords", "CEL", "Objects", "ObjectClient", "KubernetesAPI",
+    "ServiceRecords", "KubernetesAPI",
   ]
 
   static let root = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
@@ -57,7 +59,7 @@ struct ImportDirectionTests {
 
   /// An import of a module below Sources.
   struct Import {
-    var floor: String
+    var layer: String
     var module: String
     var file: String
     var imported: String
@@ -73,34 +75,36 @@ struct ImportDirectionTests {
       let folders = path.split(separator: "/").map(String.init)
       for line in try String(contentsOf: file, encoding: .utf8).split(separator: "\n") {
         let words = line.split(separator: " ").map(String.init)
-        guard let place = words.firstIndex(of: "import"), place <= 2, words.count > place + 1,
-          words[..<place].allSatisfy({
+        guard let position = words.firstIndex(of: "import"), position <= 2,
+          words.count > position + 1,
+          words[..<position].allSatisfy({
             ["public", "internal", "package", "private", "fileprivate"].contains($0)
               || $0.hasPrefix("@")
           })
         else { continue }
         found.append(
           Import(
-            floor: folders[0], module: folders[1], file: String(path), imported: words[place + 1]))
+            layer: folders[0], module: folders[1], file: String(path), imported: words[position + 1]
+          ))
       }
     }
     return found
   }
 
-  /// Every module with its floor and its place in Package.swift.
-  static func modules() throws -> [String: (floor: Int, place: Int)] {
+  /// Every module with its layer and its position in Package.swift.
+  static func modules() throws -> [String: (layer: Int, position: Int)] {
     let package = try String(
       contentsOf: root.appendingPathComponent("Package.swift"), encoding: .utf8)
     let targets = try #require(package.firstRange(of: "\n  targets: ["))
     let list = package[targets.upperBound...]
-    var modules: [String: (floor: Int, place: Int)] = [:]
-    for (floor, folder) in floors.enumerated() {
+    var modules: [String: (layer: Int, position: Int)] = [:]
+    for (layer, folder) in layers.enumerated() {
       let path = root.appendingPathComponent("Sources/" + folder).path
       for module in try FileManager.default.contentsOfDirectory(atPath: path) {
         let mention = try #require(
           list.firstRange(of: "\(folder)/\(module)\""), "Package.swift does not name \(module)")
-        let place = list.distance(from: list.startIndex, to: mention.lowerBound)
-        modules[module] = (floor, place)
+        let position = list.distance(from: list.startIndex, to: mention.lowerBound)
+        modules[module] = (layer, position)
       }
     }
     return modules
@@ -109,7 +113,7 @@ struct ImportDirectionTests {
   @Test("dependencies point downwards only")
   func direction() throws {
     let folders = try FileManager.default.contentsOfDirectory(atPath: Self.root.path + "/Sources")
-    #expect(Set(folders) == Set(Self.floors))
+    #expect(Set(folders) == Set(Self.layers))
     let imports = try Self.imports()
     #expect(imports.count > 100)
     let modules = try Self.modules()
@@ -117,8 +121,10 @@ struct ImportDirectionTests {
       guard let below = modules[each.imported] else { continue }
       let own = try #require(modules[each.module])
       #expect(below < own, "\(each.file) imports \(each.imported), which does not lie below it")
+      let forbidden = Self.forbidden[each.module, default: []].union(
+        Self.forbidden[each.layer] ?? [])
       #expect(
-        Self.forbidden[each.module]?.contains(each.imported) != true,
+        forbidden.isDisjoint(with: [each.imported, Self.layers[below.layer]]),
         "\(each.file) imports \(each.imported), which its module must not know")
     }
   }
@@ -134,7 +140,8 @@ struct ImportDirectionTests {
 
   @Test("the core does without Foundation")
   func foundation() throws {
-    for each in try Self.imports() where Self.core.contains(each.module) {
+    for each in try Self.imports()
+    where Self.core.contains(each.module) || each.layer == "Kubernetes" {
       #expect(
         each.imported != "Foundation" && each.imported != "FoundationEssentials",
         "\(each.file) imports \(each.imported)")

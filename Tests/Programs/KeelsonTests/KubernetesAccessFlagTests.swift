@@ -1,8 +1,9 @@
 import Foundation
 import KubernetesAPI
-import Objects
 import Testing
 
+@testable import Authorization
+@testable import Documents
 @testable import keelson
 
 @Suite("Who may use the Kubernetes API, by flags")

@@ -1,13 +1,13 @@
-import TestSupport
+@testable import Authorization
 import Foundation
 import HTTPTransport
 import MVCC
 import Member
 import Primitives
 import ProcessHarness
-import Registry
 import ReplicaCore
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import keelson

@@ -1,7 +1,7 @@
 import Primitives
-import Registry
 import Testing
 
+@testable import Documents
 @testable import keelson_bench
 
 @Suite("Manifests to import")

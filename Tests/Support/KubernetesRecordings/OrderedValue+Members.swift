@@ -1,4 +1,4 @@
-package import Registry
+package import Documents
 
 extension OrderedValue {
   package var text: String? { if case .scalar(let value) = self { value.text } else { nil } }

@@ -1,5 +1,7 @@
+package import APIMachinery
+package import Documents
 package import Primitives
-package import Registry
+internal import Serialization
 
 /// A request to a server of the Kubernetes API, with its answer.
 package struct RecordedExchange: Sendable {

@@ -1,6 +1,6 @@
+package import Documents
 import Foundation
 package import Primitives
-package import Registry
 import TestSupport
 
 /// What a kube-apiserver did, recorded; the folder is named by the environment.

@@ -1,5 +1,7 @@
+package import APIMachinery
+package import Documents
 import Primitives
-package import Registry
+package import Serialization
 
 extension StoredRecord {
   /// An object that was answered, as it lies in the store.

@@ -1,4 +1,4 @@
-package import Registry
+package import Documents
 
 extension Value {
   /// The object without who set which fields.

@@ -1,5 +1,6 @@
+internal import APIMachinery
+public import Authorization
 public import Identity
-public import Objects
 internal import Primitives
 internal import Synchronization
 
@@ -11,7 +12,7 @@ public struct ClientAuthenticator: Sendable {
   public var openID: OpenIDConfiguration?
   /// Whether those tokens count by which machines become nodes.
   public var takesBootstrapTokens = false
-  private let administrator: WriteOptions.Requester
+  private let administrator: UserInfo
   private let administratorToken: SharedToken
   private let tokens: StaticTokens
 
@@ -30,10 +31,10 @@ public struct ClientAuthenticator: Sendable {
   }
 
   /// Whose token a text is; nil if nobody wrote it down. The time that it takes does not tell where it differs from another.
-  func requester(withToken text: String) -> WriteOptions.Requester? {
+  func requester(withToken text: String) -> UserInfo? {
     if administratorToken.isSame(as: text) { return administrator }
     return tokens.user(of: text).map {
-      WriteOptions.Requester($0.name, uid: $0.uid, groups: $0.groups)
+      UserInfo($0.name, uid: $0.uid, groups: $0.groups)
     }
   }
 }

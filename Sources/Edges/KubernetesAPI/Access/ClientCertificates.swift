@@ -1,8 +1,8 @@
+internal import APIMachinery
+internal import Authorization
 internal import Identity
 internal import MVCC
-internal import Objects
 internal import Primitives
-internal import Registry
 internal import Synchronization
 
 /// Tells which client certificates count: since a connection has shown its own, that may have ended or been revoked.

@@ -1,11 +1,13 @@
+internal import APIMachinery
+internal import Authorization
+internal import Documents
 internal import Glibc
 internal import HTTPTransport
 internal import Identity
 internal import MVCC
 internal import Member
-internal import Objects
 internal import Primitives
-internal import Registry
+internal import Serialization
 internal import Synchronization
 
 /// Finds out who sends requests: by a client certificate of the cluster's authority, or by a bearer token of any kind.
@@ -50,7 +52,7 @@ final class ClientIdentification: Sendable {
   /// - Throws: if a certificate or a token is sent that does not count.
   func sender(
     of request: HTTPRequest, at seconds: Int64? = nil
-  ) throws(APIError) -> WriteOptions.Requester? {
+  ) throws(APIError) -> UserInfo? {
     let client = KnownClient.at(request.peer)
     return try sender(of: request, client, client.fields(of: request.headers), at: seconds)
   }
@@ -59,7 +61,7 @@ final class ClientIdentification: Sendable {
   func sender(
     of request: HTTPRequest, _ client: KnownClient, _ fields: RequestFields,
     at seconds: Int64? = nil
-  ) throws(APIError) -> WriteOptions.Requester? {
+  ) throws(APIError) -> UserInfo? {
     var complaint = request.peer.refusal
     if let user = client.user {
       guard certificates.isUpToDate else { return nil }
@@ -86,7 +88,7 @@ final class ClientIdentification: Sendable {
   /// - Parameter completion: called once, on any thread.
   func findSender(
     of request: HTTPRequest,
-    completion: @escaping @Sendable (Result<WriteOptions.Requester, APIError>) -> Void
+    completion: @escaping @Sendable (Result<UserInfo, APIError>) -> Void
   ) {
     if !request.peer.certificates.isEmpty, !certificates.isUpToDate {
       let isTaken = readers.run {
@@ -110,7 +112,7 @@ final class ClientIdentification: Sendable {
 
   private func requester(
     _ finding: TokenFinding, of request: HTTPRequest
-  ) throws(APIError) -> WriteOptions.Requester {
+  ) throws(APIError) -> UserInfo {
     switch finding {
     case .user(let requester, _):
       counts.note(isKnown: true)
@@ -146,9 +148,9 @@ final class ClientIdentification: Sendable {
   /// - Returns: false if it cannot be told yet, which it always can with `isLast`.
   /// - Throws: if it does not count.
   func checkAgain(
-    _ request: HTTPRequest, from sender: WriteOptions.Requester, isLast: Bool
+    _ request: HTTPRequest, from sender: UserInfo, isLast: Bool
   ) throws(APIError) -> Bool {
-    func isSender(_ user: WriteOptions.Requester) -> Bool {
+    func isSender(_ user: UserInfo) -> Bool {
       (user.name, user.uid, user.groups) == (sender.name, sender.uid, sender.groups)
     }
     let client = KnownClient.at(request.peer)

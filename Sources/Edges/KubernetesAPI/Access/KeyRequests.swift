@@ -1,7 +1,9 @@
+internal import APIMachinery
 internal import Access
-internal import Objects
+internal import Authorization
+internal import Documents
 internal import Primitives
-internal import Registry
+internal import Serialization
 
 /// What somebody does with keys of objects, in the words of roles.
 ///

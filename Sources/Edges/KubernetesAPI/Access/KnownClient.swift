@@ -1,7 +1,10 @@
+internal import APIMachinery
+internal import Authorization
+internal import Encoding
 internal import HTTPTransport
 internal import Identity
-internal import Objects
 internal import Primitives
+internal import Requests
 internal import Synchronization
 
 /// What a connection's client says of itself: read once, and kept with the connection.
@@ -9,7 +12,7 @@ internal import Synchronization
 /// Whether it still counts is for each request to find out: certificates end, and are revoked.
 final class KnownClient: Sendable {
   /// Whom the client's certificate stands for; nil if there is none. Whoever signed it was checked with the connection.
-  let user: WriteOptions.Requester?
+  let user: UserInfo?
   /// When the certificate counts; nil if it does not say that.
   let lifetime: CertificateLifetime?
   private let fields = Mutex<RequestFields?>(nil)
@@ -17,7 +20,7 @@ final class KnownClient: Sendable {
   private init(_ peer: PeerIdentity) {
     let certificate = peer.certificates.first
     user = certificate.flatMap(CertificateSubject.user).map {
-      WriteOptions.Requester($0.name, groups: $0.groups)
+      UserInfo($0.name, groups: $0.groups)
     }
     lifetime = certificate.flatMap(CertificateLifetime.init)
   }

@@ -1,9 +1,8 @@
+internal import APIMachinery
 public import Access
 internal import MVCC
 public import Member
-internal import Objects
 public import Primitives
-internal import Registry
 internal import Synchronization
 
 /// Holds those who use the keys of objects directly, as etcd's clients do, to the roles of Kubernetes.
@@ -39,14 +38,14 @@ public final class ObjectKeyRoles: KeyAuthoritySource {
 
   public func authority(over user: String, in groups: [String]) -> any KeyAuthority {
     CallerRoles(
-      source: self, requester: WriteOptions.Requester(user, groups: groups),
+      source: self, requester: UserInfo(user, groups: groups),
       isReady: isUpToDate(through: .zero))
   }
 
   /// What one caller may do. It asks for nothing that lies in the store, whose lock may be held.
   private struct CallerRoles: KeyAuthority {
     let source: ObjectKeyRoles
-    let requester: WriteOptions.Requester
+    let requester: UserInfo
     let isReady: Bool
 
     var keys: KeyRange { KeyRequests.keys }

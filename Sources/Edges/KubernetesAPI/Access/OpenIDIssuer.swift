@@ -1,11 +1,12 @@
+internal import APIMachinery
+public import Authorization
+internal import Documents
 internal import Environment
 public import HTTPTransport
 internal import Identity
 internal import LinuxEnvironment
 internal import Member
-public import Objects
 internal import Primitives
-internal import Registry
 internal import Synchronization
 
 /// An issuer of OpenID Connect whose tokens count.
@@ -34,7 +35,7 @@ public struct OpenIDConfiguration: Sendable {
 /// They are fetched when somebody needs them: no thread waits for that, only the requests with tokens of this issuer do.
 final class OpenIDIssuer: Sendable {
   private struct Checked: Sendable {
-    var requester: WriteOptions.Requester
+    var requester: UserInfo
     var end: Int64
   }
 

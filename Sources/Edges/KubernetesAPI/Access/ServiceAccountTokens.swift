@@ -1,11 +1,12 @@
+internal import APIMachinery
+internal import Authorization
 internal import Environment
 internal import Identity
 internal import LinuxEnvironment
 internal import MVCC
 internal import Member
-internal import Objects
 internal import Primitives
-internal import Registry
+internal import Serialization
 
 /// Checks the tokens of service accounts: a signature once, and with each request whether what the token ends with is still
 /// there.
@@ -16,7 +17,7 @@ final class ServiceAccountTokens: Sendable {
     let keyID: String?
     /// The keys of the objects that it ends with.
     let needs: [Bytes]
-    let requester: WriteOptions.Requester
+    let requester: UserInfo
     /// The revisions of those objects at which it was found to count; empty: it was not yet.
     var revisions: [Revision] = []
     /// Until when that holds, if they stay as they are.

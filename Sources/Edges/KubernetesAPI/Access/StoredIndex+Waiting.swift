@@ -1,5 +1,5 @@
+internal import APIMachinery
 internal import Environment
-internal import Objects
 internal import Primitives
 internal import Synchronization
 

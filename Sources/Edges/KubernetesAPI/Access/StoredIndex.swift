@@ -1,8 +1,8 @@
+internal import APIMachinery
+internal import Authorization
 internal import Environment
 internal import MVCC
-internal import Objects
 internal import Primitives
-internal import Registry
 internal import Synchronization
 
 /// Objects of the store by which requests are decided.
@@ -305,16 +305,16 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
 typealias StoredRoles = StoredIndex<RoleIndex>
 
 extension StoredRoles: AccessAuthority {
-  func allows(_ request: AccessRequest, to requester: WriteOptions.Requester) -> Bool {
+  func allows(_ request: AccessRequest, to requester: UserInfo) -> Bool {
     ask { $0.allows(request, to: requester) }
   }
 
-  func reason(for request: AccessRequest, of requester: WriteOptions.Requester) -> String {
+  func reason(for request: AccessRequest, of requester: UserInfo) -> String {
     ask { $0.reason(for: request, of: requester) }
   }
 
   func rules(
-    for requester: WriteOptions.Requester, in namespace: String
+    for requester: UserInfo, in namespace: String
   ) -> (rules: [AccessRule], problem: String) {
     ask { $0.rules(for: requester, in: namespace) }
   }

@@ -1,10 +1,10 @@
+internal import APIMachinery
+internal import Authorization
 internal import HTTPTransport
 internal import Identity
 internal import MVCC
 internal import Member
-internal import Objects
 internal import Primitives
-internal import Registry
 internal import ReplicaCore
 internal import Synchronization
 

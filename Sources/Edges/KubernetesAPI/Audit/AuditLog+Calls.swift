@@ -1,14 +1,16 @@
+internal import APIMachinery
 public import Access
-internal import Objects
+internal import Authorization
+internal import Documents
 internal import Primitives
-internal import Registry
+internal import Requests
 
 /// What etcd's clients do is noted by the same policy as requests to the Kubernetes API.
 extension AuditLog: CallAudit {
   public func begin(_ call: AuditedCall) -> (any AuditedAnswer)? {
     let received = Self.now
-    let sender: WriteOptions.Requester? = call.user.map {
-      $0.isEmpty ? .anonymous : WriteOptions.Requester($0, groups: call.groups)
+    let sender: UserInfo? = call.user.map {
+      $0.isEmpty ? .anonymous : UserInfo($0, groups: call.groups)
     }
     func record(_ attributes: RequestAttributes) -> AuditRecord? {
       AuditRecord(

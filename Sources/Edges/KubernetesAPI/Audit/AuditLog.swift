@@ -1,6 +1,6 @@
+public import Authorization
 internal import Glibc
 public import Member
-public import Objects
 internal import Primitives
 internal import Synchronization
 public import Telemetry

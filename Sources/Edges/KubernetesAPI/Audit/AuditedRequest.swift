@@ -1,6 +1,8 @@
+internal import APIMachinery
+internal import Authorization
+internal import Documents
 internal import HTTPTransport
-internal import Objects
-internal import Registry
+internal import Requests
 
 /// Tells the audit log of a request, from its arrival until nobody works on it any more: then its answer has ended.
 ///
@@ -30,13 +32,13 @@ final class AuditedRequest: @unchecked Sendable {
   }
 
   /// Takes note of who sends the request.
-  func begin(from sender: WriteOptions.Requester) {
+  func begin(from sender: UserInfo) {
     isKnown = true
     record = record(of: sender)
     if let record { log.add(record, .requestReceived, at: received) }
   }
 
-  private func record(of sender: WriteOptions.Requester?) -> AuditRecord? {
+  private func record(of sender: UserInfo?) -> AuditRecord? {
     func header(_ name: String) -> String { request.headers.first(named: name) ?? "" }
     return AuditRecord(
       id, RequestAttributes(method: request.method, path: request.path, query),
@@ -48,11 +50,11 @@ final class AuditedRequest: @unchecked Sendable {
   }
 
   /// Takes note of in whose name the request counts.
-  func impersonate(_ user: WriteOptions.Requester) { record?.impersonated = user }
+  func impersonate(_ user: UserInfo) { record?.impersonated = user }
 
   /// Takes note of a decision, and of what allows the request.
   func decide(
-    _ isAllowed: Bool, _ access: AccessRequest, for requester: WriteOptions.Requester,
+    _ isAllowed: Bool, _ access: AccessRequest, for requester: UserInfo,
     by authority: any AccessAuthority
   ) {
     guard record != nil else { return }

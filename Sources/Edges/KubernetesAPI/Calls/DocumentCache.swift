@@ -1,7 +1,9 @@
+internal import APIMachinery
+internal import Authorization
+internal import Encoding
 internal import HTTPTransport
-internal import Objects
 internal import Primitives
-internal import Registry
+internal import Requests
 internal import Synchronization
 
 /// Keeps the documents about the API until definitions change: the longest takes more than a second to make.

@@ -1,8 +1,8 @@
 internal import HTTPTransport
 internal import Member
-internal import Objects
 internal import Primitives
 internal import ReplicaCore
+internal import Requests
 
 /// `/healthz`, `/livez` and `/readyz`, with what they consist of.
 enum HealthPages {

@@ -1,9 +1,10 @@
+internal import APIMachinery
+internal import Encoding
 internal import HTTPTransport
 internal import Member
-internal import Objects
 internal import Primitives
-internal import Registry
 internal import ReplicaCore
+internal import Requests
 
 extension KubernetesCall {
   /// Answers from this length on are compressed for clients that take that, as kube-apiserver does.

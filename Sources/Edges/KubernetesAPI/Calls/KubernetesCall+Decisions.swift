@@ -1,7 +1,8 @@
+internal import APIMachinery
+internal import Authorization
 internal import HTTPTransport
 internal import MVCC
 internal import Member
-internal import Objects
 internal import Primitives
 
 /// Who may do what, and what has to be known before that is decided.
@@ -47,7 +48,7 @@ extension KubernetesCall {
 
   /// Runs `body` when everything is known here that decides what somebody may do.
   func knowing(
-    _ subject: WriteOptions.Requester, _ body: @escaping @Sendable () throws(APIError) -> Void
+    _ subject: UserInfo, _ body: @escaping @Sendable () throws(APIError) -> Void
   ) throws(APIError) {
     let nodes = subject.node == nil ? nil : context.nodes
     if context.roles?.isUpToDate() ?? true, nodes?.isUpToDate() ?? true { return try body() }

@@ -1,5 +1,7 @@
+internal import APIMachinery
+internal import Encoding
 internal import HTTPTransport
-internal import Objects
+internal import Requests
 
 extension KubernetesCall {
   /// Answers with a document about the API itself.

@@ -1,9 +1,13 @@
+internal import APIMachinery
+internal import Authorization
+internal import Documents
+internal import Encoding
 internal import HTTPTransport
 internal import MVCC
 internal import Member
-internal import Objects
 internal import Primitives
-internal import Registry
+internal import Requests
+internal import Serialization
 
 /// What is asked and not stored, and what others would have to answer.
 extension KubernetesCall {

@@ -1,9 +1,11 @@
+internal import APIMachinery
+internal import Encoding
 internal import HTTPTransport
 internal import MVCC
 internal import Member
-internal import Objects
 internal import Primitives
-internal import Registry
+internal import Requests
+internal import Serialization
 
 extension KubernetesCall {
   /// Answers with one object.

@@ -1,10 +1,13 @@
+internal import APIMachinery
+internal import Authorization
+internal import Encoding
 internal import HTTPTransport
 internal import Identity
 internal import MVCC
 internal import Member
-internal import Objects
 internal import Primitives
-internal import Registry
+internal import Requests
+internal import Serialization
 
 /// Tokens of service accounts, and what others need who check them.
 extension KubernetesCall {

@@ -1,11 +1,14 @@
+internal import APIMachinery
+internal import Authorization
+internal import Encoding
 internal import Environment
 internal import HTTPTransport
 internal import MVCC
 internal import Member
-internal import Objects
 internal import Primitives
-internal import Registry
 internal import ReplicaCore
+internal import Requests
+internal import Serialization
 
 /// One request on its way to its answer.
 ///
@@ -33,13 +36,13 @@ final class KubernetesCall: @unchecked Sendable {
   /// What was waited for.
   let times = RequestTimes()
   /// Who sends the request.
-  var sender = WriteOptions.Requester.anonymous
+  var sender = UserInfo.anonymous
   /// In whose name that is, if in another one.
   var impersonation: Impersonation?
   /// Whether no role matters, since an administrator asks in the own name.
   var isUnlimited = false
   /// In whose name the request counts, if that is not the sender.
-  var impersonated: WriteOptions.Requester?
+  var impersonated: UserInfo?
   /// Whether a token by which the sender is known may count no longer.
   var isInDoubt = false
   /// What the request was found to want.
@@ -55,7 +58,7 @@ final class KubernetesCall: @unchecked Sendable {
   var kinds: ResourceTable { served.table }
 
   /// In whose name the request counts.
-  var requester: WriteOptions.Requester { impersonated ?? sender }
+  var requester: UserInfo { impersonated ?? sender }
 
   /// Objects up to this length are answered on the event loop: that takes less than a millisecond.
   static let shortBytes = 8_192
@@ -97,7 +100,7 @@ final class KubernetesCall: @unchecked Sendable {
     }
   }
 
-  private func start(for sender: WriteOptions.Requester) throws(APIError) {
+  private func start(for sender: UserInfo) throws(APIError) {
     self.sender = sender
     audit?.begin(from: sender)
     if fields.isImpersonating {

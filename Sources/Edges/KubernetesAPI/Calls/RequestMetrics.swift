@@ -1,8 +1,8 @@
 internal import Environment
 internal import HTTPTransport
 internal import LinuxEnvironment
-internal import Objects
 internal import Primitives
+internal import Requests
 internal import Synchronization
 public import Telemetry
 

@@ -1,4 +1,4 @@
-internal import Objects
+internal import Requests
 
 /// What a request about objects does, as far as it is counted and logged: whoever kept its path would copy all of that with
 /// each look at it.

@@ -1,7 +1,8 @@
+internal import APIMachinery
 internal import Glibc
 internal import MVCC
 internal import Primitives
-internal import Registry
+internal import Serialization
 internal import Synchronization
 
 /// The kinds that are served: those of Kubernetes, and those that definitions in the store make.

@@ -1,7 +1,8 @@
+internal import APIMachinery
+internal import Controllers
 internal import MVCC
-internal import Objects
 internal import Primitives
-internal import Registry
+internal import Serialization
 
 /// Hears of all that happens to objects, and picks out what concerns a controller.
 ///

@@ -1,11 +1,13 @@
+internal import APIMachinery
+internal import Controllers
 internal import Environment
 internal import LinuxEnvironment
 internal import MVCC
 internal import Member
-internal import Objects
 internal import Primitives
 internal import Registry
 internal import ReplicaCore
+internal import Serialization
 internal import Synchronization
 
 /// Has done what happens to objects after the answer, on a thread of its own, while this member leads its cluster.

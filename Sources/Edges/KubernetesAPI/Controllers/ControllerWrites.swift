@@ -1,4 +1,5 @@
-internal import Objects
+internal import Controllers
+internal import Registry
 
 /// Has done what controllers decide: what one of them wants, write after write, and what several want, at the same time.
 ///

@@ -1,8 +1,8 @@
+internal import APIMachinery
 internal import MVCC
 internal import Member
-internal import Objects
 internal import Primitives
-internal import Registry
+internal import Serialization
 
 /// What controllers see of a member's store. Reads may wait for the engine.
 struct MemberStoreView: StoreView {

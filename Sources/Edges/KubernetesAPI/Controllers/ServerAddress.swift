@@ -1,4 +1,4 @@
-internal import Registry
+internal import Documents
 
 /// An address at which other machines reach a server.
 struct ServerAddress {

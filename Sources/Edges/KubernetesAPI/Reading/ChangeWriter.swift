@@ -1,7 +1,9 @@
+internal import APIMachinery
+internal import Encoding
 internal import MVCC
-internal import Objects
 internal import Primitives
-internal import Registry
+internal import Requests
+internal import Serialization
 
 /// Writes changes of the store as those who watch objects want to hear of them.
 struct ChangeWriter {

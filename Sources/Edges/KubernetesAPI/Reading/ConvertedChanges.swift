@@ -1,5 +1,5 @@
+internal import APIMachinery
 internal import MVCC
-internal import Objects
 internal import Primitives
 internal import Synchronization
 

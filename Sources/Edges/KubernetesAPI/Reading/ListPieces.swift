@@ -1,8 +1,10 @@
+internal import APIMachinery
 internal import CPrefetch
+internal import Encoding
 internal import MVCC
-internal import Objects
 internal import Primitives
-internal import Registry
+internal import Requests
+internal import Serialization
 
 /// Where the objects of a list come from, some at a time.
 enum ListSource: Sendable {

@@ -1,6 +1,6 @@
 internal import MVCC
 internal import Primitives
-internal import Registry
+internal import Serialization
 
 /// The keys of objects that change, for whoever asks for them: one thread at a time.
 final class ObjectChanges: Sendable {

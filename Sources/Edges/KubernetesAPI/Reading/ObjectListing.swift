@@ -1,9 +1,10 @@
+internal import APIMachinery
+internal import Encoding
 internal import HTTPTransport
 internal import MVCC
 internal import Member
-internal import Objects
 internal import Primitives
-internal import Registry
+internal import Requests
 
 /// Answers a list: objects of one kind as they are at one revision.
 ///

@@ -1,9 +1,10 @@
+internal import APIMachinery
+internal import Encoding
 internal import HTTPTransport
 internal import MVCC
 internal import Member
-internal import Objects
 internal import Primitives
-internal import Registry
+internal import Requests
 
 /// Answers a watch: first the objects that there are, if they are asked for, then each change of one.
 ///

@@ -1,4 +1,4 @@
-internal import Objects
+internal import APIMachinery
 internal import Primitives
 internal import Synchronization
 

@@ -1,7 +1,8 @@
+internal import APIMachinery
+internal import Encoding
 internal import Environment
 internal import HTTPTransport
 internal import MVCC
-internal import Objects
 internal import Primitives
 
 /// How much of a long answer is made at once.

@@ -1,7 +1,7 @@
+internal import APIMachinery
 internal import MVCC
-internal import Objects
 internal import Primitives
-internal import Registry
+internal import Requests
 
 /// Has what is stored brought into the version that a client reads, where a webhook does that.
 ///

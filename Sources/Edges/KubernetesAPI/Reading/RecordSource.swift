@@ -1,7 +1,6 @@
+internal import APIMachinery
 internal import MVCC
-internal import Objects
 internal import Primitives
-internal import Registry
 
 /// Where the objects of a long answer come from, some at a time, in the version that the client reads.
 struct RecordSource: Sendable {

@@ -1,7 +1,8 @@
+internal import APIMachinery
+internal import Encoding
 internal import MVCC
-internal import Objects
 internal import Primitives
-internal import Registry
+internal import Serialization
 internal import Synchronization
 
 /// The last changes as they were written for a watch, so that of a thousand watches of one kind the first one writes them.

@@ -1,6 +1,6 @@
 internal import MVCC
 internal import Primitives
-internal import Registry
+internal import Serialization
 internal import Synchronization
 
 /// Tells whether what was read of some objects still holds: a watch notes that one of them has changed, so that whoever

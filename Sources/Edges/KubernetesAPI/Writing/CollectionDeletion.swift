@@ -1,9 +1,12 @@
+internal import APIMachinery
+internal import Encoding
 internal import HTTPTransport
 internal import MVCC
 internal import Member
-internal import Objects
 internal import Primitives
 internal import Registry
+internal import Requests
+internal import Serialization
 internal import Synchronization
 
 /// Deletes the objects of a kind that a selector names, one after the other, and answers with what they were.

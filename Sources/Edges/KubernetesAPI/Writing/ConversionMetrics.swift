@@ -1,4 +1,4 @@
-internal import Objects
+internal import Requests
 internal import Synchronization
 internal import Telemetry
 

@@ -1,7 +1,7 @@
+internal import APIMachinery
+internal import Encoding
 internal import Glibc
 internal import LinuxEnvironment
-internal import Objects
-internal import Registry
 
 extension Moment {
   /// The present time alone, in seconds since 1970.

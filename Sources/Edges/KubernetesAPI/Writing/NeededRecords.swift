@@ -1,7 +1,7 @@
+internal import APIMachinery
 internal import MVCC
-internal import Objects
 internal import Primitives
-internal import Registry
+internal import Serialization
 internal import Synchronization
 
 /// The records that changes of objects go by: namespaces, limits, accounts, classes. Most changes need the same few, and

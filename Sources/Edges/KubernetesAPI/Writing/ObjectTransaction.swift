@@ -1,11 +1,14 @@
+internal import APIMachinery
 internal import Access
+internal import Admission
+internal import Authorization
 internal import HTTPTransport
 internal import MVCC
 internal import Member
-internal import Objects
 internal import Primitives
 internal import Registry
 internal import ReplicaCore
+internal import Serialization
 
 /// Carries out one change of an object.
 ///

@@ -1,7 +1,12 @@
+internal import APIMachinery
+internal import Admission
+internal import Documents
+internal import Encoding
+internal import FieldManager
 internal import HTTPTransport
-internal import Objects
 internal import Primitives
 internal import Registry
+internal import Requests
 
 /// Answers a request that changes one object.
 struct ObjectWriting {
@@ -39,7 +44,7 @@ struct ObjectWriting {
       action = verb == .update ? .update : .create
       let written = try ObjectBody(
         request.body, ObjectEncoding(contentType: contentType, isCustom: type.isCustom),
-        as: ObjectWrite.bodyKind(of: type, version: version, subresource: path.part),
+        as: ObjectBody.bodyKind(of: type, version: version, subresource: path.part),
         kinds: call.kinds, validation: options.fieldValidation)
       body = written.object
       warnings = written.warnings

@@ -1,7 +1,7 @@
+internal import Admission
 internal import MVCC
-internal import Objects
 internal import Primitives
-internal import Registry
+internal import Serialization
 internal import Synchronization
 
 /// The admission policies and webhooks of the store: they change seldom, and every write asks for them.

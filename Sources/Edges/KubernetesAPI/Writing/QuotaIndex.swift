@@ -1,7 +1,9 @@
+internal import APIMachinery
+internal import Admission
 internal import MVCC
-internal import Objects
 internal import Primitives
 internal import Registry
+internal import Serialization
 internal import Synchronization
 
 /// Knows which changes are held to quotas, and lets one at a time use up those of a namespace: of two at once, one would have

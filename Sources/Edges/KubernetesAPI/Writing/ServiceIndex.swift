@@ -1,8 +1,9 @@
+internal import APIMachinery
+internal import Admission
 internal import MVCC
 internal import Member
-internal import Objects
 internal import Primitives
-internal import Registry
+internal import Serialization
 internal import Synchronization
 
 /// Knows which addresses and ports the services of the store have.

@@ -1,10 +1,12 @@
+internal import APIMachinery
+internal import Admission
 internal import Environment
 internal import HTTPTransport
 internal import LinuxEnvironment
 internal import MVCC
-internal import Objects
 internal import Primitives
-internal import Registry
+internal import Requests
+internal import Serialization
 internal import Synchronization
 
 /// Asks the webhooks that stored configurations name, and nobody else.

@@ -1,4 +1,4 @@
-internal import Objects
+internal import Admission
 internal import Synchronization
 internal import Telemetry
 

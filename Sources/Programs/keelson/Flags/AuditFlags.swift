@@ -1,6 +1,6 @@
+internal import Authorization
+internal import Documents
 internal import Glibc
-internal import Objects
-internal import Registry
 internal import Telemetry
 
 /// The parsed `--audit-policy-file` and `--audit-log-…` flags, named as in kube-apiserver.
@@ -26,7 +26,7 @@ struct AuditFlags: Sendable {
     }
     let text = try ConfigurationFile.bytes(of: policyPath, flag: "audit-policy-file")
     let policy: AuditPolicy
-    do throws(Registry.SyntaxError) { policy = try AuditPolicy(text) } catch {
+    do throws(Documents.SyntaxError) { policy = try AuditPolicy(text) } catch {
       throw FlagError(
         description: "--audit-policy-file \(policyPath):\(error.position): \(error.message)")
     }

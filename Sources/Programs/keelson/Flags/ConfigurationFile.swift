@@ -1,6 +1,6 @@
+internal import Documents
 internal import Glibc
 internal import Primitives
-internal import Registry
 
 /// The file of `--config-file`, in etcd's format: YAML or JSON with flag names as keys, and sections for TLS.
 struct ConfigurationFile: Sendable {
@@ -43,10 +43,10 @@ struct ConfigurationFile: Sendable {
     limits.bytes = Self.bytesMax
     var reader = DocumentReader(bytes, limits: limits)
     let document: Node?
-    do throws(Registry.SyntaxError) {
+    do throws(Documents.SyntaxError) {
       document = try reader.next()
       if try reader.next() != nil {
-        throw Registry.SyntaxError(.start, "one document is expected, and there are several")
+        throw Documents.SyntaxError(.start, "one document is expected, and there are several")
       }
     } catch {
       throw failure(error.position, error.message)

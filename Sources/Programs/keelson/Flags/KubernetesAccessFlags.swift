@@ -1,6 +1,7 @@
+internal import Authorization
+internal import Documents
 internal import Identity
 internal import KubernetesAPI
-internal import Objects
 
 /// The authentication and authorization flags of the Kubernetes API.
 struct KubernetesAccessFlags: Sendable {

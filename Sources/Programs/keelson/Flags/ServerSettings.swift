@@ -1,12 +1,12 @@
-internal import ReplicaCore
+internal import Controllers
 internal import EtcdAPI
 internal import HTTPTransport
 internal import Identity
 internal import Jobs
 internal import LinuxEnvironment
 internal import Member
-internal import Objects
 internal import Primitives
+internal import ReplicaCore
 
 extension String {
   /// Returns the range of the first occurrence of `other`.

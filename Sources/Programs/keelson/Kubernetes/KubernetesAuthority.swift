@@ -1,11 +1,11 @@
 internal import Access
+internal import Authorization
 internal import Certificates
 internal import Environment
 internal import LinuxEnvironment
 internal import MVCC
 internal import Member
 internal import Primitives
-internal import Registry
 internal import ReplicaCore
 
 /// The cluster-wide CA of the Kubernetes API, which signs the serving and administrator certificates.

@@ -1,13 +1,13 @@
+internal import Authorization
 internal import Certificates
+internal import Controllers
 internal import EtcdAPI
 internal import Glibc
 internal import HTTPTransport
 internal import KubernetesAPI
 internal import Logging
 internal import Member
-internal import Objects
 internal import Primitives
-internal import Registry
 internal import ReplicaCore
 internal import Synchronization
 internal import Telemetry

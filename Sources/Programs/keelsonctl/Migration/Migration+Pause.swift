@@ -1,5 +1,5 @@
+internal import Controllers
 internal import KeelsonClient
-internal import Objects
 internal import Primitives
 
 extension Migration {

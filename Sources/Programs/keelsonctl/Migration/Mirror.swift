@@ -1,6 +1,6 @@
+internal import Authorization
 internal import KeelsonClient
 internal import Primitives
-internal import Registry
 internal import Synchronization
 
 /// Copies keys from one store to another, and then replicates their changes. Waits while the destination is

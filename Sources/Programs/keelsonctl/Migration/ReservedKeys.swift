@@ -1,6 +1,6 @@
+internal import Authorization
 internal import KeelsonClient
 internal import Primitives
-internal import Registry
 
 /// The keys under `/keelson/` that a copy between two stores neither writes, deletes nor compares.
 ///

@@ -1,7 +1,9 @@
+internal import APIMachinery
 internal import ArgumentParser
+internal import Documents
 internal import Glibc
-internal import ObjectClient
-internal import Registry
+internal import Manifests
+internal import Serialization
 
 struct Apply: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,6 +1,5 @@
 internal import Glibc
-internal import ObjectClient
-internal import Registry
+internal import Manifests
 
 /// Prints the result for each object, and shows the progress of a long import on a terminal.
 final class ApplyReport {

@@ -1,8 +1,8 @@
 internal import KeelsonClient
-internal import ObjectClient
-internal import Objects
+internal import Manifests
 internal import Primitives
 internal import Registry
+internal import Serialization
 
 /// Adapts a `StoreClient` to the object store protocols.
 struct KeelsonStore: WritableObjectStore {

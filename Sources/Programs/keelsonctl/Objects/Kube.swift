@@ -1,5 +1,5 @@
 internal import ArgumentParser
-internal import Registry
+internal import Serialization
 
 struct Kube: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

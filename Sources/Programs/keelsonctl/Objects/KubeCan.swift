@@ -1,7 +1,9 @@
+internal import APIMachinery
 internal import ArgumentParser
-internal import Objects
+internal import Authorization
+internal import Manifests
 internal import Primitives
-internal import Registry
+internal import Serialization
 
 struct KubeCan: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -61,11 +63,11 @@ struct KubeCan: AsyncParsableCommand {
   }
 
   /// Returns the user with the groups that the API server would add.
-  private func requester(_ name: String) -> WriteOptions.Requester {
+  private func requester(_ name: String) -> UserInfo {
     let parts = name.split(separator: ":", omittingEmptySubsequences: false)
     let isAccount = parts.count == 4 && parts[0] == "system" && parts[1] == "serviceaccount"
     let own = isAccount ? ["system:serviceaccounts", "system:serviceaccounts:\(parts[2])"] : []
-    return WriteOptions.Requester(name, groups: group + own)
+    return UserInfo(name, groups: group + own)
   }
 
   private func request(

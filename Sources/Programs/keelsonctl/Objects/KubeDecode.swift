@@ -1,6 +1,8 @@
 internal import ArgumentParser
+internal import Documents
+internal import Manifests
 internal import Primitives
-internal import Registry
+internal import Serialization
 
 struct KubeDecode: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,7 +1,9 @@
+internal import APIMachinery
 internal import ArgumentParser
-internal import ObjectClient
+internal import Documents
+internal import Manifests
 internal import Primitives
-internal import Registry
+internal import Serialization
 
 struct KubeDelete: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

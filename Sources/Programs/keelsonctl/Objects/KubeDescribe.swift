@@ -1,5 +1,8 @@
+internal import APIMachinery
 internal import ArgumentParser
-internal import Registry
+internal import Documents
+internal import Manifests
+internal import Serialization
 
 struct KubeDescribe: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

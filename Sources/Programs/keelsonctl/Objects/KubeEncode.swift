@@ -1,8 +1,10 @@
+internal import APIMachinery
 internal import ArgumentParser
+internal import Documents
 internal import Glibc
-internal import ObjectClient
+internal import Manifests
 internal import Primitives
-internal import Registry
+internal import Serialization
 
 struct KubeEncode: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,6 +1,9 @@
+internal import APIMachinery
 internal import ArgumentParser
+internal import Documents
+internal import Manifests
 internal import Primitives
-internal import Registry
+internal import Serialization
 
 struct KubeGet: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,7 +1,10 @@
+internal import APIMachinery
 internal import ArgumentParser
+internal import Documents
 internal import KeelsonClient
+internal import Manifests
 internal import Primitives
-internal import Registry
+internal import Serialization
 
 struct KubeHistory: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,5 +1,8 @@
+internal import APIMachinery
 internal import ArgumentParser
-internal import Registry
+internal import Documents
+internal import Manifests
+internal import Serialization
 
 /// The flags that select a namespace.
 struct NamespaceOptions: ParsableArguments {

@@ -1,5 +1,7 @@
+internal import APIMachinery
 internal import ArgumentParser
-internal import Registry
+internal import Manifests
+internal import Serialization
 
 struct KubeResources: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,9 +1,10 @@
 internal import ArgumentParser
+internal import Authorization
 internal import Glibc
-internal import ObjectClient
-internal import Objects
+internal import Manifests
 internal import Primitives
 internal import Registry
+internal import Serialization
 
 struct KubeRevoke: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,9 +1,10 @@
 internal import ArgumentParser
+internal import Authorization
 internal import Identity
-internal import ObjectClient
-internal import Objects
+internal import Manifests
 internal import Primitives
 internal import Registry
+internal import Serialization
 
 struct KubeRotateTokenKey: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

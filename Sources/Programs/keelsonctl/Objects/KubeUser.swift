@@ -1,9 +1,9 @@
 internal import ArgumentParser
+internal import Authorization
 internal import Certificates
 internal import Descriptors
 internal import Glibc
 internal import Primitives
-internal import Registry
 
 struct KubeUser: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

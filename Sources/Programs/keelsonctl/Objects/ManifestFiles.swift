@@ -1,8 +1,8 @@
 internal import Descriptors
+internal import Documents
 internal import Glibc
-internal import ObjectClient
+internal import Manifests
 internal import Primitives
-internal import Registry
 
 /// Finds the files that `-f` names.
 enum ManifestFiles {

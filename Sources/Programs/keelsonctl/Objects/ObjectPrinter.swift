@@ -1,5 +1,7 @@
+internal import Documents
+internal import Manifests
 internal import Primitives
-internal import Registry
+internal import Serialization
 
 /// Prints objects in the requested format as they arrive from the store.
 ///

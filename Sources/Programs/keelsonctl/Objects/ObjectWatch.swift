@@ -1,6 +1,8 @@
+internal import APIMachinery
 internal import KeelsonClient
+internal import Manifests
 internal import Primitives
-internal import Registry
+internal import Serialization
 
 /// Shows the objects of a kind, and then each that changes, until the program is interrupted.
 struct ObjectWatch {

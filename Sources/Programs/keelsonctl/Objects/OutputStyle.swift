@@ -1,5 +1,6 @@
+internal import Documents
+internal import Manifests
 internal import Primitives
-internal import Registry
 
 /// The output format of `-o`.
 enum OutputStyle {

@@ -1,7 +1,7 @@
+internal import Documents
 internal import Glibc
 internal import KeelsonClient
 internal import Primitives
-internal import Registry
 
 /// The value of `--at`: a duration before now, or an RFC 3339 time.
 struct PastTime {

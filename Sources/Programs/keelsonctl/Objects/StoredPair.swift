@@ -1,6 +1,8 @@
+internal import Documents
 internal import EtcdProtocol
+internal import Manifests
 internal import Primitives
-internal import Registry
+internal import Serialization
 internal import SnapshotFile
 internal import SwiftProtobuf
 

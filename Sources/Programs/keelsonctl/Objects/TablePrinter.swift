@@ -1,4 +1,6 @@
-internal import Registry
+internal import APIMachinery
+internal import Documents
+internal import Manifests
 
 /// Prints objects as tables: one per kind, or a single one with custom columns.
 ///

@@ -1,7 +1,9 @@
 import Foundation
 import HTTPTransport
 import ProcessHarness
-import Registry
+
+@testable import APIMachinery
+@testable import Documents
 
 /// A server that is asked in each way that there is whether somebody may do something.
 struct AccessDoors {

@@ -2,8 +2,10 @@ import EtcdProtocol
 import Foundation
 import HTTPTransport
 import ProcessHarness
-import Registry
 import SwiftProtobuf
+
+@testable import APIMachinery
+@testable import Documents
 
 /// Somebody who asks a server.
 struct Asker: Hashable, Sendable {

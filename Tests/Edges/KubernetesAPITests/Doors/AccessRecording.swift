@@ -1,7 +1,8 @@
-import TestSupport
 import Foundation
 import Primitives
-import Registry
+import TestSupport
+
+@testable import Documents
 
 /// What a kube-apiserver allowed and refused, recorded; the folder is named by the environment.
 enum AccessRecording {

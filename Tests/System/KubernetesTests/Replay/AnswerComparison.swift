@@ -1,6 +1,7 @@
 import KubernetesRecordings
 import Primitives
-import Registry
+
+@testable import Documents
 
 /// Where an answer is another one than was recorded.
 struct AnswerDifference: Hashable, CustomStringConvertible {

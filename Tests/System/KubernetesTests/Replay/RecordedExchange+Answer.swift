@@ -1,6 +1,8 @@
 import KubernetesRecordings
 import Primitives
-import Registry
+
+@testable import Documents
+@testable import Serialization
 
 /// Answers as documents, whatever their form.
 extension RecordedExchange {

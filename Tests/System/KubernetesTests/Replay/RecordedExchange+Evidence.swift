@@ -1,6 +1,8 @@
 import Foundation
 import KubernetesRecordings
-import Registry
+
+@testable import APIMachinery
+@testable import Documents
 
 /// What an exchange tells about the store that was behind the recorded server.
 extension RecordedExchange {

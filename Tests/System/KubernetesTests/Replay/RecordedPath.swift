@@ -1,5 +1,3 @@
-import Registry
-
 /// What a path of the Kubernetes API leads to.
 struct RecordedPath {
   var group = ""

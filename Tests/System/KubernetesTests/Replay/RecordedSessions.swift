@@ -1,6 +1,7 @@
 import KubernetesRecordings
 import Primitives
-import Registry
+
+@testable import Documents
 
 /// What is to be known of the recorded sessions besides what they say.
 enum RecordedSessions {

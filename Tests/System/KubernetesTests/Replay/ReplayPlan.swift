@@ -1,6 +1,9 @@
 import KubernetesRecordings
 import Primitives
-import Registry
+
+@testable import APIMachinery
+@testable import Documents
+@testable import Serialization
 
 /// What others wrote between the exchanges of a recording, at the revisions at which they did: with it an exchange finds
 /// the same objects as there, and its own changes get the same revisions.

@@ -3,9 +3,10 @@ import KubernetesRecordings
 import NIOHTTP1
 import Primitives
 import ProcessHarness
-import Registry
 import TestSupport
 import Testing
+
+@testable import Documents
 
 /// Requests that were sent to a kube-apiserver, sent to a member.
 ///

@@ -4,8 +4,9 @@ import NIOHTTP1
 import NIOSSL
 import Primitives
 import ProcessHarness
-import Registry
 import TestSupport
+
+@testable import Documents
 
 /// A member, by both of its doors.
 struct ReplayedMember: Sendable {

@@ -3,8 +3,9 @@ import KubernetesRecordings
 import NIOHTTP1
 import NIOSSL
 import Primitives
-import Registry
 import TestSupport
+
+@testable import Documents
 
 /// Sends recorded requests to a member, and compares what it answers.
 struct SessionReplay {

@@ -1,5 +1,6 @@
 import Foundation
-import Registry
+
+@testable import Documents
 
 /// Makes recorded objects those of another server at another time: events are kept for an hour, who changed an object last is
 /// named last, and a server writes its own port into the service `kubernetes`.

@@ -2,7 +2,10 @@ import Foundation
 import KubernetesRecordings
 import Primitives
 import ProcessHarness
-import Registry
+
+@testable import APIMachinery
+@testable import Documents
+@testable import Serialization
 
 /// Changes objects of a member as they were changed elsewhere, and compares what becomes of them.
 ///

@@ -1,0 +1,253 @@
+/// The syntax of namespaces' names.
+public enum NamespaceName {
+  /// What is wrong with a name, to be read behind it; nil if nothing is.
+  public static func complaint(_ name: String) -> String? {
+    let complaints = NameRules.complaints(label: name)
+    if complaints.isEmpty { return nil }
+    return complaints.first { $0.hasPrefix("must ") }
+      ?? "must be lower-case letters, digits and '-', with a letter or digit at both ends"
+  }
+}
+
+/// The syntax of names, labels and annotations, as the Kubernetes API checks it.
+public enum NameRules {
+  /// What the names of a kind must be.
+  public enum Rule {
+    /// Labels with dots between them, at most 253 characters (RFC 1123).
+    case subdomain
+    /// Lower-case letters, digits and dashes, at most 63 characters (RFC 1123).
+    case label
+    /// Anything that can be one part of a path.
+    case pathSegment
+  }
+
+  /// The rule for a kind. Longer limits, and names that are made of fields, are checked with the fields.
+  public static func rule(for type: ResourceType) -> Rule {
+    switch (type.group, type.kind) {
+    case ("", "Namespace"), ("", "Service"): .label
+    case ("rbac.authorization.k8s.io", _), ("certificates.k8s.io", "ClusterTrustBundle"),
+      ("internal.apiserver.k8s.io", _), ("networking.k8s.io", "IPAddress"):
+      .pathSegment
+    default: .subdomain
+    }
+  }
+
+  /// What is wrong with a name; empty if nothing is.
+  public static func complaints(name: String, rule: Rule) -> [String] {
+    switch rule {
+    case .subdomain: return complaints(subdomain: name)
+    case .label: return complaints(label: name)
+    case .pathSegment:
+      if name == "." || name == ".." { return ["may not be '\(name)'"] }
+      return ["/", "%"].filter(name.contains).map { "may not contain '\($0)'" }
+    }
+  }
+
+  public static func isSubdomain(_ text: String) -> Bool {
+    unsafe holds(text) { unsafe $0.count <= 253 && isLabels($0) }
+  }
+
+  /// Asks about the bytes of a text, which as a rule lie in one piece.
+  @inline(__always)
+  private static func holds(
+    _ text: String, _ isSo: (UnsafeBufferPointer<UInt8>) -> Bool
+  ) -> Bool {
+    var text = text
+    return text.withUTF8(isSo)
+  }
+
+  /// Whether it is labels with dots between them, of whatever length.
+  private static func isLabels(_ text: some Sequence<UInt8>) -> Bool {
+    // Each label begins and ends with a letter or a digit.
+    var previous = UInt8(ascii: ".")
+    for byte in text {
+      switch byte {
+      case UInt8(ascii: "-"): if previous == UInt8(ascii: ".") { return false }
+      case UInt8(ascii: "."): if !isLowerOrDigit(previous) { return false }
+      default: if !isLowerOrDigit(byte) { return false }
+      }
+      previous = byte
+    }
+    return isLowerOrDigit(previous)
+  }
+
+  /// Whether a text can be the key of a label or an annotation.
+  public static func isQualifiedName(_ text: String) -> Bool {
+    unsafe holds(text) { text in
+      guard let slash = unsafe text.firstIndex(of: UInt8(ascii: "/")) else {
+        return unsafe text.count <= 63 && isWord(text)
+      }
+      let domain = unsafe UnsafeBufferPointer(rebasing: text[..<slash])
+      let name = unsafe UnsafeBufferPointer(rebasing: text[(slash + 1)...])
+      return unsafe name.count <= 63 && isWord(name) && domain.count <= 253 && isLabels(domain)
+    }
+  }
+
+  /// What is wrong with a text that must be a DNS label; empty if nothing is.
+  public static func complaints(label text: String) -> [String] {
+    let isLabel = unsafe holds(text) { text in
+      unsafe text.count <= 63 && isLabels(text) && !text.contains(UInt8(ascii: "."))
+    }
+    if isLabel { return [] }
+    var complaints = text.utf8.count > 63 ? ["must be no more than 63 characters"] : []
+    if !isLabels(text.utf8[...]) {
+      complaints.append(labelRule)
+    } else if text.utf8.contains(UInt8(ascii: ".")) {
+      complaints.append("must not contain dots")
+    }
+    return complaints
+  }
+
+  /// What is wrong with a text that must be a DNS label with a letter in front; empty if nothing is.
+  public static func complaints(label1035 text: String) -> [String] {
+    var complaints = text.utf8.count > 63 ? ["must be no more than 63 characters"] : []
+    let beginsWithLetter = text.utf8.first.map { (0x61...0x7a).contains($0) } ?? false
+    if !beginsWithLetter || !isLabels(text.utf8[...]) || text.utf8.contains(UInt8(ascii: ".")) {
+      complaints.append(label1035Rule)
+    }
+    return complaints
+  }
+
+  /// What is wrong with a text that must be DNS labels with dots between them; empty if nothing is.
+  public static func complaints(subdomain text: String) -> [String] {
+    if unsafe holds(text, { unsafe $0.count <= 253 && isLabels($0) }) { return [] }
+    return (text.utf8.count > 253 ? ["must be no more than 253 characters"] : [])
+      + (isLabels(text.utf8[...]) ? [] : [subdomainRule])
+  }
+
+  /// What is wrong with a text that must be a DNS name with `*.` in front; empty if nothing is.
+  public static func complaints(wildcard text: String) -> [String] {
+    (text.utf8.count > 253 ? ["must be no more than 253 characters"] : [])
+      + (text.hasPrefix("*.") && isLabels(text.utf8.dropFirst(2)) ? [] : [wildcardRule])
+  }
+
+  /// What is wrong with the key of a label or an annotation; empty if nothing is.
+  public static func complaints(qualifiedName text: String) -> [String] {
+    if isQualifiedName(text) { return [] }
+    let parts = text.split(
+      separator: "/", maxSplits: 2, omittingEmptySubsequences: false
+    ).map(String.init)
+    guard parts.count <= 2, let name = parts.last else {
+      return [
+        "a valid label key " + wordRule
+          + " with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')"
+      ]
+    }
+    var complaints: [String] = []
+    if parts.count == 2 {
+      complaints +=
+        parts[0].isEmpty
+        ? ["prefix part must be non-empty"]
+        : self.complaints(subdomain: parts[0]).map { "prefix part \($0)" }
+    }
+    if name.isEmpty { complaints.append("name part must be non-empty") }
+    if name.utf8.count > 63 { complaints.append("name part must be no more than 63 bytes") }
+    if !isWord(name) { complaints.append("name part " + wordRule) }
+    return complaints
+  }
+
+  /// What is wrong with the value of a label; empty if nothing is.
+  public static func complaints(labelValue text: String) -> [String] {
+    if text.isEmpty { return [] }
+    if unsafe holds(text, { unsafe $0.count <= 63 && isWord($0) }) { return [] }
+    return (text.utf8.count > 63 ? ["must be no more than 63 bytes"] : [])
+      + (isWord(text) ? [] : [labelValueRule])
+  }
+
+  /// What is wrong with the name of a port; empty if nothing is.
+  public static func complaints(portName text: String) -> [String] {
+    let bytes = text.utf8
+    var complaints: [String] = []
+    if bytes.count > 15 { complaints.append("must be no more than 15 characters") }
+    if !bytes.allSatisfy({ isLowerOrDigit($0) || $0 == UInt8(ascii: "-") }) {
+      complaints.append(
+        "must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)")
+    }
+    if !bytes.contains(where: { (0x61...0x7a).contains($0) }) {
+      complaints.append("must contain at least one letter (a-z)")
+    }
+    if zip(bytes, bytes.dropFirst()).contains(where: { $0 == $1 && $0 == UInt8(ascii: "-") }) {
+      complaints.append("must not contain consecutive hyphens")
+    }
+    if bytes.first == UInt8(ascii: "-") || bytes.last == UInt8(ascii: "-") {
+      complaints.append("must not begin or end with a hyphen")
+    }
+    return complaints
+  }
+
+  /// What is wrong with a name inside a ConfigMap or a Secret; empty if nothing is.
+  public static func complaints(dataKey text: String) -> [String] {
+    let isKey = unsafe holds(text) { text in
+      unsafe (1...253).contains(text.count) && text[0] != UInt8(ascii: ".")
+        && text.allSatisfy(isInWord)
+    }
+    if isKey { return [] }
+    var complaints = text.utf8.count > 253 ? ["must be no more than 253 characters"] : []
+    if text.isEmpty || !text.utf8.allSatisfy(isInWord) { complaints.append(dataKeyRule) }
+    if text == "." {
+      complaints.append("must not be '.'")
+    } else if text.hasPrefix("..") {
+      complaints.append(text == ".." ? "must not be '..'" : "must not start with '..'")
+    }
+    return complaints
+  }
+
+  // MARK: What the API says of each form
+
+  /// A rule in the API's words, which clients show as they are: with examples, and the pattern that is used.
+  private static func rule(_ text: String, _ pattern: String, _ examples: String...) -> String {
+    "\(text) (e.g. " + examples.map { "'\($0)', " }.joined(separator: " or ")
+      + "regex used for validation is '\(pattern)')"
+  }
+
+  private static let alphanumericEnds = "and must start and end with an alphanumeric character"
+  private static let label = "[a-z0-9]([-a-z0-9]*[a-z0-9])?"
+  private static let word = "([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]"
+
+  private static let labelRule = rule(
+    "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', "
+      + alphanumericEnds, label, "my-name", "123-abc")
+  private static let label1035Rule = rule(
+    "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an "
+      + "alphabetic character, and end with an alphanumeric character",
+    "[a-z]([-a-z0-9]*[a-z0-9])?", "my-name", "abc-123")
+  private static let subdomainRule = rule(
+    "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', "
+      + alphanumericEnds, "\(label)(\\.\(label))*", "example.com")
+  private static let wildcardRule = rule(
+    "a wildcard DNS-1123 subdomain must start with '*.', followed by a valid DNS subdomain, which must "
+      + "consist of lower case alphanumeric characters, '-' or '.' and end with an alphanumeric "
+      + "character", "\\*\\.\(label)(\\.\(label))*", "*.example.com")
+  private static let wordRule = rule(
+    "must consist of alphanumeric characters, '-', '_' or '.', " + alphanumericEnds, word, "MyName",
+    "my.name", "123-abc")
+  private static let labelValueRule = rule(
+    "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', "
+      + alphanumericEnds, "(\(word))?", "MyValue", "my_value", "12345")
+  private static let dataKeyRule = rule(
+    "a valid config key must consist of alphanumeric characters, '-', '_' or '.'",
+    "[-._a-zA-Z0-9]+", "key.name", "KEY_NAME", "key-name")
+
+  /// Whether a text is made of letters, digits, `-`, `_` and `.`, with a letter or digit at both ends.
+  public static func isWord(_ text: String) -> Bool { isWord(text.utf8[...]) }
+
+  private static func isWord(_ text: some BidirectionalCollection<UInt8>) -> Bool {
+    guard let first = text.first, let last = text.last else { return false }
+    return isLetterOrDigit(first) && isLetterOrDigit(last) && text.allSatisfy(isInWord)
+  }
+
+  private static func isInWord(_ byte: UInt8) -> Bool {
+    isLetterOrDigit(byte) || byte == UInt8(ascii: "-") || byte == UInt8(ascii: "_")
+      || byte == UInt8(ascii: ".")
+  }
+
+  private static func isDigit(_ byte: UInt8) -> Bool { (0x30...0x39).contains(byte) }
+
+  private static func isLowerOrDigit(_ byte: UInt8) -> Bool {
+    isDigit(byte) || (0x61...0x7a).contains(byte)
+  }
+
+  private static func isLetterOrDigit(_ byte: UInt8) -> Bool {
+    isLowerOrDigit(byte) || (0x41...0x5a).contains(byte)
+  }
+}

@@ -1,0 +1,44 @@
+/// Says what the most used kinds and fields are for, in a sentence or two.
+public struct FieldDescriptions: Sendable {
+  /// Those of the program's text.
+  public static let kubernetes = FieldDescriptions(data)
+
+  /// By the ends of the types' names, such as `core.v1.PodSpec`.
+  private var types: [String: String] = [:]
+  private var fields: [String: [String: String]] = [:]
+
+  public init(_ text: String) {
+    var type = ""
+    for line in text.split(separator: "\n") {
+      let isField = line.first == " "
+      let parts = line.split(separator: " ", maxSplits: 1).map(String.init)
+      if isField {
+        fields[type, default: [:]][parts[0]] = parts[1]
+      } else {
+        type = parts[0]
+        types[type] = parts.count > 1 ? parts[1] : nil
+      }
+    }
+  }
+
+  /// What a type is for; nil if nothing is written of it.
+  public func text(of type: SchemaType) -> String? { types[Self.key(type)] }
+
+  /// What a field is for; nil if nothing is written of it.
+  public func text(of field: String, in type: SchemaType) -> String? {
+    fields[Self.key(type)]?[field] ?? (type.kind == nil ? nil : text(ofCommonField: field))
+  }
+
+  /// What a field is for that all kinds have; nil if it is none.
+  public func text(ofCommonField field: String) -> String? { fields["*"]?[field] }
+
+  private static func key(_ type: SchemaType) -> String {
+    if type.isCustom { return "" }
+    return type.name.split(separator: ".").suffix(3).joined(separator: ".")
+  }
+
+  /// The names of all types and fields that something is written of.
+  var names: [(type: String, fields: [String])] {
+    fields.map { ($0.key, $0.value.keys.sorted()) }.sorted { $0.0 < $1.0 }
+  }
+}

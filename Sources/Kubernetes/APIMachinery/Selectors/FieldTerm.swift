@@ -1,0 +1,80 @@
+public import Documents
+
+/// A part of a field selector: `FIELD=VALUE` or `FIELD!=VALUE`.
+public struct FieldTerm: Hashable, Sendable {
+  /// The field, as whoever asks names it.
+  public var field: String
+  /// What it is compared with.
+  public var value: String
+  /// Whether it must have the value, or must not.
+  public var isEqual: Bool
+
+  /// Asks something of a field.
+  public init(field: String, value: String, isEqual: Bool) {
+    self.field = field
+    self.value = value
+    self.isEqual = isEqual
+  }
+
+  /// Takes a selector apart. In values `\,`, `\=` and `\\` stand for the character itself.
+  public static func terms(_ selector: String) throws(SelectionError) -> [FieldTerm] {
+    var parts: [Substring.UTF8View] = []
+    var start = selector.utf8.startIndex
+    var isEscaped = false
+    for place in selector.utf8.indices {
+      let byte = selector.utf8[place]
+      if byte == UInt8(ascii: ","), !isEscaped {
+        parts.append(selector.utf8[start..<place])
+        start = selector.utf8.index(after: place)
+      }
+      isEscaped = byte == UInt8(ascii: "\\") && !isEscaped
+    }
+    parts.append(selector.utf8[start...])
+    // In this order mistakes are told.
+    let sorted = parts.filter { !$0.isEmpty }.sorted { $0.lexicographicallyPrecedes($1) }
+    var terms: [FieldTerm] = []
+    for part in sorted { terms.append(try FieldTerm(part, of: selector)) }
+    return terms
+  }
+
+  private init(_ part: Substring.UTF8View, of selector: String) throws(SelectionError) {
+    var place = part.startIndex
+    while place < part.endIndex {
+      let rest = part[place...]
+      for (mark, isEqual) in [("!=", false), ("==", true), ("=", true)]
+      where rest.starts(with: mark.utf8) {
+        field = String(decoding: part[..<place], as: UTF8.self)
+        value = try Self.unescaped(rest.dropFirst(mark.utf8.count))
+        self.isEqual = isEqual
+        return
+      }
+      place = part.index(after: place)
+    }
+    let text = String(decoding: part, as: UTF8.self)
+    throw SelectionError("invalid selector: '\(selector)'; can't understand '\(text)'")
+  }
+
+  private static func unescaped(_ text: Substring.UTF8View) throws(SelectionError) -> String {
+    var plain = ""
+    var isEscaped = false
+    for scalar in String(decoding: text, as: UTF8.self).unicodeScalars {
+      let isSpecial = ["\\", ",", "="].contains(scalar)
+      if isEscaped {
+        guard isSpecial else {
+          throw SelectionError("invalid field selector: invalid escape sequence: \\\(scalar)")
+        }
+        plain.unicodeScalars.append(scalar)
+        isEscaped = false
+      } else if scalar == "\\" {
+        isEscaped = true
+      } else if isSpecial {
+        throw SelectionError(
+          "invalid field selector: unescaped character in value: \(scalar.value)")
+      } else {
+        plain.unicodeScalars.append(scalar)
+      }
+    }
+    if isEscaped { throw SelectionError("invalid field selector: invalid escape sequence: \\") }
+    return plain
+  }
+}

@@ -1,0 +1,49 @@
+public import Documents
+
+/// Which objects are meant, by their labels: `app=web,tier!=db,env in (a,b),!old`.
+public struct LabelSelector: Hashable, Sendable {
+  /// What is asked of one label.
+  public enum Requirement: Hashable, Sendable {
+    case exists(String)
+    case isAbsent(String)
+    case isOneOf(String, [String])
+    /// Also an object without the label fulfils it.
+    case isNoneOf(String, [String])
+    case isGreater(String, Int64)
+    case isLess(String, Int64)
+  }
+
+  /// All must be fulfilled.
+  public let requirements: [Requirement]
+
+  /// Parses a selector as kubectl's `-l` takes it; an empty one means every object.
+  public init(_ text: String) throws(SelectionError) {
+    var parser = LabelSelectorParser(text)
+    requirements = try parser.requirements()
+  }
+
+  /// Whether an object's labels fulfil all that is asked.
+  public func matches(_ object: Value) -> Bool {
+    matches(labels: object[path: "metadata", "labels"])
+  }
+
+  /// Whether labels fulfil all that is asked.
+  public func matches(labels: Value?) -> Bool {
+    requirements.allSatisfy { Self.isFulfilled($0, by: labels) }
+  }
+
+  private static func isFulfilled(_ requirement: Requirement, by labels: Value?) -> Bool {
+    switch requirement {
+    case .exists(let key): labels?[key] != nil
+    case .isAbsent(let key): labels?[key] == nil
+    case .isOneOf(let key, let values):
+      labels?[key]?.text.map { value in values.contains { isSame($0, value) } } ?? false
+    case .isNoneOf(let key, let values):
+      labels?[key]?.text.map { value in !values.contains { isSame($0, value) } } ?? true
+    case .isGreater(let key, let bound): number(labels?[key]).map { $0 > bound } ?? false
+    case .isLess(let key, let bound): number(labels?[key]).map { $0 < bound } ?? false
+    }
+  }
+
+  private static func number(_ label: Value?) -> Int64? { label?.text.flatMap { Int64($0) } }
+}

@@ -1,0 +1,159 @@
+internal import Documents
+
+/// Takes a label selector apart by kube-apiserver's grammar, with its words where it refuses one.
+///
+/// Source: https://kubernetes.io/docs/concepts/overview/working-with-objects/labels.
+struct LabelSelectorParser {
+  private enum Token: Hashable {
+    case word(String)
+    case symbol(String)
+    case end
+
+    /// As messages quote it.
+    var text: String {
+      switch self {
+      case .word(let text), .symbol(let text): text
+      case .end: ""
+      }
+    }
+  }
+
+  private var tokens: [Token] = []
+  private var place = 0
+
+  private static let symbols = Set("=!(),><".utf8)
+  private static let space = Set(" \t\r\n".utf8)
+
+  init(_ text: String) {
+    // A zero byte ends the text, as it does for kube-apiserver.
+    var rest = text.utf8.prefix { $0 != 0 }
+    while true {
+      rest = rest.drop(while: Self.space.contains)
+      guard let first = rest.first else { break }
+      if Self.symbols.contains(first) {
+        let isPair =
+          rest.dropFirst().first == UInt8(ascii: "=")
+          && (first == UInt8(ascii: "=") || first == UInt8(ascii: "!"))
+        tokens.append(.symbol(String(decoding: rest.prefix(isPair ? 2 : 1), as: UTF8.self)))
+        rest = rest.dropFirst(isPair ? 2 : 1)
+      } else {
+        let word = rest.prefix { !Self.symbols.contains($0) && !Self.space.contains($0) }
+        tokens.append(.word(String(decoding: word, as: UTF8.self)))
+        rest = rest[word.endIndex...]
+      }
+    }
+    tokens.append(.end)
+  }
+
+  private var next: Token { tokens[place] }
+
+  private mutating func take() -> Token {
+    defer { place = min(place + 1, tokens.count - 1) }
+    return tokens[place]
+  }
+
+  /// What the text asks for.
+  mutating func requirements() throws(SelectionError) -> [LabelSelector.Requirement] {
+    var requirements: [LabelSelector.Requirement] = []
+    while true {
+      switch next {
+      case .end: return requirements
+      case .word, .symbol("!"): break
+      case let token:
+        throw SelectionError("found '\(token.text)', expected: !, identifier, or 'end of string'")
+      }
+      do throws(SelectionError) {
+        requirements.append(try requirement())
+      } catch {
+        throw SelectionError("unable to parse requirement: \(error.message)")
+      }
+      switch take() {
+      case .end: return requirements
+      case .symbol(","):
+        switch next {
+        case .word, .symbol("!"): break
+        case let token:
+          throw SelectionError("found '\(token.text)', expected: identifier after ','")
+        }
+      case let token:
+        throw SelectionError("found '\(token.text)', expected: ',' or 'end of string'")
+      }
+    }
+  }
+
+  private mutating func requirement() throws(SelectionError) -> LabelSelector.Requirement {
+    var token = take()
+    let isAbsent = token == .symbol("!")
+    if isAbsent { token = take() }
+    guard case .word(let key) = token else {
+      throw SelectionError("found '\(token.text)', expected: identifier")
+    }
+    try Self.check(NameRules.complaints(qualifiedName: key), key, path: "<nil>")
+    if isAbsent || next == .end || next == .symbol(",") {
+      return isAbsent ? .isAbsent(key) : .exists(key)
+    }
+    switch take() {
+    case .symbol("="), .symbol("=="): return .isOneOf(key, [try value(of: key)])
+    case .symbol("!="): return .isNoneOf(key, [try value(of: key)])
+    case .symbol(">"): return .isGreater(key, try number(key))
+    case .symbol("<"): return .isLess(key, try number(key))
+    case .word("in"): return .isOneOf(key, try values(of: key))
+    case .word("notin"): return .isNoneOf(key, try values(of: key))
+    case let other:
+      throw SelectionError("found '\(other.text)', expected: in, notin, =, ==, !=, gt, lt")
+    }
+  }
+
+  private mutating func value(of key: String) throws(SelectionError) -> String {
+    if next == .end || next == .symbol(",") { return "" }
+    let token = take()
+    guard case .word(let value) = token else {
+      throw SelectionError("found '\(token.text)', expected: identifier")
+    }
+    try Self.check(NameRules.complaints(labelValue: value), value, path: "values[0][\(key)]")
+    return value
+  }
+
+  private mutating func number(_ key: String) throws(SelectionError) -> Int64 {
+    let value = try value(of: key)
+    if let number = Int64(value) { return number }
+    throw SelectionError(
+      "values[0]: Invalid value: \(GoText.quoted(value)): for 'Gt', 'Lt' operators, the value must be an integer"
+    )
+  }
+
+  private mutating func values(of key: String) throws(SelectionError) -> [String] {
+    let opening = take()
+    guard opening == .symbol("(") else {
+      throw SelectionError("found '\(opening.text)' expected: '('")
+    }
+    var values: [String] = []
+    while true {
+      var value = ""
+      switch next {
+      case .word(let word):
+        value = word
+        _ = take()
+      case .symbol(","), .symbol(")"): break
+      case let token:
+        throw SelectionError("found '\(token.text)', expected: ',', ')' or identifier")
+      }
+      try Self.check(
+        NameRules.complaints(labelValue: value), value, path: "values[\(values.count)][\(key)]")
+      values.append(value)
+      switch take() {
+      case .symbol(")"): return values
+      case .symbol(","): continue
+      case let token: throw SelectionError("found '\(token.text)', expected: ',' or ')'")
+      }
+    }
+  }
+
+  private static func check(
+    _ complaints: [String], _ text: String, path: String
+  ) throws(SelectionError) {
+    if complaints.isEmpty { return }
+    throw SelectionError(
+      "\(path): Invalid value: \(GoText.quoted(text)): \(complaints.joined(separator: "; "))")
+  }
+}

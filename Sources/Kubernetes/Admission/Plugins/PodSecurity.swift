@@ -1,0 +1,285 @@
+internal import Documents
+
+/// The Pod Security Standards, to which a namespace can hold its pods.
+///
+/// Source: https://kubernetes.io/docs/concepts/security/pod-security-standards.
+public struct PodSecurity {
+  /// The pod's spec, or that of the pods that are made.
+  private let spec: Value
+  private let annotations: Value?
+  private let containers: [Value]
+  private var complaints: [String] = []
+
+  /// Whether objects of a kind make pods.
+  public static func isAbout(_ kind: String) -> Bool {
+    [
+      "apps/DaemonSet", "apps/Deployment", "apps/ReplicaSet", "apps/StatefulSet", "batch/CronJob",
+      "batch/Job", "/ReplicationController",
+    ].contains(kind)
+  }
+
+  /// How a pod breaks the level that a namespace's labels name for a mode; nil if it does not.
+  static func violation(of pod: Value, _ labels: Value, _ mode: String) -> String? {
+    let label = "pod-security.kubernetes.io/\(mode)"
+    guard let level = labels[label]?.text, level != "privileged" else { return nil }
+    var check = PodSecurity(pod)
+    check.checkBaseline(isRestricted: level == "restricted")
+    if level == "restricted" { check.checkRestricted() }
+    if check.complaints.isEmpty { return nil }
+    let version = labels["\(label)-version"]?.text ?? "latest"
+    return "PodSecurity \"\(level):\(version)\": \(check.complaints.joined(separator: ", "))"
+  }
+
+  private init(_ pod: Value) {
+    spec = pod["spec"] ?? .emptyObject
+    annotations = pod[path: "metadata", "annotations"]
+    containers = ["initContainers", "containers", "ephemeralContainers"]
+      .flatMap { list in pod.list("spec", list) }
+  }
+
+  // MARK: Words
+
+  private static func quoted(_ names: [String]) -> String {
+    names.map { "\"\($0)\"" }.joined(separator: ", ")
+  }
+
+  /// `container "a"`, `containers "a", "b"`.
+  private static func title(_ containers: [Value]) -> String {
+    "container\(containers.count == 1 ? "" : "s") \(quoted(containers.map { $0.text("name") }))"
+  }
+
+  private mutating func report(_ what: String, _ details: [String]) {
+    if !details.isEmpty { complaints.append("\(what) (\(details.joined(separator: "; ")))") }
+  }
+
+  /// Reports the containers for which something holds.
+  private mutating func report(
+    _ what: String, _ rule: String, where isBad: (Value) -> Bool
+  ) {
+    let bad = containers.filter(isBad)
+    if !bad.isEmpty { report(what, ["\(Self.title(bad)) \(rule)"]) }
+  }
+
+  private static func context(_ container: Value, _ field: String) -> Value? {
+    container[path: "securityContext", field]
+  }
+
+  // MARK: Baseline
+
+  private static let usualCapabilities: Set<Value> = [
+    "AUDIT_WRITE", "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "MKNOD", "NET_BIND_SERVICE",
+    "SETFCAP", "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT",
+  ]
+  private static let harmlessSettings: Set<Value> = [
+    "kernel.shm_rmid_forced", "net.ipv4.ip_local_port_range", "net.ipv4.ip_unprivileged_port_start",
+    "net.ipv4.tcp_syncookies", "net.ipv4.ping_group_range", "net.ipv4.ip_local_reserved_ports",
+    "net.ipv4.tcp_keepalive_time", "net.ipv4.tcp_fin_timeout", "net.ipv4.tcp_keepalive_intvl",
+    "net.ipv4.tcp_keepalive_probes", "net.ipv4.tcp_rmem", "net.ipv4.tcp_wmem",
+  ]
+  private static let usualLabels: Set<Value> = [
+    "", "container_t", "container_init_t", "container_kvm_t", "container_engine_t",
+  ]
+
+  /// - Parameter isRestricted: whether stricter rules stand instead of some.
+  private mutating func checkBaseline(isRestricted: Bool) {
+    checkAppArmor()
+    if !isRestricted { checkCapabilities() }
+    let shared = ["hostNetwork", "hostPID", "hostIPC"].filter { spec[$0] == true }
+    report(
+      "host namespaces", shared.isEmpty ? [] : [shared.map { "\($0)=true" }.joined(separator: ", ")]
+    )
+    if !isRestricted {
+      let volumes = spec.list("volumes").filter { $0["hostPath"] != nil }.map { $0.text("name") }
+      report(
+        "hostPath volumes",
+        volumes.isEmpty ? [] : ["volume\(volumes.count == 1 ? "" : "s") \(Self.quoted(volumes))"])
+    }
+    checkPorts()
+    report("privileged", "must not set securityContext.privileged=true") {
+      Self.context($0, "privileged") == true
+    }
+    report("procMount", "must not set securityContext.procMount to \"Unmasked\"") {
+      Self.context($0, "procMount") == "Unmasked"
+    }
+    checkLabels()
+    if !isRestricted { checkProfiles() }
+    let settings = spec.list("securityContext", "sysctls").compactMap { $0["name"] }
+      .filter { !Self.harmlessSettings.contains($0) }.compactMap(\.text)
+    report("forbidden sysctls", settings.isEmpty ? [] : [settings.joined(separator: ", ")])
+    checkWindows()
+  }
+
+  private mutating func checkAppArmor() {
+    func isBad(_ owner: Value) -> Bool {
+      owner[path: "securityContext", "appArmorProfile", "type"] == "Unconfined"
+    }
+    var details: [String] = []
+    let rule = "must not set AppArmor profile type to \"Unconfined\""
+    if isBad(spec) { details.append("pod \(rule)") }
+    let bad = containers.filter(isBad)
+    if !bad.isEmpty { details.append("\(Self.title(bad)) \(rule)") }
+    let prefix = "container.apparmor.security.beta.kubernetes.io/"
+    for annotation in annotations?.object?.members ?? []
+    where annotation.name.hasPrefix(prefix) && annotation.value == "unconfined" {
+      details.append("annotation \(annotation.name)=\"unconfined\"")
+    }
+    report("forbidden AppArmor profile\(details.count == 1 ? "" : "s")", details)
+  }
+
+  private mutating func checkCapabilities() {
+    var names: [String] = []
+    let bad = containers.filter { container in
+      let added = container.list("securityContext", "capabilities", "add")
+        .filter { !Self.usualCapabilities.contains($0) }.compactMap(\.text)
+      names += added.filter { !names.contains($0) }
+      return !added.isEmpty
+    }
+    if bad.isEmpty { return }
+    report(
+      "non-default capabilities",
+      [
+        "\(Self.title(bad)) must not include \(Self.quoted(names.sorted())) in "
+          + "securityContext.capabilities.add"
+      ])
+  }
+
+  private mutating func checkPorts() {
+    var ports: [Int64] = []
+    let bad = containers.filter { container in
+      let used = container.list("ports").compactMap { $0["hostPort"]?.wholeNumber }
+        .filter { $0 != 0 }
+      ports += used.filter { !ports.contains($0) }
+      return !used.isEmpty
+    }
+    if bad.isEmpty { return }
+    let texts = ports.sorted().map(String.init).joined(separator: ", ")
+    report(
+      "hostPort",
+      [
+        "\(Self.title(bad)) use\(bad.count == 1 ? "s" : "") hostPort\(ports.count == 1 ? "" : "s") "
+          + texts
+      ])
+  }
+
+  private mutating func checkLabels() {
+    func isBad(_ owner: Value) -> Bool {
+      guard let options = owner[path: "securityContext", "seLinuxOptions"] else { return false }
+      return !Self.usualLabels.contains(options["type"] ?? "") || !options.text("user").isEmpty
+        || !options.text("role").isEmpty
+    }
+    var details: [String] = []
+    let rule = "set forbidden securityContext.seLinuxOptions"
+    if isBad(spec) { details.append("pod \(rule)") }
+    let bad = containers.filter(isBad)
+    if !bad.isEmpty { details.append("\(Self.title(bad)) \(rule)") }
+    report("seLinuxOptions", details)
+  }
+
+  private mutating func checkProfiles() {
+    func isBad(_ owner: Value) -> Bool {
+      owner[path: "securityContext", "seccompProfile", "type"] == "Unconfined"
+    }
+    var details: [String] = []
+    let rule = "must not set securityContext.seccompProfile.type to \"Unconfined\""
+    if isBad(spec) { details.append("pod \(rule)") }
+    let bad = containers.filter(isBad)
+    if !bad.isEmpty { details.append("\(Self.title(bad)) \(rule)") }
+    report("seccompProfile", details)
+  }
+
+  private mutating func checkWindows() {
+    func isBad(_ owner: Value) -> Bool {
+      owner[path: "securityContext", "windowsOptions", "hostProcess"] == true
+    }
+    var details: [String] = []
+    let rule = "must not set securityContext.windowsOptions.hostProcess=true"
+    if isBad(spec) { details.append("pod \(rule)") }
+    let bad = containers.filter(isBad)
+    if !bad.isEmpty { details.append("\(Self.title(bad)) \(rule)") }
+    report("hostProcess", details)
+  }
+
+  // MARK: Restricted
+
+  private static let usualVolumes: Set<String> = [
+    "name", "configMap", "csi", "downwardAPI", "emptyDir", "ephemeral", "image",
+    "persistentVolumeClaim", "projected", "secret",
+  ]
+
+  private mutating func checkRestricted() {
+    report(
+      "allowPrivilegeEscalation != false",
+      "must set securityContext.allowPrivilegeEscalation=false"
+    ) { Self.context($0, "allowPrivilegeEscalation") != false }
+    checkDroppedCapabilities()
+    checkVolumes()
+    checkUser()
+    let isSafe = { (owner: Value) -> Bool? in
+      owner[path: "securityContext", "seccompProfile", "type"]
+        .map { $0 == "RuntimeDefault" || $0 == "Localhost" }
+    }
+    let rule =
+      "must set securityContext.seccompProfile.type to \"RuntimeDefault\" or \"Localhost\""
+    checkInherited("seccompProfile", rule, rule, isSafe)
+  }
+
+  /// Something that a pod says for its containers, and each of them may say for itself.
+  private mutating func checkInherited(
+    _ what: String, _ rule: String, _ ownRule: String, _ isSafe: (Value) -> Bool?
+  ) {
+    let ofPod = isSafe(spec)
+    var details: [String] = []
+    if ofPod == false { details.append("pod \(ownRule)") }
+    let bad = containers.filter { isSafe($0) == false }
+    if !bad.isEmpty { details.append("\(Self.title(bad)) \(ownRule)") }
+    let open = ofPod == nil ? containers.filter { isSafe($0) == nil } : []
+    if details.isEmpty, !open.isEmpty { details.append("pod or \(Self.title(open)) \(rule)") }
+    report(what, details)
+  }
+
+  private mutating func checkDroppedCapabilities() {
+    let open = containers.filter {
+      !$0.list("securityContext", "capabilities", "drop").contains("ALL")
+    }
+    var names: [String] = []
+    let bad = containers.filter { container in
+      let added = container.list("securityContext", "capabilities", "add")
+        .filter { $0 != "NET_BIND_SERVICE" }.compactMap(\.text)
+      names += added.filter { !names.contains($0) }
+      return !added.isEmpty
+    }
+    var details: [String] = []
+    if !open.isEmpty {
+      details.append("\(Self.title(open)) must set securityContext.capabilities.drop=[\"ALL\"]")
+    }
+    if !bad.isEmpty {
+      details.append(
+        "\(Self.title(bad)) must not include \(Self.quoted(names.sorted())) in "
+          + "securityContext.capabilities.add")
+    }
+    report("unrestricted capabilities", details)
+  }
+
+  private mutating func checkVolumes() {
+    let bad = spec.list("volumes").compactMap { volume -> String? in
+      let kind = volume.object?.members.first { !Self.usualVolumes.contains($0.name) }?.name
+      return kind.map {
+        "volume \"\(volume.text("name"))\" uses restricted volume type \"\($0)\""
+      }
+    }
+    report("restricted volume types", bad)
+  }
+
+  private mutating func checkUser() {
+    checkInherited(
+      "runAsNonRoot != true", "must set securityContext.runAsNonRoot=true",
+      "must not set securityContext.runAsNonRoot=false"
+    ) { $0[path: "securityContext", "runAsNonRoot"]?.truth }
+    func isRoot(_ owner: Value) -> Bool { owner[path: "securityContext", "runAsUser"] == 0 }
+    var details: [String] = []
+    if isRoot(spec) { details.append("pod must not set runAsUser=0") }
+    let bad = containers.filter(isRoot)
+    if !bad.isEmpty { details.append("\(Self.title(bad)) must not set runAsUser=0") }
+    report("runAsUser=0", details)
+  }
+}

@@ -1,0 +1,143 @@
+internal import APIMachinery
+internal import CEL
+internal import Documents
+
+/// An expression of a policy or a webhook, with what is wrong with it.
+///
+/// Source: "Validation expression" in https://kubernetes.io/docs/reference/access-authn-authz/validating-admission-policy.
+struct AdmissionExpression: Sendable {
+  /// What expressions may name, beside the objects and the request.
+  struct Names: Sendable {
+    /// Whether there are parameters.
+    var hasParameters = false
+    /// Whether it may be asked what the requester may do. Such expressions are refused: nobody here can answer.
+    var hasAuthorizer = true
+    /// The policy's own variables.
+    var variables: [ObjectType.Field] = []
+    /// Whether it may make changes of objects.
+    var makesPatches = false
+  }
+
+  /// The text.
+  let source: String
+  /// Nil if it cannot be evaluated.
+  let code: Expression?
+  /// Why it cannot be evaluated, or would not be stored.
+  let problem: String?
+
+  /// Compiles an expression.
+  /// - Parameter results: the types of which its value must be; empty: any.
+  init(_ source: String, _ names: Names, results: [ExpressionType]) {
+    self.source = source
+    let variables = Self.variables(names)
+    do throws(ExpressionIssues) {
+      let code = try Expression(
+        source, variables: variables, makesPatches: names.makesPatches)
+      if code.uses("authorizer") {
+        self.code = nil
+        problem = Self.authorizer
+        return
+      }
+      problem = Self.complaint(about: code.type, results)
+      // Another server may have stored what gives the right value without a type that says so.
+      self.code = problem == nil || code.type == .dyn ? code : nil
+    } catch {
+      code = nil
+      let loose = try? Expression(source, variables: variables, checking: .none)
+      let asksWhoMay = names.hasAuthorizer && loose?.uses("authorizer") == true
+      problem = asksWhoMay ? Self.authorizer : "compilation failed: \(error.text)"
+    }
+  }
+
+  private static let authorizer =
+    "this server does not evaluate expressions that use authorizer"
+
+  private static func complaint(
+    about type: ExpressionType, _ results: [ExpressionType]
+  ) -> String? {
+    if results.isEmpty || results.contains(type) { return nil }
+    let wanted = results.map(\.description)
+    return wanted.count == 1
+      ? "must evaluate to \(wanted[0]) but got \(type.description)"
+      : "must evaluate to one of [\(wanted.joined(separator: " "))] but got \(type.description)"
+  }
+
+  /// What is wrong with it, for whoever writes it.
+  func errors(at field: String) -> [FieldError] {
+    problem.map { [.invalid(field, .string(source), $0)] } ?? []
+  }
+
+  // MARK: Variables
+
+  /// What `AdmissionScope` gives, in its order.
+  private static func variables(_ names: Names) -> [ExpressionVariable] {
+    var variables = [
+      ExpressionVariable("object"), ExpressionVariable("oldObject"),
+      ExpressionVariable("request", .object(request)),
+      ExpressionVariable("namespaceObject", .object(namespace)),
+      ExpressionVariable(
+        "variables", .object(ObjectType(name: "kubernetes.variables", fields: names.variables))),
+    ]
+    if names.hasParameters { variables.append(ExpressionVariable("params")) }
+    if names.hasAuthorizer { variables.append(ExpressionVariable("authorizer")) }
+    return variables
+  }
+
+  private static func object(
+    _ name: String, _ fields: KeyValuePairs<String, ExpressionType>
+  ) -> ObjectType {
+    ObjectType(
+      name: "kubernetes.\(name)",
+      fields: fields.map { ObjectType.Field(name: $0.key, type: $0.value) })
+  }
+
+  /// The type of `request`.
+  static let request: ObjectType = {
+    let kind = ExpressionType.object(
+      object("GroupVersionKind", ["group": .string, "version": .string, "kind": .string]))
+    let resource = ExpressionType.object(
+      object("GroupVersionResource", ["group": .string, "version": .string, "resource": .string]))
+    let user = object(
+      "UserInfo",
+      [
+        "username": .string, "uid": .string, "groups": .list(.string),
+        "extra": .map(.string, .list(.string)),
+      ])
+    return object(
+      "AdmissionRequest",
+      [
+        "kind": kind, "resource": resource, "subResource": .string, "requestKind": kind,
+        "requestResource": resource, "requestSubResource": .string, "name": .string,
+        "namespace": .string, "operation": .string, "userInfo": .object(user), "dryRun": .bool,
+        "options": .dyn,
+      ])
+  }()
+
+  /// The type of `namespaceObject`.
+  static let namespace: ObjectType = {
+    let condition = object(
+      "NamespaceCondition",
+      [
+        "status": .string, "type": .string, "lastTransitionTime": .timestamp, "message": .string,
+        "reason": .string,
+      ])
+    let metadata = object(
+      "NamespaceMetadata",
+      [
+        "name": .string, "generateName": .string, "namespace": .string,
+        "labels": .map(.string, .string), "annotations": .map(.string, .string), "UID": .string,
+        "creationTimestamp": .timestamp, "deletionGracePeriodSeconds": .int,
+        "deletionTimestamp": .timestamp, "generation": .int, "resourceVersion": .string,
+        "finalizers": .list(.string),
+      ])
+    let status = object(
+      "NamespaceStatus", ["conditions": .list(.object(condition)), "phase": .string])
+    return object(
+      "Namespace",
+      [
+        "metadata": .object(metadata),
+        "spec": .object(object("NamespaceSpec", ["finalizers": .list(.string)])),
+        "status": .object(status),
+      ])
+  }()
+}

@@ -1,0 +1,160 @@
+internal import APIMachinery
+internal import CEL
+internal import Documents
+internal import FieldManager
+
+/// A `MutatingAdmissionPolicy`, compiled once for all requests.
+///
+/// Source: https://kubernetes.io/docs/reference/access-authn-authz/mutating-admission-policy.
+struct MutatingPolicy: Sendable {
+  /// One of the changes that a policy makes.
+  struct Mutation: Sendable {
+    /// Gives the fields that the object is to have, or the steps of a JSON patch.
+    let expression: AdmissionExpression
+    let isConfiguration: Bool
+  }
+
+  let frame: PolicyFrame
+  let mutations: [Mutation]
+  /// Whether it wants to see again what others change after it.
+  let isAskedAgain: Bool
+
+  init(_ policy: Value) {
+    let spec = policy["spec"] ?? .emptyObject
+    frame = PolicyFrame(policy)
+    var names = frame.names
+    names.makesPatches = true
+    mutations = spec.list("mutations").map { [names] mutation in
+      let isConfiguration = mutation["patchType"] != "JSONPatch"
+      let part = mutation[isConfiguration ? "applyConfiguration" : "jsonPatch"]
+      return Mutation(
+        expression: AdmissionExpression(
+          part?.text("expression") ?? "", names,
+          results: [isConfiguration ? .extended("Object") : .list(.extended("JSONPatch"))]),
+        isConfiguration: isConfiguration)
+    }
+    isAskedAgain = spec["reinvocationPolicy"] == "IfNeeded"
+  }
+
+  /// What is wrong with the expressions, for whoever writes the policy.
+  var errors: [FieldError] {
+    frame.errors
+      + mutations.enumerated().flatMap { index, mutation in
+        let field =
+          "spec.mutations[\(index)]."
+          + (mutation.isConfiguration ? "applyConfiguration" : "jsonPatch") + ".expression"
+        return mutation.expression.source.isEmpty
+          ? [.required(field)] : mutation.expression.errors(at: field)
+      }
+  }
+}
+
+extension MutatingPolicy.Mutation {
+  /// The object with the change.
+  /// - Parameter type: what the object is made of; nil if nobody knows.
+  func applied(
+    to object: Value, _ type: SchemaType?, _ scope: AdmissionScope
+  ) throws(PolicyProblem) -> Value {
+    let result: Value
+    do throws(EvaluationError) {
+      result = try Value(evaluated: try scope.result(of: expression).get())
+    } catch {
+      throw PolicyProblem(error.message)
+    }
+    return isConfiguration
+      ? try merged(result, into: object, ValueSchema(type)) : try patched(object, by: result)
+  }
+
+  private func patched(_ object: Value, by steps: Value) throws(PolicyProblem) -> Value {
+    let patch: JSONPatch
+    do throws(APIError) { patch = try JSONPatch(steps) } catch {
+      throw PolicyProblem(error.message)
+    }
+    do throws(JSONPatch.Misfit) { return try patch.applied(checking: object) } catch {
+      // A test that fails means that there is nothing to change.
+      if error.isTest { return object }
+      throw PolicyProblem("JSON Patch: \(error.message)")
+    }
+  }
+
+  private func merged(
+    _ fields: Value, into object: Value, _ schema: ValueSchema
+  ) throws(PolicyProblem) -> Value {
+    let fields = fields.with("apiVersion", object["apiVersion"]).with("kind", object["kind"])
+    func problem(_ message: String) -> PolicyProblem {
+      PolicyProblem("error applying patch: \(message)")
+    }
+    if let complaint = ConfigurationChecker.complaint(about: fields, schema) {
+      throw problem("failed to convert patch object to typed object: \(complaint)")
+    }
+    let atomic = Self.atomicParts(of: fields, schema, at: "")
+    if !atomic.isEmpty {
+      throw problem(
+        "invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: "
+          + atomic.joined(separator: ", "))
+    }
+    return OwnedValue.merged(fields, into: object, schema)
+  }
+
+  /// Where maps and lists lie that would take the place of others as a whole: what is not named would be lost.
+  private static func atomicParts(
+    of value: Value, _ schema: ValueSchema, at path: String
+  ) -> [String] {
+    let own = schema.parts(of: value) == .none ? [path] : []
+    switch value {
+    case .object(let object):
+      return own
+        + object.members.flatMap { member in
+          schema.member(member.name).map {
+            atomicParts(of: member.value, $0.schema, at: "\(path).\(member.name)")
+          } ?? []
+        }
+    case .array(let elements):
+      return own
+        + elements.enumerated().flatMap {
+          atomicParts(of: $1, schema.element, at: "\(path)[\($0)]")
+        }
+    default: return []
+    }
+  }
+}
+
+extension Value {
+  /// What an expression gave, as data.
+  /// - Throws: if data has no such thing.
+  init(evaluated value: ExpressionValue) throws(EvaluationError) {
+    switch value {
+    case .null: self = .null
+    case .bool(let truth): self = .bool(truth)
+    case .int(let number): self = .integer(number)
+    case .uint(let number):
+      self = Int64(exactly: number).map(Value.integer) ?? .number(Double(number))
+    case .double(let number):
+      guard let number = Value.canonical(number) else {
+        throw EvaluationError("a number that is not finite has no place in an object")
+      }
+      self = number
+    case .string(let text): self = .string(text)
+    case .bytes(let bytes): self = .string(Base64.encoded(bytes))
+    case .list(let list):
+      var elements: [Value] = []
+      elements.reserveCapacity(list.count)
+      for element in try list.elements() { elements.append(try Value(evaluated: element)) }
+      self = .array(elements)
+    case .map(let map):
+      var members: [Value.Object.Member] = []
+      members.reserveCapacity(map.count)
+      for entry in try map.entries() {
+        guard case .string(let name) = entry.key else {
+          throw EvaluationError("a \(entry.key.typeName) cannot be a field's name")
+        }
+        members.append(.init(name, try Value(evaluated: entry.value)))
+      }
+      guard let object = Value.Object(unordered: members) else {
+        throw EvaluationError("a map has two fields of one name")
+      }
+      self = .object(object)
+    default: throw EvaluationError("a \(value.typeName) has no place in an object")
+    }
+  }
+}

@@ -1,0 +1,114 @@
+internal import APIMachinery
+internal import Documents
+internal import Kinds
+internal import Primitives
+internal import Requests
+internal import Serialization
+
+/// What puts a policy in force: for which requests, with which parameters, and what follows from a denial.
+struct PolicyBinding: Sendable {
+  /// The objects that a policy takes as parameters.
+  struct Parameters: Sendable {
+    /// The name of one; empty: the selector tells.
+    var name: String
+    /// Where they are; empty: in the namespace of the request.
+    var namespace: String
+    var selector: Value?
+    /// Whether requests are denied while there are none.
+    var areRequired: Bool
+  }
+
+  let name: String
+  let policy: String
+  let matcher: RequestMatcher
+  let actions: Set<String>
+  let parameters: Parameters?
+
+  init(_ binding: Value) {
+    let spec = binding["spec"] ?? .emptyObject
+    name = binding.text("metadata", "name")
+    policy = spec.text("policyName")
+    matcher = RequestMatcher(spec["matchResources"])
+    actions = Set(spec.list("validationActions").compactMap(\.text))
+    parameters = spec["paramRef"].map {
+      Parameters(
+        name: $0.text("name"), namespace: $0.text("namespace"), selector: $0["selector"],
+        areRequired: $0["parameterNotFoundAction"] == "Deny")
+    }
+  }
+
+  // MARK: Parameters
+
+  /// The key of the parameters, or with a slash at its end what their keys begin with; nil if there are none to read.
+  func parametersKey(_ kind: GroupVersionKind?, _ target: WriteTarget) -> Bytes? {
+    guard let parameters, let kind,
+      let type = target.kinds.type(apiVersion: kind.apiVersion, kind: kind.kind)
+    else { return nil }
+    let namespace = parameters.namespace.isEmpty ? target.namespace : parameters.namespace
+    if type.isNamespaced, namespace == nil { return nil }
+    return parameters.name.isEmpty
+      ? type.prefix(namespace: namespace) : type.key(namespace: namespace, name: parameters.name)
+  }
+
+  /// The objects that the policy is to be evaluated with, one after the other; nil stands for none.
+  /// - Parameter others: the records of `parametersKey`, among others.
+  /// - Throws: why there is nothing to evaluate it with.
+  func parameters(
+    _ kind: GroupVersionKind?, _ target: WriteTarget, _ others: [Bytes: StoredRecord]
+  ) throws(PolicyProblem) -> [Value?] {
+    guard let parameters, let kind else { return [nil] }
+    guard let type = target.kinds.type(apiVersion: kind.apiVersion, kind: kind.kind) else {
+      throw PolicyProblem("failed to find resource referenced by paramKind: '\(kind.goText)'")
+    }
+    if !parameters.namespace.isEmpty, !type.isNamespaced {
+      throw PolicyProblem(
+        "paramRef.namespace must not be provided for a cluster-scoped `paramKind`")
+    }
+    guard let key = parametersKey(kind, target) else {
+      throw PolicyProblem(
+        "cannot use namespaced paramRef in policy binding that matches cluster-scoped resources")
+    }
+    var found: [Value] = []
+    if let record = others[key] {
+      found = [try object(record, type, kind, target)]
+    } else if key.last == UInt8(ascii: "/") {
+      let keys = others.keys.filter { $0.starts(with: key) }
+        .sorted { $0.lexicographicallyPrecedes($1) }
+      for key in keys {
+        guard let record = others[key] else { continue }
+        let object = try object(record, type, kind, target)
+        let labels = object[path: "metadata", "labels"]
+        if ObjectRules.selects(parameters.selector, labels) { found.append(object) }
+      }
+    }
+    if found.isEmpty, parameters.areRequired {
+      throw PolicyProblem(
+        "no params found for policy binding with `Deny` parameterNotFoundAction")
+    }
+    return found
+  }
+
+  private func object(
+    _ record: StoredRecord, _ type: ResourceType, _ kind: GroupVersionKind, _ target: WriteTarget
+  ) throws(PolicyProblem) -> Value {
+    do throws(APIError) {
+      return try record.object(type, in: kind.apiVersion, by: target.conversions)
+    } catch {
+      throw PolicyProblem(error.message)
+    }
+  }
+}
+
+/// Why a policy or a binding cannot be evaluated.
+struct PolicyProblem: Error {
+  let message: String
+
+  init(_ message: String) { self.message = message }
+}
+
+extension GroupVersionKind {
+  /// The kind as kube-apiserver's messages have it.
+  fileprivate var goText: String {
+    apiVersion.contains("/") ? "\(apiVersion), Kind=\(kind)" : "/\(apiVersion), Kind=\(kind)"
+  }
+}

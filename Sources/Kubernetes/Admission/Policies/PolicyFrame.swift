@@ -1,0 +1,72 @@
+internal import APIMachinery
+internal import CEL
+internal import Documents
+
+/// What validating and mutating policies have in common: which requests they are about, and what their expressions may
+/// name.
+struct PolicyFrame: Sendable {
+  let name: String
+  let matcher: RequestMatcher
+  /// Whether a request passes where the policy cannot be evaluated.
+  let ignoresFailures: Bool
+  /// The kind of the objects that bindings name as parameters; nil if there are none.
+  let parameterKind: GroupVersionKind?
+  let conditions: MatchConditions
+  /// The expressions of `variables`, by their names.
+  let variables: [String: AdmissionExpression]
+  /// What the policy's other expressions may name.
+  let names: AdmissionExpression.Names
+  /// What is wrong with variables and conditions.
+  let errors: [FieldError]
+
+  /// Variables of a policy. Beyond: it is refused, and not evaluated.
+  private static let variablesMax = 1_000
+
+  init(_ policy: Value) {
+    let spec = policy["spec"] ?? .emptyObject
+    name = policy.text("metadata", "name")
+    matcher = RequestMatcher(spec["matchConstraints"])
+    ignoresFailures = spec["failurePolicy"] == "Ignore"
+    parameterKind = spec["paramKind"].map {
+      GroupVersionKind(apiVersion: $0.text("apiVersion"), kind: $0.text("kind"))
+    }
+    var names = AdmissionExpression.Names()
+    names.hasParameters = parameterKind != nil
+    conditions = MatchConditions(spec.list("matchConditions"), names)
+    var errors = conditions.expressions.enumerated().flatMap { index, expression in
+      expression.errors(at: "spec.matchConditions[\(index)].expression")
+    }
+    var variables: [String: AdmissionExpression] = [:]
+    let written = spec.list("variables")
+    if written.count > Self.variablesMax {
+      errors.append(
+        FieldError(
+          .tooMany, "spec.variables",
+          "Too many: \(written.count): must have at most \(Self.variablesMax) items"))
+    }
+    for (index, variable) in written.prefix(Self.variablesMax).enumerated() {
+      let name = variable.text("name")
+      let field = "spec.variables[\(index)]"
+      let expression = AdmissionExpression(variable.text("expression"), names, results: [])
+      errors += expression.errors(at: "\(field).expression")
+      if !Self.isName(name) {
+        errors.append(
+          .invalid("\(field).name", .string(name), "name is not a valid CEL identifier"))
+      }
+      if variables.updateValue(expression, forKey: name) != nil {
+        errors.append(FieldError(.duplicate, "\(field).name", "Duplicate value: \"\(name)\""))
+      }
+      names.variables.append(
+        ObjectType.Field(name: name, type: expression.code?.type ?? .dyn))
+    }
+    self.variables = variables
+    self.names = names
+    self.errors = errors
+  }
+
+  /// Whether expressions can name a variable so.
+  private static func isName(_ name: String) -> Bool {
+    let expression = try? Expression(name, variables: [ExpressionVariable(name)])
+    return expression?.uses(name) == true && !name.utf8.contains(UInt8(ascii: "."))
+  }
+}

@@ -1,0 +1,131 @@
+internal import Documents
+internal import Kinds
+internal import Requests
+
+/// Which requests a policy, a binding or a webhook is about: its rules and selectors.
+///
+/// Source: "Matching requests" in
+/// https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers.
+struct RequestMatcher: Sendable {
+  private struct Rule: Sendable {
+    var operations: [String]
+    var groups: [String]
+    var versions: [String]
+    var resources: [(name: Substring, part: Substring)]
+    var scope: String
+    /// Names of objects; empty: all.
+    var names: [String]
+
+    init(_ rule: Value) {
+      func texts(_ field: String) -> [String] { rule.list(field).compactMap(\.text) }
+      operations = texts("operations")
+      groups = texts("apiGroups")
+      versions = texts("apiVersions")
+      resources = texts("resources").map { resource in
+        let parts = resource.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
+        return (parts[0], parts.count > 1 ? parts[1] : "")
+      }
+      scope = rule.text("scope", or: "*")
+      names = texts("resourceNames")
+    }
+
+    func takes(_ place: ResourcePlace, _ part: String, isNamespaced: Bool) -> Bool {
+      (scope == "*" || (scope == "Namespaced") == isNamespaced)
+        && Self.has(groups, place.group) && Self.has(versions, place.version)
+        && resources.contains {
+          ($0.name == "*" || $0.name == place.plural) && ($0.part == "*" || $0.part == part)
+        }
+    }
+
+    func takes(_ operations: [AdmissionAttributes.Operation]) -> Bool {
+      operations.contains { Self.has(self.operations, $0.rawValue) }
+    }
+
+    private static func has(_ items: [String], _ item: String) -> Bool {
+      items.contains { $0 == "*" || $0 == item }
+    }
+  }
+
+  private let rules: [Rule]
+  private let exclusions: [Rule]
+  private let namespaceSelector: Value?
+  private let objectSelector: Value?
+  private let takesEquivalents: Bool
+  /// Whether no rules at all mean every request, as in bindings.
+  private let takesAllWithoutRules: Bool
+
+  /// Reads the `matchConstraints` of a policy, the `matchResources` of a binding, or a webhook.
+  /// - Parameter rules: the name of the field with the rules.
+  init(_ constraints: Value?, rules field: String = "resourceRules") {
+    rules = (constraints?.list(field) ?? []).map(Rule.init)
+    exclusions = (constraints?.list("excludeResourceRules") ?? []).map(Rule.init)
+    namespaceSelector = Self.selector(constraints?["namespaceSelector"])
+    objectSelector = Self.selector(constraints?["objectSelector"])
+    takesEquivalents = constraints?["matchPolicy"] != "Exact"
+    takesAllWithoutRules = field == "resourceRules"
+  }
+
+  /// A selector; nil if it takes everything.
+  private static func selector(_ value: Value?) -> Value? {
+    let isEmpty =
+      value?.list("matchExpressions").isEmpty != false
+      && value?["matchLabels"]?.object?.isEmpty != false
+    return isEmpty ? nil : value
+  }
+
+  /// Whether a request may turn out to match, as far as that can be told without its objects.
+  /// - Parameter operations: those that the request may turn out to be.
+  func mayMatch(
+    _ target: WriteTarget, _ subresource: String, _ operations: [AdmissionAttributes.Operation]
+  ) -> Bool {
+    if rules.isEmpty { return takesAllWithoutRules }
+    let candidates = rules.filter { $0.takes(operations) }
+    return !candidates.isEmpty && place(of: target, subresource, in: candidates) != nil
+  }
+
+  /// Under which name and version a request is meant; nil if it is not.
+  /// - Parameter namespace: the object's namespace; nil if there is none.
+  func match(_ request: AdmissionAttributes, in namespace: Value?) -> ResourcePlace? {
+    guard takesNamespace(of: request, namespace), takesObjects(of: request) else { return nil }
+    func fitting(_ rules: [Rule]) -> [Rule] {
+      rules.filter {
+        $0.takes([request.operation])
+          && ($0.names.isEmpty || $0.names.contains(request.target.name))
+      }
+    }
+    if place(of: request.target, request.subresource, in: fitting(exclusions)) != nil {
+      return nil
+    }
+    if rules.isEmpty { return takesAllWithoutRules ? ResourcePlace(request.target) : nil }
+    return place(of: request.target, request.subresource, in: fitting(rules))
+  }
+
+  private func place(
+    of target: WriteTarget, _ subresource: String, in rules: [Rule]
+  ) -> ResourcePlace? {
+    if rules.isEmpty { return nil }
+    let isNamespaced = target.namespace != nil
+    func isTaken(_ place: ResourcePlace) -> Bool {
+      rules.contains { $0.takes(place, subresource, isNamespaced: isNamespaced) }
+    }
+    let own = ResourcePlace(target)
+    if isTaken(own) { return own }
+    return takesEquivalents ? ResourcePlace.equivalents(of: target).first(where: isTaken) : nil
+  }
+
+  // MARK: Selectors
+
+  private func takesNamespace(of request: AdmissionAttributes, _ namespace: Value?) -> Bool {
+    // No selector exempts other objects of the cluster.
+    guard let namespaceSelector, !request.namespace.isEmpty else { return true }
+    let object = request.isNamespace ? request.object ?? request.old : namespace
+    return ObjectRules.selects(namespaceSelector, object?[path: "metadata", "labels"])
+  }
+
+  private func takesObjects(of request: AdmissionAttributes) -> Bool {
+    guard let objectSelector else { return true }
+    return [request.object, request.old].contains { object in
+      object.map { ObjectRules.selects(objectSelector, $0[path: "metadata", "labels"]) } ?? false
+    }
+  }
+}

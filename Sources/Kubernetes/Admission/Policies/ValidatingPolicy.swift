@@ -1,0 +1,134 @@
+internal import APIMachinery
+internal import Authorization
+internal import CEL
+internal import Documents
+
+/// A `ValidatingAdmissionPolicy`, compiled once for all requests.
+///
+/// Source: https://kubernetes.io/docs/reference/access-authn-authz/validating-admission-policy.
+struct ValidatingPolicy: Sendable {
+  /// What must be true of a request.
+  private struct Validation: Sendable {
+    let expression: AdmissionExpression
+    let message: String
+    let messageExpression: AdmissionExpression?
+    let reason: String
+  }
+
+  /// Why a request is denied.
+  struct Denial: Sendable {
+    var message: String
+    /// What programs tell it apart by.
+    var reason = "Invalid"
+    /// Which validation denies it.
+    var place = 0
+  }
+
+  let frame: PolicyFrame
+  private let validations: [Validation]
+  /// What is to be noted in the audit log, under which name. An expression without a value counts where there is no log, too.
+  private let annotations: [(name: String, expression: AdmissionExpression)]
+
+  /// Bytes of a message that an expression gives. Beyond: the validation's other message.
+  private static let messageBytesMax = 5 * 1024
+
+  init(_ policy: Value) {
+    let spec = policy["spec"] ?? .emptyObject
+    frame = PolicyFrame(policy)
+    let names = frame.names
+    var plain = names
+    plain.hasAuthorizer = false
+    validations = spec.list("validations").map { validation in
+      let message = validation.text("messageExpression")
+      return Validation(
+        expression: AdmissionExpression(
+          validation.text("expression"), names, results: [.bool]),
+        message: validation.text("message"),
+        messageExpression: message.isEmpty
+          ? nil : AdmissionExpression(message, plain, results: [.string]),
+        reason: validation.text("reason", or: "Invalid"))
+    }
+    annotations = spec.list("auditAnnotations").map {
+      (
+        "\(policy.text("metadata", "name"))/\($0.text("key"))",
+        AdmissionExpression($0.text("valueExpression"), names, results: [.string, .null])
+      )
+    }
+  }
+
+  /// What is wrong with the expressions, for whoever writes the policy.
+  var errors: [FieldError] {
+    var errors = frame.errors
+    for (index, validation) in validations.enumerated() {
+      let field = "spec.validations[\(index)]"
+      errors += validation.expression.errors(at: "\(field).expression")
+      errors += validation.messageExpression?.errors(at: "\(field).messageExpression") ?? []
+    }
+    for (index, annotation) in annotations.enumerated() {
+      errors += annotation.expression.errors(at: "spec.auditAnnotations[\(index)].valueExpression")
+    }
+    return errors
+  }
+
+  /// Why the policy denies a request; empty if it does not.
+  /// - Parameter notes: hear what is to be noted.
+  func denials(_ scope: AdmissionScope, noting notes: AuditAnnotations?) -> [Denial] {
+    switch frame.conditions.outcome(scope) {
+    case .unmet: return []
+    case .failed(let message): return failure(message)
+    case .met: break
+    }
+    var denials: [Denial] = []
+    for (place, validation) in validations.enumerated() {
+      switch scope.result(of: validation.expression) {
+      case .success(.bool(true)): break
+      case .success:
+        denials.append(denial(of: validation, scope))
+        denials[denials.count - 1].place = place
+      case .failure(let error):
+        if scope.isSpent { return failure(AdmissionScope.overBudget) }
+        denials += failure(error.message)
+      }
+    }
+    return denials
+      + scope.withBudget(ExpressionLimits.objectCost) {
+        annotations.flatMap { annotation -> [Denial] in
+          switch scope.result(of: annotation.expression) {
+          case .failure(let error): return failure(error.message)
+          case .success(.string(let text)) where !text.trimmed.isEmpty:
+            notes?.add(annotation.name, text.trimmed)
+          case .success: break
+          }
+          return []
+        }
+      }
+  }
+
+  /// What follows if something cannot be computed.
+  func failure(_ message: String) -> [Denial] {
+    frame.ignoresFailures ? [] : [Denial(message: message)]
+  }
+
+  private func denial(of validation: Validation, _ scope: AdmissionScope) -> Denial {
+    var message = ""
+    if let expression = validation.messageExpression,
+      case .success(.string(let text)) = scope.result(of: expression)
+    {
+      let trimmed = text.trimmed
+      let isFit = trimmed.utf8.count <= Self.messageBytesMax && !trimmed.utf8.contains(0x0a)
+      if isFit { message = trimmed }
+    }
+    if message.isEmpty { message = validation.message.trimmed }
+    if message.isEmpty { message = "failed expression: \(validation.expression.source.trimmed)" }
+    return Denial(message: message, reason: validation.reason)
+  }
+}
+
+extension String {
+  /// The text without white space at its ends.
+  fileprivate var trimmed: String {
+    let start = drop { $0.isWhitespace }
+    guard let end = start.lastIndex(where: { !$0.isWhitespace }) else { return "" }
+    return String(start[...end])
+  }
+}

@@ -1,0 +1,161 @@
+internal import APIMachinery
+public import Documents
+
+/// What an object counts for in the quotas of its namespace.
+///
+/// Source: https://kubernetes.io/docs/concepts/policy/resource-quotas.
+public struct CountedObject: Equatable, Sendable {
+  /// What counts as long as there is the object.
+  private var lasting = ResourceAmounts()
+  /// What it uses besides until it has ended.
+  private var passing = ResourceAmounts()
+  /// When it has ended in any case, in seconds since 1970; nil: nobody knows.
+  private var endSeconds: Int64?
+  /// The scopes that it is in.
+  private var scopes: Set<String> = []
+  /// The names of its classes, by the scopes that tell objects apart by them.
+  private var classes: [String: [String]] = [:]
+
+  /// - Parameter object: one of a countable type, with its defaults.
+  init(_ object: Value, _ type: ResourceType) {
+    self.init(some: 1, of: type)
+    switch type.groupedKind {
+    case "/Pod": read(pod: object)
+    case "/PersistentVolumeClaim": read(claim: object)
+    case "/Service": read(service: object)
+    case "resource.k8s.io/ResourceClaim": read(devices: object)
+    default: break
+    }
+  }
+
+  /// Objects that only their number matters of.
+  init(some count: Int, of type: ResourceType) {
+    for name in type.countNames { lasting[name] = Quantity(count) }
+  }
+
+  /// How much it uses at some time, by the names that quotas have for it.
+  func amounts(at seconds: Int64) -> ResourceAmounts {
+    if passing.isEmpty { return lasting }
+    if let endSeconds, seconds > endSeconds { return lasting }
+    var amounts = passing
+    amounts.add(lasting)
+    return amounts
+  }
+
+  /// Whether a quota is about it that is only about some objects.
+  func matches(_ selector: QuotaSelector) -> Bool {
+    guard let names = classes[selector.scope] else { return scopes.contains(selector.scope) }
+    return switch selector.comparison {
+    case "In": names.contains(where: selector.classes.contains)
+    case "NotIn": names.isEmpty || !names.allSatisfy(selector.classes.contains)
+    case "DoesNotExist": names.isEmpty
+    default: !names.isEmpty
+    }
+  }
+
+  // MARK: Services and claims
+
+  /// Devices that a claim gets at most.
+  private static let devicesMax = 32
+
+  private mutating func read(devices claim: Value) {
+    for request in claim.list("spec", "devices", "requests") {
+      // One of them is granted, and nobody knows yet which. Older versions have no `exactly`.
+      let alternatives = request.list("firstAvailable")
+      var most = ResourceAmounts()
+      for item in alternatives.isEmpty ? [request["exactly"] ?? request] : alternatives {
+        let count =
+          switch item.text("allocationMode") {
+          case "All": Self.devicesMax
+          case "ExactCount": Int(item.number("count"))
+          default: 0
+          }
+        let name = item.text("deviceClassName") + ResourceType.deviceClassSuffix
+        most.raise(to: ResourceAmounts(name, Quantity(count)))
+      }
+      lasting.add(most)
+    }
+  }
+
+  private mutating func read(service: Value) {
+    let ports = service.list("spec", "ports")
+    let type = service.text("spec", "type")
+    if type == "LoadBalancer" { lasting["services.loadbalancers"] = Quantity(1) }
+    let hasChosenPorts =
+      type == "LoadBalancer" && service[path: "spec", "allocateLoadBalancerNodePorts"] == false
+    if hasChosenPorts || type == "LoadBalancer" || type == "NodePort" {
+      let count = hasChosenPorts ? ports.count { $0.number("nodePort") != 0 } : ports.count
+      lasting["services.nodeports"] = Quantity(count)
+    }
+  }
+
+  private mutating func read(claim: Value) {
+    let asked = Quantity(claim.text("spec", "resources", "requests", "storage"))
+    var storage = asked?.roundedUp
+    if let granted = Quantity(claim.text("status", "allocatedResources", "storage")),
+      let known = storage, granted.billionths > known.billionths
+    {
+      storage = granted.roundedUp
+    }
+    lasting["requests.storage"] = storage
+    let name = claim.text(
+      "metadata", "annotations", "volume.beta.kubernetes.io/storage-class",
+      or: claim.text("spec", "storageClassName"))
+    if !name.isEmpty {
+      let start = name + ResourceType.storageClassInfix
+      lasting[start + "persistentvolumeclaims"] = Quantity(1)
+      lasting[start + "requests.storage"] = storage
+    }
+    let names = [
+      claim.text("spec", "volumeAttributesClassName"),
+      claim.text("status", "currentVolumeAttributesClassName"),
+      claim.text("status", "modifyVolumeStatus", "targetVolumeAttributesClassName"),
+    ]
+    classes["VolumeAttributesClass"] = names.filter { !$0.isEmpty }
+  }
+
+  // MARK: Pods
+
+  private mutating func read(pod: Value) {
+    scopes.insert(Self.hasDeadline(pod) ? "Terminating" : "NotTerminating")
+    let isPoor = pod.text("status", "qosClass") == "BestEffort"
+    scopes.insert(isPoor ? "BestEffort" : "NotBestEffort")
+    if Self.looksElsewhere(pod) { scopes.insert("CrossNamespacePodAffinity") }
+    let name = pod.text("spec", "priorityClassName")
+    classes["PriorityClass"] = name.isEmpty ? [] : [name]
+    if ["Failed", "Succeeded"].contains(pod.text("status", "phase")) { return }
+    if let end = Timestamp.seconds(pod.text("metadata", "deletionTimestamp")),
+      let grace = pod[path: "metadata", "deletionGracePeriodSeconds"]?.wholeNumber
+    {
+      // A node that is lost does not say when its pods have ended.
+      let (seconds, isNever) = end.addingReportingOverflow(grace)
+      if !isNever { endSeconds = seconds }
+    }
+    passing = PodAmounts.amounts(of: pod)
+  }
+
+  /// Whether a pod ends by itself.
+  public static func hasDeadline(_ pod: Value) -> Bool {
+    pod.number("spec", "activeDeadlineSeconds", or: -1) >= 0
+  }
+
+  /// Whether it matters for a pod's place where those of other namespaces are.
+  private static func looksElsewhere(_ pod: Value) -> Bool {
+    ["podAffinity", "podAntiAffinity"].contains { kind in
+      let affinity = pod[path: "spec", "affinity", kind]
+      let preferred = affinity?.list("preferredDuringSchedulingIgnoredDuringExecution") ?? []
+      let terms =
+        (affinity?.list("requiredDuringSchedulingIgnoredDuringExecution") ?? [])
+        + preferred.compactMap { $0["podAffinityTerm"] }
+      return terms.contains { !$0.list("namespaces").isEmpty || $0["namespaceSelector"] != nil }
+    }
+  }
+}
+
+/// A scope that a quota names: it is about the objects in all of its scopes.
+struct QuotaSelector: Sendable {
+  var scope: String
+  /// How their classes are compared with `classes`; other scopes have none.
+  var comparison = "Exists"
+  var classes: Set<String> = []
+}

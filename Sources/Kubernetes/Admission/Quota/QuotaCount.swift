@@ -1,0 +1,164 @@
+public import APIMachinery
+internal import Documents
+internal import Primitives
+public import Serialization
+internal import Synchronization
+
+/// Counts what the objects of a namespace use, for one quota after the other, and remembers the objects.
+public final class QuotaCounter: Sendable {
+  private let count = Mutex(QuotaCount())
+
+  public init() {}
+
+  /// How many objects it remembers.
+  public var size: Int { count.withLock { $0.size } }
+
+  /// What is used of what a quota limits.
+  public func used(
+    by quota: Quota, in namespace: String, of view: some StoreView, at moment: Moment
+  ) throws(StoreFailure) -> ResourceAmounts {
+    try count.withLock { (count) throws(StoreFailure) in
+      try count.used(by: quota, in: namespace, of: view, at: moment.seconds)
+    }
+  }
+
+  /// Reads objects that nobody has read yet, so that the next count takes no longer than later ones.
+  /// - Parameter pass: its bounds hold.
+  /// - Returns: whether all have been read.
+  public func prepare(
+    for quota: Quota, in namespace: String, of view: some StoreView, _ pass: inout some ReadBudget
+  ) throws(StoreFailure) -> Bool {
+    try count.withLock { (count) throws(StoreFailure) in
+      try count.prepare(for: quota, in: namespace, of: view, &pass)
+    }
+  }
+}
+
+/// Counts what the objects of a namespace use. Each is read once, and again when it has changed. Memory: about 100 bytes for
+/// each pod, service, claim to a volume and claim to devices.
+public struct QuotaCount: Sendable {
+  /// What objects count for, shared by those that lie side by side and count for the same.
+  private final class Share: Sendable {
+    let object: CountedObject
+
+    init(_ object: CountedObject) { self.object = object }
+  }
+
+  private struct Known {
+    var key: Bytes
+    var revision: Revision
+    var share: Share
+  }
+
+  /// The objects of a kind.
+  private struct Kind {
+    /// In the order of their keys.
+    var objects: [Known] = []
+    /// Where it goes on with those that nobody has read yet; nil: all have been.
+    var position: Bytes?
+
+    /// Adds the next object. What cannot be read counts for nothing.
+    mutating func append(_ record: StoredRecord, _ type: ResourceType) {
+      guard let object = StoredValue(record.value).object else { return }
+      let counted = CountedObject(object, type)
+      // Pods that are made by one template lie side by side.
+      var share = objects.last?.share
+      if share?.object != counted { share = nil }
+      objects.append(
+        Known(key: record.key, revision: record.modRevision, share: share ?? Share(counted)))
+    }
+  }
+
+  private var kinds: [String: Kind] = [:]
+
+  /// How many objects it remembers.
+  var size: Int { kinds.values.reduce(0) { $0 + $1.objects.count } }
+
+  /// How many objects have to be read to count for a quota. It reads none.
+  public static func size(
+    of quota: Quota, in namespace: String, of view: some StoreView
+  ) throws(StoreFailure) -> Int {
+    var size = 0
+    for type in view.kinds.types where type.isMeasured && quota.isAbout(type) {
+      size += try view.count(below: type.prefix(namespace: namespace))
+    }
+    return size
+  }
+
+  mutating func used(
+    by quota: Quota, in namespace: String, of view: some StoreView, at seconds: Int64
+  ) throws(StoreFailure) -> ResourceAmounts {
+    var used = ResourceAmounts()
+    let names = quota.wanted.names
+    for name in names where Quota.isCountable(name) { used[name] = Quantity(0) }
+    for type in view.kinds.types where quota.isAbout(type) {
+      let prefix = type.prefix(namespace: namespace)
+      if type.isMeasured {
+        let kind = try refresh(type, below: prefix, of: view)
+        used.add(Self.total(kind.objects, for: quota, at: seconds))
+      } else if quota.selectors.isEmpty {
+        let count = try view.count(below: prefix)
+        used.add(CountedObject(some: count, of: type).amounts(at: seconds))
+      }
+    }
+    return used.filter(names.contains)
+  }
+
+  private static func total(
+    _ objects: [Known], for quota: Quota, at seconds: Int64
+  ) -> ResourceAmounts {
+    var total = ResourceAmounts()
+    var start = 0
+    for end in 1..<(objects.count + 1) {
+      if end < objects.count, objects[end].share === objects[start].share { continue }
+      let object = objects[start].share.object
+      if quota.selectors.allSatisfy(object.matches) {
+        total.add(object.amounts(at: seconds).times(end - start))
+      }
+      start = end
+    }
+    return total
+  }
+
+  // MARK: Reading
+
+  /// Reads what has changed.
+  private mutating func refresh(
+    _ type: ResourceType, below prefix: Bytes, of view: some StoreView
+  ) throws(StoreFailure) -> Kind {
+    let changes = try view.lastChanges(below: prefix)
+    let former = kinds.removeValue(forKey: type.plural)?.objects ?? []
+    var kind = Kind()
+    kind.objects.reserveCapacity(changes.count)
+    var place = 0
+    for (key, revision) in changes {
+      while place < former.count, isOrdered(former[place].key, before: key) { place += 1 }
+      if place < former.count, former[place].revision == revision, former[place].key == key {
+        kind.objects.append(former[place])
+      } else if let record = try view.record(key) {
+        kind.append(record, type)
+      }
+    }
+    kinds[type.plural] = kind
+    return kind
+  }
+
+  /// Reads objects that nobody has read yet; false if some are left.
+  mutating func prepare(
+    for quota: Quota, in namespace: String, of view: some StoreView, _ pass: inout some ReadBudget
+  ) throws(StoreFailure) -> Bool {
+    for type in view.kinds.types where type.isMeasured && quota.isAbout(type) {
+      let prefix = type.prefix(namespace: namespace)
+      while let position = kinds[type.plural, default: Kind(position: prefix)].position {
+        if pass.room == 0 { return false }
+        let page = try view.records(prefix: prefix, from: position, limit: pass.room)
+        pass.spend(page.records.count)
+        var kind = kinds.removeValue(forKey: type.plural) ?? Kind()
+        for record in page.records { kind.append(record, type) }
+        kind.position = page.hasMore ? page.records.last.map { $0.key + [0] } : nil
+        kinds[type.plural] = kind
+      }
+    }
+    return true
+  }
+}

@@ -1,0 +1,63 @@
+public import APIMachinery
+
+/// Which objects quotas count, and by which names.
+extension ResourceType {
+  public static let resourceQuotas = known("resourcequotas")
+  /// What stands between a storage class and what is limited for it.
+  static let storageClassInfix = ".storageclass.storage.k8s.io/"
+  /// What stands behind a device class where its devices are limited.
+  static let deviceClassSuffix = ".deviceclass.resource.k8s.io/devices"
+
+  private static let podResources: Set<String> = [
+    "cpu", "ephemeral-storage", "limits.cpu", "limits.ephemeral-storage", "limits.memory", "memory",
+    "pods", "requests.cpu", "requests.ephemeral-storage", "requests.memory",
+  ]
+  private static let claimResources = ["persistentvolumeclaims", "requests.storage"]
+  /// Kinds that more than the number of their objects matters of.
+  private static let measured: Set<String> = [
+    "/PersistentVolumeClaim", "/Pod", "/Service", "resource.k8s.io/ResourceClaim",
+  ]
+  /// Kinds that were counted before all could be: by their names alone.
+  private static let formerlyCounted: Set<String> = [
+    "/ConfigMap", "/PersistentVolumeClaim", "/ReplicationController", "/ResourceQuota", "/Secret",
+    "/Service",
+  ]
+
+  /// Whether quotas can be about its objects.
+  public var isCountable: Bool {
+    isNamespaced && !(kind == "Event" && ["", "events.k8s.io"].contains(group))
+  }
+
+  /// Whether its objects have to be read to count them.
+  var isMeasured: Bool { Self.measured.contains(groupedKind) }
+
+  /// The names by which its objects are counted.
+  var countNames: [String] {
+    ["count/\(qualifiedName)"] + (Self.formerlyCounted.contains(groupedKind) ? [plural] : [])
+  }
+
+  /// Whether a quota that names a resource is about its objects.
+  func isCounted(as name: String) -> Bool {
+    if name.hasPrefix("count/") { return isCountable && name.dropFirst(6) == qualifiedName }
+    switch groupedKind {
+    case "/Pod":
+      return Self.podResources.contains(name) || name.hasPrefix("hugepages-")
+        || name.hasPrefix("requests.hugepages-") || Self.isAdded(name)
+    case "/PersistentVolumeClaim":
+      return Self.claimResources.contains {
+        name == $0 || name.hasSuffix(Self.storageClassInfix + $0)
+      }
+    case "/Service":
+      return ["services", "services.loadbalancers", "services.nodeports"].contains(name)
+    case "resource.k8s.io/ResourceClaim": return name.hasSuffix(Self.deviceClassSuffix)
+    default: return name == plural && Self.formerlyCounted.contains(groupedKind)
+    }
+  }
+
+  /// Whether a name is that of requests for a resource that others have added, such as `requests.example.com/gpu`.
+  private static func isAdded(_ name: String) -> Bool {
+    guard name.hasPrefix("requests."), name.contains("/") else { return false }
+    return !name.contains("kubernetes.io/")
+      || name.hasPrefix("requests.deviceclass.resource.kubernetes.io/")
+  }
+}

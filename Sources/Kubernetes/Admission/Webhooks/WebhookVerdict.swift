@@ -1,0 +1,111 @@
+internal import APIMachinery
+internal import Documents
+internal import FieldManager
+internal import Primitives
+internal import Requests
+
+/// What a webhook says of a request.
+struct WebhookVerdict: Sendable {
+  /// The answer to the request, if the webhook denies it.
+  private(set) var refusal: APIError?
+  /// What it changes in the object.
+  private(set) var patch = JSONPatch()
+  private(set) var warnings: [String] = []
+  /// What the audit log is to say, by names of the webhook's own.
+  private(set) var annotations: [(name: String, text: String)] = []
+
+  /// Reads an answer.
+  /// - Throws: why it does not count.
+  init(_ answer: WebhookAnswer, to call: WebhookCall) throws(WebhookFailure) {
+    let review = try answer.document(orFailing: "failed to call webhook: ")
+    func invalid(_ message: String) -> WebhookFailure {
+      WebhookFailure("received invalid webhook response: \(message)", code: 503)
+    }
+    guard let response = review["response"], response != .null else {
+      throw invalid("webhook response was absent")
+    }
+    let patch = response.text("patch")
+    // Nobody has ever held answers of the older version to all this.
+    if call.webhook.reviewVersion == "v1" {
+      let uid = response.text("uid")
+      if uid != call.uid {
+        throw invalid("expected response.uid=\"\(call.uid)\", got \(GoText.quoted(uid))")
+      }
+      let version = review.text("apiVersion")
+      if version != "admission.k8s.io/v1" || review["kind"] != "AdmissionReview" {
+        let found = (version.contains("/") ? "" : "/") + version
+        throw invalid(
+          "expected webhook response of admission.k8s.io/v1, Kind=AdmissionReview, got \(found), "
+            + "Kind=\(review.text("kind"))")
+      }
+      if let complaint = Self.complaint(about: patch, response["patchType"], call) {
+        throw invalid(complaint)
+      }
+    }
+    warnings = response.list("warnings").compactMap(\.text)
+    annotations = (response["auditAnnotations"]?.object?.members ?? [])
+      .compactMap { member in member.value.text.map { (member.name, $0) } }
+    if response["allowed"] != true {
+      refusal = Self.refusal(response["status"], by: call.webhook.name)
+    } else if call.webhook.changesObjects, !patch.isEmpty {
+      self.patch = try Self.steps(patch)
+    }
+  }
+
+  private static func complaint(
+    about patch: String, _ type: Value?, _ call: WebhookCall
+  ) -> String? {
+    let type = type == .null ? nil : type
+    if !call.webhook.changesObjects {
+      if !patch.isEmpty { return "validating webhook may not return response.patch" }
+      return type == nil ? nil : "validating webhook may not return response.patchType"
+    }
+    switch (patch.isEmpty, type) {
+    case (false, nil): return "webhook returned response.patch but not response.patchType"
+    case (true, .some): return "webhook returned response.patchType but not response.patch"
+    case (false, let type?) where type != "JSONPatch":
+      return "unsupported patch type \(GoText.quoted(type.text ?? ""))"
+    default: return nil
+    }
+  }
+
+  private static func steps(_ patch: String) throws(WebhookFailure) -> JSONPatch {
+    let problem = "received undecodable patch in webhook response"
+    guard let bytes = Base64.decoded(patch), let steps = try? Value(json: bytes) else {
+      throw WebhookFailure("\(problem): it is no JSON in base64", code: 503)
+    }
+    do throws(APIError) { return try JSONPatch(steps) } catch {
+      throw WebhookFailure("\(problem): \(error.message)", code: 503)
+    }
+  }
+
+  // MARK: Refusals
+
+  /// The answer to a request that a webhook denies.
+  /// - Parameter status: what the webhook wants it to be.
+  private static func refusal(_ status: Value?, by webhook: String) -> APIError {
+    let title = "admission webhook \(GoText.quoted(webhook)) denied the request"
+    let reason = status?.text("reason") ?? ""
+    let text = status?.text("message", or: reason) ?? reason
+    let code = status?["code"]?.wholeNumber ?? 0
+    let found = status?["details"]
+    var details: APIError.Details?
+    if let found, found != .null {
+      var given = APIError.Details()
+      given.name = found.text("name")
+      given.group = found.text("group")
+      given.kind = found.text("kind")
+      given.uid = found.text("uid")
+      given.retryAfterSeconds = found.number("retryAfterSeconds")
+      given.causes = found.list("causes").map { cause in
+        FieldError(
+          FieldError.Reason(rawValue: cause.text("reason")) ?? .unexpected, cause.text("field"),
+          cause.text("message"))
+      }
+      details = given
+    }
+    return APIError(
+      (400...599).contains(code) ? Int(code) : 400, reason,
+      text.isEmpty ? "\(title) without explanation" : "\(title): \(text)", details)
+  }
+}

@@ -1,0 +1,105 @@
+internal import APIMachinery
+public import Documents
+public import Primitives
+internal import Requests
+
+/// Which requests the audit log tells of, and how much: a `Policy` of `audit.k8s.io/v1`.
+///
+/// Source: https://kubernetes.io/docs/tasks/debug/debug-cluster/audit.
+public struct AuditPolicy: Sendable {
+  private var rules: [AuditRule] = []
+
+  private static let apiVersion = "audit.k8s.io/v1"
+
+  /// Reads a policy, YAML or JSON.
+  /// - Throws: for what is no policy, and for whatever in it would have no effect.
+  public init(_ text: Bytes) throws(SyntaxError) {
+    var reader = DocumentReader(text)
+    let document = try reader.next()
+    guard let document, document["apiVersion"]?.text == Self.apiVersion,
+      document["kind"]?.text == "Policy"
+    else { throw SyntaxError(.start, "a Policy of \(Self.apiVersion) is expected") }
+    if let other = try reader.next(), !other.isNull {
+      throw SyntaxError(other.position, "one policy is expected, and there are several")
+    }
+    let fields = try AuditFields(
+      document, "a policy",
+      ["apiVersion", "kind", "metadata", "omitManagedFields", "omitStages", "rules"])
+    let stages = Set(try fields.choices("omitStages", of: AuditStage.self))
+    let omitsManagedFields = try fields.truth("omitManagedFields") ?? false
+    for rule in try fields.nodes("rules") {
+      rules.append(
+        try AuditRule(rule, omitting: stages, omitsManagedFields: omitsManagedFields))
+    }
+    if rules.isEmpty {
+      throw SyntaxError(document.position, "a policy without rules would have nothing noted")
+    }
+  }
+
+  /// The first rule that is about a request; nil if the log is to tell nothing of it.
+  /// - Parameter sender: nil if nobody knows who sends it.
+  func rule(for request: RequestAttributes, by sender: UserInfo?) -> AuditRule? {
+    let rule = rules.first { $0.matches(request, by: sender) }
+    return rule?.level == AuditLevel.none ? nil : rule
+  }
+}
+
+/// The fields of one part of a policy. What is misspelt is refused: the log would lack what somebody wants to find in it.
+struct AuditFields {
+  private let node: Node
+
+  /// - Parameter title: what the part is called in messages.
+  /// - Parameter known: the names that it may have.
+  init(_ node: Node, _ title: String, _ known: [String]) throws(SyntaxError) {
+    self.node = node
+    guard let members = node.members else {
+      throw SyntaxError(node.position, "\(title) is a map, not \(node.kindName)")
+    }
+    for member in members where !known.contains(member.name) {
+      throw SyntaxError(
+        member.position,
+        "\(title) has no field \(member.name); it may have \(known.joined(separator: ", "))")
+    }
+  }
+
+  /// The elements of a list; none if it is not there.
+  func nodes(_ name: String) throws(SyntaxError) -> [Node] {
+    guard let list = node[name], !list.isNull else { return [] }
+    if let elements = list.elements { return elements }
+    throw SyntaxError(list.position, "\(name) is a list, not \(list.kindName)")
+  }
+
+  /// The texts of a list.
+  func texts(_ name: String) throws(SyntaxError) -> [String] {
+    var texts: [String] = []
+    for element in try nodes(name) {
+      guard let text = element.text else {
+        throw SyntaxError(element.position, "\(name) has texts, not \(element.kindName)")
+      }
+      texts.append(text)
+    }
+    return texts
+  }
+
+  /// Whether something is to be so; nil if nothing is said.
+  func truth(_ name: String) throws(SyntaxError) -> Bool? {
+    guard let found = node[name], !found.isNull else { return nil }
+    if let truth = found.value.truth { return truth }
+    throw SyntaxError(found.position, "\(name) is true or false, not \(found.kindName)")
+  }
+
+  /// The elements of a list of names that are known.
+  func choices<Choice: RawRepresentable<String> & CaseIterable>(
+    _ name: String, of type: Choice.Type
+  ) throws(SyntaxError) -> [Choice] {
+    var choices: [Choice] = []
+    for element in try nodes(name) {
+      guard let choice = element.text.flatMap(Choice.init(rawValue:)) else {
+        let known = type.allCases.map(\.rawValue).joined(separator: ", ")
+        throw SyntaxError(element.position, "\(name) may have \(known)")
+      }
+      choices.append(choice)
+    }
+    return choices
+  }
+}

@@ -1,0 +1,158 @@
+internal import APIMachinery
+internal import Documents
+public import Primitives
+internal import Requests
+
+extension AuditRecord {
+  /// Appends the line that tells of a stage: an `Event` in JSON, its fields in kube-apiserver's order.
+  /// - Parameter time: when the stage was reached, in microseconds since 1970.
+  public func append(_ stage: AuditStage, at time: Int64, to lines: inout Bytes) {
+    var line = TextBuffer(capacity: 1_024 + (body?.count ?? 0))
+    line.append(#"{"kind":"Event","apiVersion":"audit.k8s.io/v1","#)
+    line.appendMember("level", level.rawValue)
+    line.appendMember("auditID", id)
+    line.appendMember("stage", stage.rawValue)
+    line.appendMember("requestURI", target)
+    line.appendMember("verb", request.verb)
+    line.append(#""user":"#)
+    Self.append(sender, to: &line)
+    if let impersonated {
+      line.append(#","impersonatedUser":"#)
+      Self.append(impersonated, to: &line)
+    }
+    line.append(",")
+    line.appendMember("sourceIPs", addresses)
+    line.appendMember("userAgent", userAgent)
+    appendObject(to: &line)
+    if stage != .requestReceived {
+      appendStatus(to: &line)
+      if let body {
+        line.append(#""requestObject":"#)
+        line.append(body)
+        line.append(",")
+      }
+    }
+    line.appendMember("requestReceivedTimestamp", time: received)
+    line.appendMember("stageTimestamp", time: time)
+    appendAnnotations(stage, to: &line)
+    line.endObject()
+    line.append("\n")
+    line.append(to: &lines)
+  }
+
+  private static func append(_ user: UserInfo?, to line: inout TextBuffer) {
+    line.append("{")
+    if let user {
+      line.appendMember("username", user.name)
+      line.appendMember("uid", user.uid)
+      line.appendMember("groups", user.groups)
+      if !user.extra.isEmpty {
+        line.append(#""extra":{"#)
+        for extra in user.extra { line.appendMember(extra.name, extra.values) }
+        line.endObject()
+      }
+    }
+    line.endObject()
+  }
+
+  private func appendObject(to line: inout TextBuffer) {
+    if request.resource.isEmpty { return }
+    line.append(#""objectRef":{"#)
+    line.appendMember("resource", request.resource)
+    line.appendMember("namespace", object.namespace)
+    line.appendMember("name", object.name)
+    line.appendMember("uid", object.uid)
+    line.appendMember("apiGroup", request.group)
+    line.appendMember("apiVersion", request.version)
+    line.appendMember("resourceVersion", object.resourceVersion)
+    line.appendMember("subresource", request.part)
+    line.endObject()
+    line.append(",")
+  }
+
+  private func appendStatus(to line: inout TextBuffer) {
+    line.append(#""responseStatus":{"metadata":{},"#)
+    if let refusal {
+      line.appendMember("status", "Failure")
+      // It may say what is wrong with the contents.
+      if !isSecret { line.appendMember("message", refusal.message) }
+      line.appendMember("reason", refusal.reason)
+      if !isSecret, let details = refusal.details {
+        line.append(#""details":"#)
+        line.append(details.value.goJSON)
+        line.append(",")
+      }
+    } else if code == nil {
+      line.appendMember("status", "Success")
+      line.appendMember("message", "Connection closed early")
+    }
+    line.append(#""code":"#)
+    line.append(number: Int64(code ?? 200))
+    line.append("},")
+  }
+
+  private func appendAnnotations(_ stage: AuditStage, to line: inout TextBuffer) {
+    var all: [(name: String, text: String)] = []
+    if isShortened { all.append(("audit.k8s.io/truncated", "true")) }
+    if let decision {
+      all.append(("authorization.k8s.io/decision", decision.isAllowed ? "allow" : "forbid"))
+      all.append(("authorization.k8s.io/reason", decision.reason))
+    }
+    // Others may still add to them before that.
+    if stage == .responseComplete { all += annotations?.all ?? [] }
+    if all.isEmpty { return }
+    line.append(#""annotations":{"#)
+    for annotation in all {
+      line.appendText(annotation.name)
+      line.append(":")
+      line.appendText(annotation.text)
+      line.append(",")
+    }
+    line.endObject()
+  }
+}
+
+/// Members of JSON's objects, each with a comma behind it.
+extension TextBuffer {
+  /// Appends a text, unless it is empty.
+  fileprivate mutating func appendMember(_ name: String, _ text: String) {
+    if text.isEmpty { return }
+    appendText(name)
+    append(":")
+    appendText(text)
+    append(",")
+  }
+
+  /// Appends texts, unless there are none.
+  fileprivate mutating func appendMember(_ name: String, _ texts: [String]) {
+    if texts.isEmpty { return }
+    appendText(name)
+    append(":[")
+    for text in texts {
+      appendText(text)
+      append(",")
+    }
+    replaceLast(with: UInt8(ascii: "]"))
+    append(",")
+  }
+
+  /// Appends a moment, in microseconds since 1970.
+  fileprivate mutating func appendMember(_ name: String, time: Int64) {
+    appendText(name)
+    append(":")
+    let isTime = appendTime(
+      seconds: time / 1_000_000, nanoseconds: UInt64(max(0, time % 1_000_000)) * 1_000,
+      isMicro: true)
+    if !isTime { append("null") }
+    append(",")
+  }
+
+  /// Ends an object, with or without members.
+  fileprivate mutating func endObject() {
+    if last == UInt8(ascii: ",") {
+      replaceLast(with: UInt8(ascii: "}"))
+    } else {
+      append("}")
+    }
+  }
+}

@@ -1,0 +1,127 @@
+internal import APIMachinery
+internal import Documents
+internal import Requests
+
+/// One rule of an audit policy: about which requests it is, and what is noted of them.
+struct AuditRule: Sendable {
+  /// Resources of one group.
+  private struct Resources: Sendable {
+    let group: String
+    /// `pods`, `pods/log`, `pods/*`, `*/scale`, or `*` for all with their parts; empty: the same.
+    let resources: [String]
+    /// The only objects that are meant; empty: all.
+    let names: [String]
+  }
+
+  let level: AuditLevel
+  let omittedStages: Set<AuditStage>
+  let omitsManagedFields: Bool
+  private let users: [String]
+  private let groups: [String]
+  private let verbs: [String]
+  private let namespaces: [String]
+  private let resources: [Resources]
+  /// Paths that lead to no object; an asterisk at the end stands for whatever follows.
+  private let paths: [String]
+
+  /// - Parameter stages: what the policy leaves out of all rules.
+  /// - Parameter omitsManagedFields: what counts if the rule says nothing.
+  init(
+    _ node: Node, omitting stages: Set<AuditStage>, omitsManagedFields: Bool
+  ) throws(SyntaxError) {
+    let fields = try AuditFields(
+      node, "a rule",
+      [
+        "level", "namespaces", "nonResourceURLs", "omitManagedFields", "omitStages", "resources",
+        "userGroups", "users", "verbs",
+      ])
+    level = try Self.level(node)
+    omittedStages = stages.union(try fields.choices("omitStages", of: AuditStage.self))
+    self.omitsManagedFields = try fields.truth("omitManagedFields") ?? omitsManagedFields
+    users = try fields.texts("users")
+    groups = try fields.texts("userGroups")
+    verbs = try fields.texts("verbs")
+    namespaces = try fields.texts("namespaces")
+    paths = try fields.texts("nonResourceURLs")
+    var resources: [Resources] = []
+    for element in try fields.nodes("resources") { resources.append(try Self.resources(element)) }
+    self.resources = resources
+    let isAboutObjects = !resources.isEmpty || !namespaces.isEmpty
+    if !paths.isEmpty, isAboutObjects {
+      throw SyntaxError(node.position, "a rule is about resources or about nonResourceURLs")
+    }
+    for path in paths where path != "*" && !path.hasPrefix("/") || path.dropLast().contains("*") {
+      throw SyntaxError(
+        node["nonResourceURLs"]?.position ?? node.position,
+        "\(path) is no path that begins with a slash, with an asterisk at its end at most")
+    }
+  }
+
+  private static func level(_ rule: Node) throws(SyntaxError) -> AuditLevel {
+    let text = rule["level"]?.text ?? ""
+    if let level = AuditLevel(rawValue: text) { return level }
+    let position = rule["level"]?.position ?? rule.position
+    if text == "RequestResponse" {
+      throw SyntaxError(
+        position,
+        "the level RequestResponse is not supported, since answers are not kept for the log; Request has what was"
+          + " sent")
+    }
+    let known = AuditLevel.allCases.map(\.rawValue).joined(separator: ", ")
+    throw SyntaxError(position, "a rule has one of the levels \(known)")
+  }
+
+  private static func resources(_ node: Node) throws(SyntaxError) -> Resources {
+    let fields = try AuditFields(
+      node, "an element of resources", ["group", "resourceNames", "resources"])
+    let group = node["group"]?.text ?? ""
+    // A version behind the group is a common mistake, and such a rule would be about nothing.
+    if !group.isEmpty, !NameRules.isSubdomain(group) {
+      throw SyntaxError(
+        node["group"]?.position ?? node.position, "\(group) is no group, such as apps")
+    }
+    let found = Resources(
+      group: group, resources: try fields.texts("resources"),
+      names: try fields.texts("resourceNames"))
+    if found.resources.isEmpty, !found.names.isEmpty {
+      throw SyntaxError(node.position, "resourceNames need resources")
+    }
+    return found
+  }
+
+  // MARK: Requests
+
+  /// Whether the rule is about a request.
+  /// - Parameter sender: nil if nobody knows who sends it.
+  func matches(_ request: RequestAttributes, by sender: UserInfo?) -> Bool {
+    if !users.isEmpty, !(sender.map { containsExact(users, $0.name) } ?? false) { return false }
+    if !groups.isEmpty, !(sender?.groups.contains { containsExact(groups, $0) } ?? false) {
+      return false
+    }
+    if !verbs.isEmpty, !containsExact(verbs, request.verb) { return false }
+    let isAboutObject = !request.resource.isEmpty
+    if !paths.isEmpty {
+      // A call about objects has a path as well, which has to be named.
+      return (!isAboutObject || request.isCall && !paths.contains("*"))
+        && paths.contains { AccessRule.covers($0, path: request.path) }
+    }
+    if namespaces.isEmpty, resources.isEmpty { return true }
+    // What is about all objects is about those of the rule, but leaving those out must not hide it.
+    if request.isCall, request.resource == RequestAttributes.all { return level != .none }
+    return isAboutObject
+      && (namespaces.isEmpty || containsExact(namespaces, request.namespace))
+      && (resources.isEmpty || resources.contains { Self.takes($0, request) })
+  }
+
+  private static func takes(_ rule: Resources, _ request: RequestAttributes) -> Bool {
+    guard isSame(rule.group, request.group) else { return false }
+    if rule.resources.isEmpty { return true }
+    guard rule.names.isEmpty || containsExact(rule.names, request.name) else { return false }
+    let part = request.part
+    let whole = part.isEmpty ? request.resource : "\(request.resource)/\(part)"
+    return rule.resources.contains { resource in
+      resource == "*" || isSame(resource, whole) || isSame(resource, "\(request.resource)/*")
+        || !part.isEmpty && isSame(resource, "*/\(part)")
+    }
+  }
+}

@@ -1,0 +1,76 @@
+public import APIMachinery
+internal import Documents
+
+/// Why somebody may do something, or what is missing.
+public struct AccessExplanation: Hashable, Sendable {
+  /// Whether it is allowed.
+  public let isAllowed: Bool
+  /// The reasons, for people.
+  public let lines: [String]
+
+  /// Explains a decision.
+  /// - Parameter index: all roles and bindings.
+  /// - Parameter nodes: what is on all nodes; only needed if a kubelet asks.
+  public init(
+    _ request: AccessRequest, by requester: UserInfo, _ index: RoleIndex,
+    _ nodes: NodeIndex = NodeIndex()
+  ) {
+    let verdict = NodeAuthority(index, nodes).verdict(request, requester)
+    isAllowed = verdict == .allowed || index.allows(request, to: requester)
+    if requester.isAdministrator {
+      lines = ["Group \(GoText.quoted(UserInfo.administrators)) may do everything"]
+      return
+    }
+    if verdict == .allowed {
+      lines = ["Kubelets need no role for this"]
+      return
+    }
+    let grants = index.grantedRules(for: requester, in: request.namespace)
+    if isAllowed {
+      lines = grants.flatMap { binding, rules in
+        (rules ?? []).filter { $0.allows(request) }
+          .map { "\(binding) allows it by the rule \($0.description)" }
+      }
+      return
+    }
+    let wanted =
+      request.path.map { AccessRule(verbs: [request.verb], nonResourceURLs: [$0]) }
+      ?? AccessRule(
+        verbs: [request.verb], apiGroups: [request.apiGroup], resources: [request.resource])
+    let obstacle = if case .refused(let reason)? = verdict { reason } else { "" }
+    var missing =
+      [request.refusal(of: requester.name, because: obstacle).message]
+      + grants.flatMap { binding, rules in
+        Self.shortfalls(of: rules, request).map { "\(binding) \($0)" }
+      }
+    // Kubelets have what they need without a role.
+    if requester.node == nil {
+      missing.append("To allow it, add a binding to a role with the rule \(wanted.description)")
+    }
+    lines = missing
+  }
+
+  /// How the rules of a role come near to what is asked for.
+  /// - Parameter rules: nil if there is no such role.
+  private static func shortfalls(of rules: [AccessRule]?, _ request: AccessRequest) -> [String] {
+    guard let rules else { return ["has no effect: this role does not exist"] }
+    return rules.compactMap { rule in
+      if rule.with(verbs: ["*"]).allows(request) {
+        return "allows only \(rule.verbs.joined(separator: ", "))"
+      }
+      if rule.with(resourceNames: []).allows(request) {
+        return "allows it only for \(AccessRule.quoted(rule.resourceNames))"
+      }
+      return nil
+    }
+  }
+}
+
+extension AccessRule {
+  /// The same rule with other verbs, or for other names.
+  fileprivate func with(verbs: [String]? = nil, resourceNames: [String]? = nil) -> AccessRule {
+    AccessRule(
+      verbs: verbs ?? self.verbs, apiGroups: apiGroups, resources: resources,
+      resourceNames: resourceNames ?? self.resourceNames, nonResourceURLs: nonResourceURLs)
+  }
+}

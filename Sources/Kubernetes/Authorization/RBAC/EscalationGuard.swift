@@ -1,0 +1,140 @@
+public import APIMachinery
+public import Documents
+public import Requests
+
+/// Keeps people from giving others, or themselves, more rights than they have.
+///
+/// Source: "Privilege escalation prevention and bootstrapping" in
+/// https://kubernetes.io/docs/reference/access-authn-authz/rbac.
+public struct EscalationGuard: Sendable {
+  public var authority: any AccessAuthority
+  public var target: WriteTarget
+  /// The part of the object that the request's path names; nil for the object as a whole.
+  public var subresource: String?
+
+  public init(authority: any AccessAuthority, target: WriteTarget, subresource: String? = nil) {
+    self.authority = authority
+    self.target = target
+    self.subresource = subresource
+  }
+
+  private static let group = "rbac.authorization.k8s.io"
+  /// What only administrators have.
+  static let everything = [
+    AccessRule(verbs: ["*"], apiGroups: ["*"], resources: ["*"]),
+    AccessRule(verbs: ["*"], nonResourceURLs: ["*"]),
+  ]
+
+  private var requester: UserInfo { target.options.requester }
+  private var namespace: String { target.namespace ?? "" }
+
+  /// Holds an object that is to be written to what the requester may hand on.
+  /// - Parameter new: as the request wants it.
+  /// - Parameter old: as it is; nil if there is none.
+  public func check(_ new: Value, replacing old: Value?) throws(APIError) {
+    switch target.kind {
+    case "\(Self.group)/Role", "\(Self.group)/ClusterRole": try checkRole(new, old)
+    case "\(Self.group)/RoleBinding", "\(Self.group)/ClusterRoleBinding":
+      try checkBinding(new, old)
+    case "certificates.k8s.io/CertificateSigningRequest":
+      if let old { try checkSigner(new, old) }
+    default: return
+    }
+  }
+
+  /// Who replaces an object that is not there must be allowed to make it.
+  public func checkCreation() throws(APIError) {
+    try authority.check(
+      AccessRequest(
+        "create", target.type.plural, apiGroup: target.type.group, name: target.name,
+        namespace: namespace), for: requester)
+  }
+
+  // MARK: Roles
+
+  private func checkRole(_ new: Value, _ old: Value?) throws(APIError) {
+    let escalation = AccessRequest(
+      "escalate", target.type.plural, apiGroup: Self.group, name: old == nil ? "" : target.name,
+      namespace: namespace)
+    if authority.allows(escalation, to: requester) || isOnlyCollected(new, old) { return }
+    try confirm(AccessRule.all(of: new))
+    // It may come to hold anything.
+    let isAggregated = new["aggregationRule"] != nil || old?["aggregationRule"] != nil
+    if isAggregated, !missing(Self.everything).isEmpty {
+      throw refusal("must have cluster-admin privileges to use the aggregationRule")
+    }
+  }
+
+  private func checkBinding(_ new: Value, _ old: Value?) throws(APIError) {
+    if isOnlyCollected(new, old) { return }
+    let kind = new.text("roleRef", "kind")
+    let name = new.text("roleRef", "name")
+    let resources = ["ClusterRole": "clusterroles", "Role": "roles"]
+    // What names no role is refused for that.
+    guard let resource = resources[kind] else { return }
+    let binding = AccessRequest(
+      "bind", resource, apiGroup: new.text("roleRef", "apiGroup", or: Self.group), name: name,
+      namespace: namespace)
+    if authority.allows(binding, to: requester) { return }
+    let rules = authority.rules(ofRole: name, in: kind == "Role" ? namespace : "")
+    guard let rules else { throw .notFound(target.type, name) }
+    try confirm(rules)
+  }
+
+  private func missing(_ rules: [AccessRule]) -> [AccessRule] {
+    AccessRule.missing(rules, in: authority.rules(for: requester, in: namespace).rules)
+  }
+
+  private func confirm(_ rules: [AccessRule]) throws(APIError) {
+    let missing = missing(rules)
+    if missing.isEmpty { return }
+    let lines = Set(AccessRule.compact(missing).map(\.description))
+      .sorted { isOrdered($0, before: $1) }
+    let problem = authority.rules(for: requester, in: namespace).problem
+    throw refusal(
+      "user \(GoText.quoted(requester.name)) (groups=\(AccessRule.quoted(requester.groups))) is "
+        + "attempting to grant RBAC permissions not currently held:\n"
+        + lines.joined(separator: "\n")
+        + (problem.isEmpty ? "" : "; resolution errors: [\(problem)]"))
+  }
+
+  private func refusal(_ message: String) -> APIError {
+    .forbidden(target.type, target.name, message)
+  }
+
+  /// Whether nothing changes but who owns the object and what holds it back: whoever collects garbage has no rights to give.
+  private func isOnlyCollected(_ new: Value, _ old: Value?) -> Bool {
+    guard let old else { return false }
+    let same = new.withMetadata { metadata in
+      for field in ["finalizers", "managedFields", "ownerReferences"] {
+        metadata[field] = old[path: "metadata", field]
+      }
+    }
+    return same.isIdentical(to: old)
+  }
+
+  // MARK: Certificates
+
+  /// Whether a signer's work differs: the certificate, or what is said of the request.
+  private func isSigned(_ new: Value, _ old: Value) -> Bool {
+    new.text("status", "certificate") != old.text("status", "certificate")
+      || new.list("status", "conditions") != old.list("status", "conditions")
+  }
+
+  private func checkSigner(_ new: Value, _ old: Value) throws(APIError) {
+    let verb: String
+    switch subresource {
+    case "approval": verb = "approve"
+    case "status" where isSigned(new, old): verb = "sign"
+    default: return
+    }
+    let name = old.text("spec", "signerName")
+    let domain = name.prefix { $0 != "/" }
+    let isAllowed = [name, "\(domain)/*"].contains {
+      authority.allows(
+        AccessRequest(verb, "signers", apiGroup: "certificates.k8s.io", name: $0), to: requester)
+    }
+    if isAllowed { return }
+    throw refusal("user not permitted to \(verb) requests with signerName \(GoText.quoted(name))")
+  }
+}

@@ -1,0 +1,171 @@
+public import APIMachinery
+internal import Documents
+
+/// Somebody in whose name a request is to count, as the headers `Impersonate-…` say it.
+///
+/// Source: "User impersonation" in https://kubernetes.io/docs/reference/access-authn-authz/user-impersonation.
+public struct Impersonation: Sendable {
+  private let wanted: UserInfo
+
+  /// What the names of all these headers begin with.
+  public static let headerStart = "impersonate-"
+
+  /// Reads the headers of a request; nil if they name nobody.
+  /// - Parameter headers: with names in small letters.
+  public init?(_ headers: [(name: String, value: String)]) throws(APIError) {
+    var wanted = UserInfo()
+    var extra: [String: [String]] = [:]
+    for header in headers where header.name.hasPrefix(Self.headerStart) {
+      let name = header.name.dropFirst(Self.headerStart.count)
+      switch name {
+      case "user": if wanted.name.isEmpty { wanted.name = header.value }
+      case "uid": if wanted.uid.isEmpty { wanted.uid = header.value }
+      case "group": wanted.groups.append(header.value)
+      default:
+        guard name.hasPrefix("extra-") else { continue }
+        let key = name.dropFirst("extra-".count)
+        extra[(try? PercentEncoding.decoded(key)) ?? String(key), default: []].append(header.value)
+      }
+    }
+    wanted.extra = extra.sorted { isOrdered($0.key, before: $1.key) }.map { ($0.key, $0.value) }
+    if wanted.name.isEmpty {
+      if wanted.uid.isEmpty, wanted.groups.isEmpty, wanted.extra.isEmpty { return nil }
+      throw .badRequest("requested \(Self.text(wanted)) without impersonating a user name")
+    }
+    self.wanted = wanted
+  }
+
+  /// The user as Go writes its structure down.
+  private static func text(_ user: UserInfo) -> String {
+    func list(_ texts: [String]) -> String {
+      "{" + texts.map(GoText.quoted).joined(separator: ", ") + "}"
+    }
+    let groups = user.groups.isEmpty ? "(nil)" : list(user.groups)
+    let extra =
+      user.extra.isEmpty
+      ? "(nil)"
+      : "{"
+        + user.extra.map { "\(GoText.quoted($0.name)):[]string\(list($0.values))" }
+        .joined(separator: ", ") + "}"
+    return "&user.DefaultInfo{Name:\"\", UID:\(GoText.quoted(user.uid)), Groups:[]string\(groups), "
+      + "Extra:map[string][]string\(extra)}"
+  }
+
+  /// Whether a node may be meant.
+  public var mayBeNode: Bool {
+    wanted.name.utf8.starts(with: UserInfo.nodeStart.utf8)
+  }
+
+  // MARK: Who may
+
+  /// What may be impersonated, and under which conditions.
+  private enum Mode: String, CaseIterable {
+    case node = "arbitrary-node"
+    case account = "serviceaccount"
+    case person = "user-info"
+    /// For any request, as it has always been.
+    case any = ""
+
+    /// In which group users and groups are looked for.
+    var group: String { self == .any ? "" : "authentication.k8s.io" }
+    var verb: String { self == .any ? "impersonate" : "impersonate:\(rawValue)" }
+  }
+
+  /// The one in whose name the request counts.
+  /// - Parameter request: what is to be done in that name.
+  /// - Parameter sender: who sends the request.
+  /// - Throws: if the sender may not do that in nobody's name but the own.
+  public func requester(
+    for request: AccessRequest, from sender: UserInfo,
+    _ authority: some AccessAuthority
+  ) throws(APIError) -> UserInfo {
+    var refusal: APIError?
+    for mode in Mode.allCases where applies(mode) {
+      do throws(APIError) {
+        if mode != .any {
+          var same = request
+          same.verb = "impersonate-on:\(mode.rawValue):\(request.verb)"
+          try authority.check(same, for: sender)
+        }
+        return try requester(mode, from: sender, authority)
+      } catch { refusal = refusal ?? error }
+    }
+    throw refusal ?? .unknown("all impersonation modes failed")
+  }
+
+  private var isNameAlone: Bool {
+    wanted.uid.isEmpty && wanted.groups.isEmpty && wanted.extra.isEmpty
+  }
+
+  /// The node that the name is made of.
+  private var node: String? {
+    let start = UserInfo.nodeStart
+    guard wanted.name.hasPrefix(start) else { return nil }
+    let name = String(wanted.name.dropFirst(start.count))
+    return NameRules.isSubdomain(name) ? name : nil
+  }
+
+  /// The namespace and the name of the service account.
+  private var account: (namespace: String, name: String)? {
+    let parts = wanted.name.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
+    guard parts.count == 4, parts[0] == "system", parts[1] == "serviceaccount",
+      NamespaceName.complaint(parts[2]) == nil, NameRules.isSubdomain(parts[3])
+    else { return nil }
+    return (parts[2], parts[3])
+  }
+
+  private func applies(_ mode: Mode) -> Bool {
+    switch mode {
+    case .node: isNameAlone && node != nil
+    case .account: isNameAlone && account != nil
+    case .person: node == nil && account == nil
+    case .any: true
+    }
+  }
+
+  private func requester(
+    _ mode: Mode, from sender: UserInfo, _ authority: some AccessAuthority
+  ) throws(APIError) -> UserInfo {
+    func check(
+      _ resource: String, _ name: String, part: String = "", group: String,
+      in namespace: String = ""
+    ) throws(APIError) {
+      try authority.check(
+        AccessRequest(
+          mode.verb, resource, subresource: part, apiGroup: group, name: name, namespace: namespace),
+        for: sender)
+    }
+    var requester = wanted
+    if let account {
+      if wanted.groups.isEmpty {
+        requester.groups = [
+          "system:serviceaccounts", "system:serviceaccounts:\(account.namespace)",
+        ]
+      }
+      try check("serviceaccounts", account.name, group: mode.group, in: account.namespace)
+    } else if let node, mode == .node {
+      requester.groups = [UserInfo.nodes]
+      try check("nodes", node, group: mode.group)
+    } else {
+      try check("users", wanted.name, group: mode.group)
+    }
+    let own = Mode.person.group
+    if !wanted.uid.isEmpty { try check("uids", wanted.uid, group: own) }
+    for group in wanted.groups {
+      // These two are left to those who may impersonate anybody in anything.
+      if mode != .any, group.isEmpty || group == UserInfo.administrators {
+        throw AccessRequest(mode.verb, "groups", apiGroup: mode.group, name: group)
+          .refusal(
+            of: sender.name,
+            because:
+              "impersonating the \(group.isEmpty ? "empty string" : group) group is not allowed")
+      }
+      try check("groups", group, group: mode.group)
+    }
+    for (key, values) in wanted.extra {
+      for value in values { try check("userextras", value, part: key, group: own) }
+    }
+    requester.addGeneralGroup()
+    return requester
+  }
+}

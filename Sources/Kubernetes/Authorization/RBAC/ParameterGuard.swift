@@ -1,0 +1,90 @@
+public import APIMachinery
+public import Documents
+public import Primitives
+public import Requests
+public import Serialization
+
+/// Keeps people from reading through policies what they may not read themselves: the expressions of a policy see its
+/// parameters, and can tell what is in them.
+///
+/// Source: "Parameter resources" in https://kubernetes.io/docs/reference/access-authn-authz/validating-admission-policy.
+public struct ParameterGuard: Sendable {
+  public var authority: any AccessAuthority
+  public var target: WriteTarget
+
+  public init(authority: any AccessAuthority, target: WriteTarget) {
+    self.authority = authority
+    self.target = target
+  }
+
+  public static let group = "admissionregistration.k8s.io"
+  /// The policies that each kind of binding names.
+  private static let policies = [
+    "\(group)/MutatingAdmissionPolicyBinding": ResourceType.known("mutatingadmissionpolicies"),
+    "\(group)/ValidatingAdmissionPolicyBinding": ResourceType.known("validatingadmissionpolicies"),
+  ]
+
+  /// The policies of which a binding names one; nil for other objects.
+  public static func policies(of target: WriteTarget) -> ResourceType? { policies[target.kind] }
+
+  /// Holds a policy or a binding to what the requester may read.
+  /// - Parameter old: as it is; nil if there is none.
+  /// - Parameter others: the stored policies, among others.
+  public func check(
+    _ new: Value, replacing old: Value?, _ others: [Bytes: StoredRecord]
+  ) throws(APIError) {
+    guard target.type.group == Self.group, let spec = new["spec"] else { return }
+    func isKept(_ field: String) -> Bool {
+      guard let before = old?[path: "spec", field] else { return false }
+      return before.isIdentical(to: spec[field] ?? .null)
+    }
+    guard let policies = Self.policies(of: target) else {
+      guard let kind = spec["paramKind"], kind != .null, !isKept("paramKind") else { return }
+      if allows("get", kind, name: "*", namespace: "*") { return }
+      throw refusal(
+        "paramKind",
+        "must have \"get\" permission on all objects of the referenced paramKind "
+          + "(kind=\(kind.text("kind")), apiVersion=\(kind.text("apiVersion")))")
+    }
+    guard let parameters = spec["paramRef"], parameters != .null,
+      !isKept("paramRef") || !isKept("policyName")
+    else { return }
+    let policy = others[policies.key(namespace: nil, name: spec.text("policyName"))]
+      .flatMap { StoredValue($0.value).object }
+    let name = parameters.text("name")
+    let verb = name.isEmpty ? "list" : "get"
+    let isAllowed = allows(
+      verb, policy?[path: "spec", "paramKind"], name: name,
+      namespace: parameters.text("namespace"))
+    if isAllowed { return }
+    throw refusal(
+      "paramRef", "does not have \"\(verb)\" permission on the object referenced by paramRef")
+  }
+
+  /// Whether the requester may read objects of a kind.
+  /// - Parameter kind: nil if nobody knows which one: then it takes the right to read all of them.
+  private func allows(
+    _ verb: String, _ kind: Value?, name: String, namespace: String
+  ) -> Bool {
+    var (group, resource) = ("*", "*")
+    if let kind {
+      let apiVersion = kind.text("apiVersion")
+      group = apiVersion.contains("/") ? String(apiVersion.prefix { $0 != "/" }) : ""
+      let type = target.kinds.type(apiVersion: apiVersion, kind: kind.text("kind"))
+      resource = type?.plural ?? resource
+    }
+    return authority.allows(
+      AccessRequest(verb, resource, apiGroup: group, name: name, namespace: namespace),
+      to: target.options.requester)
+  }
+
+  private func refusal(_ field: String, _ message: String) -> APIError {
+    let user = target.options.requester
+    let extra = user.extra.map { "\($0.name):[\($0.values.joined(separator: " "))]" }
+    // The user as Go writes its structure down.
+    let text =
+      "&{\(user.name) \(user.uid) [\(user.groups.joined(separator: " "))] "
+      + "map[\(extra.joined(separator: " "))]}"
+    return target.invalid([.forbidden("spec.\(field)", "user \(text) \(message)")])
+  }
+}

@@ -1,0 +1,193 @@
+public import APIMachinery
+public import Documents
+internal import FieldManager
+public import Requests
+
+/// A question about who somebody is, or what somebody may do: it is answered, and never stored.
+///
+/// Source: https://kubernetes.io/docs/reference/access-authn-authz/authorization.
+public struct Review: Sendable {
+
+  private let resource: ServedResource
+  private let namespace: String?
+  private let options: WriteOptions
+  private let authority: any AccessAuthority
+  private let moment: Moment
+
+  /// - Parameter namespace: the one in the path, if there is one.
+  /// - Parameter options: with who asks.
+  /// - Parameter authority: knows who may do what.
+  public init(
+    _ resource: ServedResource, namespace: String?, options: WriteOptions,
+    authority: any AccessAuthority, at moment: Moment
+  ) {
+    self.resource = resource
+    self.namespace = namespace
+    self.options = options
+    self.authority = authority
+    self.moment = moment
+  }
+
+  /// The token that a question is about, and for whom it has to be; nil if it is about none.
+  /// - Parameter rules: for whom tokens are where the question names nobody.
+  public func token(
+    in question: Value, _ rules: TokenRules
+  ) throws(APIError) -> (text: String, audiences: [String])? {
+    guard resource.name == "tokenreviews" else { return nil }
+    let token = question.text("spec", "token")
+    if token.isEmpty { throw .badRequest("token is required for TokenReview in authentication") }
+    let audiences = question.list("spec", "audiences").compactMap(\.text)
+    return (token, audiences.isEmpty ? rules.audiences : audiences)
+  }
+
+  /// The question with its answer.
+  /// - Parameter question: of the resource's kind.
+  /// - Parameter finding: what is known of the token that it is about.
+  /// - Throws: what is wrong with the question.
+  public func answer(
+    _ question: Value, about finding: TokenFinding = .nobody(nil)
+  ) throws(APIError) -> Value {
+    switch resource.name {
+    case "selfsubjectreviews":
+      return .object([
+        "apiVersion": .string(resource.apiVersion), "kind": .string(resource.kind.kind),
+        "metadata": .object(["creationTimestamp": .string(Timestamp.text(moment.seconds))]),
+        "status": .object(["userInfo": options.requester.value]),
+      ])
+    case "tokenreviews": return answered(question, Self.identity(finding))
+    case "selfsubjectrulesreviews": return try rules(question)
+    default: return try answered(question, access(question))
+    }
+  }
+
+  /// The question as it was asked, with whoever asked it, and the answer.
+  private func answered(_ question: Value, _ status: Value) -> Value {
+    FieldOwnership.recorded(
+      question.with("status", nil).withMetadata { _ in }, replacing: nil, manager: options.manager,
+      subresource: "",
+      apiVersion: resource.apiVersion, time: Timestamp.text(moment.seconds),
+      schema: Schema.kubernetes.type(resource.kind)
+    ).with("status", status)
+  }
+
+  // MARK: Who somebody is
+
+  private static func identity(_ finding: TokenFinding) -> Value {
+    switch finding {
+    case .user(let requester, let audiences):
+      .object([
+        "authenticated": true, "user": requester.value,
+        "audiences": .array(audiences.map(Value.string)),
+      ])
+    case .nobody(let reason):
+      .object([
+        "user": .emptyObject,
+        "error": .string(
+          reason.map { "[invalid bearer token, \($0)]" } ?? "invalid bearer token"),
+      ])
+    }
+  }
+
+  // MARK: What somebody may do
+
+  private func access(_ question: Value) throws(APIError) -> Value {
+    let spec = question["spec"] ?? .emptyObject
+    let isAboutSelf = resource.name == "selfsubjectaccessreviews"
+    var errors = Self.errors(spec, isAboutSelf: isAboutSelf)
+    if let namespace {
+      if spec["nonResourceAttributes"] != nil {
+        errors.append(
+          .invalid(
+            "spec.nonResourceAttributes", Self.attributes(spec),
+            "disallowed on this kind of request"))
+      }
+      let named = spec.text("resourceAttributes", "namespace")
+      if spec["resourceAttributes"] != nil, named != namespace {
+        errors.append(
+          .invalid(
+            "spec.resourceAttributes.namespace", .string(named), "must match metadata.namespace"))
+      }
+    }
+    if !errors.isEmpty {
+      // The API leaves out what kind it is.
+      throw .invalid(group: resource.group, kind: "", name: "", errors)
+    }
+    let requester = subject(of: question)
+    let request = AccessRequest(review: spec)
+    var status: Value.Object = ["allowed": .bool(authority.allows(request, to: requester))]
+    let reason = authority.reason(for: request, of: requester)
+    if !reason.isEmpty { status["reason"] = .string(reason) }
+    return .object(status)
+  }
+
+  /// Who is asked about.
+  public func subject(of question: Value) -> UserInfo {
+    guard ["localsubjectaccessreviews", "subjectaccessreviews"].contains(resource.name) else {
+      return options.requester
+    }
+    var requester = UserInfo()
+    requester.name = question.text("spec", "user")
+    // Only those that the question names: it may be about somebody who has not said who he is.
+    requester.groups = question.list("spec", "groups").compactMap(\.text)
+    return requester
+  }
+
+  private static func errors(_ spec: Value, isAboutSelf: Bool) -> [FieldError] {
+    var errors: [FieldError] = []
+    let hasPath = spec["nonResourceAttributes"] != nil
+    if spec["resourceAttributes"] != nil, hasPath {
+      errors.append(
+        .invalid(
+          "spec.nonResourceAttributes", attributes(spec),
+          "cannot be specified in combination with resourceAttributes"))
+    } else if spec["resourceAttributes"] == nil, !hasPath {
+      errors.append(
+        .invalid(
+          "spec.resourceAttributes", .null,
+          "exactly one of nonResourceAttributes or resourceAttributes must be specified"))
+    }
+    if !isAboutSelf, spec.text("user").isEmpty, spec.list("groups").isEmpty {
+      errors.append(
+        .invalid("spec.user", "", "at least one of user or group must be specified"))
+    }
+    return errors
+  }
+
+  /// A path and what is done there, under the names that the API's own structure has for them.
+  private static func attributes(_ spec: Value) -> Value {
+    .object([
+      "Path": .string(spec.text("nonResourceAttributes", "path")),
+      "Verb": .string(spec.text("nonResourceAttributes", "verb")),
+    ])
+  }
+
+  // MARK: All that the requester may do
+
+  private func rules(_ question: Value) throws(APIError) -> Value {
+    let namespace = question.text("spec", "namespace")
+    if namespace.isEmpty { throw .badRequest("no namespace on request") }
+    let (rules, problem) = authority.rules(for: options.requester, in: namespace)
+    let gap = authority.gap(inRulesFor: options.requester)
+    var resources = rules.filter { !$0.resources.isEmpty }
+    var paths = rules.filter { !$0.nonResourceURLs.isEmpty }
+    // They may do everything, even if a role was taken from them.
+    if options.requester.isAdministrator {
+      for rule in EscalationGuard.everything where !rules.contains(rule) {
+        if rule.resources.isEmpty { paths.append(rule) } else { resources.append(rule) }
+      }
+    }
+    var status: Value.Object = [
+      "resourceRules": .array(resources.map(\.value)),
+      "nonResourceRules": .array(paths.map(\.value)), "incomplete": .bool(gap != nil),
+    ]
+    let problems = [gap ?? "", problem].filter { !$0.isEmpty }
+    if !problems.isEmpty {
+      status["evaluationError"] = .string(
+        problems.count == 1 ? problems[0] : "[\(problems.joined(separator: ", "))]")
+    }
+    return .object([
+      "apiVersion": .string(resource.apiVersion), "kind": .string(resource.kind.kind),
+      "metadata": .emptyObject, "spec": .emptyObject, "status": .object(status),
+    ])
+  }
+}

@@ -1,0 +1,75 @@
+public import APIMachinery
+internal import Documents
+public import Primitives
+public import Serialization
+
+/// A token by which a machine that is to become a node asks for its certificate. A Secret says it.
+///
+/// Source: https://kubernetes.io/docs/reference/access-authn-authz/bootstrap-tokens.
+public struct BootstrapToken: Sendable {
+  private let identifier: String
+  private let secret: Bytes
+
+  private static let type = ResourceType.known("secrets")
+  private static let secretType = "bootstrap.kubernetes.io/token"
+  /// The group of all that have such a token, with which the names of further groups begin.
+  private static let group = "system:bootstrappers"
+
+  /// Nil if a text has another form than `abcdef.0123456789abcdef`.
+  public init?(_ text: String) {
+    let parts = text.split(separator: ".", omittingEmptySubsequences: false)
+    guard parts.count == 2, parts[0].utf8.count == 6, parts[1].utf8.count == 16,
+      parts.allSatisfy({ $0.utf8.allSatisfy(Self.isPlain) })
+    else { return nil }
+    identifier = String(parts[0])
+    secret = Bytes(parts[1].utf8)
+  }
+
+  private static func isPlain(_ byte: UInt8) -> Bool {
+    (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(byte)
+      || (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte)
+  }
+
+  /// Where the Secret lies.
+  public var key: Bytes {
+    Self.type.key(namespace: "kube-system", name: "bootstrap-token-\(identifier)")
+  }
+
+  /// Whose token it is; nil: nobody's.
+  /// - Parameter record: what lies at `key`.
+  /// - Parameter seconds: the time, in seconds since 1970.
+  public func requester(by record: StoredRecord, at seconds: Int64) -> UserInfo? {
+    guard let object = StoredValue(record.value).object, object.text("type") == Self.secretType,
+      object[path: "metadata", "deletionTimestamp"] == nil
+    else { return nil }
+    func data(_ name: String) -> Bytes { Base64.decoded(object.text("data", name)) ?? [] }
+    func text(_ name: String) -> String { String(decoding: data(name), as: UTF8.self) }
+    guard isSecret(data("token-secret")), text("token-id") == identifier,
+      text("usage-bootstrap-authentication") == "true"
+    else { return nil }
+    let expiration = text("expiration")
+    if !expiration.isEmpty {
+      guard let end = Timestamp.seconds(expiration), seconds < end else { return nil }
+    }
+    let given = text("auth-extra-groups")
+    let groups = given.isEmpty ? [] : given.split(separator: ",", omittingEmptySubsequences: false)
+    guard groups.allSatisfy(Self.isGroup) else { return nil }
+    return UserInfo(
+      "system:bootstrap:\(identifier)", groups: [Self.group] + Set(groups).sorted().map(String.init)
+    )
+  }
+
+  /// The time that it takes does not tell where the two differ.
+  private func isSecret(_ other: Bytes) -> Bool {
+    other.count == secret.count && zip(secret, other).reduce(0) { $0 | ($1.0 ^ $1.1) } == 0
+  }
+
+  /// Whether such a token may put somebody into a group: into none that means something elsewhere.
+  private static func isGroup(_ name: Substring) -> Bool {
+    let start = group + ":"
+    guard name.hasPrefix(start) else { return false }
+    let rest = name.utf8.dropFirst(start.utf8.count)
+    return (1...256).contains(rest.count) && rest.last.map(isPlain) ?? false
+      && rest.allSatisfy { isPlain($0) || $0 == UInt8(ascii: ":") || $0 == UInt8(ascii: "-") }
+  }
+}

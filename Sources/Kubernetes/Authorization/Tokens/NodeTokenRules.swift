@@ -1,0 +1,91 @@
+internal import APIMachinery
+internal import Documents
+internal import Primitives
+
+/// Which tokens a kubelet gets: those of the pods on its node, for whom the pods name.
+///
+/// Source: "NodeRestriction" in https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers; the complaints
+/// are those of a kube-apiserver.
+struct NodeTokenRules {
+  let node: String
+  let requester: UserInfo
+  let namespace: String
+  /// The name of the service account.
+  let account: String
+  /// Knows for whom else the requester gets tokens.
+  let authority: any AccessAuthority
+
+  /// Finds the object of a type with a name; nil if there is none.
+  typealias Finder = (ResourceType, String) throws(APIError) -> Value?
+
+  private func refusal(_ message: String) -> APIError {
+    .forbidden(.serviceAccounts, account, message)
+  }
+
+  /// - Parameter spec: what is asked for.
+  func check(_ spec: Value, find: Finder) throws(APIError) {
+    if node.isEmpty { throw refusal(NodeAccess.namelessComplaint) }
+    let bond = spec["boundObjectRef"] ?? .emptyObject
+    let name = bond.text("name")
+    guard bond.text("apiVersion") == "v1", bond.text("kind") == "Pod", !name.isEmpty else {
+      throw refusal("node requested token not bound to a pod")
+    }
+    let uid = bond.text("uid")
+    if uid.isEmpty { throw refusal("node requested token with a pod binding without a uid") }
+    guard let pod = try find(.known("pods"), name) else { throw NodeAccess.missingPod(name) }
+    if pod.text("metadata", "uid") != uid {
+      throw refusal(
+        "the UID in the bound object reference (\(uid)) does not match the UID in record. The object "
+          + "might have been deleted and then recreated")
+    }
+    if !isSame(pod.text("spec", "nodeName"), node) {
+      throw refusal("node requested token bound to a pod scheduled on a different node")
+    }
+    let audiences = spec.list("audiences").compactMap(\.text)
+    if audiences.count > 1 { throw refusal("node may only request 0 or 1 audiences") }
+    try check(audience: audiences.first ?? "", of: pod, find)
+  }
+
+  /// Volumes that a driver serves under another name.
+  private static let drivers: KeyValuePairs = [
+    "awsElasticBlockStore": "ebs.csi.aws.com", "azureDisk": "disk.csi.azure.com",
+    "azureFile": "file.csi.azure.com", "cinder": "cinder.csi.openstack.org",
+    "gcePersistentDisk": "pd.csi.storage.gke.io", "portworxVolume": "pxd.portworx.com",
+    "vsphereVolume": "csi.vsphere.vmware.com",
+  ]
+
+  private static func driver(_ source: Value) -> String {
+    let name = source.text("csi", "driver")
+    return name.isEmpty ? drivers.first { source[$0.key] != nil }?.value ?? "" : name
+  }
+
+  /// Only those get a token by way of a node to whom the pod would give one.
+  private func check(audience: String, of pod: Value, _ find: Finder) throws(APIError) {
+    for volume in pod.list("spec", "volumes") {
+      let isNamed = volume.list("projected", "sources").contains {
+        $0["serviceAccountToken"] != nil && $0.text("serviceAccountToken", "audience") == audience
+      }
+      if isNamed { return }
+      var source = volume
+      var claim = volume.text("persistentVolumeClaim", "claimName")
+      if volume["ephemeral"] != nil {
+        claim = pod.text("metadata", "name") + "-" + volume.text("name")
+      }
+      if !claim.isEmpty {
+        let name = try find(PodNeeds.claims, claim)?.text("spec", "volumeName") ?? ""
+        source = try find(.known("persistentvolumes"), name)?["spec"] ?? .emptyObject
+      }
+      let driver = try find(.known("csidrivers"), Self.driver(source))
+      let isDriven = driver?.list("spec", "tokenRequests").contains {
+        $0.text("audience") == audience
+      }
+      if isDriven ?? false { return }
+    }
+    let right = AccessRequest(
+      "request-serviceaccounts-token-audience", audience, name: account, namespace: namespace)
+    if authority.allows(right, to: requester) { return }
+    throw refusal(
+      "audience \(GoText.quoted(audience)) not found in pod spec volume, \(requester.name) is not "
+        + "authorized to request tokens for this audience")
+  }
+}

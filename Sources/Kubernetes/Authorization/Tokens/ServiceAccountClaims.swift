@@ -1,0 +1,255 @@
+public import APIMachinery
+internal import Documents
+public import Primitives
+public import Serialization
+
+/// What the token of a service account says (RFC 7519), as kube-apiserver writes it.
+///
+/// Source: "Schema for service account private claims" in
+/// https://kubernetes.io/docs/reference/access-authn-authz/service-accounts-admin.
+public struct ServiceAccountClaims: Hashable, Sendable {
+  /// An object that the token names.
+  public struct Reference: Hashable, Sendable {
+    public var name: String
+    /// What tells objects of one name apart.
+    public var uid: String
+
+    public init(name: String, uid: String) {
+      self.name = name
+      self.uid = uid
+    }
+  }
+
+  /// Who has issued the token.
+  public var issuer: String
+  /// For whom it is.
+  public var audiences: [String]
+  /// What tells tokens apart.
+  var id = ""
+  /// When it was made, and when it begins, in seconds since 1970.
+  var start: Int64
+  /// When it ends.
+  var end: Int64
+  /// From when on its user should have got another one; nil: it ends before that matters.
+  public var renewal: Int64?
+  var namespace: String
+  var account: Reference
+  /// What the token ends with.
+  var pod: Reference?
+  var secret: Reference?
+  /// The same, unless there is a pod: then it is where that runs.
+  var node: Reference?
+  /// Whether the token lies in that Secret and counts as long as it does.
+  public private(set) var isStored = false
+
+  /// By how much clocks may differ, and for how long the token of a deleted object is good.
+  private static let leewaySeconds: Int64 = 60
+  private static let own = "kubernetes.io"
+  /// Who issues the tokens that lie in Secrets. They name no audience, and do not end by themselves.
+  static let storedIssuer = "kubernetes/serviceaccount"
+  private static let stored = "kubernetes.io/serviceaccount"
+
+  /// Describes a token that begins at once.
+  init(
+    issuer: String, audiences: [String], id: String, start: Int64, end: Int64, namespace: String,
+    account: Reference
+  ) {
+    self.issuer = issuer
+    self.audiences = audiences
+    self.id = id
+    self.start = start
+    self.end = end
+    self.namespace = namespace
+    self.account = account
+  }
+
+  /// Describes a token that lies in a Secret.
+  public init(storedIn secret: String, namespace: String, account: Reference) {
+    self.init(
+      issuer: Self.storedIssuer, audiences: [], id: "", start: 0, end: .max, namespace: namespace,
+      account: account)
+    // Which Secret of that name it is tells the token in it.
+    self.secret = Reference(name: secret, uid: "")
+    isStored = true
+  }
+
+  /// Reads what such a token says.
+  private init?(stored claims: Value) {
+    func text(_ name: String) -> String { claims.text("\(Self.stored)/\(name)") }
+    let account = Reference(name: text("service-account.name"), uid: text("service-account.uid"))
+    self.init(storedIn: text("secret.name"), namespace: text("namespace"), account: account)
+    let all = [namespace, account.name, account.uid, secret?.name ?? ""]
+    guard !all.contains(""), claims.text("sub") == Self.user(namespace, account.name) else {
+      return nil
+    }
+  }
+
+  /// Reads what a token says; nil if it lacks something, or is none of a service account.
+  public init?(_ json: Bytes) {
+    guard let claims = try? Value(json: json) else { return nil }
+    if claims["iss"]?.text == Self.storedIssuer {
+      self.init(stored: claims)
+    } else {
+      self.init(issued: claims)
+    }
+  }
+
+  private init?(issued claims: Value) {
+    guard let own = claims[Self.own], let account = Reference(own["serviceaccount"]),
+      let end = claims["exp"]?.numericDate,
+      case let namespace = own.text("namespace"), !namespace.isEmpty,
+      claims.text("sub") == Self.user(namespace, account.name)
+    else { return nil }
+    issuer = claims.text("iss")
+    audiences = claims["aud"]?.text.map { [$0] } ?? claims.list("aud").compactMap(\.text)
+    id = claims.text("jti")
+    self.end = end
+    start = max(claims["nbf"]?.numericDate ?? 0, claims["iat"]?.numericDate ?? 0)
+    renewal = own["warnafter"]?.numericDate
+    self.namespace = namespace
+    self.account = account
+    (pod, secret, node) = (Reference(own["pod"]), Reference(own["secret"]), Reference(own["node"]))
+    // What a token is bound to must not be passed over.
+    for (name, reference) in [("pod", pod), ("secret", secret), ("node", node)]
+    where own[name] != nil && reference == nil { return nil }
+  }
+
+  /// As the token carries it.
+  public var json: Bytes {
+    if isStored {
+      return Value.object([
+        "iss": .string(issuer), "\(Self.stored)/namespace": .string(namespace),
+        "\(Self.stored)/secret.name": .string(secret?.name ?? ""),
+        "\(Self.stored)/service-account.name": .string(account.name),
+        "\(Self.stored)/service-account.uid": .string(account.uid),
+        "sub": .string(Self.user(namespace, account.name)),
+      ]).json
+    }
+    var own: Value.Object = [
+      "namespace": .string(namespace), "serviceaccount": account.value,
+    ]
+    own["pod"] = pod?.value
+    own["secret"] = secret?.value
+    own["node"] = node?.value
+    own["warnafter"] = renewal.map(Value.integer)
+    return Value.object([
+      "aud": .array(audiences.map(Value.string)), "exp": .integer(end), "iat": .integer(start),
+      "iss": .string(issuer), "jti": .string(id), Self.own: .object(own), "nbf": .integer(start),
+      "sub": .string(Self.user(namespace, account.name)),
+    ]).json
+  }
+
+  // MARK: Who that is
+
+  private static func user(_ namespace: String, _ name: String) -> String {
+    "system:serviceaccount:\(namespace):\(name)"
+  }
+
+  /// Whom the token stands for.
+  public var requester: UserInfo {
+    var requester = UserInfo(
+      Self.user(namespace, account.name), uid: account.uid,
+      groups: ["system:serviceaccounts", "system:serviceaccounts:\(namespace)"])
+    func add(_ name: String, _ value: String) {
+      if !value.isEmpty {
+        requester.extra.append(("authentication.kubernetes.io/" + name, [value]))
+      }
+    }
+    add("credential-id", id.isEmpty ? "" : "JTI=\(id)")
+    add("node-name", node?.name ?? "")
+    add("node-uid", node?.uid ?? "")
+    add("pod-name", pod?.name ?? "")
+    add("pod-uid", pod?.uid ?? "")
+    return requester
+  }
+
+  // MARK: Whether it counts
+
+  /// Why the token does not count at a time; nil if it does.
+  public func complaint(at seconds: Int64) -> String? {
+    if seconds - Self.leewaySeconds > end { return "service account token has expired" }
+    if seconds + Self.leewaySeconds < start { return "service account token is not valid yet" }
+    return nil
+  }
+
+  /// The keys of the objects that the token ends with, the account first.
+  public var needs: [Bytes] {
+    bonds.map { bond in
+      ResourceType.known(bond.plural).key(
+        namespace: bond.plural == "nodes" ? nil : namespace, name: bond.reference.name)
+    }
+  }
+
+  private var bonds: [(plural: String, reference: Reference)] {
+    var bonds = [("serviceaccounts", account)]
+    if let secret { bonds.append(("secrets", secret)) }
+    if let pod { bonds.append(("pods", pod)) } else if let node { bonds.append(("nodes", node)) }
+    return bonds
+  }
+
+  /// Why the token does not count, as its objects are; nil if it does.
+  /// - Parameter token: the token itself.
+  /// - Parameter records: those of `needs`, in that order; nil for objects that are gone.
+  /// - Parameter end: becomes the time from which on it will not, if an object is about to go.
+  public func complaint(
+    of token: String = "", about records: [StoredRecord?], at seconds: Int64, end: inout Int64
+  ) -> String? {
+    for (bond, record) in zip(bonds, records) {
+      let isAccount = bond.plural == "serviceaccounts"
+      let invalidated = "service account token has been invalidated"
+      guard let record, let metadata = ObjectMetadata(record.value) else {
+        return isAccount
+          ? "serviceaccounts \(GoText.quoted(bond.reference.name)) not found" : invalidated
+      }
+      if isStored, !isAccount {
+        let secret = StoredToken(record)
+        if secret == nil || secret?.isDeleted == true { return invalidated }
+        if secret?.holds(token) == false {
+          return "service account token does not match its secret"
+        }
+        continue
+      }
+      let title = isAccount ? "service account" : String(bond.plural.dropLast())
+      guard metadata.uid == bond.reference.uid else {
+        return "\(title) UID (\(metadata.uid)) does not match "
+          + (isAccount ? "claim" : "service account \(title) ref claim")
+          + " (\(bond.reference.uid))"
+      }
+      guard metadata.isDeleted else { continue }
+      // What is still there may have work to finish.
+      let deletion = StoredValue(record.value).object?.text("metadata", "deletionTimestamp") ?? ""
+      let last = (Timestamp.seconds(deletion) ?? 0) + Self.leewaySeconds
+      if last < seconds {
+        return isAccount
+          ? "service account \(namespace)/\(account.name) has been deleted" : invalidated
+      }
+      end = min(end, last)
+    }
+    return nil
+  }
+}
+
+extension ServiceAccountClaims.Reference {
+  /// Reads what a claim names; nil if it names nothing.
+  fileprivate init?(_ written: Value?) {
+    guard let name = written?["name"]?.text, !name.isEmpty else { return nil }
+    self.init(name: name, uid: written?["uid"]?.text ?? "")
+  }
+
+  fileprivate var value: Value {
+    var value: Value.Object = ["name": .string(name)]
+    if !uid.isEmpty { value["uid"] = .string(uid) }
+    return .object(value)
+  }
+}
+
+extension Value {
+  /// Seconds since 1970, as tokens have times (RFC 7519, section 2); nil if it is no such number.
+  var numericDate: Int64? {
+    switch self {
+    case .integer(let seconds): seconds
+    case .number(let seconds) where seconds.magnitude < 0x1p53: Int64(seconds)
+    default: nil
+    }
+  }
+}

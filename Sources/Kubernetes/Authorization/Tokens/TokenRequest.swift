@@ -1,0 +1,207 @@
+public import APIMachinery
+public import Documents
+internal import FieldManager
+public import Primitives
+public import Requests
+public import Serialization
+
+/// A request for a token of a service account: the subresource `token`.
+///
+/// Source: https://kubernetes.io/docs/reference/kubernetes-api/authentication-resources/token-request-v1.
+public struct TokenRequest: Sendable {
+  private let namespace: String
+  private let account: String
+  private let options: WriteOptions
+  private let rules: TokenRules
+  private let authority: any AccessAuthority
+  private let moment: Moment
+
+  private static let kind = GroupVersionKind(
+    apiVersion: "authentication.k8s.io/v1", kind: "TokenRequest")
+  private static let accounts = ResourceType.known("serviceaccounts")
+  private static let usualSeconds: Int64 = 3_600
+  private static let secondsAllowed: ClosedRange<Int64> = 600...(1 << 32)
+  /// What the tokens ask for that a server puts into pods, and how long they last so that nobody is locked out who reads
+  /// his only once.
+  private static let podSeconds: Int64 = 3_607
+  private static let extendedSeconds: Int64 = 365 * 86_400
+
+  /// - Parameter account: the name of the service account.
+  /// - Parameter options: with who asks.
+  /// - Parameter authority: knows who may do what.
+  public init(
+    _ account: String, in namespace: String, options: WriteOptions, rules: TokenRules,
+    authority: any AccessAuthority, at moment: Moment
+  ) {
+    self.authority = authority
+    self.account = account
+    self.namespace = namespace
+    self.options = options
+    self.rules = rules
+    self.moment = moment
+  }
+
+  /// The request with its token.
+  /// - Parameters:
+  ///   - question: the request's object.
+  ///   - read: finds what lies at a key; nil: nothing.
+  ///   - sign: makes a token of claims.
+  /// - Returns: also the texts of `Warning` headers.
+  public func answer(
+    _ question: Value, read: (Bytes) throws(APIError) -> StoredRecord?,
+    sign: (Bytes) throws(APIError) -> String
+  ) throws(APIError) -> (answer: Value, warnings: [String]) {
+    if let node = options.requester.node {
+      try NodeTokenRules(
+        node: node, requester: options.requester, namespace: namespace, account: account,
+        authority: authority
+      ).check(question["spec"] ?? .emptyObject) { type, name throws(APIError) in
+        try found(type, name, read)
+      }
+    }
+    try check(question["metadata"] ?? .emptyObject)
+    let uid = try object(Self.accounts, account, read).text("metadata", "uid")
+    var spec = question["spec"]?.object ?? Value.Object()
+    let seconds = spec["expirationSeconds"]?.wholeNumber ?? Self.usualSeconds
+    spec["expirationSeconds"] = .integer(seconds)
+    let recorded = FieldOwnership.recorded(
+      question.with("spec", .object(spec)).with("status", nil).withMetadata { _ in },
+      replacing: nil, manager: options.manager, subresource: "token",
+      apiVersion: Self.kind.apiVersion, time: Timestamp.text(moment.seconds),
+      schema: Schema.kubernetes.type(Self.kind))
+    if question.list("spec", "audiences").isEmpty {
+      spec["audiences"] = .array(rules.audiences.map(Value.string))
+    }
+    try check(seconds: seconds)
+    var claims = ServiceAccountClaims(
+      issuer: rules.issuers[0], audiences: spec["audiences"]?.elements?.compactMap(\.text) ?? [],
+      id: Moment.uniqueIdentifier(
+        UInt64(truncatingIfNeeded: moment.random >> 64), UInt64(truncatingIfNeeded: moment.random)),
+      start: moment.seconds, end: 0, namespace: namespace,
+      account: .init(name: account, uid: uid))
+    if let bond = spec["boundObjectRef"], bond != .null { try bind(&claims, to: bond, read) }
+    var warnings: [String] = []
+    var granted = seconds
+    if let most = rules.secondsMax, granted > most {
+      warnings.append("requested expiration of \(granted) seconds shortened to \(most) seconds")
+      granted = most
+    }
+    claims.end = moment.seconds + granted
+    if rules.extendsUsualTokens, claims.pod != nil, granted == Self.podSeconds,
+      claims.audiences.allSatisfy(rules.audiences.contains)
+    {
+      claims.renewal = claims.end
+      // Whatever is the longest time for others.
+      claims.end = moment.seconds + Self.extendedSeconds
+    }
+    spec["expirationSeconds"] = .integer(granted)
+    if spec["boundObjectRef"] == nil { spec["boundObjectRef"] = .null }
+    let answer = recorded.with("spec", .object(spec)).withMetadata { metadata in
+      metadata["name"] = .string(account)
+      metadata["namespace"] = .string(namespace)
+      metadata["uid"] = .string(uid)
+      metadata["creationTimestamp"] = .string(Timestamp.text(moment.seconds))
+    }
+    let status: Value.Object = [
+      "token": .string(try sign(claims.json)),
+      "expirationTimestamp": .string(Timestamp.text(moment.seconds + granted)),
+    ]
+    return (answer.with("status", .object(status)), warnings)
+  }
+
+  // MARK: What may be asked
+
+  /// Whoever names an account in the request's object must mean that of the path.
+  private func check(_ metadata: Value) throws(APIError) {
+    for (field, wanted) in [("name", account), ("namespace", namespace)] {
+      let given = metadata.text(field)
+      if given.isEmpty || given == wanted { continue }
+      throw invalid(
+        account,
+        .invalid(
+          "metadata.\(field)", .string(given),
+          "must match the service account \(field) if specified"
+        ))
+    }
+  }
+
+  private func check(seconds: Int64) throws(APIError) {
+    if Self.secondsAllowed.contains(seconds) { return }
+    throw invalid(
+      "",
+      .invalid(
+        "spec.expirationSeconds", .integer(seconds),
+        seconds < Self.secondsAllowed.lowerBound
+          ? "may not specify a duration less than 10 minutes"
+          : "may not specify a duration larger than 2^32 seconds"))
+  }
+
+  private func invalid(_ name: String, _ error: FieldError) -> APIError {
+    .invalid(group: "authentication.k8s.io", kind: Self.kind.kind, name: name, [error])
+  }
+
+  // MARK: What the token ends with
+
+  private func bind(
+    _ claims: inout ServiceAccountClaims, to bond: Value,
+    _ read: (Bytes) throws(APIError) -> StoredRecord?
+  ) throws(APIError) {
+    let kind = bond.text("kind")
+    let name = bond.text("name")
+    let parts = bond.text("apiVersion").split(separator: "/", omittingEmptySubsequences: false)
+    let group = parts.count > 1 ? String(parts[0]) : ""
+    let uid: String
+    switch (group, kind) {
+    case ("", "Pod"):
+      let pod = try object(.known("pods"), name, read)
+      guard pod.text("spec", "serviceAccountName") == account else {
+        throw .badRequest(
+          "cannot bind token for serviceaccount \(GoText.quoted(account)) to pod running with "
+            + "different serviceaccount name.")
+      }
+      uid = pod.text("metadata", "uid")
+      claims.pod = .init(name: name, uid: uid)
+      let place = pod.text("spec", "nodeName")
+      if !place.isEmpty {
+        // The pod may have been given to a node that is not there yet, or no longer.
+        let node = try read(ResourceType.known("nodes").key(namespace: nil, name: place))
+        let found = node.flatMap { ObjectMetadata($0.value) }
+        claims.node = .init(name: place, uid: found?.uid ?? "")
+      }
+    case ("", "Secret"):
+      uid = try object(.known("secrets"), name, read).text("metadata", "uid")
+      claims.secret = .init(name: name, uid: uid)
+    case ("", "Node"):
+      uid = try object(.known("nodes"), name, read).text("metadata", "uid")
+      claims.node = .init(name: name, uid: uid)
+    default:
+      throw .badRequest(
+        "cannot bind token to object of type \(group)/\(parts.last ?? ""), Kind=\(kind)")
+    }
+    let wanted = bond.text("uid")
+    if wanted.isEmpty || wanted == uid { return }
+    var details = APIError.Details()
+    (details.name, details.kind) = (name, kind)
+    throw APIError(
+      409, "Conflict",
+      "Operation cannot be fulfilled on \(kind) \(GoText.quoted(name)): the UID in the bound object "
+        + "reference (\(wanted)) does not match the UID in record. The object might have been deleted "
+        + "and then recreated", details)
+  }
+
+  private func object(
+    _ type: ResourceType, _ name: String, _ read: (Bytes) throws(APIError) -> StoredRecord?
+  ) throws(APIError) -> Value {
+    guard let object = try found(type, name, read) else { throw .notFound(type, name) }
+    return object
+  }
+
+  /// The object with a name; nil if there is none.
+  private func found(
+    _ type: ResourceType, _ name: String, _ read: (Bytes) throws(APIError) -> StoredRecord?
+  ) throws(APIError) -> Value? {
+    if name.isEmpty { return nil }
+    let key = type.key(namespace: type.isNamespaced ? namespace : nil, name: name)
+    return try read(key)?.object(type, in: type.apiVersion("v1"))
+  }
+}

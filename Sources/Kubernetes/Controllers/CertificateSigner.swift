@@ -1,0 +1,111 @@
+internal import APIMachinery
+internal import Authorization
+internal import Certificates
+internal import Documents
+internal import Kinds
+internal import Primitives
+internal import Requests
+internal import Serialization
+
+/// Signs the certificates of users and kubelets whose requests somebody has approved.
+///
+/// Nothing is approved here: who may approve has read whom the certificate makes of its bearer.
+struct CertificateSigner: ObjectController {
+  static let names = ["csrsigning", "certificatesigningrequest-signing-controller"]
+
+  /// Who signs; nil: nobody does.
+  private let authority: CertifiedKey?
+
+  /// What a certificate lasts that says nothing, and at most.
+  private static let usualSeconds: Int64 = 365 * 86_400
+  private static let leastSeconds: Int64 = 600
+  /// Until it is tried again after the authority could not sign.
+  private static let pauseSeconds: Int64 = 600
+
+  init(_ cluster: ClusterDescription) {
+    authority =
+      cluster.authorityKey.isEmpty
+      ? nil
+      : CertifiedKey(
+        certificate: Bytes(cluster.rootCertificates.utf8),
+        privateKey: Bytes(cluster.authorityKey.utf8))
+  }
+
+  func follows(_ type: ResourceType) -> Bool {
+    authority != nil && type.storagePath == SigningRequest.type.storagePath
+  }
+
+  mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
+    if object.record != nil { queue.add(object.key) }
+  }
+
+  mutating func reconcile(
+    _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
+  ) throws(StoreFailure) {
+    let type = SigningRequest.type
+    guard let authority, let record = try view.record(key),
+      let object = try? record.object(type, in: type.apiVersion("v1"))
+    else { return }
+    let wanted = SigningRequest(object)
+    guard let signer = wanted.signer, wanted.isToBeSigned else { return }
+    func fail(_ complaint: String) {
+      var conditions = StatusConditions(of: object, time: pass.time)
+      conditions.set("Failed", true, "SignerValidationFailure", complaint)
+      pass.replace("status", type, conditions.applied(to: object))
+    }
+    let request: CertificateRequest
+    do throws(CertificateError) { request = try wanted.request() } catch {
+      return fail(error.description)
+    }
+    let usages = object.list("spec", "usages").compactMap(\.text)
+    if let complaint = signer.complaint(about: request, usages: usages) { return fail(complaint) }
+    let revocations = try view.record(StoredRevocations.key).flatMap {
+      StoredRevocations($0.value)
+    }
+    do throws(CertificateError) {
+      // Those that the user had before may have been revoked.
+      let begin = revocations?.earliestBegin(of: request.commonName ?? "") ?? 0
+      let seconds = object.number("spec", "expirationSeconds", or: Self.usualSeconds)
+      let certificate = try CertificateIssuer.issue(
+        request, for: signer.usage,
+        keyUsages: KnownSigner.keyUsages.filter { usages.contains($0.key) }.map(\.value),
+        validSeconds: min(max(seconds, Self.leastSeconds), Self.usualSeconds), beginning: begin,
+        at: pass.moment.seconds, by: authority)
+      let status = (object["status"] ?? .emptyObject)
+        .with("certificate", .string(Base64.encoded(certificate)))
+      pass.replace("status", type, object.with("status", status))
+    } catch {
+      // The CA has expired, or the clock is wrong.
+      pass.lookAgain(after: Self.pauseSeconds)
+    }
+  }
+}
+
+/// Deletes requests for certificates that are done, or that nobody has looked at for a day.
+struct SigningRequestExpiry: ExpiryController {
+  static let names = ["csrcleaner", "certificatesigningrequest-cleaner-controller"]
+  static let type = SigningRequest.type
+  static let policy = WriteOptions.PropagationPolicy.background
+
+  private static let doneSeconds: Int64 = 3_600
+  private static let pendingSeconds: Int64 = 86_400
+
+  static func end(of object: Value) -> Int64? {
+    let request = SigningRequest(object)
+    func time(_ text: String, _ seconds: Int64) -> Int64? {
+      Timestamp.seconds(text).map { $0 &+ seconds }
+    }
+    if request.conditions.isEmpty {
+      return time(object.text("metadata", "creationTimestamp"), pendingSeconds)
+    }
+    let certificate = request.certificate
+    var ends = request.conditions.filter {
+      let type = $0.text("type")
+      return ["Denied", "Failed"].contains(type) || type == "Approved" && !certificate.isEmpty
+    }.map { time($0.text("lastUpdateTime"), doneSeconds) }
+    if request.has("Approved"), !certificate.isEmpty {
+      ends.append(CertificateIssuer.end(of: certificate))
+    }
+    return ends.compactMap(\.self).min()
+  }
+}

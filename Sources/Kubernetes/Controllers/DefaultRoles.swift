@@ -1,0 +1,96 @@
+internal import APIMachinery
+internal import Authorization
+internal import Documents
+internal import Primitives
+internal import Requests
+internal import Serialization
+
+/// Makes the roles and bindings that every cluster has, and gives back to them what they lack.
+///
+/// As with a kube-apiserver that happens once, when a member begins to lead: what somebody takes away meanwhile stays away
+/// until then. What somebody has added stays for good, and objects with the annotation `autoupdate: "false"` are left alone.
+///
+/// Source: "Auto-reconciliation" in https://kubernetes.io/docs/reference/access-authn-authz/rbac.
+struct DefaultRoles: ObjectController {
+  static let names = ["default-roles"]
+  static let isPartOfServer = true
+
+  private static let places = Dictionary(
+    uniqueKeysWithValues: BootstrapPolicy.items.enumerated().map { ($1.key, $0) })
+
+  /// What waits for its namespace, which a new cluster gets at the same time.
+  private var waiting: [Bytes] = []
+
+  func follows(_ type: ResourceType) -> Bool { type.isA("Namespace") }
+
+  func begin(_ queue: inout WorkQueue) {
+    for item in BootstrapPolicy.items { queue.add(item.key) }
+  }
+
+  func isConcerned(by object: ObservedObject) -> Bool { !waiting.isEmpty }
+
+  mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
+    for key in waiting { queue.add(key) }
+    waiting = []
+  }
+
+  mutating func reconcile(
+    _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
+  ) throws(StoreFailure) {
+    guard let item = Self.places[key].map({ BootstrapPolicy.items[$0] }) else { return }
+    guard let record = try view.record(key) else {
+      // In vain: the next attempt would be a second later, and until then programs lack their rights.
+      if let namespace = item.namespace,
+        try view.record(ResourceType.namespaces.key(namespace: nil, name: namespace)) == nil
+      {
+        return waiting.append(key)
+      }
+      return pass.create(item.type, in: item.namespace, item.object)
+    }
+    guard let old = try? record.object(item.type, in: "\(BootstrapPolicy.group)/v1"),
+      old[path: "metadata", "annotations", BootstrapPolicy.automatic] != "false"
+    else { return }
+    if let role = item.object["roleRef"], old["roleRef"] != role {
+      // It cannot be changed, so that the binding is made again.
+      return pass.delete(record, item.type, .background)
+    }
+    let change = Self.change(from: old, to: item.object)
+    if !change.isEmpty { pass.patch(record, item.type, .object(change)) }
+  }
+
+  /// What an object lacks, with what it has already where that is a list.
+  private static func change(from old: Value, to wanted: Value) -> Value.Object {
+    var change = Value.Object()
+    var metadata = Value.Object()
+    for field in ["annotations", "labels"] {
+      let present = old[path: "metadata", field]
+      let missing = (wanted[path: "metadata", field]?.object?.members ?? [])
+        .filter { present?[$0.name] == nil }
+      if !missing.isEmpty { metadata[field] = .object(Value.Object(ordered: missing)) }
+    }
+    if !metadata.isEmpty { change["metadata"] = .object(metadata) }
+    if wanted["roleRef"] != nil {
+      let missing = wanted.list("subjects").filter { subject in
+        !old.list("subjects").contains { found in
+          ["kind", "name", "namespace"].allSatisfy { found.text($0) == subject.text($0) }
+        }
+      }
+      if !missing.isEmpty { change["subjects"] = .array(old.list("subjects") + missing) }
+      return change
+    }
+    let missing = AccessRule.missing(AccessRule.all(of: wanted), in: AccessRule.all(of: old))
+    if !missing.isEmpty {
+      change["rules"] = .array(old.list("rules") + AccessRule.compact(missing).map(\.value))
+    }
+    let selectors = old.list("aggregationRule", "clusterRoleSelectors")
+    let lacking = wanted.list("aggregationRule", "clusterRoleSelectors")
+      .filter { !selectors.contains($0) }
+    if !lacking.isEmpty {
+      change["aggregationRule"] = .object(["clusterRoleSelectors": .array(selectors + lacking)])
+    } else if wanted["aggregationRule"] == nil, old["aggregationRule"] != nil {
+      change["aggregationRule"] = .null
+    }
+    return change
+  }
+
+}

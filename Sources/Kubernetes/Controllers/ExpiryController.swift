@@ -1,0 +1,92 @@
+internal import APIMachinery
+internal import Documents
+internal import Primitives
+internal import Requests
+internal import Serialization
+
+/// Deletes the objects of one kind when their time is over.
+protocol ExpiryController: ObjectController {
+  /// The kind.
+  static var type: ResourceType { get }
+
+  /// What becomes of what belongs to them.
+  static var policy: WriteOptions.PropagationPolicy { get }
+
+  /// When an object's time is over, in seconds since 1970; nil: not yet, or never.
+  static func end(of object: Value) -> Int64?
+}
+
+extension ExpiryController {
+  func follows(_ type: ResourceType) -> Bool { type.storagePath == Self.type.storagePath }
+
+  func isConcerned(by object: ObservedObject) -> Bool { object.record != nil }
+
+  mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
+    guard let record = object.record, let object = StoredValue(record.value).object,
+      let end = Self.end(of: object)
+    else { return }
+    queue.add(record.key, at: end)
+  }
+
+  mutating func reconcile(
+    _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
+  ) throws(StoreFailure) {
+    // It may have changed since its time was set, and live longer.
+    guard let record = try view.record(key), let object = StoredValue(record.value).object,
+      object[path: "metadata", "deletionTimestamp"] == nil, let end = Self.end(of: object)
+    else { return }
+    if end > pass.moment.seconds {
+      pass.lookAgain(after: end - pass.moment.seconds)
+    } else {
+      pass.delete(record, Self.type, Self.policy)
+    }
+  }
+}
+
+/// Deletes events an hour after their last change.
+struct EventExpiry: ExpiryController {
+  static let names = ["events"]
+  static let isPartOfServer = true
+  static let type = ResourceType.known("events")
+  static let policy = WriteOptions.PropagationPolicy.background
+
+  private static let lifetimeSeconds: Int64 = 3_600
+
+  mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
+    guard let record = object.record else { return }
+    // Events are many: what has just been written need not be read before its hour is over.
+    let end =
+      object.changeSeconds.map { $0 + Self.lifetimeSeconds }
+      ?? StoredValue(record.value).object.flatMap(Self.end(of:))
+    if let end { queue.add(record.key, at: end) }
+  }
+
+  static func end(of event: Value) -> Int64? {
+    let metadata = event["metadata"] ?? .emptyObject
+    var times = [
+      metadata["creationTimestamp"], event["firstTimestamp"], event["lastTimestamp"],
+      event["eventTime"], event[path: "series", "lastObservedTime"],
+    ]
+    // Whoever changes something else is booked with the time.
+    times += metadata.list("managedFields").map { $0["time"] }
+    return times.compactMap { $0?.text.flatMap(Timestamp.seconds) }.max()
+      .map { $0 &+ lifetimeSeconds }
+  }
+}
+
+/// Deletes jobs that are done, after the time that they say themselves.
+struct FinishedJobExpiry: ExpiryController {
+  static let names = ["ttl-after-finished", "ttl-after-finished-controller"]
+  static let type = ResourceType.known("jobs")
+  static let policy = WriteOptions.PropagationPolicy.foreground
+
+  static func end(of job: Value) -> Int64? {
+    guard let lifetime = job[path: "spec", "ttlSecondsAfterFinished"]?.wholeNumber else {
+      return nil
+    }
+    let end = job.list("status", "conditions").first {
+      ["Complete", "Failed"].contains($0["type"]) && $0["status"] == "True"
+    }
+    return end?["lastTransitionTime"]?.text.flatMap(Timestamp.seconds).map { $0 &+ lifetime }
+  }
+}

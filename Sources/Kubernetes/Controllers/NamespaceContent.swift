@@ -1,0 +1,100 @@
+internal import APIMachinery
+internal import Documents
+internal import Primitives
+internal import Serialization
+
+/// Sees to it that each namespace has an object of a certain name.
+protocol NamespaceContent: ObjectController {
+  /// The object's kind.
+  static var type: ResourceType { get }
+
+  /// The object's name.
+  static var name: String { get }
+
+  /// What is to be written for a namespace.
+  /// - Parameter record: the object as it is; nil if there is none.
+  func complete(_ namespace: String, _ record: StoredRecord?, _ pass: inout ControllerPass)
+}
+
+extension NamespaceContent {
+  func follows(_ type: ResourceType) -> Bool {
+    type.isA("Namespace") || type.isA(Self.type.kind, group: Self.type.group)
+  }
+
+  func isConcerned(by object: ObservedObject) -> Bool {
+    let ending = Self.name.utf8
+    return object.type.isA("Namespace") || object.key.suffix(ending.count).elementsEqual(ending)
+  }
+
+  mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
+    if object.type.isA("Namespace") {
+      if object.record != nil { queue.add(object.key) }
+    } else if let identity = object.type.identity(ofKey: object.key), identity.name == Self.name {
+      let namespace = identity.namespace ?? ""
+      queue.add(ResourceType.namespaces.key(namespace: nil, name: namespace))
+    }
+  }
+
+  mutating func reconcile(
+    _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
+  ) throws(StoreFailure) {
+    // In a namespace that is about to go nothing can be made.
+    guard let record = try view.record(key), ObjectMetadata(record.value)?.isDeleted == false,
+      let name = ResourceType.namespaces.identity(ofKey: key)?.name
+    else { return }
+    let current = try view.record(Self.type.key(namespace: name, name: Self.name))
+    complete(name, current, &pass)
+  }
+}
+
+/// Gives each namespace the account that its pods act as unless they say otherwise.
+struct ServiceAccountController: NamespaceContent {
+  static let names = ["serviceaccount", "serviceaccount-controller"]
+  static let type = ResourceType.known("serviceaccounts")
+  static let name = "default"
+
+  func complete(_ namespace: String, _ record: StoredRecord?, _ pass: inout ControllerPass) {
+    if record != nil { return }
+    pass.create(
+      Self.type, in: namespace, Value.emptyObject.withMetadata { $0["name"] = .string(Self.name) })
+  }
+}
+
+/// Gives each namespace the certificates by which its pods know the API's servers.
+struct RootCertificatePublisher: NamespaceContent {
+  static let names = [
+    "root-ca-certificate-publisher", "root-ca-certificate-publisher-controller",
+    "root-ca-cert-publisher",
+  ]
+  static let type = ResourceType.known("configmaps")
+  static let name = "kube-root-ca.crt"
+
+  private static let annotation = "kubernetes.io/description"
+  private let certificates: String
+
+  init(_ cluster: ClusterDescription) { certificates = cluster.rootCertificates }
+
+  func complete(_ namespace: String, _ record: StoredRecord?, _ pass: inout ControllerPass) {
+    if certificates.isEmpty { return }
+    let data = Value.object(["ca.crt": .string(certificates)])
+    let body = Value.object(["data": data]).withMetadata {
+      $0["name"] = .string(Self.name)
+      $0["annotations"] = .object([
+        Self.annotation:
+          .string(
+            "Contains a CA bundle that can be used to verify the kube-apiserver when using "
+              + "internal endpoints such as the internal service IP or kubernetes.default.svc. No "
+              + "other usage is guaranteed across distributions of Kubernetes clusters.")
+      ])
+    }
+    guard let record else { return pass.create(Self.type, in: namespace, body) }
+    guard let map = StoredValue(record.value).object else { return }
+    let isExplained = !map.text("metadata", "annotations", Self.annotation).isEmpty
+    if map["data"] == data, isExplained { return }
+    // A patch leaves names alone that it does not know, and here nothing else is to stay.
+    var all = Value.Object()
+    for member in map["data"]?.object?.members ?? [] { all[member.name] = .null }
+    all["ca.crt"] = .string(certificates)
+    pass.patch(record, Self.type, body.with("data", .object(all)))
+  }
+}

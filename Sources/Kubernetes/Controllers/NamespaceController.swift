@@ -1,0 +1,112 @@
+internal import APIMachinery
+internal import Documents
+internal import Kinds
+internal import Primitives
+internal import Serialization
+
+/// Empties namespaces that are to be deleted, and then lets them go.
+struct NamespaceController: ObjectController {
+  static let names = ["namespace", "namespace-controller"]
+
+  /// The finalizer that every namespace has for this controller.
+  private static let finalizer: Value = "kubernetes"
+
+  /// How far namespaces have been emptied, by their keys.
+  private var removals: [Bytes: ContentRemoval] = [:]
+
+  func follows(_ type: ResourceType) -> Bool { type.isNamespaced || type.isA("Namespace") }
+
+  func isConcerned(by object: ObservedObject) -> Bool {
+    object.type.isA("Namespace") || object.record == nil && !removals.isEmpty
+  }
+
+  mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
+    if object.type.isA("Namespace") {
+      let isDeleted = object.record.flatMap { ObjectMetadata($0.value) }?.isDeleted ?? true
+      if isDeleted { queue.add(object.key) }
+    } else if object.record == nil, !removals.isEmpty, let namespace = object.namespace {
+      let key = ResourceType.namespaces.key(namespace: nil, name: namespace)
+      if removals[key]?.loseObject() ?? false { queue.add(key) }
+    }
+  }
+
+  mutating func reconcile(
+    _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
+  ) throws(StoreFailure) {
+    guard let record = try view.record(key),
+      let name = ResourceType.namespaces.identity(ofKey: key)?.name, !name.isEmpty,
+      let namespace = try? record.object(.namespaces, in: "v1"),
+      namespace[path: "metadata", "deletionTimestamp"] != nil,
+      namespace.list("spec", "finalizers").contains(Self.finalizer)
+    else {
+      removals[key] = nil
+      return
+    }
+    let isAtEnd = try removals[key, default: ContentRemoval()].advance(
+      pass.kinds.types.filter(\.isNamespaced), in: name, of: view, &pass)
+    if isAtEnd, let removal = removals[key], removal.deletions == 0 {
+      finish(namespace, removal, &pass)
+    }
+  }
+
+  /// Says what is left in a namespace, or lets it go if nothing is.
+  private func finish(
+    _ namespace: Value, _ removal: ContentRemoval, _ pass: inout ControllerPass
+  ) {
+    var conditions = StatusConditions(of: namespace, time: pass.time)
+    removal.describe(in: &conditions)
+    if conditions.conditions != namespace.list("status", "conditions") {
+      // Its change is heard of, and leads here again.
+      pass.replace("status", .namespaces, conditions.applied(to: namespace))
+    } else if removal.isEmpty {
+      let finalizers = namespace.list("spec", "finalizers").filter { $0 != Self.finalizer }
+      pass.replace(
+        "finalize", .namespaces,
+        namespace.with(
+          path: ["spec", "finalizers"], finalizers.isEmpty ? nil : .array(finalizers)))
+    }
+  }
+}
+
+extension ContentRemoval {
+  /// Says in a namespace's conditions what is left in it.
+  fileprivate func describe(in conditions: inout StatusConditions) {
+    func list(_ counts: [String: Int], _ words: String) -> String {
+      counts.map { "\($0.key) \(words) \($0.value) resource instances" }.sorted()
+        .joined(separator: ", ")
+    }
+    conditions.set(
+      "NamespaceDeletionDiscoveryFailure", false, "ResourcesDiscovered",
+      "All resources successfully discovered")
+    conditions.set(
+      "NamespaceDeletionGroupVersionParsingFailure", false, "ParsedGroupVersions",
+      "All legacy kube types successfully parsed")
+    if failures.isEmpty {
+      conditions.set(
+        "NamespaceDeletionContentFailure", false, "ContentDeleted",
+        "All content successfully deleted, may be waiting on finalization")
+    } else {
+      conditions.set(
+        "NamespaceDeletionContentFailure", true, "ContentDeletionFailed",
+        "Failed to delete all resource types, \(failures.count) remaining: "
+          + failures.sorted().joined(separator: ", "))
+    }
+    if remaining.isEmpty {
+      conditions.set(
+        "NamespaceContentRemaining", false, "ContentRemoved", "All content successfully removed")
+    } else {
+      conditions.set(
+        "NamespaceContentRemaining", true, "SomeResourcesRemain",
+        "Some resources are remaining: \(list(remaining, "has"))")
+    }
+    if finalizers.isEmpty {
+      conditions.set(
+        "NamespaceFinalizersRemaining", false, "ContentHasNoFinalizers",
+        "All content-preserving finalizers finished")
+    } else {
+      conditions.set(
+        "NamespaceFinalizersRemaining", true, "SomeFinalizersRemain",
+        "Some content in the namespace has finalizers remaining: \(list(finalizers, "in"))")
+    }
+  }
+}

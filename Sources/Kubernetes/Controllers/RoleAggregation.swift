@@ -1,0 +1,59 @@
+internal import APIMachinery
+internal import Authorization
+internal import Documents
+internal import Kinds
+internal import Primitives
+internal import Serialization
+
+/// Gives ClusterRoles that take up others their rules.
+///
+/// Source: "Aggregated ClusterRoles" in https://kubernetes.io/docs/reference/access-authn-authz/rbac.
+struct RoleAggregation: ObjectController {
+  static let names = ["clusterrole-aggregation", "clusterrole-aggregation-controller"]
+
+  private static let type = ResourceType.known("clusterroles")
+
+  /// The labels of those that have any.
+  private var labels: [Bytes: Value] = [:]
+  /// Those that take up others.
+  private var aggregated: Set<Bytes> = []
+
+  func follows(_ type: ResourceType) -> Bool { type.storagePath == Self.type.storagePath }
+
+  mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
+    let role = object.record.flatMap { StoredValue($0.value).object }
+    let former = labels[object.key]
+    labels[object.key] = role?[path: "metadata", "labels"]
+    if role?["aggregationRule"] != nil {
+      aggregated.insert(object.key)
+      queue.add(object.key)
+    } else {
+      aggregated.remove(object.key)
+    }
+    if former == nil, labels[object.key] == nil { return }
+    for key in aggregated.sorted(by: { isOrdered($0, before: $1) }) { queue.add(key) }
+  }
+
+  mutating func reconcile(
+    _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
+  ) throws(StoreFailure) {
+    guard let record = try view.record(key), let role = StoredValue(record.value).object,
+      role["aggregationRule"] != nil
+    else { return }
+    // Else rules would go away, and come back a moment later.
+    guard pass.scan.hasSeen(Self.type) else { return pass.lookAgain(after: 0) }
+    var rules: [AccessRule] = []
+    for selector in role.list("aggregationRule", "clusterRoleSelectors") {
+      let others = labels.filter { $0.key != key && ObjectRules.selects(selector, $0.value) }.keys
+      for other in others.sorted(by: { isOrdered($0, before: $1) }) {
+        pass.spend(1)
+        guard let found = try view.record(other).flatMap({ StoredValue($0.value).object }) else {
+          continue
+        }
+        for rule in AccessRule.all(of: found) where !rules.contains(rule) { rules.append(rule) }
+      }
+    }
+    if rules == AccessRule.all(of: role) { return }
+    pass.patch(record, Self.type, .object(["rules": .array(rules.map(\.value))]))
+  }
+}

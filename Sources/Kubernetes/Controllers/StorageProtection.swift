@@ -1,0 +1,137 @@
+internal import APIMachinery
+internal import Documents
+internal import Primitives
+internal import Serialization
+
+/// Lets claims to volumes go that are to be deleted, once no pod on a node has them.
+///
+/// Source: https://kubernetes.io/docs/concepts/storage/persistent-volumes, "Storage Object in Use Protection".
+struct ClaimProtection: ObjectController {
+  static let names = ["pvc-protection", "persistentvolumeclaim-protection-controller"]
+
+  private static let finalizer = "kubernetes.io/pvc-protection"
+  private static let pods = ResourceType.known("pods")
+  private static let claims = ResourceType.known("persistentvolumeclaims")
+
+  /// The claims of each pod that has some.
+  private var used: [Bytes: [Bytes]] = [:]
+  /// How many pods each claim has.
+  private var users: [Bytes: Int] = [:]
+
+  func follows(_ type: ResourceType) -> Bool {
+    [Self.pods, Self.claims].contains { $0.storagePath == type.storagePath }
+  }
+
+  func isConcerned(by object: ObservedObject) -> Bool {
+    object.type.storagePath == Self.claims.storagePath || used[object.key] != nil
+      || object.record.map(Self.mayHaveClaims) ?? false
+  }
+
+  mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
+    if object.type.storagePath == Self.claims.storagePath {
+      if object.record.flatMap({ ObjectMetadata($0.value) })?.isDeleted == true {
+        queue.add(object.key)
+      }
+      return
+    }
+    let new = object.record.map(Self.claims(of:)) ?? []
+    let old = used[object.key] ?? []
+    if new == old { return }
+    used[object.key] = new.isEmpty ? nil : new
+    for claim in new { users[claim, default: 0] += 1 }
+    for claim in old {
+      let rest = users[claim, default: 1] - 1
+      users[claim] = rest == 0 ? nil : rest
+      if rest == 0 { queue.add(claim) }
+    }
+  }
+
+  /// Where stored pods say their node, and where volumes that may have claims.
+  private static let storedPod = StoredForm(pods)
+  private static let node = MessageLookup(["spec", "nodeName"], of: pods)
+  private static let volumes = ["persistentVolumeClaim", "ephemeral"].map {
+    MessageLookup.numbers(["spec", "volumes", $0], of: pods)
+  }
+
+  /// Whether a stored pod may keep claims. Most have none, and every change of each of them is heard of: those are not read.
+  private static func mayHaveClaims(_ record: StoredRecord) -> Bool {
+    guard let node, let pod = storedPod.flatMap({ StoredMessage(record.value, $0) }) else {
+      return true
+    }
+    return volumes.contains { pod.has($0[...]) } && !node.text(in: pod).isEmpty
+  }
+
+  private static func claims(of record: StoredRecord) -> [Bytes] {
+    guard mayHaveClaims(record) else { return [] }
+    return StoredValue(record.value).object.map(claims(of:)) ?? []
+  }
+
+  /// The keys of the claims that keep a pod's data; none for a pod without a node, which will not start any more with a
+  /// claim that is to go.
+  private static func claims(of pod: Value) -> [Bytes] {
+    if pod.text("spec", "nodeName").isEmpty { return [] }
+    // A pod may wait for the claims that were made for it alone.
+    let isStopped =
+      pod[path: "metadata", "deletionTimestamp"] != nil
+      && pod[path: "metadata", "deletionGracePeriodSeconds"]?.wholeNumber == 0
+    var keys: [Bytes] = []
+    for volume in pod.list("spec", "volumes") {
+      var name = volume.text("persistentVolumeClaim", "claimName")
+      if volume["ephemeral"] != nil, !isStopped {
+        name = pod.text("metadata", "name") + "-" + volume.text("name")
+      }
+      let key = claims.key(namespace: pod.text("metadata", "namespace"), name: name)
+      if !name.isEmpty, !keys.contains(key) { keys.append(key) }
+    }
+    return keys
+  }
+
+  mutating func reconcile(
+    _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
+  ) throws(StoreFailure) {
+    guard users[key] == nil, let record = try view.record(key) else { return }
+    guard pass.scan.hasSeen(Self.pods) else { return pass.lookAgain(after: 1) }
+    pass.release(record, Self.claims, from: Self.finalizer)
+  }
+}
+
+/// Lets volumes go that are to be deleted, once no claim has them.
+struct VolumeProtection: ObjectController {
+  static let names = ["pv-protection", "persistentvolume-protection-controller"]
+
+  private static let finalizer = "kubernetes.io/pv-protection"
+  private static let type = ResourceType.known("persistentvolumes")
+
+  func follows(_ type: ResourceType) -> Bool { type.storagePath == Self.type.storagePath }
+
+  mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
+    let metadata = object.record.flatMap { ObjectMetadata($0.value) }
+    if metadata?.isDeleted == true { queue.add(object.key) }
+  }
+
+  mutating func reconcile(
+    _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
+  ) throws(StoreFailure) {
+    guard let record = try view.record(key), let volume = StoredValue(record.value).object,
+      volume.text("status", "phase") != "Bound"
+    else { return }
+    pass.release(record, Self.type, from: Self.finalizer)
+  }
+}
+
+extension ControllerPass {
+  /// Takes a finalizer from an object that is to be deleted, if it has it.
+  fileprivate mutating func release(
+    _ record: StoredRecord, _ type: ResourceType, from finalizer: String
+  ) {
+    guard let metadata = ObjectMetadata(record.value), metadata.isDeleted,
+      metadata.finalizers.contains(finalizer)
+    else { return }
+    let others = metadata.finalizers.filter { $0 != finalizer }.map(Value.string)
+    patch(
+      record, type,
+      Value.emptyObject.withMetadata {
+        $0["finalizers"] = others.isEmpty ? .null : .array(others)
+      })
+  }
+}

@@ -1,0 +1,98 @@
+internal import APIMachinery
+internal import Authorization
+internal import Documents
+public import Primitives
+internal import Requests
+internal import Serialization
+
+/// Signs what tokens say; nil if that is not possible yet.
+public typealias TokenSigner = @Sendable (_ claims: Bytes) -> String?
+
+/// Puts tokens into the Secrets that ask for one, and deletes those Secrets with their accounts.
+///
+/// Source: "Manually create a long-lived API token for a ServiceAccount" in
+/// https://kubernetes.io/docs/tasks/configure-pod-container/configure-service-account.
+struct StoredTokenController: ObjectController {
+  static let names = ["serviceaccount-token", "serviceaccount-token-controller"]
+
+  /// Nil: nobody signs.
+  private let signer: TokenSigner?
+  private let certificates: String
+  /// The Secrets of each account, by its key.
+  private var secrets: [Bytes: Set<Bytes>] = [:]
+  /// The accounts of Secrets, by their keys.
+  private var accounts: [Bytes: Bytes] = [:]
+
+  private static let pauseSeconds: Int64 = 1
+
+  init(_ cluster: ClusterDescription, _ signer: TokenSigner?) {
+    self.signer = signer
+    certificates = cluster.rootCertificates
+  }
+
+  func follows(_ type: ResourceType) -> Bool {
+    signer != nil && (type.isA("Secret") || type.isA("ServiceAccount"))
+  }
+
+  func isConcerned(by object: ObservedObject) -> Bool {
+    if object.type.isA("ServiceAccount") { return secrets[object.key] != nil }
+    return accounts[object.key] != nil || object.record.map(StoredToken.mayBe) ?? false
+  }
+
+  mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
+    if object.type.isA("ServiceAccount") {
+      let secrets = secrets[object.key] ?? []
+      for key in secrets.sorted(by: { isOrdered($0, before: $1) }) { queue.add(key) }
+      return
+    }
+    let wanted = object.record.flatMap { StoredToken($0) }
+    if let former = accounts[object.key], former != wanted?.accountKey {
+      secrets[former]?.remove(object.key)
+      if secrets[former]?.isEmpty ?? false { secrets[former] = nil }
+    }
+    accounts[object.key] = wanted?.accountKey
+    guard let wanted else { return }
+    secrets[wanted.accountKey, default: []].insert(object.key)
+    queue.add(object.key)
+  }
+
+  mutating func reconcile(
+    _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
+  ) throws(StoreFailure) {
+    guard let signer, let record = try view.record(key), let wanted = StoredToken(record),
+      !wanted.isDeleted
+    else { return }
+    pass.spend(1)
+    let account = try view.record(wanted.accountKey)
+    let uid = account.flatMap { ObjectMetadata($0.value) }?.uid
+    // What cannot be read is there nevertheless.
+    if account != nil, uid == nil { return }
+    guard let uid, wanted.accountUID.isEmpty || wanted.accountUID == uid else {
+      // Nobody else may get it who makes an account of that name.
+      return pass.delete(record, StoredToken.type, .background)
+    }
+    var data = Value.Object()
+    if !certificates.isEmpty { data["ca.crt"] = Self.encoded(certificates) }
+    data["namespace"] = Self.encoded(wanted.namespace)
+    for member in data.members where wanted.data[member.name] == member.value {
+      data[member.name] = nil
+    }
+    if wanted.data.text("token").isEmpty {
+      let claims = ServiceAccountClaims(
+        storedIn: wanted.name, namespace: wanted.namespace,
+        account: .init(name: wanted.account, uid: uid))
+      guard let token = signer(claims.json) else { return pass.lookAgain(after: Self.pauseSeconds) }
+      data["token"] = Self.encoded(token)
+    }
+    if data.members.isEmpty, wanted.accountUID == uid { return }
+    pass.patch(
+      record, StoredToken.type,
+      Value.object(["data": .object(data)]).withMetadata {
+        $0["annotations"] = .object([StoredToken.uidAnnotation: .string(uid)])
+      })
+  }
+
+  private static func encoded(_ text: String) -> Value {
+    .string(Base64.encoded(Bytes(text.utf8)))
+  }
+}

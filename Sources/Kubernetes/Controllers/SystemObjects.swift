@@ -1,0 +1,171 @@
+internal import APIMachinery
+internal import Documents
+internal import Primitives
+internal import Serialization
+
+/// Makes the objects that every cluster has, and makes them again when somebody deletes them.
+struct SystemObjects: ObjectController {
+  static let names = ["system-objects"]
+  static let isPartOfServer = true
+
+  struct Item: Sendable {
+    var type: ResourceType
+    var namespace: String?
+    /// The object as it is made.
+    var object: Value
+    /// The parts of it that are put right if somebody changes them; nil: all is left to those who do.
+    var kept: Value?
+
+    var key: Bytes { type.key(namespace: namespace, name: object.text("metadata", "name")) }
+  }
+
+  /// In the order in which they need one another.
+  private let items: [Item]
+  private let keys: Set<Bytes>
+
+  init(_ cluster: ClusterDescription) {
+    items = Self.always + Self.service(cluster) + Self.clientAuthority(cluster)
+    keys = Set(items.map(\.key))
+  }
+
+  func follows(_ type: ResourceType) -> Bool {
+    items.contains { $0.type.storagePath == type.storagePath }
+  }
+
+  func begin(_ queue: inout WorkQueue) {
+    for item in items { queue.add(item.key) }
+  }
+
+  func isConcerned(by object: ObservedObject) -> Bool { keys.contains(object.key) }
+
+  mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
+    if keys.contains(object.key) { queue.add(object.key) }
+  }
+
+  mutating func reconcile(
+    _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
+  ) throws(StoreFailure) {
+    guard let item = items.first(where: { $0.key == key }) else { return }
+    guard let record = try view.record(key) else {
+      return pass.create(item.type, in: item.namespace, item.object)
+    }
+    guard let kept = item.kept,
+      let object = try? record.object(item.type, in: item.type.apiVersion(item.type.versions[0])),
+      !Self.holds(object, kept)
+    else { return }
+    pass.patch(record, item.type, kept)
+  }
+
+  /// Whether an object says all that it should; it may say more. The depth is that of what it should say.
+  private static func holds(_ value: Value?, _ wanted: Value) -> Bool {
+    switch (value, wanted) {
+    case (.object(let object)?, .object(let wanted)):
+      wanted.members.allSatisfy { holds(object[$0.name], $0.value) }
+    case (.array(let elements)?, .array(let wanted)):
+      elements.count == wanted.count && zip(elements, wanted).allSatisfy { holds($0, $1) }
+    default: value == wanted
+    }
+  }
+
+  // MARK: The objects
+
+  /// Those that are the same in every cluster.
+  static var always: [Item] { namespaces + priorityClasses }
+
+  private static var namespaces: [Item] {
+    ["default", "kube-system", "kube-public", "kube-node-lease"].map { name in
+      Item(type: .namespaces, object: named(name))
+    }
+  }
+
+  private static var priorityClasses: [Item] {
+    let type = ResourceType.known("priorityclasses")
+    func item(_ name: String, _ value: Int64, _ description: String) -> Item {
+      var object = named(name).object ?? Value.Object()
+      object["value"] = .integer(value)
+      object["description"] = .string(description)
+      return Item(type: type, object: .object(object))
+    }
+    return [
+      item(
+        "system-node-critical", 2_000_001_000,
+        "Used for system critical pods that must not be moved from their current node."),
+      item(
+        "system-cluster-critical", 2_000_000_000,
+        "Used for system critical pods that must run in the cluster, but can be moved to another "
+          + "node if necessary."),
+    ]
+  }
+
+  /// The service at which pods reach the API, and what it leads to, in the old form and in the new one.
+  private static func service(_ cluster: ClusterDescription) -> [Item] {
+    func item(_ name: String, labels: Value.Object, _ kept: Value, _ made: Value.Object) -> Item {
+      var object = kept.object ?? Value.Object()
+      for member in made.members { object[member.name] = member.value }
+      let complete = Value.object(object).withMetadata {
+        $0["name"] = "kubernetes"
+        $0["labels"] = .object(labels)
+      }
+      return Item(type: .known(name), namespace: "default", object: complete, kept: kept)
+    }
+    let port: Value.Object = [
+      "name": "https", "port": .integer(cluster.serverPort), "protocol": "TCP",
+    ]
+    var listened = port
+    listened["port"] = 443
+    listened["targetPort"] = .integer(cluster.serverPort)
+    let spec: Value.Object = ["type": "ClusterIP", "ports": .array([.object(listened)])]
+    var complete = spec
+    complete["clusterIP"] = .string(cluster.serviceAddress)
+    complete["ipFamilyPolicy"] = "SingleStack"
+    complete["sessionAffinity"] = "None"
+    let service = item(
+      "services", labels: ["component": "apiserver", "provider": "kubernetes"],
+      .object(["spec": .object(spec)]), ["spec": .object(complete)])
+    let isVersion6 = cluster.serviceAddress.contains(":")
+    let addresses = cluster.serverAddresses.filter { $0.contains(":") == isVersion6 }.sorted()
+    if addresses.isEmpty { return [service] }
+    let subset: Value.Object = [
+      "addresses": .array(addresses.map { .object(["ip": .string($0)]) }),
+      "ports": .array([.object(port)]),
+    ]
+    let endpoints = addresses.map { address in
+      Value.object([
+        "addresses": .array([.string(address)]), "conditions": .object(["ready": true]),
+      ])
+    }
+    return [
+      service,
+      item(
+        "endpoints", labels: ["endpointslice.kubernetes.io/skip-mirror": "true"],
+        .object(["subsets": .array([.object(subset)])]), [:]),
+      item(
+        "endpointslices", labels: ["kubernetes.io/service-name": "kubernetes"],
+        .object(["endpoints": .array(endpoints), "ports": .array([.object(port)])]),
+        ["addressType": isVersion6 ? "IPv6" : "IPv4"]),
+    ]
+  }
+
+  /// By what programs with a port of their own, such as a kube-scheduler, know the certificates of those who ask them for
+  /// something. Whoever puts a server before them may add how that one tells its users.
+  private static func clientAuthority(_ cluster: ClusterDescription) -> [Item] {
+    if cluster.rootCertificates.isEmpty { return [] }
+    let kept: Value.Object = ["client-ca-file": .string(cluster.rootCertificates)]
+    var data = kept
+    if !cluster.proxyCertificates.isEmpty {
+      data["requestheader-client-ca-file"] = .string(cluster.proxyCertificates)
+    }
+    let complete = Value.object(["data": .object(data)]).withMetadata {
+      $0["name"] = "extension-apiserver-authentication"
+    }
+    return [
+      Item(
+        type: .known("configmaps"), namespace: "kube-system", object: complete,
+        kept: .object(["data": .object(kept)]))
+    ]
+  }
+
+  private static func named(_ name: String) -> Value {
+    Value.emptyObject.withMetadata { $0["name"] = .string(name) }
+  }
+}

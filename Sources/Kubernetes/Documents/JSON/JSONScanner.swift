@@ -1,0 +1,166 @@
+public import Primitives
+
+/// Finds out whether bytes are JSON, and where its parts lie, without reading them as values.
+public struct JSONScanner {
+  private let bytes: Bytes
+  /// What comes next.
+  public private(set) var place: Int
+  private let end: Int
+  /// Whether there has been no space between the parts.
+  public private(set) var isCompact = true
+  /// Whether a text has something that Go's encoder would have escaped.
+  public private(set) var hasMarkup = false
+  /// Whether a text goes beyond ASCII.
+  public private(set) var hasUnicode = false
+  private var depth = 0
+
+  private static let depthMax = 100
+
+  /// Reads a part of `bytes`.
+  public init(_ bytes: Bytes, in range: Range<Int>) {
+    self.bytes = bytes
+    place = range.lowerBound
+    end = range.upperBound
+  }
+
+  /// Whether everything has been read, but for space.
+  public mutating func isAtEnd() -> Bool {
+    _ = next()
+    return place == end
+  }
+
+  /// Passes one value.
+  /// - Returns: whether it is one.
+  public mutating func skipValue() -> Bool {
+    switch next() {
+    case UInt8(ascii: "{"): skipMembers { scanner, _ in scanner.skipValue() }
+    case UInt8(ascii: "["): skipElements()
+    case UInt8(ascii: "\""): skipText()
+    case UInt8(ascii: "t"): skip("true")
+    case UInt8(ascii: "f"): skip("false")
+    case UInt8(ascii: "n"): skip("null")
+    default: skipNumber()
+    }
+  }
+
+  /// Passes an object.
+  /// - Parameter value: passes the value of a member, whose name it gets without its quotes.
+  /// - Returns: whether it is an object.
+  public mutating func skipMembers(_ value: (inout JSONScanner, Range<Int>) -> Bool) -> Bool {
+    guard next() == UInt8(ascii: "{"), depth < Self.depthMax else { return false }
+    depth += 1
+    defer { depth -= 1 }
+    place += 1
+    if next() == UInt8(ascii: "}") {
+      place += 1
+      return true
+    }
+    while next() == UInt8(ascii: "\"") {
+      let start = place
+      guard skipText() else { return false }
+      let name = start + 1..<place - 1
+      guard next() == UInt8(ascii: ":") else { return false }
+      place += 1
+      _ = next()
+      guard value(&self, name) else { return false }
+      let mark = next()
+      place += 1
+      if mark == UInt8(ascii: "}") { return true }
+      guard mark == UInt8(ascii: ",") else { return false }
+    }
+    return false
+  }
+
+  private mutating func skipElements() -> Bool {
+    guard depth < Self.depthMax else { return false }
+    depth += 1
+    defer { depth -= 1 }
+    place += 1
+    if next() == UInt8(ascii: "]") {
+      place += 1
+      return true
+    }
+    while skipValue() {
+      let mark = next()
+      place += 1
+      if mark == UInt8(ascii: "]") { return true }
+      guard mark == UInt8(ascii: ",") else { return false }
+    }
+    return false
+  }
+
+  /// The next byte that is no space; zero at the end.
+  private mutating func next() -> UInt8 {
+    while place < end {
+      let byte = bytes[place]
+      guard byte == 0x20 || (0x09...0x0d).contains(byte) else { return byte }
+      isCompact = false
+      place += 1
+    }
+    return 0
+  }
+
+  private mutating func skipText() -> Bool {
+    place += 1
+    while place < end {
+      let byte = bytes[place]
+      place += 1
+      if byte == UInt8(ascii: "\"") { return true }
+      if byte < 0x20 { return false }
+      if byte == UInt8(ascii: "\\"), !skipEscape() { return false }
+      if byte >= 0x80 {
+        hasUnicode = true
+        if TextBuffer.isLineEnd(bytes.span, at: place - 1) { hasMarkup = true }
+      }
+      if TextBuffer.isMarkup(byte) { hasMarkup = true }
+    }
+    return false
+  }
+
+  private mutating func skipEscape() -> Bool {
+    guard place < end else { return false }
+    let mark = bytes[place]
+    place += 1
+    guard mark == UInt8(ascii: "u") else { return "\"\\/bfnrt".utf8.contains(mark) }
+    let digits = bytes[place..<min(place + 4, end)]
+    place += digits.count
+    return digits.count == 4
+      && digits.allSatisfy {
+        (0x30...0x39).contains($0) || (0x61...0x66).contains($0 | 0x20)
+      }
+  }
+
+  private mutating func skip(_ word: String) -> Bool {
+    guard place + word.utf8.count <= end, bytes[place...].starts(with: word.utf8) else {
+      return false
+    }
+    place += word.utf8.count
+    return true
+  }
+
+  private mutating func skipNumber() -> Bool {
+    if place < end, bytes[place] == UInt8(ascii: "-") { place += 1 }
+    let start = place
+    guard skipDigits(), bytes[start] != UInt8(ascii: "0") || place == start + 1 else {
+      return false
+    }
+    if place < end, bytes[place] == UInt8(ascii: ".") {
+      place += 1
+      guard skipDigits() else { return false }
+    }
+    if place < end, bytes[place] | 0x20 == UInt8(ascii: "e") {
+      place += 1
+      if place < end, bytes[place] == UInt8(ascii: "+") || bytes[place] == UInt8(ascii: "-") {
+        place += 1
+      }
+      return skipDigits()
+    }
+    return true
+  }
+
+  private mutating func skipDigits() -> Bool {
+    let start = place
+    while place < end, (0x30...0x39).contains(bytes[place]) { place += 1 }
+    return place > start
+  }
+}

@@ -1,0 +1,202 @@
+public import Primitives
+
+extension Value {
+  /// The value as JSON: compact, members in the order of their names.
+  public var json: Bytes {
+    var writer = JSONWriter()
+    writer.write(self)
+    return writer.bytes
+  }
+
+  /// The same as text, for messages.
+  public var jsonText: String { String(decoding: json, as: UTF8.self) }
+
+  /// The value as JSON, with what Go's encoder escapes: markup, and two line ends of Unicode.
+  public var goJSON: Bytes {
+    var writer = JSONWriter(escapesMarkup: true)
+    writer.write(self)
+    return writer.bytes
+  }
+
+  /// The value as JSON for people: a line for each member and element, indented by four spaces as kubectl does.
+  public var indentedJSON: Bytes {
+    var writer = JSONWriter()
+    writer.writeIndented(self, depth: 0)
+    return writer.bytes
+  }
+}
+
+extension Value {
+  /// The same as an element of something else: every line behind as much space as `depth` levels have.
+  public func indentedJSON(depth: Int) -> Bytes {
+    var writer = JSONWriter()
+    writer.writeSpace(depth)
+    writer.writeIndented(self, depth: depth)
+    return writer.bytes
+  }
+}
+
+/// Appends values as JSON (RFC 8259).
+struct JSONWriter {
+  private(set) var bytes: Bytes = []
+  /// Whether texts are written as Go's encoder writes them.
+  private let escapesMarkup: Bool
+
+  init(escapesMarkup: Bool = false) {
+    self.escapesMarkup = escapesMarkup
+    // What is written is seldom shorter than that by much, and would be copied each time that it grows.
+    bytes.reserveCapacity(224)
+  }
+
+  mutating func write(_ value: Value) {
+    switch value {
+    case .array(let elements):
+      bytes.append(UInt8(ascii: "["))
+      for (index, element) in elements.enumerated() {
+        if index > 0 { bytes.append(UInt8(ascii: ",")) }
+        write(element)
+      }
+      bytes.append(UInt8(ascii: "]"))
+    case .object(let object):
+      bytes.append(UInt8(ascii: "{"))
+      for (index, member) in object.members.enumerated() {
+        if index > 0 { bytes.append(UInt8(ascii: ",")) }
+        write(member.name)
+        bytes.append(UInt8(ascii: ":"))
+        write(member.value)
+      }
+      bytes.append(UInt8(ascii: "}"))
+    default: writeScalar(value)
+    }
+  }
+
+  mutating func write(_ value: OrderedValue) {
+    switch value {
+    case .scalar(let scalar): write(scalar)
+    case .array(let elements):
+      bytes.append(UInt8(ascii: "["))
+      for (index, element) in elements.enumerated() {
+        if index > 0 { bytes.append(UInt8(ascii: ",")) }
+        write(element)
+      }
+      bytes.append(UInt8(ascii: "]"))
+    case .object(let members):
+      bytes.append(UInt8(ascii: "{"))
+      for (index, member) in members.enumerated() {
+        if index > 0 { bytes.append(UInt8(ascii: ",")) }
+        write(member.name)
+        bytes.append(UInt8(ascii: ":"))
+        write(member.value)
+      }
+      bytes.append(UInt8(ascii: "}"))
+    }
+  }
+
+  mutating func writeIndented(_ value: Value, depth: Int) {
+    switch value {
+    case .array(let elements) where !elements.isEmpty:
+      bytes.append(UInt8(ascii: "["))
+      for (index, element) in elements.enumerated() {
+        if index > 0 { bytes.append(UInt8(ascii: ",")) }
+        breakLine(depth + 1)
+        writeIndented(element, depth: depth + 1)
+      }
+      breakLine(depth)
+      bytes.append(UInt8(ascii: "]"))
+    case .object(let object) where !object.isEmpty:
+      bytes.append(UInt8(ascii: "{"))
+      for (index, member) in object.members.enumerated() {
+        if index > 0 { bytes.append(UInt8(ascii: ",")) }
+        breakLine(depth + 1)
+        write(member.name)
+        bytes += [UInt8(ascii: ":"), UInt8(ascii: " ")]
+        writeIndented(member.value, depth: depth + 1)
+      }
+      breakLine(depth)
+      bytes.append(UInt8(ascii: "}"))
+    default: write(value)
+    }
+  }
+
+  private mutating func breakLine(_ depth: Int) {
+    bytes.append(UInt8(ascii: "\n"))
+    writeSpace(depth)
+  }
+
+  mutating func writeSpace(_ depth: Int) {
+    bytes.append(contentsOf: repeatElement(UInt8(ascii: " "), count: 4 * depth))
+  }
+
+  private mutating func writeScalar(_ value: Value) {
+    switch value {
+    case .null: bytes += "null".utf8
+    case .bool(let truth): bytes += (truth ? "true" : "false").utf8
+    case .integer(let number): bytes += String(number).utf8
+    case .number(let number): bytes += NumberText.text(number).utf8
+    case .string(let text): write(text)
+    case .array, .object: write(value)
+    }
+  }
+
+  mutating func write(_ text: String) {
+    bytes.append(UInt8(ascii: "\""))
+    var text = text
+    text.withUTF8 { unsafe write($0) }
+    bytes.append(UInt8(ascii: "\""))
+  }
+
+  /// Most text is written as it is, in one piece.
+  private mutating func write(_ text: UnsafeBufferPointer<UInt8>) {
+    var start = 0
+    var place = 0
+    while place < text.count {
+      if text.count - place >= 8 {
+        let word = unsafe UnsafeRawBufferPointer(text)
+          .loadUnaligned(fromByteOffset: place, as: UInt64.self)
+        let plain = PlainBytes.count(UInt64(littleEndian: word), orMarkup: escapesMarkup)
+        place += plain
+        if plain == 8 { continue }
+      }
+      guard unsafe isSpecial(text[place]), let escape = unsafe escape(text[place...]) else {
+        place += 1
+        continue
+      }
+      unsafe bytes.append(contentsOf: text[start..<place])
+      bytes += escape.text.utf8
+      place += escape.length
+      start = place
+    }
+    unsafe bytes.append(contentsOf: text[start...])
+  }
+
+  /// Whether a byte may begin something that is escaped.
+  private func isSpecial(_ byte: UInt8) -> Bool {
+    switch byte {
+    case 0..<0x20, UInt8(ascii: "\""), UInt8(ascii: "\\"): true
+    case UInt8(ascii: "<"), UInt8(ascii: ">"), UInt8(ascii: "&"), 0xe2: escapesMarkup
+    default: false
+    }
+  }
+
+  /// What a text begins with as it is escaped, and how many bytes of the text that stands for; nil if it needs none.
+  private func escape(
+    _ text: Slice<UnsafeBufferPointer<UInt8>>
+  ) -> (text: String, length: Int)? {
+    switch unsafe text[text.startIndex] {
+    case UInt8(ascii: "\""): return ("\\\"", 1)
+    case UInt8(ascii: "\\"): return ("\\\\", 1)
+    case 0x0a: return ("\\n", 1)
+    case 0x0d: return ("\\r", 1)
+    case 0x09: return ("\\t", 1)
+    case 0x08 where escapesMarkup: return ("\\b", 1)
+    case 0x0c where escapesMarkup: return ("\\f", 1)
+    case 0xe2:
+      // U+2028 and U+2029.
+      if unsafe text.starts(with: [0xe2, 0x80, 0xa8]) { return ("\\u2028", 3) }
+      return unsafe text.starts(with: [0xe2, 0x80, 0xa9]) ? ("\\u2029", 3) : nil
+    case let byte:
+      let digits = String(byte, radix: 16)
+      return ("\\u00" + (digits.utf8.count == 1 ? "0" : "") + digits, 1)
+    }
+  }
+}

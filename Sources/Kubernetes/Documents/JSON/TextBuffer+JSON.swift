@@ -1,0 +1,257 @@
+internal import Primitives
+
+/// Scalars as JSON, escaped as Go's encoder does it.
+extension TextBuffer {
+  /// Appends a text that lies in other bytes, with its quotes. What is no UTF-8 becomes U+FFFD.
+  public mutating func appendText(_ bytes: Span<UInt8>, in range: Range<Int>) {
+    appendText(bytes, in: range, before: 0)
+    truncate(to: count - 1)
+  }
+
+  /// The same, and a byte behind it.
+  public mutating func appendText(_ bytes: Span<UInt8>, in range: Range<Int>, before next: UInt8) {
+    append(UInt8(ascii: "\""))
+    finishText(bytes, in: range, before: next)
+  }
+
+  /// Appends a field that is a text, and a comma behind it.
+  /// - Parameter label: begins with the name, the colon and the opening quote, which are `labelCount` bytes.
+  @inline(__always)
+  public mutating func appendText(
+    _ bytes: Span<UInt8>, in range: Range<Int>, behind label: SIMD32<UInt8>, _ labelCount: Int
+  ) {
+    append(label, keeping: labelCount)
+    finishText(bytes, in: range, before: UInt8(ascii: ","))
+  }
+
+  /// Appends a text behind its opening quote, with the closing one and another byte.
+  @inline(__always)
+  private mutating func finishText(
+    _ bytes: Span<UInt8>, in range: Range<Int>, before next: UInt8
+  ) {
+    let opening = count &- 1
+    var place = range.lowerBound
+    // Whole blocks are read and written, also behind the end of the text.
+    let end = min(range.upperBound, bytes.count &- 15)
+    if place < end {
+      unsafe withRoom(for: range.count &+ 16) { memory in
+        var isPlain = true
+        while isPlain, place < end {
+          let block = unsafe bytes.block(at: place)
+          unsafe UnsafeMutableRawPointer(memory + (place &- range.lowerBound))
+            .storeBytes(of: block, as: SIMD16<Int8>.self)
+          let plain = Self.plainCount(block)
+          isPlain = plain == 16
+          place = min(place &+ plain, range.upperBound)
+        }
+        return place &- range.lowerBound
+      }
+    }
+    // Most texts have nothing to be escaped.
+    if place == range.upperBound { return append(UInt8(ascii: "\""), next) }
+    appendRest(bytes, from: place, in: range, opening, before: next)
+  }
+
+  /// Appends what is left of a text that is not plain, or lies at the end of all bytes.
+  /// - Parameter opening: where its opening quote is.
+  @inline(never)
+  private mutating func appendRest(
+    _ bytes: Span<UInt8>, from start: Int, in range: Range<Int>, _ opening: Int,
+    before next: UInt8
+  ) {
+    var place = start
+    var isChecked = false
+    while place < range.upperBound {
+      if place <= bytes.count - 8 {
+        let word = bytes.word(at: place)
+        let plain = min(
+          Self.plainCount(word, isBeyondASCII: isChecked), range.upperBound - place)
+        append(word, keeping: plain)
+        place += plain
+        if plain == 8 || place == range.upperBound { continue }
+      }
+      let byte = bytes[place]
+      if byte < 0x80 {
+        if Self.isSpecial(byte) { appendEscape(byte) } else { append(byte) }
+        place += 1
+      } else if !isChecked {
+        let text = bytes.extracting(range)
+        guard unsafe text.withUnsafeBufferPointer({ unsafe Self.isUnicode($0) }) else {
+          truncate(to: opening)
+          let repaired = Bytes(String(repairing: bytes.copy(range)).utf8)
+          return appendText(repaired.span, in: repaired.indices, before: next)
+        }
+        isChecked = true
+      } else if Self.isLineEnd(bytes, at: place) {
+        appendLineEnd(bytes, at: place)
+        place += 3
+      } else {
+        append(byte)
+        place += 1
+      }
+    }
+    append(UInt8(ascii: "\""), next)
+  }
+
+  /// Appends a text with its quotes.
+  public mutating func appendText(_ text: String) {
+    var text = text
+    text.withUTF8 { unsafe appendText($0.span, in: $0.indices) }
+  }
+
+  /// How many of 16 bytes, from the first on, are plain ASCII and not escaped.
+  @inline(__always)
+  static func plainCount(_ block: SIMD16<Int8>) -> Int {
+    func all(_ byte: Int8) -> SIMD16<Int8> { SIMD16(repeating: byte) }
+    // What is beyond ASCII is less than zero.
+    var special = block .< all(0x20)
+    special .|= (block | all(0x02)) .== all(0x3e)  // < and >
+    special .|= (block | all(0x04)) .== all(0x26)  // " and &
+    special .|= block .== all(0x5c)  // a backslash
+    let halves = unsafe unsafeBitCast(special, to: SIMD2<UInt64>.self)
+    let first = UInt64(littleEndian: halves[0])
+    if first != 0 { return first.trailingZeroBitCount &>> 3 }
+    return 8 &+ UInt64(littleEndian: halves[1]).trailingZeroBitCount &>> 3
+  }
+
+  /// The highest bit of each byte of a word that is not plain ASCII, or escaped; those behind the first may be wrong.
+  @inline(__always)
+  private static func specialBits(of word: UInt64) -> UInt64 {
+    let each: UInt64 = 0x0101_0101_0101_0101
+    // A byte below 0x80 gets that bit by adding 0x7f, unless it is zero.
+    var others = ((word | each * 0x02) ^ each * 0x3e) &+ each * 0x7f  // < and >
+    others &= ((word | each * 0x04) ^ each * 0x26) &+ each * 0x7f  // " and &
+    others &= (word ^ each * 0x5c) &+ each * 0x7f  // \
+    return (~others | (word &- each * 0x20) | word) & (each * 0x80)
+  }
+
+  private static func isUnicode(_ text: UnsafeBufferPointer<UInt8>) -> Bool {
+    unsafe String(validating: text, as: UTF8.self) != nil
+  }
+
+  /// How many of the eight bytes of a word, from the lowest on, are written as they are.
+  ///
+  /// Each byte is compared in its own place of the word. What a match carries over can only disturb bytes behind it.
+  /// - Parameter isBeyondASCII: whether bytes from 0x80 on count as well, except for one that may begin U+2028.
+  @inline(__always)
+  public static func plainCount(_ word: UInt64, isBeyondASCII: Bool) -> Int {
+    if !isBeyondASCII { return specialBits(of: word).trailingZeroBitCount >> 3 }
+    let each: UInt64 = 0x0101_0101_0101_0101
+    func zeroes(_ word: UInt64) -> UInt64 { (word &- each) & ~word }
+    var special = zeroes((word | each * 0x02) ^ each * 0x3e)  // < and >
+    special |= zeroes((word | each * 0x04) ^ each * 0x26)  // " and &
+    special |= zeroes(word ^ each * 0x5c)  // \
+    special |= (word &- each * 0x20) & ~word
+    special |= zeroes(word ^ each * 0xe2)
+    return (special & (each * 0x80)).trailingZeroBitCount >> 3
+  }
+
+  /// Whether a byte of ASCII is escaped.
+  private static func isSpecial(_ byte: UInt8) -> Bool {
+    byte < 0x20 || byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "\\") || isMarkup(byte)
+  }
+
+  /// Whether a byte is escaped though JSON would not ask for it.
+  @inline(__always)
+  public static func isMarkup(_ byte: UInt8) -> Bool {
+    byte == UInt8(ascii: "<") || byte == UInt8(ascii: ">") || byte == UInt8(ascii: "&")
+  }
+
+  /// Whether the character at a place is U+2028 or U+2029, which end a line in JavaScript, and are escaped as well.
+  @inline(__always)
+  public static func isLineEnd(_ bytes: Span<UInt8>, at place: Int) -> Bool {
+    bytes[place] == 0xe2 && place + 2 < bytes.count && bytes[place + 1] == 0x80
+      && bytes[place + 2] | 1 == 0xa9
+  }
+
+  /// Appends that character in its escaped form.
+  public mutating func appendLineEnd(_ bytes: Span<UInt8>, at place: Int) {
+    append("\\u202")
+    append(bytes[place + 2] - 0x70)
+  }
+
+  /// Appends a byte of ASCII in its escaped form.
+  public mutating func appendEscape(_ byte: UInt8) {
+    append(UInt8(ascii: "\\"))
+    switch byte {
+    case UInt8(ascii: "\""), UInt8(ascii: "\\"): append(byte)
+    case 0x08: append(UInt8(ascii: "b"))
+    case 0x09: append(UInt8(ascii: "t"))
+    case 0x0a: append(UInt8(ascii: "n"))
+    case 0x0c: append(UInt8(ascii: "f"))
+    case 0x0d: append(UInt8(ascii: "r"))
+    default:
+      append("u00")
+      for digit in [byte >> 4, byte & 15] { append(digit + (digit < 10 ? 0x30 : 0x57)) }
+    }
+  }
+
+  /// Appends a moment, with its quotes.
+  /// - Returns: whether it is one that RFC 3339 can write, and not Go's zero time, which means that there is none.
+  public mutating func appendTime(seconds: Int64, nanoseconds: UInt64, isMicro: Bool) -> Bool {
+    let range = ProtobufTimestamp.range
+    guard range.contains(seconds), nanoseconds < 1_000_000_000,
+      seconds > range.lowerBound || nanoseconds > 0
+    else { return false }
+    let (days, rest) = Int(seconds).quotientAndRemainder(dividingBy: 86_400)
+    let date = Timestamp.date(rest < 0 ? days - 1 : days)
+    let second = rest < 0 ? rest + 86_400 : rest
+    unsafe withRoom(for: 32) { text in
+      func write(_ number: Int, at place: Int, _ next: UInt8) {
+        let number = UInt8(truncatingIfNeeded: number)
+        unsafe text[place] = number / 10 + 0x30
+        unsafe text[place + 1] = number % 10 + 0x30
+        unsafe text[place + 2] = next
+      }
+      unsafe text[0] = UInt8(ascii: "\"")
+      write(date.year / 100, at: 1, 0)
+      write(date.year % 100, at: 3, UInt8(ascii: "-"))
+      write(date.month, at: 6, UInt8(ascii: "-"))
+      write(date.day, at: 9, UInt8(ascii: "T"))
+      write(second / 3600, at: 12, UInt8(ascii: ":"))
+      write(second / 60 % 60, at: 15, UInt8(ascii: ":"))
+      write(second % 60, at: 18, isMicro ? UInt8(ascii: ".") : UInt8(ascii: "Z"))
+      var count = 21
+      if isMicro {
+        let microseconds = Int(nanoseconds / 1000)
+        write(microseconds / 10_000, at: 21, 0)
+        write(microseconds / 100 % 100, at: 23, 0)
+        write(microseconds % 100, at: 25, UInt8(ascii: "Z"))
+        count = 28
+      }
+      unsafe text[count] = UInt8(ascii: "\"")
+      return count + 1
+    }
+    return true
+  }
+
+  /// Appends bytes as base64 (RFC 4648, section 4), with quotes.
+  public mutating func appendBase64(_ bytes: Span<UInt8>, in range: Range<Int>) {
+    append(UInt8(ascii: "\""))
+    var place = range.lowerBound
+    while place < range.upperBound {
+      let count = min(3, range.upperBound - place)
+      var group = UInt32(bytes[place]) << 16
+      if count > 1 { group |= UInt32(bytes[place + 1]) << 8 }
+      if count > 2 { group |= UInt32(bytes[place + 2]) }
+      append(Self.base64Digit(group >> 18))
+      append(Self.base64Digit(group >> 12 & 63))
+      append(count > 1 ? Self.base64Digit(group >> 6 & 63) : UInt8(ascii: "="))
+      append(count > 2 ? Self.base64Digit(group & 63) : UInt8(ascii: "="))
+      place += 3
+    }
+    append(UInt8(ascii: "\""))
+  }
+
+  @inline(__always)
+  private static func base64Digit(_ number: UInt32) -> UInt8 {
+    let number = UInt8(truncatingIfNeeded: number)
+    return switch number {
+    case ..<26: number + 0x41
+    case ..<52: number + 0x47
+    case ..<62: number - 4
+    case 62: UInt8(ascii: "+")
+    default: UInt8(ascii: "/")
+    }
+  }
+}

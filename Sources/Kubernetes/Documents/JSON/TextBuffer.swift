@@ -1,0 +1,204 @@
+internal import Glibc
+public import Primitives
+
+/// Text that is being written, in memory that nobody else sees: a byte costs a few instructions, where an array would ask
+/// each time who else holds it.
+@safe
+public struct TextBuffer: ~Copyable {
+  private var memory: UnsafeMutablePointer<UInt8>
+  private var capacity: Int
+  /// The number of bytes that have been written.
+  public private(set) var count = 0
+
+  /// - Parameter capacity: how much is going to be written, about.
+  public init(capacity: Int = 512) {
+    self.capacity = max(capacity, 64)
+    unsafe memory = .allocate(capacity: self.capacity)
+  }
+
+  deinit { unsafe memory.deallocate() }
+
+  /// What has been written, copied out.
+  public var bytes: Bytes { unsafe Bytes(UnsafeBufferPointer(start: memory, count: count)) }
+
+  /// Lends what has been written.
+  public func withSpan(_ body: (Span<UInt8>) -> Void) {
+    unsafe body(UnsafeBufferPointer(start: memory, count: count).span)
+  }
+
+  /// Appends what has been written to other bytes.
+  public func append(to output: inout Bytes) {
+    // With room for what follows, such as the end of a list: else all would be copied for it.
+    let needed = output.count + count + 64
+    if output.capacity < needed { output.reserveCapacity(max(needed, 2 * output.count)) }
+    unsafe output.append(contentsOf: UnsafeBufferPointer(start: memory, count: count))
+  }
+
+  /// The last byte; zero if there is none.
+  public var last: UInt8 { count == 0 ? 0 : unsafe memory[count - 1] }
+
+  /// Puts another byte in the place of the last one.
+  public mutating func replaceLast(with byte: UInt8) {
+    invariant(count > 0, "nothing has been written that could be replaced")
+    unsafe memory[count - 1] = byte
+  }
+
+  /// Takes back what was written since `count` was this.
+  public mutating func truncate(to count: Int) {
+    invariant((0...self.count).contains(count), "there are \(self.count) bytes, not \(count)")
+    self.count = count
+  }
+
+  /// Whether nothing but `text` has been written since `count` was `start`.
+  public func holds(_ text: StaticString, since start: Int) -> Bool {
+    let length = text.utf8CodeUnitCount
+    guard count - start == length else { return false }
+    return unsafe memcmp(memory + start, text.utf8Start, length) == 0
+  }
+
+  // MARK: Appending
+
+  /// Makes room for so many bytes.
+  @inline(__always)
+  mutating func reserve(_ room: Int) {
+    if capacity &- count < room { grow(by: room) }
+  }
+
+  /// Appends one byte.
+  @inline(__always)
+  public mutating func append(_ byte: UInt8) {
+    if count == capacity { grow(by: 1) }
+    unsafe memory[count] = byte
+    count &+= 1
+  }
+
+  /// Appends bytes as they are.
+  public mutating func append(_ bytes: Span<UInt8>) {
+    if capacity - count < bytes.count { grow(by: bytes.count) }
+    unsafe bytes.withUnsafeBufferPointer { source in
+      guard let start = source.baseAddress else { return }
+      unsafe (memory + count).update(from: start, count: source.count)
+    }
+    count += bytes.count
+  }
+
+  /// Appends bytes as they are.
+  public mutating func append(_ bytes: Bytes) { append(bytes.span) }
+
+  /// Appends a part of what has been written once more.
+  public mutating func append(again part: Range<Int>) {
+    invariant(part.upperBound <= count, "there are \(count) bytes, and not those at \(part)")
+    if capacity - count < part.count { grow(by: part.count) }
+    unsafe (memory + count).update(from: memory + part.lowerBound, count: part.count)
+    count += part.count
+  }
+
+  /// Appends a text as it is.
+  public mutating func append(_ text: StaticString) {
+    unsafe append(
+      UnsafeBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount).span)
+  }
+
+  /// Appends the first bytes of a word: eight bytes, of which the lowest is the first.
+  @inline(__always)
+  mutating func append(_ word: UInt64, keeping kept: Int) {
+    if capacity - count < 8 { grow(by: 8) }
+    unsafe UnsafeMutableRawPointer(memory + count)
+      .storeBytes(of: word.littleEndian, as: UInt64.self)
+    count &+= kept
+  }
+
+  /// Appends the first of 32 bytes.
+  @inline(__always)
+  public mutating func append(_ bytes: SIMD32<UInt8>, keeping kept: Int) {
+    if capacity - count < 32 { grow(by: 32) }
+    unsafe UnsafeMutableRawPointer(memory + count).storeBytes(of: bytes, as: SIMD32<UInt8>.self)
+    count &+= kept
+  }
+
+  /// Has `body` write behind what there is, and takes note of how much that is, as it says.
+  /// - Parameter room: bytes that it may write.
+  @inline(__always)
+  mutating func withRoom(for room: Int, _ body: (UnsafeMutablePointer<UInt8>) -> Int) {
+    reserve(room)
+    count = unsafe count &+ body(memory + count)
+  }
+
+  /// Appends two bytes.
+  @inline(__always)
+  public mutating func append(_ first: UInt8, _ second: UInt8) {
+    reserve(2)
+    unsafe memory[count] = first
+    unsafe memory[count &+ 1] = second
+    count &+= 2
+  }
+
+  /// Ends a list or a map, whose elements all have a comma behind them, as it gets one itself.
+  @inline(__always)
+  public mutating func close(_ bracket: UInt8) {
+    reserve(2)
+    if last == UInt8(ascii: ",") { count &-= 1 }
+    unsafe memory[count] = bracket
+    unsafe memory[count &+ 1] = UInt8(ascii: ",")
+    count &+= 2
+  }
+
+  /// Appends a whole number.
+  public mutating func append(number: Int64) {
+    if number >= 0, number < 100_000_000 {
+      // The last digit comes into the highest byte that is kept.
+      var (rest, digits, length) = (UInt32(truncatingIfNeeded: number), 0 as UInt64, 0)
+      repeat {
+        digits = digits << 8 | UInt64(rest % 10 + 0x30)
+        rest /= 10
+        length += 1
+      } while rest > 0
+      return append(digits, keeping: length)
+    }
+    if number < 0 { append(UInt8(ascii: "-")) }
+    var rest = number.magnitude
+    var length = 1
+    var bound: UInt64 = 10
+    while length < 20, rest >= bound {
+      length += 1
+      bound &*= 10
+    }
+    if capacity - count < length { grow(by: length) }
+    count += length
+    var place = count
+    repeat {
+      place -= 1
+      unsafe memory[place] = UInt8(truncatingIfNeeded: rest % 10) + 0x30
+      rest /= 10
+    } while rest > 0
+  }
+
+  @inline(never)
+  private mutating func grow(by extra: Int) {
+    let larger = max(2 * capacity, count + extra)
+    let new = UnsafeMutablePointer<UInt8>.allocate(capacity: larger)
+    unsafe new.update(from: memory, count: count)
+    unsafe memory.deallocate()
+    unsafe memory = new
+    capacity = larger
+  }
+}
+
+extension Span<UInt8> {
+  /// A part, copied out.
+  public func copy(_ range: Range<Int>) -> Bytes {
+    unsafe extracting(range).withUnsafeBufferPointer { unsafe Bytes($0) }
+  }
+
+  /// Sixteen bytes, which must be there.
+  @unsafe @inline(__always)
+  func block(at place: Int) -> SIMD16<Int8> {
+    unsafe bytes.unsafeLoadUnaligned(fromUncheckedByteOffset: place, as: SIMD16<Int8>.self)
+  }
+
+  /// Eight bytes, of which the lowest is the first.
+  @inline(__always)
+  public func word(at place: Int) -> UInt64 {
+    UInt64(littleEndian: unsafe bytes.unsafeLoadUnaligned(fromByteOffset: place, as: UInt64.self))
+  }
+}

@@ -1,0 +1,153 @@
+/// An IPv4 or IPv6 address.
+public struct IPAddress: Hashable, Sendable {
+  /// The address as a number.
+  public var bits: UInt128
+  /// Whether it is one of IPv6.
+  public var isVersion6: Bool
+
+  /// How many bits an address has.
+  public var bitCount: Int { isVersion6 ? 128 : 32 }
+
+  /// Takes an address as a number.
+  public init(bits: UInt128, isVersion6: Bool) {
+    self.bits = bits
+    self.isVersion6 = isVersion6
+  }
+
+  /// Reads an address as Kubernetes takes it: without leading zeros and without a zone; nil if it is none.
+  public init?(_ text: String) {
+    if let bits = Self.version4(text[...]) {
+      self.bits = bits
+      isVersion6 = false
+    } else if let bits = Self.version6(text) {
+      self.bits = bits
+      isVersion6 = true
+    } else {
+      return nil
+    }
+  }
+
+  /// The address as Kubernetes writes it: of IPv6 with the longest row of zeros left out (RFC 5952).
+  public var text: String {
+    guard isVersion6 else {
+      return [24, 16, 8, 0].map { String(bits >> UInt128($0) & 255) }.joined(separator: ".")
+    }
+    let groups = (0..<8).map { UInt16(truncatingIfNeeded: bits >> UInt128(112 - 16 * $0)) }
+    var longest = 0..<0
+    var start = 0
+    for place in 0...8 where place == 8 || groups[place] != 0 {
+      if place - start > max(1, longest.count) { longest = start..<place }
+      start = place + 1
+    }
+    func text(_ range: Range<Int>) -> String {
+      groups[range].map { String($0, radix: 16) }.joined(separator: ":")
+    }
+    if longest.isEmpty { return text(0..<8) }
+    return text(0..<longest.lowerBound) + "::" + text(longest.upperBound..<8)
+  }
+
+  private static func version4(_ text: Substring) -> UInt128? {
+    let parts = text.split(separator: ".", omittingEmptySubsequences: false)
+    guard parts.count == 4 else { return nil }
+    var bits: UInt128 = 0
+    for part in parts {
+      guard (1...3).contains(part.utf8.count),
+        part.utf8.allSatisfy({ (0x30...0x39).contains($0) }),
+        part.utf8.count == 1 || part.utf8.first != 0x30, let byte = UInt8(part)
+      else { return nil }
+      bits = bits << 8 | UInt128(byte)
+    }
+    return bits
+  }
+
+  private static func version6(_ text: String) -> UInt128? {
+    let halves = text.split(separator: "::", omittingEmptySubsequences: false)
+    guard halves.count <= 2 else { return nil }
+    var groups: [[UInt128]] = []
+    for (index, half) in halves.enumerated() {
+      let parts = half.isEmpty ? [] : half.split(separator: ":", omittingEmptySubsequences: false)
+      var own: [UInt128] = []
+      for (place, part) in parts.enumerated() {
+        if index == halves.count - 1, place == parts.count - 1, let last = version4(part) {
+          own += [last >> 16, last & 0xffff]
+        } else if (1...4).contains(part.utf8.count), let group = UInt16(part, radix: 16) {
+          own.append(UInt128(group))
+        } else {
+          return nil
+        }
+      }
+      groups.append(own)
+    }
+    let count = groups.reduce(0) { $0 + $1.count }
+    guard halves.count == 2 ? count < 8 : count == 8 else { return nil }
+    let zeros = [UInt128](repeating: 0, count: 8 - count)
+    let all = halves.count == 2 ? groups[0] + zeros + groups[1] : groups[0]
+    return all.reduce(0) { $0 << 16 | $1 }
+  }
+}
+
+/// Addresses that begin alike: `10.0.0.0/8`.
+public struct IPRange: Hashable, Sendable {
+  /// The address that is written, which may name more than the common part.
+  public var address: IPAddress
+  /// The length of the common part, in bits.
+  public var length: Int
+
+  /// Reads CIDR notation; nil if it is none.
+  public init?(_ text: String) {
+    let parts = text.split(separator: "/", omittingEmptySubsequences: false)
+    guard parts.count == 2, let address = IPAddress(String(parts[0])),
+      !parts[1].isEmpty, parts[1].utf8.allSatisfy({ (0x30...0x39).contains($0) }),
+      let length = Int(parts[1]), length <= address.bitCount
+    else { return nil }
+    self.address = address
+    self.length = length
+  }
+
+  /// Whether the address has bits beyond the common part.
+  public var hasHostBits: Bool {
+    let rest = address.bitCount - length
+    return rest == 128 ? address.bits != 0 : address.bits & ((1 << UInt128(rest)) - 1) != 0
+  }
+
+  /// Whether all addresses of another range are in this one, and this one has more.
+  public func isLarger(than other: IPRange) -> Bool {
+    guard address.isVersion6 == other.address.isVersion6, length < other.length else {
+      return false
+    }
+    let rest = UInt128(address.bitCount - length)
+    return rest == 128 || address.bits >> rest == other.address.bits >> rest
+  }
+}
+
+/// Addresses as text.
+public enum IPAddressText {
+  /// What an address must be, in the API's words.
+  public static let rule = "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"
+  /// What a range must be.
+  public static let rangeRule = "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)"
+
+  /// Whether it is an IPv4 or an IPv6 address, as Kubernetes takes them.
+  public static func isValid(_ text: String) -> Bool { IPAddress(text) != nil }
+
+  /// Why an address cannot be that of an endpoint outside of its own machine; nil if it can.
+  public static func endpointComplaint(_ address: IPAddress) -> String? {
+    let bits = address.bits
+    if address.isVersion6 {
+      if bits == 0 { return "may not be unspecified (::)" }
+      if bits == 1 { return "may not be in the loopback range (127.0.0.0/8, ::1/128)" }
+      if bits >> 118 == 0x3fa {
+        return "may not be in the link-local range (169.254.0.0/16, fe80::/10)"
+      }
+      if bits >> 112 == 0xff02 { return "may not be in the link-local multicast range (ff02::/16)" }
+      return nil
+    }
+    switch (bits >> 24, bits >> 16, bits >> 8) {
+    case _ where bits == 0: return "may not be unspecified (0.0.0.0)"
+    case (127, _, _): return "may not be in the loopback range (127.0.0.0/8, ::1/128)"
+    case (_, 0xa9fe, _): return "may not be in the link-local range (169.254.0.0/16, fe80::/10)"
+    case (_, _, 0xe00000): return "may not be in the link-local multicast range (224.0.0.0/24)"
+    default: return nil
+    }
+  }
+}

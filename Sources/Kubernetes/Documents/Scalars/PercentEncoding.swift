@@ -1,0 +1,69 @@
+/// Text in URLs (RFC 3986, section 2.1).
+public enum PercentEncoding {
+  /// Why a text cannot be decoded.
+  public enum Failure: Error, Hashable {
+    /// A `%` without two hexadecimal digits behind it: the text from there, as far as Go quotes it.
+    case escape(String)
+    /// The bytes are no UTF-8.
+    case encoding
+  }
+
+  /// The text that is meant.
+  /// - Parameter plusIsSpace: whether `+` stands for a space, as it does in queries.
+  public static func decoded(
+    _ text: Substring, plusIsSpace: Bool = false
+  ) throws(Failure) -> String {
+    let source = text.utf8
+    guard source.contains(where: { $0 == UInt8(ascii: "%") || $0 == UInt8(ascii: "+") }) else {
+      return String(text)
+    }
+    var bytes: [UInt8] = []
+    bytes.reserveCapacity(source.count)
+    var place = source.startIndex
+    while place < source.endIndex {
+      let byte = source[place]
+      let next = source.index(after: place)
+      guard byte == UInt8(ascii: "%") else {
+        bytes.append(plusIsSpace && byte == UInt8(ascii: "+") ? UInt8(ascii: " ") : byte)
+        place = next
+        continue
+      }
+      let digits = source[next...].prefix(2)
+      guard digits.count == 2, let high = value(digits.first), let low = value(digits.last) else {
+        throw .escape(String(decoding: source[place...].prefix(3), as: UTF8.self))
+      }
+      bytes.append(high << 4 | low)
+      place = digits.endIndex
+    }
+    guard let decoded = String(validating: bytes, as: UTF8.self) else { throw .encoding }
+    return decoded
+  }
+
+  /// Bytes as a part of a query.
+  public static func encoded(_ bytes: [UInt8]) -> String {
+    var text: [UInt8] = []
+    text.reserveCapacity(bytes.count)
+    for byte in bytes {
+      if plain.contains(byte) {
+        text.append(byte)
+      } else {
+        text += [UInt8(ascii: "%"), digits[Int(byte >> 4)], digits[Int(byte & 15)]]
+      }
+    }
+    return String(decoding: text, as: UTF8.self)
+  }
+
+  /// What may stand there as it is (RFC 3986, section 3.4), but for what has a meaning in queries.
+  private static let plain = Set(
+    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~/:@!$'()*,;?".utf8)
+  private static let digits = [UInt8]("0123456789ABCDEF".utf8)
+
+  private static func value(_ digit: UInt8?) -> UInt8? {
+    switch digit {
+    case let digit? where (0x30...0x39).contains(digit): digit - 0x30
+    case let digit? where (0x41...0x46).contains(digit): digit - 0x41 + 10
+    case let digit? where (0x61...0x66).contains(digit): digit - 0x61 + 10
+    default: nil
+    }
+  }
+}

@@ -1,0 +1,18 @@
+public import Primitives
+
+extension String {
+  /// Bytes as Go's readers take them: each one that belongs to no character becomes U+FFFD.
+  public init(repairing bytes: Bytes) {
+    self = ""
+    var parser = Unicode.UTF8.ForwardParser()
+    var rest = bytes.makeIterator()
+    while true {
+      switch parser.parseScalar(from: &rest) {
+      case .valid(let scalar): unicodeScalars.append(Unicode.UTF8.decode(scalar))
+      case .error(let count):
+        for _ in 0..<count { unicodeScalars.append("\u{fffd}") }
+      case .emptyInput: return
+      }
+    }
+  }
+}

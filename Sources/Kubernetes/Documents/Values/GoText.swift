@@ -1,0 +1,90 @@
+/// Texts that Go's standard library makes, which kubectl's templates and messages of the Kubernetes API carry.
+public enum GoText {
+  /// A value as `%v` prints it: `map[a:1 b:[x y]]`.
+  public static func text(_ value: Value) -> String {
+    switch value {
+    case .null: "<nil>"
+    case .bool(let truth): truth ? "true" : "false"
+    case .integer(let number): String(number)
+    case .number(let number): float(number)
+    case .string(let text): text
+    case .array(let elements): "[" + elements.map(text).joined(separator: " ") + "]"
+    case .object(let object):
+      "map[" + object.members.map { $0.name + ":" + text($0.value) }.joined(separator: " ") + "]"
+    }
+  }
+
+  /// Shortest digits, with an exponent of two digits at least below 1e-4 and from 1e21 on.
+  private static func float(_ number: Double) -> String {
+    let magnitude = number.magnitude
+    guard magnitude != 0, magnitude < 1e-4 || magnitude >= 1e21 else {
+      return NumberText.text(number)
+    }
+    var text = NumberText.text(number)
+    if !text.contains("e") {
+      // Below 1e-4 but not yet with an exponent.
+      let digits = text.drop { "-0.".contains($0) }
+      let zeros = text.drop { $0 == "-" }.dropFirst(2).prefix { $0 == "0" }.count
+      text =
+        (number < 0 ? "-" : "") + String(digits.prefix(1))
+        + (digits.count > 1 ? "." + digits.dropFirst() : "") + "e-\(zeros + 1)"
+    }
+    guard let mark = text.lastIndex(of: "e") else { return text }
+    let exponent = text[text.index(mark, offsetBy: 2)...]
+    guard exponent.count == 1 else { return text }
+    return text.dropLast() + "0" + exponent
+  }
+
+  /// A text in double quotes, with what is not printable escaped (`%q`).
+  public static func quoted(_ text: String) -> String {
+    var quoted = "\""
+    for scalar in text.unicodeScalars {
+      switch scalar {
+      case "\"": quoted += "\\\""
+      case "\\": quoted += "\\\\"
+      case "\n": quoted += "\\n"
+      case "\r": quoted += "\\r"
+      case "\t": quoted += "\\t"
+      case "\u{0}"..<" ", "\u{7f}":
+        quoted += "\\x" + (scalar.value < 16 ? "0" : "") + String(scalar.value, radix: 16)
+      default: quoted.unicodeScalars.append(scalar)
+      }
+    }
+    return quoted + "\""
+  }
+
+  /// The type that a value is read as (`%T`).
+  public static func type(of value: Value) -> String {
+    switch value {
+    case .null: "<nil>"
+    case .bool: "bool"
+    case .integer: "int64"
+    case .number: "float64"
+    case .string: "string"
+    case .array: "[]interface {}"
+    case .object: "map[string]interface {}"
+    }
+  }
+
+  /// What its reader of JSON calls such a value.
+  public static func jsonKind(of value: Value) -> String {
+    switch value {
+    case .null: "null"
+    case .bool: "bool"
+    case .integer, .number: "number"
+    case .string: "string"
+    case .array: "array"
+    case .object: "object"
+    }
+  }
+
+  /// Why a text is no whole number.
+  /// - Parameter function: the one that reads it: `ParseInt` or `ParseUint`, which knows no signs.
+  public static func complaint(number text: String, _ function: String) -> String {
+    let isSigned = function == "ParseInt" && "+-".utf8.contains(text.utf8.first ?? 0)
+    let digits = text.utf8.dropFirst(isSigned ? 1 : 0)
+    let isNumber = !digits.isEmpty && digits.allSatisfy { (0x30...0x39).contains($0) }
+    return "strconv.\(function): parsing \(quoted(text)): "
+      + (isNumber ? "value out of range" : "invalid syntax")
+  }
+}

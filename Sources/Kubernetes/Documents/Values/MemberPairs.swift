@@ -1,0 +1,36 @@
+/// The names that either of two objects has, in their order, with what each has under them.
+///
+/// Walking two objects together costs O(n) where looking up one's names in the other, or inserting them, would not.
+public struct MemberPairs: Sequence, IteratorProtocol {
+  private var left: ArraySlice<Value.Object.Member>
+  private var right: ArraySlice<Value.Object.Member>
+
+  public init(_ left: Value.Object?, _ right: Value.Object?) {
+    self.left = left?.members[...] ?? []
+    self.right = right?.members[...] ?? []
+  }
+
+  public mutating func next() -> (name: String, left: Value?, right: Value?)? {
+    guard let first = left.first else {
+      return right.popFirst().map { ($0.name, nil, $0.value) }
+    }
+    guard let second = right.first, !isOrdered(first.name, before: second.name) else {
+      left.removeFirst()
+      return (first.name, first.value, nil)
+    }
+    right.removeFirst()
+    guard isSame(first.name, second.name) else { return (second.name, nil, second.value) }
+    left.removeFirst()
+    return (first.name, first.value, second.value)
+  }
+}
+
+extension Value.Object {
+  /// Members that are in order already, as `MemberPairs` gives them.
+  public init(ordered members: [Member]) {
+    guard let object = Value.Object(unordered: members) else {
+      fatalError("an object has two members of one name")
+    }
+    self = object
+  }
+}

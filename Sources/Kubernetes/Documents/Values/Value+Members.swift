@@ -1,0 +1,36 @@
+extension Value {
+  /// The object with a member changed; nil removes it.
+  public func with(_ name: String, _ value: Value?) -> Value {
+    guard case .object(var object) = self else { return self }
+    object[name] = value
+    return .object(object)
+  }
+
+  /// The object with the member at the end of a path changed, whose missing maps are put in; nil removes it.
+  public func with(path: ArraySlice<String>, _ value: Value?) -> Value {
+    guard let name = path.first else { return self }
+    if path.count == 1 { return with(name, value) }
+    let inner = self[name]?.object
+    if inner == nil, value == nil { return self }
+    return with(
+      name, Value.object(inner ?? Value.Object()).with(path: path.dropFirst(), value))
+  }
+
+  /// Whether two values are written alike, or there is neither.
+  public static func areIdentical(_ left: Value?, _ right: Value?) -> Bool {
+    guard let left, let right else { return left == nil && right == nil }
+    return left.isIdentical(to: right)
+  }
+
+  /// The value at the end of a path; nil if there is none.
+  public func value(at path: [String]) -> Value? { path.reduce(Optional(self)) { $0?[$1] } }
+
+  /// The object with changed metadata.
+  public func withMetadata(_ change: (inout Value.Object) -> Void) -> Value {
+    guard case .object(var object) = self else { return self }
+    var metadata = object["metadata"]?.object ?? Value.Object()
+    change(&metadata)
+    object["metadata"] = .object(metadata)
+    return .object(object)
+  }
+}

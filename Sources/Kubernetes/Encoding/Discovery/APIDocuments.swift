@@ -1,0 +1,119 @@
+public import APIMachinery
+internal import Documents
+internal import Primitives
+public import Requests
+internal import Serialization
+
+/// Makes the documents about the API itself.
+public struct APIDocuments: Sendable {
+  let table: ResourceTable
+  private let serverAddress: String
+  private let otherPaths: [String]
+
+  /// - Parameter table: the kinds that are served.
+  /// - Parameter serverAddress: where clients reach the server, as `HOST:PORT`.
+  /// - Parameter otherPaths: paths that other parts of the server answer, such as `/healthz`.
+  public init(_ table: ResourceTable, serverAddress: String, otherPaths: [String] = []) {
+    self.table = table
+    self.serverAddress = serverAddress
+    self.otherPaths = otherPaths
+  }
+
+  /// One document.
+  /// - Parameter accept: the request's header; empty if there is none.
+  /// - Throws: if there is none at that place, or not in a form that the client takes.
+  public func answer(
+    _ document: APIDocument, accept: String = ""
+  ) throws(APIError) -> DocumentAnswer {
+    let documents = DiscoveryDocuments(table: table, serverAddress: serverAddress)
+    switch document {
+    case .paths: return plain(.members([("paths", .texts(paths) ?? .array([]))]))
+    case .version: return plain(Self.version)
+    case .coreVersions, .groups:
+      let isCore = document == .coreVersions
+      if let apiVersion = Self.aggregatedVersion(accept) {
+        let parts = apiVersion.split(separator: "/")
+        return DocumentAnswer(
+          documents.everything(isCore: isCore, apiVersion: apiVersion).goJSON + Self.end,
+          contentType: "application/json;g=\(parts[0]);v=\(parts[1]);as=APIGroupDiscoveryList")
+      }
+      return try negotiated(isCore ? documents.coreVersions : documents.groups, accept)
+    case .group(let name):
+      guard let group = documents.group(name) else { throw .unknownResource }
+      return try negotiated(group, accept)
+    case .resources(let group, let version):
+      return try negotiated(documents.resources(group: group, version: version), accept)
+    case .openAPIv2, .openAPIv3Paths, .openAPIv3:
+      return try openAPI(document, accept: accept)
+    }
+  }
+
+  private static let end: Bytes = [UInt8(ascii: "\n")]
+
+  private func plain(_ document: OrderedValue) -> DocumentAnswer {
+    DocumentAnswer(document.goJSON + Self.end, contentType: "application/json")
+  }
+
+  private func negotiated(
+    _ document: OrderedValue, _ accept: String
+  ) throws(APIError) -> DocumentAnswer {
+    let form = try AnswerForm(accept: accept, QueryParameters(""), for: .object)
+    if form.encoding == .json { return plain(document) }
+    let value = document.value
+    if form.encoding == .protobuf {
+      var object = value.object ?? Value.Object()
+      object["apiVersion"] = "v1"
+      if let encoded = try? ObjectCodec.encode(.object(object), as: .protobuf) {
+        return DocumentAnswer(encoded.bytes, contentType: form.contentType)
+      }
+    }
+    return DocumentAnswer(Bytes(value.yaml.utf8), contentType: ObjectEncoding.yaml.mediaType)
+  }
+
+  /// The version of the document with all resources that a client wants most; nil if it wants the older documents.
+  private static func aggregatedVersion(_ accept: String) -> String? {
+    for range in MediaRange.ranges(accept) where range.accepts(.json) {
+      let parameters = Dictionary(
+        range.parameters.map { ($0.name, $0.value) }, uniquingKeysWith: { first, _ in first })
+      guard let kind = parameters["as"] else { return nil }
+      if kind == "APIGroupDiscoveryList", parameters["g"] == "apidiscovery.k8s.io",
+        let version = parameters["v"], ["v2", "v2beta1"].contains(version)
+      {
+        return "apidiscovery.k8s.io/\(version)"
+      }
+    }
+    return nil
+  }
+
+  private var paths: [String] {
+    var paths = [
+      "/api", "/api/v1", "/apis", "/apis/", "/openapi/v2", "/openapi/v3", "/openapi/v3/",
+    ]
+    for group in table.servedGroups {
+      paths.append("/apis/\(group.name)")
+      paths += group.versions.map { "/apis/\(group.name)/\($0)" }
+    }
+    return (paths + ["/version"] + otherPaths).sorted()
+  }
+
+  /// The release of Kubernetes whose API is served, with a mark that another program serves it.
+  private static var version: OrderedValue {
+    let numbers = Schema.release.split(separator: ".").compactMap { Int($0) }
+    let minor = numbers.count > 1 ? numbers[1] : 0
+    func text(_ text: String) -> OrderedValue { .scalar(.string(text)) }
+    #if arch(arm64)
+      let architecture = "arm64"
+    #else
+      let architecture = "amd64"
+    #endif
+    return .members([
+      ("major", text(String(numbers.first ?? 1))), ("minor", text(String(minor))),
+      ("emulationMajor", text(String(numbers.first ?? 1))), ("emulationMinor", text(String(minor))),
+      ("minCompatibilityMajor", text(String(numbers.first ?? 1))),
+      ("minCompatibilityMinor", text(String(minor - 1))),
+      ("gitVersion", text("v\(Schema.release)+keelson")), ("gitCommit", ""),
+      ("gitTreeState", "clean"), ("buildDate", "1970-01-01T00:00:00Z"), ("goVersion", ""),
+      ("compiler", "swiftc"), ("platform", text("linux/\(architecture)")),
+    ])
+  }
+}

@@ -1,0 +1,155 @@
+internal import APIMachinery
+internal import Documents
+internal import Primitives
+internal import Requests
+
+/// The documents that tell clients which resources there are.
+///
+/// Source: https://kubernetes.io/docs/concepts/overview/kubernetes-api/#discovery-api.
+struct DiscoveryDocuments {
+  let table: ResourceTable
+  /// Where clients reach the server, as `HOST:PORT`.
+  let serverAddress: String
+
+  /// `/api`.
+  var coreVersions: OrderedValue {
+    .members([
+      ("kind", "APIVersions"), ("versions", .array(["v1"])),
+      (
+        "serverAddressByClientCIDRs",
+        .array([
+          .members([
+            ("clientCIDR", "0.0.0.0/0"), ("serverAddress", .scalar(.string(serverAddress))),
+          ])
+        ])
+      ),
+    ])
+  }
+
+  /// `/apis`.
+  var groups: OrderedValue {
+    .members([
+      ("kind", "APIGroupList"), ("apiVersion", "v1"),
+      ("groups", .array(table.servedGroups.map { .members(Self.group($0.name, $0.versions)) })),
+    ])
+  }
+
+  /// `/apis/GROUP`; nil if there is no such group.
+  func group(_ name: String) -> OrderedValue? {
+    table.servedGroups.first { $0.name == name }.map {
+      .members([("kind", "APIGroup"), ("apiVersion", "v1")] + Self.group($0.name, $0.versions))
+    }
+  }
+
+  private static func group(
+    _ name: String, _ versions: [String]
+  ) -> [(name: String, value: OrderedValue?)] {
+    let versions = versions.map { version in
+      OrderedValue.members([
+        ("groupVersion", .scalar(.string("\(name)/\(version)"))),
+        ("version", .scalar(.string(version))),
+      ])
+    }
+    return [
+      ("name", .scalar(.string(name))), ("versions", .array(versions)),
+      ("preferredVersion", versions.first),
+    ]
+  }
+
+  /// `/api/VERSION` and `/apis/GROUP/VERSION`.
+  func resources(group: String, version: String) -> OrderedValue {
+    let resources = table.served(group: group, version: version)
+    return .members([
+      ("kind", "APIResourceList"), ("apiVersion", group.isEmpty ? nil : "v1"),
+      ("groupVersion", .scalar(.string(group.isEmpty ? version : "\(group)/\(version)"))),
+      ("resources", .array(resources.map(Self.resource))),
+    ])
+  }
+
+  private static func resource(_ resource: ServedResource) -> OrderedValue {
+    let kind = resource.kind
+    let parts = kind.apiVersion.split(separator: "/").map(String.init)
+    let isForeign = kind.apiVersion != resource.apiVersion
+    return .members([
+      ("name", .scalar(.string(resource.name))),
+      ("singularName", .scalar(.string(resource.singular))),
+      ("namespaced", .scalar(.bool(resource.isNamespaced))),
+      ("group", isForeign && parts.count == 2 ? .scalar(.string(parts[0])) : nil),
+      ("version", isForeign ? .scalar(.string(parts[parts.count - 1])) : nil),
+      ("kind", .scalar(.string(kind.kind))),
+      ("verbs", .array(resource.verbs.map { .scalar(.string($0)) })),
+      ("shortNames", .texts(resource.shortNames)), ("categories", .texts(resource.categories)),
+      ("storageVersionHash", storageVersion(resource)),
+    ])
+  }
+
+  /// A short text that changes when objects are stored in another version.
+  private static func storageVersion(_ resource: ServedResource) -> OrderedValue? {
+    guard let type = resource.type, resource.name == type.plural else { return nil }
+    let version = (type.storageVersion.contains("/") ? "" : "/") + type.storageVersion
+    let hash = SHA256.hash(Bytes("\(version)/\(type.kind)".utf8))
+    return .scalar(.string(Base64.encoded(Bytes(hash.prefix(8)))))
+  }
+
+  /// `/api` and `/apis` with all resources in one document.
+  /// - Parameter apiVersion: the version of the document's kind.
+  func everything(isCore: Bool, apiVersion: String) -> OrderedValue {
+    let groups = isCore ? [(name: "", versions: ["v1"])] : table.servedGroups
+    return .members([
+      ("kind", "APIGroupDiscoveryList"), ("apiVersion", .scalar(.string(apiVersion))),
+      ("metadata", .members([])),
+      (
+        "items",
+        .array(
+          groups.map { group in
+            .members([
+              (
+                "metadata",
+                .members([("name", group.name.isEmpty ? nil : .scalar(.string(group.name)))])
+              ),
+              ("versions", .array(group.versions.map { self.version(group.name, $0) })),
+            ])
+          })
+      ),
+    ])
+  }
+
+  private func version(_ group: String, _ version: String) -> OrderedValue {
+    let all = table.served(group: group, version: version)
+    let resources = all.filter { !$0.name.contains("/") }.map { resource in
+      let parts = all.filter { $0.name.hasPrefix(resource.name + "/") }.map { part in
+        OrderedValue.members([
+          (
+            "subresource", .scalar(.string(String(part.name.dropFirst(resource.name.count + 1))))
+          ),
+          ("responseKind", Self.kind(part)),
+          ("verbs", .array(part.verbs.map { .scalar(.string($0)) })),
+        ])
+      }
+      return OrderedValue.members([
+        ("resource", .scalar(.string(resource.name))), ("responseKind", Self.kind(resource)),
+        ("scope", resource.isNamespaced ? "Namespaced" : "Cluster"),
+        ("singularResource", .scalar(.string(resource.singular))),
+        ("verbs", .array(resource.verbs.map { .scalar(.string($0)) })),
+        ("shortNames", .texts(resource.shortNames)), ("categories", .texts(resource.categories)),
+        ("subresources", parts.isEmpty ? nil : .array(parts)),
+      ])
+    }
+    return .members([
+      ("version", .scalar(.string(version))), ("resources", .array(resources)),
+      ("freshness", "Current"),
+    ])
+  }
+
+  /// A kind of the resource's own version is named alone, except where a stored definition makes it.
+  private static func kind(_ resource: ServedResource) -> OrderedValue {
+    let parts = resource.kind.apiVersion.split(separator: "/").map(String.init)
+    let isNamed =
+      resource.kind.apiVersion != resource.apiVersion || resource.type?.isCustom == true
+    return .members([
+      ("group", .scalar(.string(isNamed && parts.count == 2 ? parts[0] : ""))),
+      ("version", .scalar(.string(isNamed ? parts[parts.count - 1] : ""))),
+      ("kind", .scalar(.string(resource.kind.kind))),
+    ])
+  }
+}

@@ -1,0 +1,169 @@
+internal import APIMachinery
+internal import Documents
+internal import Kinds
+internal import Primitives
+internal import Requests
+
+/// Puts a document in one of the forms of OpenAPI together.
+struct OpenAPIDocument {
+  private let edition: OpenAPISchemas.Edition
+  private let table: ResourceTable
+  private var schemas: OpenAPISchemas
+  private var paths: [Value.Object.Member] = []
+
+  private static let meta = "io.k8s.apimachinery.pkg.apis.meta.v1."
+  private static let media = ["application/json", "application/yaml"]
+  private static let protobuf = "application/vnd.kubernetes.protobuf"
+
+  init(_ edition: OpenAPISchemas.Edition, _ table: ResourceTable) {
+    self.edition = edition
+    self.table = table
+    schemas = OpenAPISchemas(edition)
+  }
+
+  /// Adds a document about the API itself.
+  /// - Parameter type: the full name of its type.
+  mutating func addDocument(
+    _ path: String, _ type: String, tag: String, identifier: String, isJSONOnly: Bool = false
+  ) {
+    let media = isJSONOnly ? ["application/json"] : Self.media + [Self.protobuf]
+    var operation: Value.Object = [
+      "operationId": .string(identifier), "tags": .array([.string(tag)]),
+    ]
+    operation["responses"] = responses(["200"], schemas.reference(named: type), media)
+    if edition == .v2 { operation["produces"] = .array(media.map(Value.string)) }
+    paths.append(.init(path, .object(["get": .object(operation)])))
+  }
+
+  /// Adds all that can be done in a version.
+  mutating func add(group: String, version: String) {
+    let all = OpenAPIPaths(table: table, group: group, version: version)
+    let entries = all.entries
+    guard let first = entries.first else { return }
+    let name = first.tag.split(separator: "_").map { $0.prefix(1).uppercased() + $0.dropFirst() }
+    addDocument(
+      all.root + "/", Self.meta + "APIResourceList", tag: first.tag,
+      identifier: "get\(name.joined())APIResources")
+    for entry in entries {
+      var item: Value.Object = [
+        "parameters": .array(entry.parameters.map { $0.value(edition) })
+      ]
+      for operation in entry.operations { item[operation.method] = value(operation, entry) }
+      paths.append(.init(entry.path, .object(item)))
+    }
+  }
+
+  private mutating func value(
+    _ operation: OpenAPIOperation, _ entry: OpenAPIPaths.Entry
+  ) -> Value {
+    var value: Value.Object = [
+      "operationId": .string(entry.identifier(operation)), "tags": .array([.string(entry.tag)]),
+      "x-kubernetes-action": .string(operation.action),
+      "x-kubernetes-group-version-kind": OpenAPISchemas.identity(entry.resource.kind),
+    ]
+    var parameters = operation.parameters.filter { !entry.parameters.contains($0) }
+      .map { $0.value(edition) }
+    if let content = operation.body {
+      let media =
+        content == .common("Patch")
+        ? [
+          "application/apply-patch+yaml", "application/json-patch+json",
+          "application/merge-patch+json",
+        ]
+          + (entry.resource.type?.isCustom == true
+            ? [] : ["application/strategic-merge-patch+json"])
+        : ["*/*"]
+      let schema = schema(content, entry)
+      let isRequired = content != .common("DeleteOptions")
+      if edition == .v2 {
+        var body: Value.Object = ["in": "body", "name": "body", "schema": schema]
+        if isRequired { body["required"] = true }
+        parameters.insert(.object(body), at: 0)
+        value["consumes"] = .array(media.map(Value.string))
+      } else {
+        var body: Value.Object = ["content": Self.content(schema, media)]
+        if isRequired { body["required"] = true }
+        value["requestBody"] = .object(body)
+      }
+    }
+    if !parameters.isEmpty { value["parameters"] = .array(parameters) }
+    var media = Self.media + (entry.resource.type?.isCustom == true ? [] : [Self.protobuf])
+    if operation.answer == .text {
+      media = operation.action == "connect" ? ["*/*"] : media + ["text/plain"]
+    }
+    if operation.answer == .list || operation.answer == .common("WatchEvent") {
+      media += media.filter { $0 != "application/yaml" }.map { $0 + ";stream=watch" }
+    }
+    if edition == .v2 { value["produces"] = .array(media.map(Value.string)) }
+    let answersDeleted =
+      operation.action == "delete" && entry.resource.type.map(UpdatePolicy.answersObject) == true
+    value["responses"] = responses(
+      ["200"] + operation.statuses, schema(answersDeleted ? .kind : operation.answer, entry), media)
+    return .object(value)
+  }
+
+  private mutating func schema(
+    _ content: OpenAPIOperation.Content, _ entry: OpenAPIPaths.Entry
+  ) -> Value {
+    let kind = entry.resource.kind
+    switch content {
+    case .text: return .object(["type": "string"])
+    case .common(let name): return schemas.reference(named: Self.meta + name)
+    case .kind, .list:
+      if let type = entry.resource.type, type.isCustom, kind.kind == type.kind {
+        return schemas.reference(
+          type, entry.resource.version, isList: content == .list, table.schema)
+      }
+      let name = kind.kind + (content == .list ? "List" : "")
+      guard let type = Schema.kubernetes.type(apiVersion: kind.apiVersion, kind: name) else {
+        return .object(["type": "object"])
+      }
+      return schemas.reference(type)
+    }
+  }
+
+  private static func content(_ schema: Value, _ media: [String]) -> Value {
+    Value.Object(unordered: media.map { .init($0, .object(["schema": schema])) })
+      .map(Value.object) ?? .emptyObject
+  }
+
+  private static let descriptions = ["200": "OK", "201": "Created", "202": "Accepted"]
+
+  private func responses(_ statuses: [String], _ schema: Value, _ media: [String]) -> Value {
+    var responses: Value.Object = ["401": .object(["description": "Unauthorized"])]
+    for status in statuses {
+      var response: Value.Object = ["description": .string(Self.descriptions[status] ?? "")]
+      if edition == .v2 {
+        response["schema"] = schema
+      } else {
+        response["content"] = Self.content(schema, media)
+      }
+      responses[status] = .object(response)
+    }
+    return .object(responses)
+  }
+
+  /// The document.
+  mutating func finish() -> Value {
+    let release = Schema.release.split(separator: ".").prefix(2).joined(separator: ".")
+    let security = Value.object([
+      "BearerToken": .object(["in": "header", "name": "authorization", "type": "apiKey"])
+    ])
+    var document: Value.Object = [
+      "info": .object(["title": "Kubernetes", "version": .string(release)]),
+      "paths": Value.Object(unordered: paths).map(Value.object) ?? .emptyObject,
+    ]
+    if edition == .v2 {
+      document["swagger"] = "2.0"
+      document["definitions"] = schemas.finish()
+      document["security"] = .array([.object(["BearerToken": .array([])])])
+      document["securityDefinitions"] = security
+    } else {
+      document["openapi"] = "3.0.0"
+      document["components"] = .object([
+        "schemas": schemas.finish(), "securitySchemes": security,
+      ])
+    }
+    return .object(document)
+  }
+}

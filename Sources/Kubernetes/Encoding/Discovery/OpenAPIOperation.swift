@@ -1,0 +1,159 @@
+internal import Documents
+
+/// What a method does at a path, in words that both forms of OpenAPI share.
+struct OpenAPIOperation {
+  /// What is sent or answered.
+  enum Content: Hashable {
+    /// The resource's own kind.
+    case kind
+    case list
+    case text
+    /// One of the kinds that all resources have in common, such as `DeleteOptions`.
+    case common(String)
+  }
+
+  var method: String
+  /// What the API calls it.
+  var action: String
+  /// The first word of its name.
+  var word: String
+  var parameters: [OpenAPIParameter] = []
+  var body: Content?
+  var answer = Content.kind
+  /// Further statuses besides 200 that come with the same answer.
+  var statuses: [String] = []
+
+  private static let changes = [
+    OpenAPIParameter("dryRun"), .init("fieldManager"), .init("fieldValidation"),
+  ]
+  private static let deletions = [
+    OpenAPIParameter("dryRun"), .init("gracePeriodSeconds", "integer"),
+    .init("ignoreStoreReadErrorWithClusterBreakingPotential", "boolean"),
+    .init("orphanDependents", "boolean"), .init("propagationPolicy"),
+  ]
+
+  static let list = OpenAPIOperation(
+    method: "get", action: "list", word: "list", parameters: OpenAPIParameter.list, answer: .list)
+
+  private static let create = OpenAPIOperation(
+    method: "post", action: "post", word: "create", parameters: changes, body: .kind,
+    statuses: ["201", "202"])
+
+  private static let deleteCollection = OpenAPIOperation(
+    method: "delete", action: "deletecollection", word: "delete",
+    parameters: (OpenAPIParameter.list.filter {
+      !["allowWatchBookmarks", "watch"].contains($0.name)
+    }
+      + deletions).sorted { $0.name < $1.name },
+    body: .common("DeleteOptions"), answer: .common("Status"))
+
+  private static let single = [
+    OpenAPIOperation(method: "get", action: "get", word: "read"),
+    OpenAPIOperation(
+      method: "put", action: "put", word: "replace", parameters: changes, body: .kind,
+      statuses: ["201"]),
+    OpenAPIOperation(
+      method: "delete", action: "delete", word: "delete", parameters: deletions,
+      body: .common("DeleteOptions"), answer: .common("Status"), statuses: ["202"]),
+    OpenAPIOperation(
+      method: "patch", action: "patch", word: "patch",
+      parameters: changes + [.init("force", "boolean")], body: .common("Patch"),
+      statuses: ["201"]),
+  ]
+
+  /// What can be done with all objects at once.
+  static func collection(_ verbs: [String]) -> [OpenAPIOperation] {
+    [("list", list), ("create", create), ("deletecollection", deleteCollection)]
+      .filter { verbs.contains($0.0) }.map(\.1)
+  }
+
+  /// What can be done with one object, or a part of it.
+  static func object(_ verbs: [String], isPart: Bool) -> [OpenAPIOperation] {
+    let verb = ["get": "get", "put": "update", "delete": "delete", "patch": "patch"]
+    let known = single.filter { verbs.contains(verb[$0.method] ?? "") }
+    return isPart && verbs.contains("create") ? known + [create] : known
+  }
+
+  /// What a part does that leads to a container, a server or a log; nil for other parts.
+  static func connection(_ part: String, _ verbs: [String]) -> [OpenAPIOperation]? {
+    guard let parameters = OpenAPIParameter.parts[part] else { return nil }
+    if part == "log" {
+      return [
+        OpenAPIOperation(
+          method: "get", action: "get", word: "read", parameters: parameters, answer: .text)
+      ]
+    }
+    let methods =
+      verbs.contains("delete")
+      ? ["get", "post", "put", "delete", "options", "head", "patch"] : ["get", "post"]
+    return methods.map {
+      OpenAPIOperation(
+        method: $0, action: "connect", word: "connect", parameters: parameters, answer: .text)
+    }
+  }
+
+  /// An old path that means a watch by itself.
+  static func watch(isList: Bool) -> OpenAPIOperation {
+    OpenAPIOperation(
+      method: "get", action: isList ? "watchlist" : "watch", word: "watch",
+      parameters: OpenAPIParameter.list, answer: .common("WatchEvent"))
+  }
+}
+
+/// Something that stands in the query or in the path of a request.
+struct OpenAPIParameter: Hashable {
+  var name: String
+  var type: String
+  var isInPath: Bool
+
+  init(_ name: String, _ type: String = "string", isInPath: Bool = false) {
+    self.name = name
+    self.type = type
+    self.isInPath = isInPath
+  }
+
+  /// What lists and watches are asked.
+  static let list = [
+    OpenAPIParameter("allowWatchBookmarks", "boolean"), .init("continue"), .init("fieldSelector"),
+    .init("labelSelector"), .init("limit", "integer"), .init("resourceVersion"),
+    .init("resourceVersionMatch"), .init("sendInitialEvents", "boolean"),
+    .init("timeoutSeconds", "integer"), .init("watch", "boolean"),
+  ]
+
+  /// What a path that leads to a container, a server or a log is asked.
+  static let parts: [String: [OpenAPIParameter]] = [
+    "attach": streams, "exec": [.init("command")] + streams,
+    "log": [
+      .init("container"), .init("follow", "boolean"),
+      .init("insecureSkipTLSVerifyBackend", "boolean"), .init("limitBytes", "integer"),
+      .init("previous", "boolean"), .init("sinceSeconds", "integer"), .init("stream"),
+      .init("tailLines", "integer"), .init("timestamps", "boolean"),
+    ],
+    "portforward": [.init("ports", "integer")], "proxy": [.init("path")],
+  ]
+
+  private static let streams = [
+    OpenAPIParameter("container"), .init("stderr", "boolean"), .init("stdin", "boolean"),
+    .init("stdout", "boolean"), .init("tty", "boolean"),
+  ]
+
+  /// What stands in a path.
+  static func names(in path: String) -> [OpenAPIParameter] {
+    ["name", "namespace", "path"].filter { path.contains("{\($0)}") }
+      .map { OpenAPIParameter($0, isInPath: true) }
+  }
+
+  func value(_ edition: OpenAPISchemas.Edition) -> Value {
+    var value: Value.Object = [
+      "in": isInPath ? "path" : "query", "name": .string(name),
+    ]
+    if isInPath { value["required"] = true }
+    if edition == .v2 {
+      value["type"] = .string(type)
+      value["uniqueItems"] = true
+    } else {
+      value["schema"] = .object(["type": .string(type), "uniqueItems": true])
+    }
+    return .object(value)
+  }
+}

@@ -1,0 +1,118 @@
+internal import APIMachinery
+internal import Requests
+
+/// Tells in OpenAPI what can be done at each path of a version.
+struct OpenAPIPaths {
+  let table: ResourceTable
+  let group: String
+  let version: String
+
+  /// A path with what can be done there.
+  struct Entry {
+    var path: String
+    /// The resource that it is about; for a part, the part.
+    var resource: ServedResource
+    var operations: [OpenAPIOperation]
+    /// How names of operations go on behind the kind.
+    var suffix = ""
+    var isNamespaced = false
+  }
+
+  /// What the paths of the version begin with.
+  var root: String { (group.isEmpty ? "/api/" : "/apis/\(group)/") + version }
+
+  /// All paths of resources.
+  var entries: [Entry] {
+    let all = table.served(group: group, version: version)
+    return all.filter { !$0.name.contains("/") }.flatMap { resource in
+      entries(resource)
+        + all.filter { $0.name.hasPrefix(resource.name + "/") }
+        .flatMap { part(of: resource, $0) }
+    }
+  }
+
+  private func entries(_ resource: ServedResource) -> [Entry] {
+    let name = resource.name
+    let place = resource.isNamespaced ? "namespaces/{namespace}/\(name)" : name
+    var entries: [Entry] = []
+    func add(
+      _ path: String, _ operations: [OpenAPIOperation], _ suffix: String = "",
+      isNamespaced: Bool = resource.isNamespaced
+    ) {
+      if operations.isEmpty { return }
+      entries.append(
+        Entry(
+          path: "\(root)/\(path)", resource: resource, operations: operations, suffix: suffix,
+          isNamespaced: isNamespaced))
+    }
+    if resource.isNamespaced, resource.verbs.contains("list") {
+      add(name, [.list], "ForAllNamespaces", isNamespaced: false)
+    }
+    add(place, OpenAPIOperation.collection(resource.verbs))
+    // What is asked and never stored has no objects with names, but for the state of components.
+    if resource.verbs.contains("get") {
+      add("\(place)/{name}", OpenAPIOperation.object(resource.verbs, isPart: false))
+    }
+    guard resource.verbs.contains("watch") else { return entries }
+    if resource.isNamespaced {
+      add(
+        "watch/\(name)", [.watch(isList: true)], "ListForAllNamespaces", isNamespaced: false)
+    }
+    add("watch/\(place)", [.watch(isList: true)], "List")
+    add("watch/\(place)/{name}", [.watch(isList: false)])
+    return entries
+  }
+
+  private func part(of resource: ServedResource, _ part: ServedResource) -> [Entry] {
+    let word = String(part.name.dropFirst(resource.name.count + 1))
+    let place = resource.isNamespaced ? "namespaces/{namespace}/\(resource.name)" : resource.name
+    var entry = Entry(
+      path: "\(root)/\(place)/{name}/\(word)", resource: part,
+      operations: OpenAPIOperation.connection(word, part.verbs)
+        ?? OpenAPIOperation.object(part.verbs, isPart: true),
+      suffix: word.prefix(1).uppercased() + word.dropFirst(), isNamespaced: resource.isNamespaced)
+    guard word == "proxy" else { return [entry] }
+    let first = entry
+    entry.path += "/{path}"
+    entry.suffix += "WithPath"
+    return [first, entry]
+  }
+}
+
+extension OpenAPIPaths.Entry {
+  /// The kind in whose name the operations are called.
+  private var kind: String { resource.type?.kind ?? resource.kind.kind }
+
+  /// The group without what all groups of Kubernetes end with, in one word.
+  private var group: String {
+    let name = resource.group.isEmpty ? "core" : resource.group
+    let parts = (name.hasSuffix(".k8s.io") ? String(name.dropLast(7)) : name)
+      .split { $0 == "." || $0 == "-" }
+    return parts.map { $0.prefix(1).uppercased() + $0.dropFirst() }.joined()
+  }
+
+  /// The parameters that the path itself has: what stands in it, and what all operations share.
+  var parameters: [OpenAPIParameter] {
+    let all = operations.map(\.parameters)
+    let shared = (all.first ?? []).filter { parameter in
+      all.allSatisfy { $0.contains(parameter) }
+    }
+    let isConnection = operations.contains { $0.action == "connect" }
+    return (OpenAPIParameter.names(in: path) + shared + (isConnection ? [] : [.init("pretty")]))
+      .sorted { ($0.name, $0.isInPath ? 0 : 1) < ($1.name, $1.isInPath ? 0 : 1) }
+  }
+
+  /// The name under which documentation puts the operations together.
+  var tag: String {
+    group.prefix(1).lowercased() + group.dropFirst() + "_" + resource.version
+  }
+
+  /// The one name of an operation.
+  func identifier(_ operation: OpenAPIOperation) -> String {
+    let version = resource.version.prefix(1).uppercased() + resource.version.dropFirst()
+    let method = operation.method.prefix(1).uppercased() + operation.method.dropFirst()
+    return operation.word + group + version + (operation.action == "connect" ? method : "")
+      + (operation.action == "deletecollection" ? "Collection" : "")
+      + (isNamespaced ? "Namespaced" : "") + kind + suffix
+  }
+}

@@ -1,0 +1,246 @@
+internal import APIMachinery
+internal import Documents
+internal import Primitives
+
+/// Tells in OpenAPI what objects are made of, as far as the schema knows it, and what the most used fields are for.
+struct OpenAPISchemas {
+  /// The two forms of documents, which differ in a few words.
+  enum Edition {
+    case v2, v3
+
+    /// What stands in front of the name of a schema.
+    var prefix: String {
+      switch self {
+      case .v2: "#/definitions/"
+      case .v3: "#/components/schemas/"
+      }
+    }
+  }
+
+  let edition: Edition
+  /// The schemas by their names; null for those that are still to come.
+  private var members: [String: Value] = [:]
+  /// Names that have been referred to, and whose schemas are still to come.
+  private var pending: [SchemaType] = []
+
+  private static let meta = "io.k8s.apimachinery.pkg.apis.meta.v1."
+  private static let definitions =
+    "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1."
+
+  init(_ edition: Edition) { self.edition = edition }
+
+  /// A reference to the schema of a type, which comes into the document with it.
+  mutating func reference(_ type: SchemaType) -> Value {
+    let name = type.name
+    if members[name] == nil {
+      members[name] = .null
+      pending.append(type)
+    }
+    return .object(["$ref": .string(edition.prefix + name)])
+  }
+
+  /// A reference to one of Kubernetes' types by its name.
+  mutating func reference(named name: String) -> Value {
+    if let type = Schema.type(named: name) { return reference(type) }
+    if members[name] == nil { members[name] = special(name) }
+    return .object(["$ref": .string(edition.prefix + name)])
+  }
+
+  /// A reference to a schema that is given.
+  mutating func reference(_ name: String, _ schema: Value) -> Value {
+    members[name] = schema
+    return .object(["$ref": .string(edition.prefix + name)])
+  }
+
+  /// All schemas that have been referred to, directly or not.
+  mutating func finish() -> Value {
+    while let type = pending.popLast() { members[type.name] = schema(type) }
+    return .object(
+      Value.Object(unordered: members.map { .init($0.key, $0.value) }) ?? Value.Object())
+  }
+
+  /// Types that are values of their own kind in JSON.
+  private func special(_ name: String) -> Value {
+    switch name.split(separator: ".").last {
+    case "IntOrString":
+      return edition == .v2
+        ? .object(["format": "int-or-string", "type": "string"])
+        : .object(["format": "int-or-string", "oneOf": Self.oneOf("integer", "string")])
+    case "Quantity":
+      return .object(
+        edition == .v2 ? ["type": "string"] : ["oneOf": Self.oneOf("string", "number")])
+    case "Time", "MicroTime": return .object(["format": "date-time", "type": "string"])
+    case "FieldsV1", "RawExtension", "Patch": return .object(["type": "object"])
+    default: return .emptyObject
+    }
+  }
+
+  private static func oneOf(_ types: String...) -> Value {
+    .array(types.map { .object(["type": .string($0)]) })
+  }
+
+  private mutating func schema(_ type: SchemaType) -> Value {
+    var schema: Value.Object = ["type": "object"]
+    let required = type.fields.filter(\.isRequired).map { Value.string($0.name) }
+    if !required.isEmpty { schema["required"] = .array(required) }
+    var properties = Value.Object()
+    // Where the type itself is one value, the schema says so of every field.
+    let isAtomic = !type.fields.isEmpty && type.fields.allSatisfy(\.isAtomicMap)
+    for field in type.fields {
+      var field = field
+      if isAtomic { field.isAtomicMap = false }
+      properties[field.name] = property(field, of: type)
+    }
+    if type.shortName == "WatchEvent" {
+      // Events have a kind in documents, but do not say it.
+      properties["apiVersion"] = nil
+      properties["kind"] = nil
+    }
+    if !properties.isEmpty { schema["properties"] = .object(properties) }
+    if isAtomic { schema["x-kubernetes-map-type"] = "atomic" }
+    schema["description"] = FieldDescriptions.kubernetes.text(of: type).map(Value.string)
+    if let kind = type.kind {
+      schema["x-kubernetes-group-version-kind"] = .array([Self.identity(kind)])
+    }
+    return .object(schema)
+  }
+
+  /// A kind as documents name it.
+  static func identity(_ kind: GroupVersionKind) -> Value {
+    let parts = kind.apiVersion.split(separator: "/").map(String.init)
+    return .object([
+      "group": .string(parts.count == 2 ? parts[0] : ""), "kind": .string(kind.kind),
+      "version": .string(parts[parts.count - 1]),
+    ])
+  }
+
+  private mutating func property(_ field: SchemaField, of type: SchemaType) -> Value {
+    var schema = value(field.type, field, of: type).object ?? Value.Object()
+    // In the newer form nothing may stand beside a reference.
+    if edition == .v3, schema["$ref"] != nil { schema = ["allOf": .array([.object(schema)])] }
+    if edition == .v3, let value = field.defaultValue { schema["default"] = value }
+    if !field.enumeration.isEmpty { schema["enum"] = .array(field.enumeration.map(Value.string)) }
+    switch field.listType {
+    case .atomic?: schema["x-kubernetes-list-type"] = "atomic"
+    case .set?: schema["x-kubernetes-list-type"] = "set"
+    case .map(let keys)?:
+      schema["x-kubernetes-list-type"] = "map"
+      schema["x-kubernetes-list-map-keys"] = .array(keys.map(Value.string))
+    case nil: break
+    }
+    if case .map = field.type, field.isAtomicMap { schema["x-kubernetes-map-type"] = "atomic" }
+    if field.isGranularMap { schema["x-kubernetes-map-type"] = "granular" }
+    if let strategy = field.patchStrategy {
+      let words = [strategy.merges ? "merge" : nil, strategy.retainsKeys ? "retainKeys" : nil]
+        .compactMap(\.self)
+      schema["x-kubernetes-patch-strategy"] = .string(
+        words.isEmpty ? "replace" : words.joined(separator: ","))
+      schema["x-kubernetes-patch-merge-key"] = strategy.mergeKey.map(Value.string)
+    }
+    schema["description"] = FieldDescriptions.kubernetes.text(of: field.name, in: type)
+      .map(Value.string)
+    return .object(schema)
+  }
+
+  private mutating func value(
+    _ type: FieldType, _ field: SchemaField, of owner: SchemaType
+  ) -> Value {
+    switch type {
+    case .string: return .object(["type": "string"])
+    case .bytes: return .object(["format": "byte", "type": "string"])
+    case .boolean: return .object(["type": "boolean"])
+    case .int32: return .object(["format": "int32", "type": "integer"])
+    case .int64: return .object(["format": "int64", "type": "integer"])
+    case .double: return .object(["format": "double", "type": "number"])
+    case .intOrString: return reference(named: "io.k8s.apimachinery.pkg.util.intstr.IntOrString")
+    case .quantity: return reference(named: "io.k8s.apimachinery.pkg.api.resource.Quantity")
+    case .time: return reference(named: Self.meta + "Time")
+    case .microTime: return reference(named: Self.meta + "MicroTime")
+    case .structure(let structure): return reference(structure)
+    case .list(let element):
+      return .object(["items": value(element, field, of: owner), "type": "array"])
+    case .map(let element):
+      return .object([
+        "additionalProperties": value(element, field, of: owner), "type": "object",
+      ])
+    case .any:
+      if owner.name.hasPrefix(Self.definitions) {
+        return reference(named: Self.definitions + "JSON")
+      }
+      return reference(
+        named: field.name == "fieldsV1"
+          ? Self.meta + "FieldsV1" : "io.k8s.apimachinery.pkg.runtime.RawExtension")
+    case .either(_, let second):
+      let suffix =
+        switch second {
+        case .boolean: "Bool"
+        case .list(.string): "StringArray"
+        default: "Array"
+        }
+      return reference(named: Self.definitions + "JSONSchemaPropsOr" + suffix)
+    }
+  }
+}
+
+extension OpenAPISchemas {
+  /// A reference to the kind of a stored definition, or to its lists.
+  mutating func reference(
+    _ type: ResourceType, _ version: String, isList: Bool, _ schema: Schema
+  ) -> Value {
+    let kind = GroupVersionKind(
+      apiVersion: type.apiVersion(version), kind: isList ? type.listKind : type.kind)
+    let name =
+      (type.group.split(separator: ".").reversed().map(String.init) + [version, kind.kind])
+      .joined(separator: ".")
+    if members[name] != nil { return .object(["$ref": .string(edition.prefix + name)]) }
+    members[name] = .null
+    var properties: Value.Object
+    var own: Value.Object
+    if isList {
+      own = ["required": .array(["items"]), "type": "object"]
+      properties = ["metadata": whole(reference(named: Self.meta + "ListMeta"))]
+      properties["items"] = .object([
+        "items": reference(type, version, isList: false, schema), "type": "array",
+      ])
+    } else {
+      own =
+        schema.type(apiVersion: kind.apiVersion, kind: kind.kind)?.openAPI?.object
+        ?? ["x-kubernetes-preserve-unknown-fields": true]
+      own["type"] = "object"
+      properties = own["properties"]?.object ?? Value.Object()
+      properties["metadata"] = whole(reference(named: Self.meta + "ObjectMeta"))
+    }
+    for name in ["apiVersion", "kind"] {
+      var property: Value.Object = ["type": "string"]
+      property["description"] = FieldDescriptions.kubernetes.text(ofCommonField: name)
+        .map(Value.string)
+      properties[name] = .object(property)
+    }
+    own["properties"] = .object(properties)
+    own["x-kubernetes-group-version-kind"] = .array([Self.identity(kind)])
+    return reference(name, edition == .v2 ? Self.older(.object(own)) : .object(own))
+  }
+
+  private func whole(_ reference: Value) -> Value {
+    edition == .v2 ? reference : .object(["allOf": .array([reference])])
+  }
+
+  /// The older form knows fewer words: what it could not say is left out.
+  private static func older(_ schema: Value) -> Value {
+    guard case .object(var members) = schema else { return schema }
+    for name in ["allOf", "anyOf", "default", "not", "nullable", "oneOf"] { members[name] = nil }
+    if members["x-kubernetes-preserve-unknown-fields"]?.truth == true {
+      members["items"] = nil
+      members["properties"] = nil
+    }
+    if case .object(let properties)? = members["properties"] {
+      members["properties"] = Value.Object(
+        unordered: properties.members.map { .init($0.name, older($0.value)) }
+      ).map(Value.object)
+    }
+    for name in ["additionalProperties", "items"] {
+      if let value = members[name] { members[name] = older(value) }
+    }
+    return .object(members)
+  }
+}

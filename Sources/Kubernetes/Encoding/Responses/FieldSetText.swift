@@ -1,0 +1,56 @@
+internal import Documents
+internal import Primitives
+
+/// The JSON of a set of fields, of which an object holds one for each manager: maps of maps, and nothing else.
+enum FieldSetText {
+  /// Whether bytes are such JSON, and Go's encoder would write it just so: then they can be passed on as they are. Others
+  /// may be as good, but take a closer look.
+  static func isPlain(_ bytes: Span<UInt8>, in range: Range<Int>) -> Bool {
+    let end = range.upperBound
+    var place = range.lowerBound
+    var depth = 0
+    while depth < depthMax {
+      // Here a map begins.
+      guard place < end - 1, bytes[place] == UInt8(ascii: "{") else { return false }
+      place += 1
+      depth += 1
+      if bytes[place] == UInt8(ascii: "}") {
+        while place < end, bytes[place] == UInt8(ascii: "}") {
+          place += 1
+          depth -= 1
+          if depth == 0 { return place == end }
+        }
+        guard place < end, bytes[place] == UInt8(ascii: ",") else { return false }
+        place += 1
+      }
+      guard let next = endOfName(bytes, from: place), next < end, bytes[next] == UInt8(ascii: ":")
+      else { return false }
+      place = next + 1
+    }
+    return false
+  }
+
+  private static let depthMax = 100
+
+  /// Where a name ends that begins at `start`; nil if there is none, or not a plain one.
+  @inline(__always)
+  private static func endOfName(_ bytes: Span<UInt8>, from start: Int) -> Int? {
+    guard start < bytes.count, bytes[start] == UInt8(ascii: "\"") else { return nil }
+    var place = start + 1
+    while place <= bytes.count - 8 {
+      let plain = TextBuffer.plainCount(bytes.word(at: place), isBeyondASCII: false)
+      place += plain
+      if plain == 8 { continue }
+      switch bytes[place] {
+      case UInt8(ascii: "\""): return place + 1
+      case UInt8(ascii: "\\"):
+        guard place + 1 < bytes.count else { return nil }
+        let next = bytes[place + 1]
+        guard next == UInt8(ascii: "\"") || next == UInt8(ascii: "\\") else { return nil }
+        place += 2
+      default: return nil
+      }
+    }
+    return nil
+  }
+}

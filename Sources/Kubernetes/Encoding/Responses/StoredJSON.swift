@@ -1,0 +1,104 @@
+internal import Documents
+internal import Primitives
+
+/// Puts JSON that lies in the store into answers, as it is wherever that can be.
+enum StoredJSON {
+  /// Appends a value that an object holds without knowing what it is.
+  /// - Returns: whether it is JSON; else nothing is appended.
+  static func appendValue(_ bytes: Bytes, to output: inout TextBuffer) -> Bool {
+    var scanner = JSONScanner(bytes, in: bytes.indices)
+    guard scanner.skipValue(), scanner.isAtEnd(), isText(bytes, scanner) else { return false }
+    if scanner.isCompact {
+      append(bytes.indices, of: bytes, hasMarkup: scanner.hasMarkup, to: &output)
+      return true
+    }
+    guard let value = try? Value(json: bytes) else { return false }
+    output.append(value.goJSON)
+    return true
+  }
+
+  /// Whether what has been passed is UTF-8.
+  private static func isText(_ bytes: Bytes, _ scanner: JSONScanner) -> Bool {
+    !scanner.hasUnicode || String(validating: bytes, as: UTF8.self) != nil
+  }
+
+  private static func append(
+    _ range: Range<Int>, of bytes: Bytes, hasMarkup: Bool, to output: inout TextBuffer
+  ) {
+    guard hasMarkup else { return output.append(bytes.span.extracting(range)) }
+    var place = range.lowerBound
+    while place < range.upperBound {
+      if TextBuffer.isLineEnd(bytes.span, at: place) {
+        output.appendLineEnd(bytes.span, at: place)
+        place += 3
+        continue
+      }
+      if TextBuffer.isMarkup(bytes[place]) {
+        output.appendEscape(bytes[place])
+      } else {
+        output.append(bytes[place])
+      }
+      place += 1
+    }
+  }
+
+  /// Appends a custom resource in one of its versions, with its revision.
+  ///
+  /// An API server writes the members of such objects in the order of their names, and so they are stored.
+  /// - Returns: whether it could be done with the bytes as they are; else nothing is appended.
+  static func appendObject(
+    _ bytes: Bytes, apiVersion: String, revision: Revision, to output: inout TextBuffer
+  ) -> Bool {
+    var edits: [(range: Range<Int>, text: Bytes)] = []
+    var scanner = JSONScanner(bytes, in: bytes.indices)
+    let isObject = scanner.skipMembers { scanner, name in
+      let start = scanner.place
+      if bytes[name].elementsEqual("metadata".utf8) {
+        guard let edit = edit(&scanner, bytes, revision) else { return false }
+        edits.append(edit)
+        return true
+      }
+      guard scanner.skipValue() else { return false }
+      if bytes[name].elementsEqual("apiVersion".utf8) {
+        edits.append((start..<scanner.place, Value.string(apiVersion).goJSON))
+      }
+      return true
+    }
+    guard isObject, scanner.isAtEnd(), scanner.isCompact, edits.count == 2,
+      isText(bytes, scanner)
+    else { return false }
+    var start = bytes.startIndex
+    for edit in edits {
+      append(
+        start..<edit.range.lowerBound, of: bytes, hasMarkup: scanner.hasMarkup, to: &output)
+      output.append(edit.text)
+      start = edit.range.upperBound
+    }
+    append(start..<bytes.endIndex, of: bytes, hasMarkup: scanner.hasMarkup, to: &output)
+    return true
+  }
+
+  /// Passes an object's metadata, and says where the revision belongs; nil if it is no object.
+  private static func edit(
+    _ scanner: inout JSONScanner, _ bytes: Bytes, _ revision: Revision
+  ) -> (range: Range<Int>, text: Bytes)? {
+    let name = Bytes("resourceVersion".utf8)
+    let member = Bytes("\"resourceVersion\":\"\(revision)\"".utf8)
+    var edit: (range: Range<Int>, text: Bytes)?
+    var isEmpty = true
+    let isObject = scanner.skipMembers { scanner, other in
+      isEmpty = false
+      let isSame = bytes[other] == name[...]
+      // In front of the opening quote of the first name that comes later.
+      if edit == nil, !isSame, !bytes[other].lexicographicallyPrecedes(name) {
+        edit = (other.lowerBound - 1..<other.lowerBound - 1, member + [UInt8(ascii: ",")])
+      }
+      guard scanner.skipValue() else { return false }
+      if isSame { edit = (other.lowerBound - 1..<scanner.place, member) }
+      return true
+    }
+    guard isObject else { return nil }
+    let last = scanner.place - 1
+    return edit ?? (last..<last, (isEmpty ? [] : [UInt8(ascii: ",")]) + member)
+  }
+}

@@ -1,0 +1,135 @@
+public import APIMachinery
+public import Documents
+internal import Primitives
+
+/// Writes values as JSON in the form in which an API server answers them: fields in the order of Go's structs, and those
+/// that are never absent.
+///
+/// For what is not stored as it is answered; stored protobuf goes through `MessageJSON`.
+public enum ValueJSON {
+  /// Appends an object of one of Kubernetes' types.
+  /// - Parameter place: the place of its type.
+  /// - Parameter hasIdentity: whether it says its kind: the items of lists do not.
+  /// - Parameter revision: the revision that stands in its metadata; nil for the one that it says.
+  static func appendObject(
+    _ object: Value, _ place: Int, hasIdentity: Bool, revision: Revision? = nil,
+    to output: inout TextBuffer
+  ) {
+    var object = object
+    if let revision, case .object(var members) = object {
+      var metadata = members["metadata"]?.object ?? Value.Object()
+      metadata["resourceVersion"] = .string(revision.description)
+      members["metadata"] = .object(metadata)
+      object = .object(members)
+    }
+    append(object.object ?? Value.Object(), place, hasIdentity: hasIdentity, to: &output)
+  }
+
+  private static func append(
+    _ object: Value.Object, _ place: Int, hasIdentity: Bool, to output: inout TextBuffer
+  ) {
+    let layout = AnswerLayout.kubernetes
+    let structure = layout.structures[place]
+    output.append(UInt8(ascii: "{"))
+    if hasIdentity { layout.append(structure.identity, to: &output) }
+    for place in structure.fields {
+      let field = layout.fields[place]
+      if let value = object[layout.names[place]], !field.isLeftOut(value, layout.types[place]) {
+        layout.appendLabel(place, to: &output)
+        append(value, layout.types[place], isOfList: structure.isList, to: &output)
+        output.append(UInt8(ascii: ","))
+        continue
+      }
+      switch field.absence {
+      case .nothing: continue
+      case .text: layout.append(field.absentText, to: &output)
+      case .emptyStructure:
+        layout.appendLabel(place, to: &output)
+        append(.emptyObject, layout.types[place], to: &output)
+        output.append(UInt8(ascii: ","))
+      }
+    }
+    close(UInt8(ascii: "}"), &output)
+  }
+
+  private static func close(_ bracket: UInt8, _ output: inout TextBuffer) {
+    if output.last == UInt8(ascii: ",") {
+      output.replaceLast(with: bracket)
+    } else {
+      output.append(bracket)
+    }
+  }
+
+  /// Appends a value of which some maps are written as maps are: their members in the order of their names.
+  /// - Parameter sorted: those maps, as maps of one another.
+  public static func append(
+    _ value: Value, _ type: FieldType, sorted: Value?, to output: inout TextBuffer
+  ) {
+    switch (value, sorted) {
+    case (.object(let object), .object(let sorted)?):
+      output.append(UInt8(ascii: "{"))
+      for member in object.members {
+        output.appendText(member.name)
+        output.append(UInt8(ascii: ":"))
+        append(
+          member.value, type.member(member.name) ?? .any, sorted: sorted[member.name], to: &output)
+        output.append(UInt8(ascii: ","))
+      }
+      close(UInt8(ascii: "}"), &output)
+    case (.array(let elements), .object(let sorted)?):
+      output.append(UInt8(ascii: "["))
+      for (index, element) in elements.enumerated() {
+        append(element, type.element ?? .any, sorted: sorted[String(index)], to: &output)
+        output.append(UInt8(ascii: ","))
+      }
+      close(UInt8(ascii: "]"), &output)
+    default: append(value, type, to: &output)
+    }
+  }
+
+  /// - Parameter isOfList: whether it is part of a list of objects, which do not say their kind.
+  private static func append(
+    _ value: Value, _ type: FieldType, isOfList: Bool = false, to output: inout TextBuffer
+  ) {
+    switch (type, value) {
+    case (.structure(let type), .object(let object)):
+      if let place = type.kubernetesPlace {
+        append(object, place, hasIdentity: type.kind != nil && !isOfList, to: &output)
+      } else {
+        output.append(value.goJSON)
+      }
+    case (.list(let element), .array(let elements)):
+      output.append(UInt8(ascii: "["))
+      for value in elements {
+        append(value, element, isOfList: isOfList, to: &output)
+        output.append(UInt8(ascii: ","))
+      }
+      close(UInt8(ascii: "]"), &output)
+    case (.map(let element), .object(let object)):
+      output.append(UInt8(ascii: "{"))
+      for member in object.members {
+        output.appendText(member.name)
+        output.append(UInt8(ascii: ":"))
+        append(member.value, element, to: &output)
+        output.append(UInt8(ascii: ","))
+      }
+      close(UInt8(ascii: "}"), &output)
+    case (.either(let first, _), .object): append(value, first, to: &output)
+    case (.either(_, let second), _): append(value, second, to: &output)
+    default: output.append(value.goJSON)
+    }
+  }
+}
+
+extension AnswerLayout.Field {
+  /// Whether a value says no more than its absence, so that Go leaves it out or writes what stands for it.
+  fileprivate func isLeftOut(_ value: Value, _ type: FieldType) -> Bool {
+    switch value {
+    case .null: element != .any || shape != .single
+    case .array(let elements): elements.isEmpty && shape == .list
+    case .object(let object): object.isEmpty && (shape == .map || shape == .mapOfLists)
+    // Where a field may hold values of several kinds, a zero is one of them.
+    default: !showsZero && type.canBeAbsent && value.isZero
+    }
+  }
+}

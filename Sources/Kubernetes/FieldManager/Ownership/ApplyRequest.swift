@@ -1,0 +1,159 @@
+internal import APIMachinery
+internal import Documents
+
+/// One configuration that is applied to one object.
+struct ApplyRequest {
+  let configuration: Value
+  /// As it is stored; an empty object if there is none.
+  let live: Value
+  let manager: ManagedFields.Manager
+  let apiVersion: String
+  let time: String
+  let schema: ValueSchema
+  /// Fields that the request cannot write.
+  let unwritten: FieldSet
+  /// Nil if all versions have the same fields.
+  var versions: FieldVersions?
+
+  /// The merged object. The managers get and lose what changes.
+  func merged(_ managed: inout ManagedFields, force: Bool) throws(APIError) -> Value {
+    let former = managed[manager]
+    let own = OwnedValue.fields(of: configuration, schema).subtractingWhole(unwritten)
+    var entry = ManagedFields.Entry(
+      manager: manager, apiVersion: apiVersion, time: former?.time, fields: own)
+    managed[manager] = entry
+    let merged = try pruned(
+      OwnedValue.merged(configuration, into: live, schema), former, managed)
+    let changes = FieldComparison(live, merged, schema).leavingOut(unwritten)
+    let elsewhere =
+      try versions?.changes(from: live, to: merged, for: managed.versions) ?? [:]
+    if !force,
+      let conflicts = OwnershipConflicts(changes, elsewhere, of: manager, with: managed),
+      let refused = conflicts.leavingOut(fieldsAppliedByClient())
+    {
+      throw refused.error
+    }
+    managed.take(changes, elsewhere, from: manager)
+    entry.fields = own.subtracting(ManagedFields.unowned)
+    if !merged.isIdentical(to: live) { entry.time = time }
+    managed[manager] = entry.fields.isEmpty ? nil : entry
+    return merged
+  }
+
+  /// The merged object without what the manager applied before and does not now.
+  private func pruned(
+    _ merged: Value, _ former: ManagedFields.Entry?, _ managed: ManagedFields
+  ) throws(APIError) -> Value {
+    guard let former, !former.fields.isEmpty,
+      let origin = try shown(merged, in: former.apiVersion)
+    else { return merged }
+    let (all, applied) = (origin.fields, former.fields.includingNamedFields(origin.schema))
+    var rest = Shown(
+      object: OwnedValue.removing(applied, from: origin.object, origin.schema),
+      schema: origin.schema)
+    rest.restore(
+      ownedBy: managed.entries(in: versions == nil ? nil : former.apiVersion), of: origin, all)
+    for apiVersion in versions == nil ? [] : managed.versions where apiVersion != former.apiVersion
+    {
+      // Where versions have other fields, those of a manager count in its own.
+      guard let whole = try shown(merged, in: apiVersion),
+        let part = try shown(rest.object, in: apiVersion)
+      else { continue }
+      rest = part
+      rest.restore(ownedBy: managed.entries(in: apiVersion), of: whole, whole.fields)
+    }
+    let kept = try shown(rest.object, in: former.apiVersion)?.fields ?? all
+    let pruned = OwnedValue.removing(
+      all.subtracting(kept).intersection(applied), from: origin.object, origin.schema)
+    return try shown(pruned, in: apiVersion)?.object ?? merged
+  }
+
+  /// An object in one version.
+  private struct Shown {
+    var object: Value
+    var schema: ValueSchema
+
+    var fields: FieldSet { OwnedValue.fields(of: object, schema).includingNamedFields(schema) }
+
+    /// Brings fields back that managers own, with all that they lie in.
+    /// - Parameter whole: the object that has them, and `all` its fields.
+    mutating func restore(
+      ownedBy managers: [ManagedFields.Entry], of whole: Shown, _ all: FieldSet
+    ) {
+      let owned = FieldSet.union(of: managers.map(\.fields)).includingNamedFields(schema)
+      object = OwnedValue.removing(
+        all.subtracting(fields.union(owned)), from: whole.object, schema)
+    }
+  }
+
+  /// An object in another version; nil if there is no such version any more.
+  private func shown(_ object: Value, in apiVersion: String) throws(APIError) -> Shown? {
+    guard let versions else { return Shown(object: object, schema: schema) }
+    // What is left of an object may have lost its metadata, and webhooks are only sent objects that say who they are.
+    let named = object.withMetadata { metadata in
+      for field in ["name", "namespace", "uid"] where metadata[field] == nil {
+        metadata[field] = live[path: "metadata", field]
+      }
+    }
+    return try versions.shown([named], in: apiVersion).map {
+      Shown(object: $0.objects[0], schema: ValueSchema($0.schema))
+    }
+  }
+
+  /// What kubectl applied on the client and nobody changed since: it may take that over without force.
+  private func fieldsAppliedByClient() -> FieldSet {
+    guard manager.name == "kubectl", let applied = LastApplied.configuration(of: live),
+      applied["apiVersion"]?.text == apiVersion,
+      ConfigurationChecker.complaint(about: applied, schema) == nil
+    else { return FieldSet() }
+    let changes = FieldComparison(applied, live, schema)
+    return OwnedValue.fields(of: applied, schema).subtracting(changes.modified)
+      .subtracting(changes.added).subtracting(changes.removed)
+  }
+}
+
+extension FieldSet {
+  /// The set with all fields around its own that the schema names; elements of lists and members of maps around them do
+  /// not get into it.
+  fileprivate func includingNamedFields(_ schema: ValueSchema) -> FieldSet {
+    FieldSet(
+      branches.map { branch in
+        var branch = branch
+        var inner = schema.element
+        if case .field(let name) = branch.element {
+          let member = schema.member(name)
+          inner = member?.schema ?? .opaque
+          if member?.isNamed == true { branch.isMember = true }
+        }
+        branch.inside = branch.inside.includingNamedFields(inner)
+        return branch
+      })
+  }
+}
+
+extension Value {
+  /// The object with a configuration in the annotation in which kubectl remembers what it applied, if it has one.
+  func remembering(_ configuration: Value) -> Value {
+    guard case .object(var object) = self, case .object(var metadata)? = object["metadata"],
+      case .object(var annotations)? = metadata["annotations"],
+      annotations[LastApplied.annotation]?.text?.isEmpty == false
+    else { return self }
+    var applied = configuration.object ?? Value.Object()
+    if case .object(var metadata)? = applied["metadata"],
+      case .object(var annotations)? = metadata["annotations"]
+    {
+      annotations[LastApplied.annotation] = nil
+      metadata["annotations"] = .object(annotations)
+      applied["metadata"] = .object(metadata)
+    }
+    let text = String(decoding: Value.object(applied).goJSON, as: UTF8.self) + "\n"
+    annotations[LastApplied.annotation] = .string(text)
+    let bytes = annotations.members.reduce(0) {
+      $0 + $1.name.utf8.count + ($1.value.text?.utf8.count ?? 0)
+    }
+    if bytes > LastApplied.annotationBytesMax { annotations[LastApplied.annotation] = nil }
+    metadata["annotations"] = .object(annotations)
+    object["metadata"] = .object(metadata)
+    return .object(object)
+  }
+}

@@ -1,0 +1,163 @@
+internal import Documents
+
+/// Which fields differ between two versions of an object.
+public struct FieldComparison {
+  /// Fields that only the first version has.
+  private(set) var removed = FieldSet()
+  /// Fields that both have, with different values.
+  private(set) var modified = FieldSet()
+  /// Fields that only the second version has.
+  private(set) var added = FieldSet()
+
+  /// What became of a field itself.
+  private enum Change {
+    case removed, modified, added
+  }
+
+  /// Compares two versions. Cost: O(values of both).
+  init(_ before: Value, _ after: Value, _ schema: ValueSchema) {
+    self = Self.compared(before, after, schema).inside
+  }
+
+  private init() {}
+
+  /// All fields that differ.
+  var all: FieldSet { modified.union(added).union(removed) }
+
+  /// Without some fields and all inside them.
+  func leavingOut(_ fields: FieldSet) -> FieldComparison {
+    var rest = self
+    rest.removed = removed.subtractingWhole(fields)
+    rest.modified = modified.subtractingWhole(fields)
+    rest.added = added.subtractingWhole(fields)
+    return rest
+  }
+
+  private typealias Result = (own: Change?, inside: FieldComparison)
+
+  /// Puts the results for the parts of a value together. Few parts differ, and the others cost nothing.
+  private struct Parts {
+    var removed: [FieldSet.Branch] = []
+    var modified: [FieldSet.Branch] = []
+    var added: [FieldSet.Branch] = []
+
+    mutating func add(_ element: PathElement, _ result: Result) {
+      func append(_ change: Change, _ inside: FieldSet, _ branches: inout [FieldSet.Branch]) {
+        let isMember = result.own == change
+        guard isMember || !inside.isEmpty else { return }
+        branches.append(.init(element: element, isMember: isMember, inside: inside))
+      }
+      append(.removed, result.inside.removed, &removed)
+      append(.modified, result.inside.modified, &modified)
+      append(.added, result.inside.added, &added)
+    }
+  }
+
+  /// - Parameter isInOrder: whether the parts were added in their order.
+  private init(_ parts: Parts, isInOrder: Bool) {
+    func fields(_ branches: [FieldSet.Branch]) -> FieldSet {
+      isInOrder ? FieldSet(inOrder: branches) : FieldSet(branches)
+    }
+    removed = fields(parts.removed)
+    modified = fields(parts.modified)
+    added = fields(parts.added)
+  }
+
+  /// At least one version is there.
+  private static func compared(
+    _ before: Value?, _ after: Value?, _ schema: ValueSchema
+  ) -> Result {
+    var inside = FieldComparison()
+    guard let before else {
+      inside.added = fields(in: after ?? .null, schema)
+      return (.added, inside)
+    }
+    guard let after else {
+      inside.removed = fields(in: before, schema)
+      return (.removed, inside)
+    }
+    // Most of an object stays as it is, and need not be looked up in the schema.
+    if before.isIdentical(to: after) { return (nil, inside) }
+    let parts = schema.parts(of: after)
+    if before != .null, after != .null, schema.parts(of: before) != parts {
+      // A value of another kind: what was inside it is gone.
+      inside.removed = fields(in: before, schema)
+      inside.added = fields(in: after, schema)
+      return (.modified, inside)
+    }
+    if parts == .none || hasNothing(before) && hasNothing(after) { return (.modified, inside) }
+    var results = Parts()
+    switch parts {
+    case .members:
+      for (name, before, after) in MemberPairs(before.object, after.object) {
+        let inner = schema.member(name)?.schema ?? .opaque
+        results.add(.field(name), compared(before, after, inner))
+      }
+    case .elements(let keys):
+      results = elements(
+        Keyed(before.elements ?? [], schema, keys), Keyed(after.elements ?? [], schema, keys),
+        schema.element)
+    case .none: break
+    }
+    return (nil, FieldComparison(results, isInOrder: parts == .members))
+  }
+
+  /// All fields inside a value that only one version has.
+  private static func fields(in value: Value, _ schema: ValueSchema) -> FieldSet {
+    if hasNothing(value) { return FieldSet() }
+    switch schema.parts(of: value) {
+    case .none: return FieldSet()
+    case .members:
+      return FieldSet(
+        inOrder: (value.object?.members ?? []).map { member in
+          FieldSet.Branch(
+            element: .field(member.name), isMember: true,
+            inside: fields(in: member.value, schema.member(member.name)?.schema ?? .opaque))
+        })
+    case .elements(let keys):
+      let inner = schema.element
+      return FieldSet(
+        Keyed(value.elements ?? [], schema, keys).groups.map { group in
+          FieldSet.Branch(
+            element: group.element, isMember: true,
+            inside: group.values.count > 1 ? FieldSet() : fields(in: group.values[0], inner))
+        })
+    }
+  }
+
+  private static func hasNothing(_ value: Value) -> Bool {
+    switch value {
+    case .null: true
+    case .array(let elements): elements.isEmpty
+    case .object(let object): object.isEmpty
+    default: false
+    }
+  }
+
+  /// Elements that occur more than once are compared as a whole, for none can be told from the others.
+  private static func elements(
+    _ before: Keyed, _ after: Keyed, _ schema: ValueSchema
+  ) -> Parts {
+    let steps =
+      before.groups.map(\.element) + after.groups.map(\.element).filter { before[$0] == nil }
+    var parts = Parts()
+    for step in steps {
+      let (old, new) = (before[step] ?? [], after[step] ?? [])
+      var result: Result
+      switch (old.count > 1, new.count > 1) {
+      case (false, false): result = compared(old.first, new.first, schema)
+      case (true, true):
+        let isSame = old.count == new.count && zip(old, new).allSatisfy { $0.isIdentical(to: $1) }
+        result = (isSame ? nil : .modified, FieldComparison())
+      case (true, false):
+        result = new.isEmpty ? (nil, FieldComparison()) : compared(nil, new[0], schema)
+        result.own = .removed
+      case (false, true):
+        result = old.isEmpty ? (nil, FieldComparison()) : compared(old[0], nil, schema)
+        result.own = .added
+      }
+      parts.add(step, result)
+    }
+    return parts
+  }
+}

@@ -1,0 +1,176 @@
+internal import Documents
+
+/// A set of fields of an object.
+///
+/// A tree of steps: that a field is in the set says nothing of the fields inside it, and the other way round.
+public struct FieldSet: Sendable {
+  /// A field, and those inside it.
+  struct Branch: Sendable {
+    var element: PathElement
+    /// Whether the field itself is in the set.
+    var isMember: Bool
+    var inside = FieldSet()
+  }
+
+  /// Ordered by their steps; none is empty.
+  private(set) var branches: [Branch] = []
+
+  /// A set without fields.
+  public init() {}
+
+  /// Makes a set of branches in any order, with different steps.
+  init(_ branches: [Branch]) {
+    self.branches = branches.filter { $0.isMember || !$0.inside.isEmpty }
+    let places = self.branches.indices.dropFirst()
+    if places.contains(where: { !(self.branches[$0 - 1].element < self.branches[$0].element) }) {
+      self.branches.sort { $0.element < $1.element }
+    }
+  }
+
+  /// Makes a set of branches that are in order, none of them empty.
+  init(inOrder branches: [Branch]) { self.branches = branches }
+
+  /// Names fields by their paths, such as `metadata.name`.
+  init(paths: [[String]]) {
+    for path in paths {
+      guard let last = path.last else { continue }
+      let leaf = FieldSet([Branch(element: .field(last), isMember: true)])
+      self = union(
+        path.dropLast().reversed().reduce(leaf) {
+          FieldSet([Branch(element: .field($1), isMember: false, inside: $0)])
+        })
+    }
+  }
+
+  var isEmpty: Bool { branches.isEmpty }
+
+  /// The branch with this step. Cost: O(log branches).
+  subscript(element: PathElement) -> Branch? {
+    var low = 0
+    var high = branches.count
+    while low < high {
+      let middle = (low + high) / 2
+      let order = branches[middle].element.order(to: element)
+      if order == 0 { return branches[middle] }
+      if order < 0 { low = middle + 1 } else { high = middle }
+    }
+    return nil
+  }
+
+  /// The fields that are in either. Cost: O(fields of both).
+  func union(_ other: FieldSet) -> FieldSet {
+    if isEmpty { return other }
+    if other.isEmpty { return self }
+    var result = FieldSet()
+    result.branches.reserveCapacity(max(branches.count, other.branches.count))
+    var left = branches[...]
+    var right = other.branches[...]
+    while let first = left.first, let second = right.first {
+      let order = first.element.order(to: second.element)
+      if order <= 0 { left.removeFirst() }
+      if order >= 0 { right.removeFirst() }
+      result.branches.append(
+        order < 0
+          ? first
+          : order > 0
+            ? second
+            : Branch(
+              element: first.element, isMember: first.isMember || second.isMember,
+              inside: first.inside.union(second.inside)))
+    }
+    result.branches += left
+    result.branches += right
+    return result
+  }
+
+  /// The fields that are in any of some sets. Cost: O(n log sets) for n fields.
+  static func union(of sets: some Collection<FieldSet>) -> FieldSet {
+    guard let first = sets.first else { return FieldSet() }
+    if sets.count == 1 { return first }
+    let half = sets.count / 2
+    return union(of: sets.prefix(half)).union(union(of: sets.dropFirst(half)))
+  }
+
+  /// The fields that are in both. Cost: O(n log m) for n fields here and m there.
+  func intersection(_ other: FieldSet) -> FieldSet {
+    FieldSet(
+      branches.compactMap { branch in
+        guard let match = other[branch.element] else { return nil }
+        return Branch(
+          element: branch.element, isMember: branch.isMember && match.isMember,
+          inside: branch.inside.intersection(match.inside))
+      })
+  }
+
+  /// The fields that are not in another set. Those inside a field of that set stay, unless it has them as well.
+  /// Cost: O(n log m) for n fields here and m there.
+  func subtracting(_ other: FieldSet) -> FieldSet {
+    if other.isEmpty { return self }
+    return FieldSet(
+      branches.map { branch in
+        guard let match = other[branch.element] else { return branch }
+        return Branch(
+          element: branch.element, isMember: branch.isMember && !match.isMember,
+          inside: branch.inside.subtracting(match.inside))
+      })
+  }
+
+  /// The fields that are neither in another set nor inside fields of it.
+  func subtractingWhole(_ other: FieldSet) -> FieldSet {
+    if other.isEmpty { return self }
+    return FieldSet(
+      branches.compactMap { branch in
+        guard let match = other[branch.element] else { return branch }
+        if match.isMember { return nil }
+        return Branch(
+          element: branch.element, isMember: branch.isMember,
+          inside: branch.inside.subtractingWhole(match.inside))
+      })
+  }
+
+  /// The paths of all fields as messages have them: those at one level before those inside them.
+  var titles: [String] {
+    var titles: [String] = []
+    collect(into: &titles, behind: "")
+    return titles
+  }
+
+  private func collect(into titles: inout [String], behind path: String) {
+    for branch in branches where branch.isMember { titles.append(path + branch.element.title) }
+    for branch in branches where !branch.inside.isEmpty {
+      branch.inside.collect(into: &titles, behind: path + branch.element.title)
+    }
+  }
+}
+
+extension FieldSet {
+  /// Reads a set as `managedFields` holds it. Steps of kinds that are not known are left out.
+  init(fieldsV1 object: Value.Object) {
+    var seen: Set<PathElement> = []
+    self.init(
+      object.members.compactMap { member in
+        guard let element = PathElement(member.name) else { return nil }
+        // Names of fields are written in one way only.
+        if case .field = element {} else if !seen.insert(element).inserted { return nil }
+        let inside = member.value.object ?? Value.Object()
+        let fields = FieldSet(fieldsV1: inside)
+        return Branch(
+          element: element, isMember: inside["."] != nil || fields.isEmpty, inside: fields)
+      })
+  }
+
+  /// The set as `managedFields` holds it: a map for each field, in which a dot says that the field itself is meant.
+  var fieldsV1: Value { .object(members(hasDot: false)) }
+
+  private func members(hasDot: Bool) -> Value.Object {
+    if branches.isEmpty { return Value.Object() }
+    var members: [Value.Object.Member] = []
+    members.reserveCapacity(branches.count + (hasDot ? 1 : 0))
+    if hasDot { members.append(.init(".", .emptyObject)) }
+    for branch in branches {
+      members.append(
+        .init(branch.element.text, .object(branch.inside.members(hasDot: branch.isMember))))
+    }
+    return Value.Object(ordered: members)
+  }
+}

@@ -1,0 +1,53 @@
+internal import APIMachinery
+internal import Documents
+
+/// Fields that a configuration would change though others set them.
+struct OwnershipConflicts {
+  /// For each manager, its fields. Never empty.
+  private var fields: [(manager: ManagedFields.Manager, fields: FieldSet)] = []
+
+  /// Looks for fields of others among those that a configuration changes; nil if there are none.
+  /// - Parameter elsewhere: the same change in versions that have other fields.
+  init?(
+    _ changes: FieldComparison, _ elsewhere: [String: FieldComparison],
+    of applier: ManagedFields.Manager, with managed: ManagedFields
+  ) {
+    let taken = changes.modified.union(changes.added)
+    for entry in managed.entries where entry.manager != applier {
+      let others = elsewhere[entry.apiVersion].map { $0.modified.union($0.added) }
+      let common = entry.fields.intersection(others ?? taken)
+      if !common.isEmpty { fields.append((entry.manager, common)) }
+    }
+    if fields.isEmpty { return nil }
+  }
+
+  /// The conflicts that are not about some fields; nil if there are none.
+  func leavingOut(_ allowed: FieldSet) -> OwnershipConflicts? {
+    var rest = self
+    rest.fields = fields.map { ($0.manager, $0.fields.subtracting(allowed)) }
+      .filter { !$0.1.isEmpty }
+    return rest.fields.isEmpty ? nil : rest
+  }
+
+  /// The refusal, in kube-apiserver's words.
+  var error: APIError {
+    let conflicts =
+      fields.sorted {
+        $0.manager.key.lexicographicallyPrecedes($1.manager.key) { isOrdered($0, before: $1) }
+      }
+      .map { (title: $0.manager.title, paths: $0.fields.titles) }
+    var details = APIError.Details()
+    details.causes = conflicts.flatMap { title, paths in
+      paths.map { FieldError(.managerConflict, $0, "conflict with \(title)") }
+    }
+    let count = details.causes.count
+    let message =
+      count == 1
+      ? "1 conflict: conflict with \(conflicts[0].title): \(conflicts[0].paths[0])"
+      : "\(count) conflicts: "
+        + conflicts.map { title, paths in
+          "conflicts with \(title):\n" + paths.map { "- \($0)" }.joined(separator: "\n")
+        }.joined(separator: "\n")
+    return APIError(409, "Conflict", "Apply failed with \(message)", details)
+  }
+}

@@ -1,0 +1,136 @@
+internal import Documents
+
+/// A step from a map or list to one of its parts.
+enum PathElement: Sendable {
+  /// A member of a map.
+  case field(String)
+  /// The element of a list that has these values under these names.
+  case key(Value.Object)
+  /// The element of a list that is this value.
+  case value(Value)
+  /// The element of a list at this place.
+  case index(Int)
+
+  /// Reads a step as `managedFields` writes it; nil for steps of a kind that is not known.
+  init?(_ text: String) {
+    // As bytes: an accent at the beginning of the name would be one character with the colon.
+    if text.utf8.starts(with: "f:".utf8) {
+      self = .field(String(decoding: text.utf8.dropFirst(2), as: UTF8.self))
+      return
+    }
+    let rest = text.dropFirst(2)
+    switch String(text.prefix(2)) {
+    case "k:":
+      guard let names = (try? Value(json: Array(rest.utf8)))?.object else { return nil }
+      self = .key(names)
+    case "v:":
+      guard let value = try? Value(json: Array(rest.utf8)) else { return nil }
+      self = .value(value)
+    case "i:":
+      guard let index = Int(rest) else { return nil }
+      self = .index(index)
+    default: return nil
+    }
+  }
+
+  /// The step as `managedFields` writes it, such as `f:spec` or `k:{"name":"a"}`.
+  var text: String {
+    switch self {
+    case .field(let name): "f:" + name
+    case .key(let names): "k:\(String(decoding: Value.object(names).goJSON, as: UTF8.self))"
+    case .value(let value): "v:\(String(decoding: value.goJSON, as: UTF8.self))"
+    case .index(let index): "i:\(index)"
+    }
+  }
+
+  /// The step in messages, such as `.spec` or `[name="a"]`.
+  var title: String {
+    func text(_ value: Value) -> String { value.jsonText }
+    switch self {
+    case .field(let name): return ".\(name)"
+    case .key(let names):
+      let parts = names.members.map { "\($0.name)=\(text($0.value))" }
+      return "[\(parts.joined(separator: ","))]"
+    case .value(let value): return "[=\(text(value))]"
+    case .index(let index): return "[\(index)]"
+    }
+  }
+}
+
+extension PathElement: Comparable {
+  static func == (left: PathElement, right: PathElement) -> Bool { left.order(to: right) == 0 }
+
+  static func < (left: PathElement, right: PathElement) -> Bool { left.order(to: right) < 0 }
+
+  /// Negative, zero or positive, as a step comes before, with or behind another.
+  func order(to other: PathElement) -> Int {
+    switch (self, other) {
+    case (.field(let name), .field(let other)): Self.order(name, other)
+    case (.key(let names), .key(let others)): Self.order(names, others)
+    case (.value(let value), .value(let other)): Self.order(value, other)
+    case (.index(let index), .index(let other)): index < other ? -1 : index == other ? 0 : 1
+    default: rank - other.rank
+    }
+  }
+
+  private var rank: Int {
+    switch self {
+    case .field: 0
+    case .key: 1
+    case .value: 2
+    case .index: 3
+    }
+  }
+
+  private static func order(_ left: String, _ right: String) -> Int {
+    if isOrdered(left, before: right) { return -1 }
+    return isSame(left, right) ? 0 : 1
+  }
+
+  private static func order(_ left: Value.Object, _ right: Value.Object) -> Int {
+    for (first, second) in zip(left.members, right.members) {
+      let names = order(first.name, second.name)
+      if names != 0 { return names }
+      let values = order(first.value, second.value)
+      if values != 0 { return values }
+    }
+    return left.count - right.count
+  }
+
+  /// Numbers come before texts, and these before everything else.
+  private static func order(_ left: Value, _ right: Value) -> Int {
+    switch (left, right) {
+    case (.integer(let number), .integer(let other)): number < other ? -1 : number == other ? 0 : 1
+    case (.string(let text), .string(let other)): order(text, other)
+    default:
+      rank(of: left) == rank(of: right)
+        ? order(
+          left.jsonText, right.jsonText)
+        : rank(of: left) - rank(of: right)
+    }
+  }
+
+  private static func rank(of value: Value) -> Int {
+    switch value {
+    case .integer: 0
+    case .number: 1
+    case .string: 2
+    case .bool: 3
+    case .array: 4
+    case .object: 5
+    case .null: 6
+    }
+  }
+}
+
+extension PathElement: Hashable {
+  // Texts with the same bytes have the same hash; that others may have it as well does no harm.
+  func hash(into hasher: inout Hasher) {
+    switch self {
+    case .field(let name): hasher.combine(name)
+    case .key(let names): hasher.combine(names)
+    case .value(let value): hasher.combine(value)
+    case .index(let index): hasher.combine(index)
+    }
+  }
+}

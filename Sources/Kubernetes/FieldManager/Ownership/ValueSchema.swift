@@ -1,0 +1,152 @@
+public import APIMachinery
+public import Documents
+
+/// What a schema says of a value for the question which of its parts can be owned on their own.
+public enum ValueSchema: Sendable {
+  /// A value of one of Kubernetes' own types, or a custom resource as a whole.
+  case typed(FieldType, ListType?, isAtomic: Bool?)
+  /// A value inside a custom resource, as the definition describes it in OpenAPI.
+  case openAPI(Value, keepsUnknownFields: Bool)
+  /// Anything, owned as a whole.
+  case opaque
+  /// Anything. Members of maps are owned on their own, lists as a whole.
+  case free
+
+  /// Which parts a value has.
+  public enum Parts: Equatable {
+    /// None: it is owned as a whole.
+    case none
+    /// The members of a map.
+    case members
+    /// The elements of a list, known by their values under some names, or by themselves if there are none.
+    case elements(keys: [String])
+  }
+
+  /// Describes the objects of a kind; nil if it is not known what they are made of.
+  public init(_ type: SchemaType?) {
+    self = type.map { .typed(.structure($0), nil, isAtomic: nil) } ?? .free
+  }
+
+  /// What is said of the fields of Kubernetes' types, in the order of the schema.
+  static let fields: [[ValueSchema]] = Schema.types.map { $0.fields.map(ValueSchema.init) }
+
+  private init(_ field: SchemaField) {
+    if let schema = field.openAPI {
+      self = .openAPI(schema, keepsUnknownFields: false)
+      return
+    }
+    var listType = field.listType
+    if listType == nil, let strategy = field.patchStrategy, strategy.merges {
+      listType = strategy.mergeKey.map { .map(keys: [$0]) } ?? .set
+    }
+    let isAtomic: Bool? = field.isAtomicMap ? true : field.isGranularMap ? false : nil
+    self = .typed(field.type, listType, isAtomic: isAtomic)
+  }
+
+  /// Which parts a value has that is described so.
+  public func parts(of value: Value) -> Parts {
+    switch self {
+    case .opaque: return .none
+    case .free: return value.object == nil ? .none : .members
+    case .typed(.structure(let type), _, let isAtomic):
+      return isAtomic ?? type.isAtomic ? .none : .members
+    case .typed(.map, _, let isAtomic): return isAtomic == true ? .none : .members
+    case .typed(.list, let listType, _): return Self.parts(listType)
+    case .typed: return .none
+    case .openAPI(let schema, let keepsUnknownFields):
+      switch schema["type"]?.text {
+      case "object": return schema["x-kubernetes-map-type"] == "atomic" ? .none : .members
+      case "array": return Self.parts(Self.listType(schema))
+      case nil where schema["properties"] != nil: return .members
+      case nil where keepsUnknownFields || Self.keepsUnknownFields(schema):
+        return ValueSchema.free.parts(of: value)
+      default: return .none
+      }
+    }
+  }
+
+  private static func parts(_ listType: ListType?) -> Parts {
+    switch listType {
+    case .map(let keys)?: .elements(keys: keys)
+    case .set?: .elements(keys: [])
+    default: .none
+    }
+  }
+
+  private static func listType(_ schema: Value) -> ListType? {
+    switch schema["x-kubernetes-list-type"]?.text {
+    case "set": .set
+    case "map":
+      .map(keys: (schema["x-kubernetes-list-map-keys"]?.elements ?? []).compactMap(\.text))
+    default: nil
+    }
+  }
+
+  private static func keepsUnknownFields(_ schema: Value) -> Bool {
+    schema["x-kubernetes-preserve-unknown-fields"] == true
+  }
+
+  /// What the schema says of a member of a map, and whether it names that member; nil if there may be none of the name.
+  public func member(_ name: String) -> (schema: ValueSchema, isNamed: Bool)? {
+    switch self {
+    case .opaque: return (.opaque, false)
+    case .free: return (.free, false)
+    case .typed(.structure(let type), _, _):
+      if let place = type.place(ofField: name) {
+        let field = type.kubernetesPlace.map { Self.fields[$0][place] }
+        return (field ?? Self(type.fields[place]), true)
+      }
+      return type.keepsUnknownFields ? (.free, false) : nil
+    case .typed(.map(let value), _, _): return (.typed(value, nil, isAtomic: nil), false)
+    case .typed: return (.opaque, false)
+    case .openAPI(let schema, let keepsUnknownFields):
+      let keepsUnknownFields = keepsUnknownFields || Self.keepsUnknownFields(schema)
+      let rest: ValueSchema = keepsUnknownFields ? .free : .opaque
+      if let property = schema["properties"]?[name] {
+        return (.openAPI(property, keepsUnknownFields: keepsUnknownFields), true)
+      }
+      switch schema["additionalProperties"] {
+      case .object(let values)?:
+        return (.openAPI(.object(values), keepsUnknownFields: keepsUnknownFields), false)
+      case .bool(true)?: return (rest, false)
+      default:
+        return keepsUnknownFields || schema["properties"] == nil ? (rest, false) : nil
+      }
+    }
+  }
+
+  /// What the schema says of the elements of a list.
+  public var element: ValueSchema {
+    switch self {
+    case .typed(.list(let element), _, _): .typed(element, nil, isAtomic: nil)
+    case .openAPI(let schema, let keepsUnknownFields):
+      schema["items"].map { .openAPI($0, keepsUnknownFields: keepsUnknownFields) } ?? .opaque
+    case .free: .free
+    default: .opaque
+    }
+  }
+
+  /// What a member has where a value does not say it.
+  private func defaultValue(of name: String) -> Value? {
+    switch self {
+    case .typed(.structure(let type), _, _): type.field(named: name)?.defaultValue
+    case .openAPI(let schema, _): schema["properties"]?[name]?["default"]
+    default: nil
+    }
+  }
+
+  /// The step to an element of a list whose elements are parts; nil if it has nothing by which it is known.
+  func step(to element: Value, keys: [String]) -> PathElement? {
+    if keys.isEmpty {
+      switch element {
+      case .array, .object, .null: return nil
+      default: return .value(element)
+      }
+    }
+    guard let object = element.object else { return nil }
+    let schema = self.element
+    var identity = Value.Object()
+    for key in keys { identity[key] = object[key] ?? schema.defaultValue(of: key) }
+    return identity.isEmpty ? nil : .key(identity)
+  }
+}

@@ -1,0 +1,186 @@
+public import APIMachinery
+public import Documents
+
+/// Steps that change one place of an object each (RFC 6902).
+///
+/// Where kube-apiserver takes more than the RFC allows, so does this: `replace` may name a member that is not there,
+/// `test` finds null where there is nothing, and indices may count from a list's end.
+public struct JSONPatch: Sendable {
+  /// A step as it was sent.
+  private struct Step: Sendable {
+    var operation: String
+    var path: String?
+    var from: String?
+    var value: Value
+  }
+
+  /// Steps that one patch may have.
+  static let stepsMax = 10_000
+
+  private static let members = ["from", "op", "path", "value"]
+
+  private var steps: [Step] = []
+  /// Complaints about members that steps do not have.
+  private(set) var unknownMembers: [String] = []
+
+  /// A patch that changes nothing.
+  public init() {}
+
+  public init(_ body: Value) throws(APIError) {
+    if body == .null { return }
+    guard let elements = body.elements else {
+      throw Self.unreadable(body, "value of type []handlers.jsonPatchOp")
+    }
+    guard elements.count <= Self.stepsMax else {
+      throw .tooLarge(
+        "The allowed maximum operations in a JSON patch is \(Self.stepsMax), got \(elements.count)")
+    }
+    for (index, element) in elements.enumerated() {
+      guard element == .null || element.object != nil else {
+        throw Self.unreadable(element, "value of type handlers.jsonPatchOp")
+      }
+      func text(_ name: String) throws(APIError) -> String? {
+        guard let value = element[name], value != .null else { return nil }
+        guard let text = value.text else {
+          throw Self.unreadable(value, "struct field jsonPatchOp.\(name) of type string")
+        }
+        return text
+      }
+      for member in element.object?.members ?? [] where !Self.members.contains(member.name) {
+        unknownMembers.append("unknown field \"[\(index)].\(member.name)\"")
+      }
+      steps.append(
+        Step(
+          operation: try text("op") ?? "", path: try text("path"), from: try text("from"),
+          value: element["value"] ?? .null))
+    }
+  }
+
+  private static func unreadable(_ value: Value, _ place: String) -> APIError {
+    .badRequest(
+      "error decoding patch: json: cannot unmarshal \(GoText.jsonKind(of: value)) into Go \(place)")
+  }
+
+  /// The maps and lists on the way to the places that the steps name, as maps of one another.
+  var changedMaps: Value {
+    var maps = Value.emptyObject
+    for path in steps.flatMap({ [$0.path, $0.from] }).compactMap(\.self) {
+      // Steps that need no `from` may have one nevertheless, which leads anywhere.
+      guard let pointer = try? JSONPointer(path), pointer.steps.count <= PatchedDocument.depthMax
+      else { continue }
+      maps = maps.including(pointer.steps.dropLast())
+    }
+    return maps
+  }
+
+  /// Whether it changes nothing.
+  public var isEmpty: Bool { steps.isEmpty }
+
+  /// The object after all steps.
+  /// - Throws: if one of them does not fit; the object stays as it was.
+  func applied(to object: Value) throws(APIError) -> Value {
+    var document = PatchedDocument(object)
+    for step in steps { try Self.take(step, in: &document) }
+    guard document.root.object != nil else { throw .doesNotFit }
+    return document.root
+  }
+
+  private static func take(
+    _ step: Step, in document: inout PatchedDocument
+  ) throws(APIError) {
+    guard let path = step.path else { throw .doesNotFit }
+    switch step.operation {
+    case "add": try document.add(step.value, at: JSONPointer(path))
+    case "remove": _ = try document.remove(at: JSONPointer(path))
+    case "replace": try document.replace(by: step.value, at: JSONPointer(path))
+    case "test": try document.test(step.value, at: JSONPointer(path))
+    case "move", "copy":
+      guard let from = step.from else { throw .doesNotFit }
+      try document.transfer(
+        from: JSONPointer(from), to: JSONPointer(path), keepsSource: step.operation == "copy")
+    default: throw .doesNotFit
+    }
+  }
+
+  /// A step that does not fit an object.
+  public struct Misfit: Error {
+    /// Whether it only looks whether there is a value.
+    public let isTest: Bool
+    /// Which one it is, for whoever wrote the patch.
+    public let message: String
+  }
+
+  /// The same for a patch that does not come with the request: whoever wrote it is told more than kube-apiserver tells
+  /// its clients.
+  public func applied(checking object: Value) throws(Misfit) -> Value {
+    var document = PatchedDocument(object)
+    for step in steps {
+      do throws(APIError) { try Self.take(step, in: &document) } catch {
+        let path = step.path ?? ""
+        let isTest = step.operation == "test"
+        throw Misfit(
+          isTest: isTest,
+          message: isTest
+            ? "testing value \(path) failed: test failed"
+            : "\(step.operation) operation does not apply: doc is missing path: \"\(path)\"")
+      }
+    }
+    return document.root
+  }
+}
+
+extension Value {
+  /// Maps of one another, with one more way into them.
+  fileprivate func including(_ names: ArraySlice<String>) -> Value {
+    guard let name = names.first else { return self }
+    return with(name, (self[name] ?? .emptyObject).including(names.dropFirst()))
+  }
+}
+
+/// The place that a step names (RFC 6901).
+struct JSONPointer {
+  /// Names and indices; empty for the whole document.
+  let steps: [String]
+
+  init(_ text: String) throws(APIError) {
+    if text.isEmpty {
+      steps = []
+      return
+    }
+    let parts = text.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
+    // What stands in front of the first slash is not looked at.
+    guard parts.count > 1 else { throw .doesNotFit }
+    steps = parts.dropFirst().map(Self.unescaped)
+  }
+
+  /// `~1` stands for a slash and `~0` for a tilde.
+  private static func unescaped(_ part: Substring.UTF8View) -> String {
+    guard part.contains(UInt8(ascii: "~")) else { return String(Substring(part)) }
+    var bytes: [UInt8] = []
+    var isEscaped = false
+    for byte in part {
+      if isEscaped {
+        switch byte {
+        case UInt8(ascii: "0"): bytes.append(UInt8(ascii: "~"))
+        case UInt8(ascii: "1"): bytes.append(UInt8(ascii: "/"))
+        default: bytes += [UInt8(ascii: "~"), byte]
+        }
+        isEscaped = false
+      } else if byte == UInt8(ascii: "~") {
+        isEscaped = true
+      } else {
+        bytes.append(byte)
+      }
+    }
+    if isEscaped { bytes.append(UInt8(ascii: "~")) }
+    return String(decoding: bytes, as: UTF8.self)
+  }
+}
+
+extension APIError {
+  /// A step that does not fit the object: kube-apiserver does not say which, or why.
+  static var doesNotFit: APIError {
+    APIError(
+      422, "Invalid", "the server rejected our request due to an error in our request", .init())
+  }
+}

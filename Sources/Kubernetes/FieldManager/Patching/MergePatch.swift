@@ -1,0 +1,52 @@
+internal import Documents
+
+/// The patch that looks like what it changes (RFC 7386).
+enum MergePatch {
+  /// The object with the patch's values; what is null in the patch goes away. Cost: O(members).
+  static func merged(_ patch: Value.Object, into object: Value.Object) -> Value.Object {
+    if patch.count <= fewMembers { return changed(object, by: patch) }
+    var members: [Value.Object.Member] = []
+    members.reserveCapacity(object.count + patch.count)
+    for (name, stored, own) in MemberPairs(object, patch) {
+      switch (stored, own) {
+      case (let stored?, nil): members.append(.init(name, stored))
+      case (_, .null?), (nil, nil): break
+      case (.object(let stored)?, .object(let own)?):
+        members.append(.init(name, .object(merged(own, into: stored))))
+      case (_, let own?): members.append(.init(name, own.withoutNullMembers))
+      }
+    }
+    return Value.Object(ordered: members)
+  }
+
+  private static let fewMembers = 4
+
+  /// The same for a patch of few members, which touches no others.
+  private static func changed(_ object: Value.Object, by patch: Value.Object) -> Value.Object {
+    var changed = object
+    for member in patch.members {
+      switch (object[member.name], member.value) {
+      case (_, .null): changed[member.name] = nil
+      case (.object(let stored)?, .object(let own)):
+        changed[member.name] = .object(merged(own, into: stored))
+      case (_, let own): changed[member.name] = own.withoutNullMembers
+      }
+    }
+    return changed
+  }
+}
+
+extension Value {
+  /// The value without members that are null, at whatever depth: there is nothing that they could remove. Kubernetes
+  /// looks for them in lists as well, other than the RFC.
+  var withoutNullMembers: Value {
+    switch self {
+    case .array(let elements): return .array(elements.map(\.withoutNullMembers))
+    case .object(let object):
+      let members = object.members.filter { $0.value != .null }
+        .map { Value.Object.Member($0.name, $0.value.withoutNullMembers) }
+      return .object(Value.Object(ordered: members))
+    default: return self
+    }
+  }
+}

@@ -1,0 +1,170 @@
+internal import APIMachinery
+internal import Documents
+
+/// A merge patch that merges lists element by element where the schema says how, and that holds directives: members
+/// whose names begin with a dollar sign, which say what to do with the map or list beside them.
+///
+/// Source: `sig-api-machinery/strategic-merge-patch.md` in https://github.com/kubernetes/community.
+enum StrategicMergePatch {
+  /// `$patch`: whether the map around it replaces or deletes what it is merged into.
+  static let directive = "$patch"
+  /// `$retainKeys`: the only members that the map may have afterwards.
+  private static let retainedNames = "$retainKeys"
+  /// `$setElementOrder/NAME`: the order of a list's elements.
+  private static let order = "$setElementOrder/"
+  /// `$deleteFromPrimitiveList/NAME`: what a list of scalars loses.
+  private static let deletion = "$deleteFromPrimitiveList/"
+
+  /// The object with the patch applied.
+  /// - Parameter type: what the schema says of both; nil if nothing.
+  static func merged(
+    _ patch: Value.Object, into object: Value.Object, _ type: FieldType?
+  ) throws(APIError) -> Value.Object {
+    if let directive = patch[directive] {
+      return try replaced(by: patch, directive)
+    }
+    let parts = try Parts(patch)
+    var object = object
+    if let names = parts.retainedNames {
+      object = Value.Object(ordered: object.members.filter { names.contains($0.name) })
+    }
+    var members: [Value.Object.Member] = []
+    members.reserveCapacity(object.count + parts.values.count)
+    for (name, stored, own) in MemberPairs(object, Value.Object(ordered: parts.values)) {
+      let field = Field(name, of: type)
+      let value = try merged(own, into: stored, order: parts.orders[name], field)
+      guard let value else { continue }
+      if let deleted = parts.deletions[name], let elements = value.elements {
+        let deleted = Set(deleted)
+        members.append(.init(name, .array(elements.filter { !deleted.contains($0) })))
+      } else {
+        members.append(.init(name, value))
+      }
+    }
+    return Value.Object(ordered: members)
+  }
+
+  private static func replaced(
+    by patch: Value.Object, _ directive: Value
+  ) throws(APIError) -> Value.Object {
+    switch directive {
+    case "replace":
+      var rest = patch
+      rest[Self.directive] = nil
+      return Value.Object(
+        ordered: rest.members.compactMap { member in
+          withoutDirectives(member.value).map { .init(member.name, $0) }
+        })
+    case "delete": return Value.Object()
+    default: throw unknown(directive, in: patch)
+    }
+  }
+
+  /// A `$patch` that says something else.
+  static func unknown(_ directive: Value, in patch: Value.Object) -> APIError {
+    .unknown(
+      "unknown patch type: \(GoText.text(directive)) in map: \(GoText.text(.object(patch)))")
+  }
+
+  /// One member of both sides; nil if it goes away.
+  private static func merged(
+    _ own: Value?, into stored: Value?, order: Value?, _ field: Field
+  ) throws(APIError) -> Value? {
+    if let order {
+      return .array(
+        try field.list.merged(
+          try listed(own) ?? [], into: try listed(stored) ?? [], order: try listed(order)))
+    }
+    guard let own else { return stored }
+    switch (stored, own) {
+    case (_, .null): return nil
+    case (.object(let stored)?, .object(let own)):
+      if field.strategy.map({ !$0.merges && !$0.retainsKeys }) == true { return .object(own) }
+      return .object(try merged(own, into: stored, field.type))
+    case (.array(let stored)?, .array(let elements)):
+      guard field.strategy?.merges == true else { return own }
+      return .array(try field.list.merged(elements, into: stored, order: nil))
+    default: return withoutDirectives(own.withoutNullMembers)
+    }
+  }
+
+  private static func listed(_ value: Value?) throws(APIError) -> [Value]? {
+    guard let value else { return nil }
+    guard let elements = value.elements else {
+      throw .unknown("expected a []interface {}, but received a \(GoText.type(of: value))")
+    }
+    return elements
+  }
+
+  /// A value that is put where there was none: directives in it have nothing to work on. Nil if it is one itself.
+  static func withoutDirectives(_ value: Value) -> Value? {
+    switch value {
+    case .array(let elements): return .array(elements.compactMap(withoutDirectives))
+    case .object(let object):
+      if object[directive] != nil { return nil }
+      return .object(
+        Value.Object(
+          ordered: object.members.compactMap { member in
+            isDirective(member.name)
+              ? nil : withoutDirectives(member.value).map { .init(member.name, $0) }
+          }))
+    default: return value
+    }
+  }
+
+  private static func isDirective(_ name: String) -> Bool {
+    name.utf8.first == UInt8(ascii: "$")
+      && (name == retainedNames || name.hasPrefix(order) || name.hasPrefix(deletion))
+  }
+
+  /// A patch's own members, and its directives.
+  private struct Parts {
+    var values: [Value.Object.Member] = []
+    var orders: [String: Value] = [:]
+    var deletions: [String: [Value]] = [:]
+    var retainedNames: Set<String>?
+
+    init(_ patch: Value.Object) throws(APIError) {
+      for member in patch.members {
+        if !StrategicMergePatch.isDirective(member.name) {
+          values.append(member)
+        } else if member.name.hasPrefix(StrategicMergePatch.order) {
+          orders[String(member.name.dropFirst(StrategicMergePatch.order.count))] = member.value
+        } else if member.name.hasPrefix(StrategicMergePatch.deletion) {
+          deletions[String(member.name.dropFirst(StrategicMergePatch.deletion.count))] =
+            member.value.elements
+        } else {
+          guard let names = member.value.elements else { throw Self.badNames }
+          retainedNames = Set(names.compactMap(\.text))
+        }
+      }
+      if let retainedNames,
+        values.contains(where: { $0.value != .null && !retainedNames.contains($0.name) })
+      {
+        throw Self.badNames
+      }
+    }
+
+    private static let badNames = APIError.badRequest("invalid patch format of retainKeys")
+  }
+
+  /// What the schema says of a member.
+  private struct Field {
+    var type: FieldType?
+    var strategy: PatchStrategy?
+
+    init(_ name: String, of type: FieldType?) {
+      self.type = type?.member(name)
+      var container = type
+      if case .either(let first, _)? = type { container = first }
+      if case .structure(let type)? = container {
+        strategy = type.field(named: name)?.patchStrategy
+      }
+    }
+
+    var list: StrategicListMerge {
+      StrategicListMerge(
+        key: strategy?.mergeKey, merges: strategy?.merges == true, type: type ?? .list(.any))
+    }
+  }
+}

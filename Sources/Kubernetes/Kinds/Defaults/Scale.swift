@@ -1,0 +1,46 @@
+public import APIMachinery
+public import Documents
+
+/// How many pods an object asks for, and has, as autoscalers see it: `scale`.
+public enum Scale {
+  /// What the part shows of an object.
+  public static func of(_ object: Value, _ paths: ScalePaths) -> Value {
+    var metadata = Value.Object()
+    for field in ["name", "namespace", "uid", "resourceVersion", "creationTimestamp"] {
+      metadata[field] = object[path: "metadata", field]
+    }
+    var spec = Value.Object()
+    let replicas = object.value(at: paths.replicas)?.wholeNumber ?? 0
+    if replicas != 0 { spec["replicas"] = .integer(replicas) }
+    let current = object.value(at: paths.currentReplicas)?.wholeNumber ?? 0
+    var status: Value.Object = ["replicas": .integer(current)]
+    let selector = selector(of: object, paths)
+    if !selector.isEmpty { status["selector"] = .string(selector) }
+    return .object([
+      "kind": "Scale", "apiVersion": "autoscaling/v1", "metadata": .object(metadata),
+      "spec": .object(spec), "status": .object(status),
+    ])
+  }
+
+  private static func selector(of object: Value, _ paths: ScalePaths) -> String {
+    if let path = paths.selector { return object.value(at: path)?.text ?? "" }
+    let selector = object[path: "spec", "selector"]
+    // A ReplicationController's selector is nothing but labels.
+    let isOld = object["kind"] == "ReplicationController"
+    let text = Cells.selector(isOld ? selector.map { .object(["matchLabels": $0]) } : selector)
+    return text.hasPrefix("<") ? "" : text
+  }
+
+  /// The object with as many replicas as the part asks for.
+  public static func applied(
+    _ scale: Value, to object: Value, _ paths: ScalePaths, name: String
+  ) throws(APIError) -> Value {
+    let replicas = scale.number("spec", "replicas")
+    if replicas < 0 {
+      throw .invalid(
+        group: "autoscaling", kind: "Scale", name: name,
+        [.invalid("spec.replicas", .integer(replicas), "must be greater than or equal to 0")])
+    }
+    return object.with(path: paths.replicas[...], .integer(replicas))
+  }
+}

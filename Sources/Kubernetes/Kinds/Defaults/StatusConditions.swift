@@ -1,0 +1,48 @@
+public import Documents
+
+/// The conditions in an object's status, each of which keeps the time since which it is so.
+public struct StatusConditions {
+  public private(set) var conditions: [Value]
+  private let time: Value
+
+  /// - Parameter time: now, as objects write it.
+  public init(of object: Value, time: Value) {
+    conditions = object.list("status", "conditions")
+    self.time = time
+  }
+
+  /// Says what is the case; a condition that is new comes last.
+  public mutating func set(_ type: String, _ isTrue: Bool, _ reason: String, _ message: String) {
+    let status: Value = isTrue ? "True" : "False"
+    let place = conditions.firstIndex { $0["type"]?.text == type }
+    let old = place.map { conditions[$0] } ?? .emptyObject
+    var condition = old.object ?? Value.Object()
+    condition["type"] = .string(type)
+    condition["status"] = status
+    condition["reason"] = .string(reason)
+    condition["message"] = .string(message)
+    if old["status"] != status || Value.isMissing(old["lastTransitionTime"]) {
+      condition["lastTransitionTime"] = time
+    }
+    if let place {
+      conditions[place] = .object(condition)
+    } else {
+      conditions.append(.object(condition))
+    }
+  }
+
+  /// Takes a condition away.
+  public mutating func remove(_ type: String) { conditions.removeAll { $0["type"]?.text == type } }
+
+  /// Whether a condition is known to be true.
+  public func isTrue(_ type: String) -> Bool {
+    conditions.contains { $0["type"]?.text == type && $0["status"] == "True" }
+  }
+
+  /// The object with these conditions.
+  public func applied(to object: Value) -> Value {
+    let status = (object["status"] ?? .emptyObject)
+      .with("conditions", conditions.isEmpty ? nil : .array(conditions))
+    return object.with("status", status)
+  }
+}

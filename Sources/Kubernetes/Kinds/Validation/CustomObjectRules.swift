@@ -1,0 +1,260 @@
+public import APIMachinery
+public import Documents
+
+/// Holds objects of stored definitions to their schema, in the words of the API's own checker.
+public struct CustomObjectRules {
+  private var errors: [FieldError] = []
+
+  /// Mistakes after which a definition's own rules make no sense.
+  private static let blocking: Set<FieldError.Reason> = [
+    .notSupported, .required, .tooLong, .tooMany, .typeInvalid,
+  ]
+
+  /// All that is wrong with an object.
+  /// - Parameter existing: the object that it replaces; nil if it is new.
+  public static func errors(
+    in object: Value, replacing existing: Value?, _ type: ResourceType, _ schema: SchemaType
+  ) -> [FieldError] {
+    var rules = CustomObjectRules()
+    rules.checkFields(of: object, schema)
+    if let existing, rules.errors.contains(where: isAboutDate) {
+      // Earlier releases took days that no month has. Whoever has one can still change the rest of the object.
+      var earlier = CustomObjectRules()
+      earlier.checkFields(of: existing, schema)
+      let known = Set(earlier.errors)
+      rules.errors.removeAll { isAboutDate($0) && known.contains($0) }
+    }
+    for field in schema.fields {
+      guard let value = object[field.name], let openAPI = field.openAPI else { continue }
+      rules.checkLists(value, openAPI, field.name)
+    }
+    let isBroken = rules.errors.contains { blocking.contains($0.reason) }
+    let others = ObjectRules.errors(
+      in: object, replacing: existing, type, schema, evaluatesRules: !isBroken)
+    if isBroken, schema.hasRules {
+      rules.errors.append(
+        .invalid(
+          "<nil>", nil,
+          "some validation rules were not checked because the object was invalid; correct the "
+            + "existing errors to complete validation"))
+    }
+    return rules.errors + others
+  }
+
+  private mutating func checkFields(of object: Value, _ schema: SchemaType) {
+    for field in schema.fields {
+      guard let value = object[field.name] else {
+        if field.isRequired { errors.append(.required(field.name)) }
+        continue
+      }
+      if let openAPI = field.openAPI { check(value, openAPI, field.name) }
+    }
+  }
+
+  private static func isAboutDate(_ error: FieldError) -> Bool {
+    error.reason == .typeInvalid && error.message.contains(" in body must be of type date")
+  }
+
+  private mutating func report(_ reason: FieldError.Reason, _ path: String, _ message: String) {
+    if errors.count < FieldError.countMax { errors.append(FieldError(reason, path, message)) }
+  }
+
+  private mutating func invalid(_ path: String, _ value: Value, _ rule: String) {
+    report(.invalid, path, "Invalid value: \(Self.text(value)): \(path) in body \(rule)")
+  }
+
+  private static func text(_ value: Value) -> String { value.jsonText }
+
+  // MARK: Types
+
+  private static func name(of value: Value) -> String {
+    switch value {
+    case .null: "null"
+    case .bool: "boolean"
+    case .integer: "integer"
+    case .number: "number"
+    case .string: "string"
+    case .array: "array"
+    case .object: "object"
+    }
+  }
+
+  /// Checks a value and all that is in it. The depth is that of the document, which is bounded.
+  private mutating func check(_ value: Value, _ schema: Value, _ path: String) {
+    if value == .null, schema["nullable"] == true { return }
+    let type = schema["type"]?.text ?? ""
+    let found = Self.name(of: value)
+    let fits =
+      type.isEmpty || found == type || found == "integer" && type == "number"
+    if !fits {
+      report(
+        .typeInvalid, path,
+        "Invalid value: \"\(found)\": \(path) in body must be of type \(type): \"\(found)\"")
+      if type == "integer", found == "number" {
+        report(
+          .invalid, "<nil>",
+          "Invalid value: \"\": Checked value must be of type integer (default format) in \(path)")
+      }
+      return
+    }
+    if let allowed = schema["enum"]?.elements, !allowed.contains(value) {
+      let texts = allowed.map(Self.text).joined(separator: ", ")
+      report(
+        .notSupported, path, "Unsupported value: \(Self.text(value)): supported values: \(texts)")
+    }
+    switch value {
+    case .string(let text): checkText(text, schema, path)
+    case .integer(let number): checkNumber(Double(number), value, schema, path)
+    case .number(let number): checkNumber(number, value, schema, path)
+    case .array(let elements): checkElements(elements, value, schema, path)
+    case .object(let object): checkMembers(object, value, schema, path)
+    default: break
+    }
+  }
+
+  // MARK: Scalars
+
+  private mutating func checkText(_ text: String, _ schema: Value, _ path: String) {
+    let count = Int64(text.unicodeScalars.count)
+    if let bound = schema["maxLength"]?.wholeNumber, count > bound {
+      report(.tooLong, path, "Too long: may not be more than \(bound) bytes")
+    }
+    if let bound = schema["minLength"]?.wholeNumber, count < bound {
+      invalid(path, .string(text), "should be at least \(bound) chars long")
+    }
+    if let pattern = schema["pattern"]?.text, !TextPattern.matches(pattern, text) {
+      invalid(path, .string(text), "should match '\(pattern)'")
+    }
+    if let format = schema["format"]?.text, !Self.hasFormat(format, text) {
+      report(
+        .typeInvalid, path,
+        "Invalid value: \(Self.text(.string(text))): \(path) in body must be of type \(format): "
+          + Self.text(.string(text)))
+    }
+  }
+
+  private static func hasFormat(_ format: String, _ text: String) -> Bool {
+    switch format {
+    case "date-time": Timestamp.seconds(text) != nil
+    case "date": text.utf8.count == 10 && Timestamp.seconds(text + "T00:00:00Z") != nil
+    case "byte": Base64.decoded(text) != nil
+    case "uuid":
+      TextPattern.matches(
+        "(?i)^[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}$", text)
+    default: true
+    }
+  }
+
+  private static func number(_ value: Value?) -> Double? {
+    switch value {
+    case .integer(let number)?: Double(number)
+    case .number(let number)?: number
+    default: nil
+    }
+  }
+
+  private mutating func checkNumber(
+    _ number: Double, _ value: Value, _ schema: Value, _ path: String
+  ) {
+    if let step = Self.number(schema["multipleOf"]), step > 0,
+      number.remainder(dividingBy: step) != 0
+    {
+      invalid(path, value, "should be a multiple of \(NumberText.text(step))")
+    }
+    if let bound = Self.number(schema["maximum"]) {
+      let isExclusive = schema["exclusiveMaximum"] == true
+      if isExclusive ? number >= bound : number > bound {
+        invalid(
+          path, value,
+          "should be less than \(isExclusive ? "" : "or equal to ")\(NumberText.text(bound))")
+      }
+    }
+    if let bound = Self.number(schema["minimum"]) {
+      let isExclusive = schema["exclusiveMinimum"] == true
+      if isExclusive ? number <= bound : number < bound {
+        invalid(
+          path, value,
+          "should be greater than \(isExclusive ? "" : "or equal to ")\(NumberText.text(bound))")
+      }
+    }
+  }
+
+  // MARK: Lists and maps
+
+  private mutating func checkElements(
+    _ elements: [Value], _ value: Value, _ schema: Value, _ path: String
+  ) {
+    if let items = schema["items"] {
+      for (index, element) in elements.enumerated() { check(element, items, "\(path)[\(index)]") }
+    }
+    let count = Int64(elements.count)
+    if let bound = schema["minItems"]?.wholeNumber, count < bound {
+      report(
+        .invalid, path,
+        "Invalid value: \(count): \(path) in body should have at least \(bound) items")
+    }
+    if let bound = schema["maxItems"]?.wholeNumber, count > bound {
+      report(.tooMany, path, "Too many: \(count): must have at most \(bound) items")
+    }
+    if schema["uniqueItems"] == true, Set(elements).count < elements.count {
+      report(.duplicate, path, "Duplicate value: \(path) in body shouldn't contain duplicates")
+    }
+  }
+
+  private mutating func checkMembers(
+    _ object: Value.Object, _ value: Value, _ schema: Value, _ path: String
+  ) {
+    let properties = schema["properties"]
+    for name in (schema["required"]?.elements ?? []).compactMap(\.text) where object[name] == nil {
+      report(.required, "\(path).\(name)", "Required value")
+    }
+    for member in object.members {
+      if let property = properties?[member.name] {
+        check(member.value, property, "\(path).\(member.name)")
+      } else if let values = schema["additionalProperties"], values.object != nil {
+        check(member.value, values, "\(path).\(member.name)")
+      }
+    }
+    let count = Int64(object.count)
+    if let bound = schema["minProperties"]?.wholeNumber, count < bound {
+      report(
+        .invalid, path,
+        "Invalid value: \(count): \(path) in body should have at least \(bound) properties")
+    }
+    if let bound = schema["maxProperties"]?.wholeNumber, count > bound {
+      report(.tooMany, path, "Too many: \(count): must have at most \(bound) items")
+    }
+  }
+
+  /// Checks lists whose elements must differ.
+  private mutating func checkLists(_ value: Value, _ schema: Value, _ path: String) {
+    switch value {
+    case .array(let elements):
+      let keys = (schema["x-kubernetes-list-map-keys"]?.elements ?? []).compactMap(\.text)
+      let kind = schema["x-kubernetes-list-type"]
+      var seen: Set<Value> = []
+      for (index, element) in elements.enumerated() {
+        if kind == "set" || kind == "map" {
+          var key = element
+          if kind == "map" {
+            var members = Value.Object()
+            for name in keys {
+              members[name] = element[name] ?? schema[path: "items", "properties", name, "default"]
+            }
+            key = .object(members)
+          }
+          if !seen.insert(key).inserted {
+            report(.duplicate, "\(path)[\(index)]", "Duplicate value: \(Self.text(key))")
+          }
+        }
+        if let items = schema["items"] { checkLists(element, items, "\(path)[\(index)]") }
+      }
+    case .object(let object):
+      for member in object.members {
+        let inner = schema[path: "properties", member.name] ?? schema["additionalProperties"]
+        if let inner { checkLists(member.value, inner, "\(path).\(member.name)") }
+      }
+    default: break
+    }
+  }
+}

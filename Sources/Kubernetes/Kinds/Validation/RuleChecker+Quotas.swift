@@ -1,0 +1,90 @@
+internal import APIMachinery
+internal import Documents
+
+/// What the API server asks of the scopes of quotas.
+extension RuleChecker {
+  /// Resources of its own that can be limited for the objects in a scope.
+  private static let limitable: [String: Set<String>] = {
+    let ofPods: Set<String> = [
+      "cpu", "limits.cpu", "limits.memory", "memory", "pods", "requests.cpu", "requests.memory",
+    ]
+    return [
+      "BestEffort": ["pods"], "CrossNamespacePodAffinity": ofPods, "NotBestEffort": ofPods,
+      "NotTerminating": ofPods, "PriorityClass": ofPods, "Terminating": ofPods,
+      "VolumeAttributesClass": ["persistentvolumeclaims", "requests.storage"],
+    ]
+  }()
+  /// Scopes whose objects belong to no class.
+  private static let classless: Set<String> = [
+    "BestEffort", "CrossNamespacePodAffinity", "NotBestEffort", "NotTerminating", "Terminating",
+  ]
+
+  mutating func checkScopes(ofQuota spec: Value) {
+    let scopes = spec["scopes"]?.elements ?? []
+    let shown = FieldError.text(.array(scopes))
+    for scope in scopes.map({ $0.text ?? "" }) {
+      if Self.limitable[scope] == nil { invalid("scopes", shown: shown, "unsupported scope") }
+      checkResources(in: scope, of: spec, "scopes", shown: shown)
+    }
+    checkConflicts(among: scopes, "scopes", .array(scopes))
+
+    let field = "scopeSelector.matchExpressions"
+    let expressions = spec["scopeSelector"]?["matchExpressions"]?.elements ?? []
+    let texts = expressions.map { InternalForm.text($0, as: .scopeRequirement) }
+    // It stands in each message.
+    let selector = FieldError.shortened(
+      "{\"MatchExpressions\":[\(texts.joined(separator: ","))]}".utf8)
+    for expression in expressions {
+      let scope = expression["scopeName"]?.text ?? ""
+      checkResources(in: scope, of: spec, field, shown: selector)
+      checkClasses(expression, scope, field)
+    }
+    let named = expressions.compactMap { $0["scopeName"] }
+    checkConflicts(among: named, field, scopes.isEmpty ? nil : .array(scopes))
+  }
+
+  /// Of the objects in a scope only some resources can be limited.
+  private mutating func checkResources(
+    in scope: String, of spec: Value, _ field: String, shown text: String
+  ) {
+    guard let limitable = Self.limitable[scope] else { return }
+    for member in spec["hard"]?.object?.members ?? []
+    where Self.isOfQuotas(member.name) && !limitable.contains(member.name) {
+      invalid(field, shown: text, "unsupported scope applied to resource")
+    }
+  }
+
+  private mutating func checkClasses(_ expression: Value, _ scope: String, _ field: String) {
+    let comparison = expression["operator"]
+    let classes = expression["values"]?.elements ?? []
+    if Self.classless.contains(scope), comparison != nil, comparison != "Exists" {
+      invalid(
+        "\(field).operator", comparison,
+        "must be 'Exists' when scope is any of ResourceQuotaScopeTerminating, "
+          + "ResourceQuotaScopeNotTerminating, ResourceQuotaScopeBestEffort, "
+          + "ResourceQuotaScopeNotBestEffort or ResourceQuotaScopeCrossNamespacePodAffinity")
+    }
+    switch comparison {
+    case "In", "NotIn":
+      if classes.isEmpty {
+        required(
+          "\(field).values",
+          "must be at least one value when `operator` is 'In' or 'NotIn' for scope selector")
+      }
+    case "Exists", "DoesNotExist":
+      if !classes.isEmpty {
+        invalid(
+          "\(field).values", .array(classes),
+          "must be no value when `operator` is 'Exist' or 'DoesNotExist' for scope selector")
+      }
+    default: break
+    }
+  }
+
+  private mutating func checkConflicts(among scopes: [Value], _ field: String, _ value: Value?) {
+    for (scope, opposite) in [("BestEffort", "NotBestEffort"), ("Terminating", "NotTerminating")]
+    where scopes.contains(.string(scope)) && scopes.contains(.string(opposite)) {
+      invalid(field, value, "conflicting scopes")
+    }
+  }
+}

@@ -1,0 +1,160 @@
+internal import APIMachinery
+internal import Documents
+internal import Kinds
+
+/// Checks one object whose type is known, and takes out of it what only a server may set.
+struct ObjectChecker {
+  private let file: String
+  private let type: ResourceType
+  private let schema: SchemaType?
+  private let apiVersion: String
+  private let root: Node
+  private let rules: ManifestChecker
+  private var findings: [Finding] = []
+
+  /// What every object has.
+  private static let metadataType: SchemaType = {
+    guard let type = Schema.type(named: "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta") else {
+      fatalError("the schema has no ObjectMeta")
+    }
+    return type
+  }()
+
+  init(
+    file: String, type: ResourceType, schema: SchemaType?, apiVersion: String, root: Node,
+    rules: ManifestChecker
+  ) {
+    self.file = file
+    self.type = type
+    self.schema = schema
+    self.apiVersion = apiVersion
+    self.root = root
+    self.rules = rules
+  }
+
+  /// The manifest, or all that is wrong with it.
+  mutating func checked() -> ManifestChecker.Outcome {
+    guard let metadata = root["metadata"], !metadata.isNull else {
+      let message = "the object has no metadata"
+      findings.append(
+        Finding(
+          position: root.position, message: message,
+          cause: FieldError(reason: .required, field: "metadata.name", message: message)))
+      return outcome(nil)
+    }
+    guard metadata.members != nil else {
+      report(metadata.position, "metadata must be a map, not \(metadata.kindName)")
+      return outcome(nil)
+    }
+    let name = checkedName(metadata)
+    let namespace = checkedNamespace(metadata)
+    var fields = SchemaChecker(
+      bytesHint: type.group.isEmpty && type.kind == "Secret"
+        ? "; text as it is belongs into stringData" : "")
+    if let schema {
+      fields.check(root, as: schema)
+    } else {
+      fields.check(metadata, as: Self.metadataType, at: "metadata")
+    }
+    // What was said about the name above is more precise.
+    findings += fields.findings.filter { finding in
+      !findings.contains { $0.position == finding.position }
+    }
+    guard let name else { return outcome(nil) }
+    guard findings.allSatisfy(\.isTolerable) else {
+      // Names are told with the rest, though the rules for a sound object are not looked at.
+      for text in NameRules.complaints(name: name, rule: NameRules.rule(for: type)) {
+        report(metadata["name"]?.position ?? root.position, "metadata.name \"\(name)\": \(text)")
+      }
+      return outcome(nil)
+    }
+    let (object, applied) = storable(namespace: namespace)
+    let manifest = Manifest(
+      file: file, position: root.position, type: type, schema: schema, namespace: namespace,
+      namespacePosition: metadata["namespace"]?.position ?? root.position, name: name,
+      object: object, applied: applied, root: root)
+    if findings.isEmpty || rules.mode != .strict { return outcome(manifest) }
+    return .errors(errors, of: manifest)
+  }
+
+  private var errors: [ManifestError] {
+    findings.sorted { $0.position < $1.position }.map {
+      var error = ManifestError(file: file, position: $0.position, message: $0.message)
+      error.cause = $0.cause
+      return error
+    }
+  }
+
+  private func outcome(_ manifest: Manifest?) -> ManifestChecker.Outcome {
+    guard let manifest else { return .errors(errors, of: nil) }
+    return .manifest(manifest, warnings: rules.mode == .warn ? errors : [])
+  }
+
+  private mutating func report(_ position: Position, _ message: String) {
+    findings.append(Finding(position: position, message: message))
+  }
+
+  private mutating func checkedName(_ metadata: Node) -> String? {
+    guard let node = metadata["name"], !node.isNull, node.text != "" else {
+      let message =
+        metadata["generateName"] == nil
+        ? "metadata has no name"
+        : "metadata has no name, and generateName gives a new one with every import: use name"
+      findings.append(
+        Finding(
+          position: metadata.position, message: message,
+          cause: FieldError(reason: .required, field: "metadata.name", message: message)))
+      return nil
+    }
+    guard let name = node.text else {
+      report(node.position, "metadata.name must be text, not \(node.kindName)")
+      return nil
+    }
+    return name
+  }
+
+  private mutating func checkedNamespace(_ metadata: Node) -> String? {
+    var written: String?
+    if let node = metadata["namespace"], !node.isNull, node.text != "" {
+      guard let text = node.text else {
+        report(node.position, "metadata.namespace must be text, not \(node.kindName)")
+        return nil
+      }
+      // What belongs to the cluster loses the namespace that it names.
+      if !type.isNamespaced { return nil }
+      if let complaint = NamespaceName.complaint(text) {
+        report(node.position, "metadata.namespace \"\(text)\" \(complaint)")
+        return nil
+      }
+      if rules.requiresNamespace, text != rules.defaultNamespace {
+        report(
+          node.position,
+          "the object belongs to the namespace \"\(text)\", not to "
+            + "\"\(rules.defaultNamespace)\", which was asked for")
+        return nil
+      }
+      written = text
+    }
+    return type.isNamespaced ? written ?? rules.defaultNamespace : nil
+  }
+
+  /// The object without what only a server may set, and without fields that were tolerated; and what is kept as applied
+  /// last, if that is more.
+  private func storable(namespace: String?) -> (Value, applied: Value?) {
+    var value = root.value
+    if !findings.isEmpty, let schema { value = value.keepingKnownFields(of: .structure(schema)) }
+    guard case .object(var object) = value, case .object(var metadata)? = object["metadata"]
+    else { fatalError("a checked object has no metadata") }
+    object["apiVersion"] = .string(apiVersion)
+    object["kind"] = .string(type.kind)
+    if let namespace { metadata["namespace"] = .string(namespace) }
+    object["metadata"] = .object(metadata)
+    let applied = Value.object(object)
+    let extra = ServerFields.names.filter { metadata[$0] != nil }
+    if extra.isEmpty, type.isNamespaced || metadata["namespace"] == nil { return (applied, nil) }
+    for field in extra { metadata[field] = nil }
+    metadata["namespace"] = namespace.map(Value.string)
+    object["metadata"] = .object(metadata)
+    return (.object(object), applied)
+  }
+}

@@ -1,0 +1,157 @@
+public import APIMachinery
+internal import Admission
+internal import Documents
+internal import Primitives
+internal import Registry
+internal import Requests
+public import Serialization
+internal import Synchronization
+
+/// What became of a deletion.
+public enum DeletionOutcome: Hashable, Sendable {
+  /// The object is gone.
+  case deleted
+  /// There is no such object.
+  case absent
+  /// It stays, marked as to be deleted, until controllers have removed these finalizers.
+  case held(finalizers: [String])
+  /// It stays, marked as to be deleted, until the node that it runs on has stopped it.
+  case stopping(node: String, graceSeconds: Int64)
+  /// A namespace stays, marked as to be deleted, until the namespace controller has removed what is in it.
+  case emptying(finalizers: [String])
+  /// It was not touched, for this reason.
+  case refused(String)
+}
+
+/// Deletes objects as an API server does, without one.
+///
+/// What an API server leaves to others is left to them: finalizers are removed by their controllers, running pods
+/// are stopped by the kubelet, what is in a namespace or belongs to a deleted owner is removed by controllers.
+public struct ObjectDeletion<Store: WritableObjectStore>: Sendable {
+  private let store: Store
+  private let now: @Sendable () -> Int64
+  /// The policies that all deletions are held to.
+  private let policies: KnownPolicies
+  /// Only tells what would happen.
+  public var isDryRun = false
+  /// Removes running pods and objects that cannot be read at once; finalizers hold an object nevertheless.
+  public var isForced = false
+
+  /// - Parameter now: seconds since 1970.
+  public init(in store: Store, now: @escaping @Sendable () -> Int64) {
+    self.init(in: store, now: now, policies: nil)
+  }
+
+  /// - Parameter policies: those that are in force, if they are known.
+  init(in store: Store, now: @escaping @Sendable () -> Int64, policies: AdmissionPolicies?) {
+    self.store = store
+    self.now = now
+    self.policies = KnownPolicies(policies)
+  }
+
+  /// Deletes one object, or marks it as to be deleted, in one transaction.
+  public func delete(
+    _ type: ResourceType, namespace: String?, name: String
+  ) async throws(StoreFailure) -> DeletionOutcome {
+    let key = type.key(namespace: namespace, name: name)
+    guard let record = try await store.record(key), type.identity(ofKey: key) != nil else {
+      return .absent
+    }
+    do throws(WriteFailure) {
+      let write = try await request(type, namespace: namespace, name: name)
+      let done = try await ObjectWriter(store: store).carryOut(write, replacing: .record(record))
+      return Self.outcome(of: done.plan, type)
+    } catch {
+      switch error {
+      case .store(let failure): throw failure
+      case .overtaken(let times): return .refused(WriteFailure.text(overtaken: times))
+      case .refused(let error):
+        return error.reason == "NotFound" ? .absent : .refused(error.explanation)
+      case .unreadable(let record): return try await deleteUnreadable(record)
+      }
+    }
+  }
+
+  private func request(
+    _ type: ResourceType, namespace: String?, name: String
+  ) async throws(WriteFailure) -> ObjectWrite {
+    var options = WriteOptions()
+    options.isDryRun = isDryRun
+    options.propagationPolicy = .background
+    options.requester = .storeAdministrator
+    if isForced { options.gracePeriodSeconds = 0 }
+    var write: ObjectWrite
+    do throws(APIError) {
+      write = try ObjectWrite(
+        .delete, type: type, version: type.versions[0], namespace: namespace, name: name,
+        options: options, kinds: .kubernetes, at: Moment(seconds: now(), random: 0))
+    } catch { throw .refused(error) }
+    write.keepsVersion = true
+    do throws(StoreFailure) {
+      write.policies = try await policies.read(in: store)
+      if write.needsKinds { write.kinds = try await policies.readKinds(in: store) }
+    } catch { throw .store(error) }
+    return write
+  }
+
+  /// What a plan means for the object.
+  private static func outcome(of plan: WritePlan, _ type: ResourceType) -> DeletionOutcome {
+    if plan.removesObject { return .deleted }
+    let object = plan.answer(at: .zero)
+    let finalizers = object.list("metadata", "finalizers").compactMap(\.text)
+    if type.group.isEmpty, type.kind == "Namespace" {
+      return .emptying(
+        finalizers: object.list("spec", "finalizers").compactMap(\.text) + finalizers)
+    }
+    let grace = object.number("metadata", "deletionGracePeriodSeconds")
+    return grace > 0
+      ? .stopping(node: object.text("spec", "nodeName"), graceSeconds: grace)
+      : .held(finalizers: finalizers)
+  }
+
+  /// Deletes a record that holds no object of a version that is known: at once if nothing holds it, or if nobody can see that
+  /// and it is wanted nevertheless.
+  private func deleteUnreadable(
+    _ record: StoredRecord
+  ) async throws(StoreFailure) -> DeletionOutcome {
+    let stored = StoredValue(record.value)
+    if let object = stored.object {
+      let finalizers = ["metadata", "spec"].flatMap { object.list($0, "finalizers") }
+      if !finalizers.isEmpty {
+        return .refused(
+          "it has finalizers, and cannot be marked in the version that the store holds it in")
+      }
+    } else if !isForced {
+      return .refused(
+        "the store holds it as \(stored.name), so that its finalizers cannot be seen; delete it "
+          + "with --force, or through the API server")
+    }
+    if isDryRun { return .deleted }
+    let outcome = try await store.commit(
+      RecordTransaction(record.key, changedAt: record.modRevision, value: nil))
+    if case .written = outcome { return .deleted }
+    return .refused(WriteFailure.text(overtaken: 1))
+  }
+}
+
+/// The policies of a store, and the kinds that they may name, read when somebody asks for them first.
+private final class KnownPolicies: Sendable {
+  private let policies: Mutex<AdmissionPolicies?>
+  private let kinds = Mutex<ResourceTable?>(nil)
+
+  init(_ policies: AdmissionPolicies?) { self.policies = Mutex(policies) }
+
+  func read(in store: some WritableObjectStore) async throws(StoreFailure) -> AdmissionPolicies {
+    if let known = policies.withLock({ $0 }) { return known }
+    let found = try await store.policies()
+    policies.withLock { $0 = found }
+    return found
+  }
+
+  func readKinds(in store: some WritableObjectStore) async throws(StoreFailure) -> ResourceTable {
+    if let known = kinds.withLock({ $0 }) { return known }
+    let found = try await ObjectReader(store).table()
+    kinds.withLock { $0 = found }
+    return found
+  }
+}

@@ -1,0 +1,64 @@
+internal import APIMachinery
+internal import Documents
+internal import Serialization
+
+extension Manifest {
+  /// Why it was not applied, with the places in its file.
+  func complaints(about failure: WriteFailure) -> [ManifestError] {
+    switch failure {
+    case .store(let error): return [complaint(error.message)]
+    case .unreadable(let record):
+      let key = String(decoding: record.key, as: UTF8.self)
+      let stored = StoredValue(record.value)
+      let form = stored.object?["apiVersion"]?.text ?? stored.name
+      return [
+        complaint(
+          stored == .unknown
+            ? "the store holds something under \(key) that is no object; it is not overwritten"
+            : "the store holds it as \(form) under \(key), which is not overwritten: change it "
+              + "through the API server that wrote it")
+      ]
+    case .overtaken(let times): return [complaint(WriteFailure.text(overtaken: times))]
+    case .refused(let error):
+      let causes = error.details?.causes ?? []
+      if error.reason == "Invalid", causes.contains(where: { !$0.field.isEmpty }) {
+        // A server looks at some fields twice.
+        var seen: Set<ManifestError> = []
+        return causes.map(located).filter { seen.insert($0).inserted }
+          .sorted { $0.position ?? .start < $1.position ?? .start }
+      }
+      if error.reason == "NotFound", error.details?.kind == "namespaces" {
+        return [complaint("there is no namespace \"\(namespace ?? "")\"", at: namespacePosition)]
+      }
+      if causes.contains(where: { $0.reason == .namespaceTerminating }) {
+        return [
+          complaint(
+            "the namespace \"\(namespace ?? "")\" is being deleted", at: namespacePosition)
+        ]
+      }
+      return [complaint(error.explanation)]
+    }
+  }
+
+  private func complaint(_ reason: String, at place: Position? = nil) -> ManifestError {
+    ManifestError(file: file, position: place ?? position, message: "\(title): \(reason)")
+  }
+
+  private func located(_ error: FieldError) -> ManifestError {
+    ManifestError(file: file, position: root.map(error.position) ?? position, cause: error)
+  }
+
+  /// What a server warns of: the field stands in front of the first colon.
+  func warning(_ text: String) -> ManifestError {
+    let field = FieldError(.unexpected, String(text.prefix { $0 != ":" }), "")
+    return ManifestError(
+      file: file, position: root.map(field.position) ?? position, message: text)
+  }
+
+  /// That nobody will know what was applied.
+  var untracked: ManifestError {
+    complaint(
+      "it is too long to be kept in an annotation as well; what the manifest gives up later will "
+        + "stay, and pruning spares it")
+  }
+}

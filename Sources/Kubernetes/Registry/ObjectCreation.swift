@@ -1,0 +1,132 @@
+internal import APIMachinery
+internal import Admission
+internal import Documents
+internal import Kinds
+internal import Primitives
+internal import Requests
+internal import Serialization
+
+/// Makes an object that is not there yet.
+struct ObjectCreation: Sendable {
+  var target: WriteTarget
+  var admission: Admission
+
+  /// - Parameter current: a record that is in its way.
+  func plan(
+    _ proposed: ProposedObject, _ current: StoredRecord?
+  ) throws(APIError) -> WritePlan {
+    if target.type.isTerminating {
+      throw APIError(
+        405, "MethodNotAllowed",
+        "create not allowed while custom resource definition is terminating")
+    }
+    let version = proposed.object.text("metadata", "resourceVersion")
+    if version != "", version != "0" {
+      throw .unknown("resourceVersion should not be set on objects to be created")
+    }
+    try admission.checkNamespace()
+    var (object, fields) = try completed(proposed)
+    let unavailable = try admission.network?.complete(&object, replacing: nil, target) ?? []
+    var errors = errors(in: object)
+    if errors.isEmpty { errors = unavailable }
+    if errors.isEmpty {
+      errors = AdmissionObjectRules.errors(in: object, replacing: nil, target.kind)
+    }
+    if errors.isEmpty { errors = SigningRequestRules.errors(in: object, target.kind) }
+    if !errors.isEmpty { throw target.invalid(errors, object) }
+    let shown = admission.isExamined(.create) ? target.answered(object) : nil
+    let warnings =
+      proposed.warnings + ObjectWarnings.texts(for: object, replacing: nil, target.type)
+      + (try admission.validated(object))
+      + (try admission.examined(.create, shown, replacing: nil))
+    let quotas = try admission.booked(object, replacing: nil)
+    if let current {
+      var error = APIError.alreadyExists(target.type, target.name)
+      let isDeleted =
+        StoredValue(current.value).object?[path: "metadata", "deletionTimestamp"] != nil
+      if isDeleted { error.message = "object is being deleted: \(error.message)" }
+      throw error
+    }
+    let bytes = try target.stored(object, losing: [], ownedBy: fields)
+    var plan = WritePlan(
+      target.options.isDryRun ? .none : .write(bytes), unfinished: object, target, status: 201,
+      warnings: warnings)
+    plan.creatorFields = fields
+    if target.conversions != nil { plan.stored = bytes }
+    // Nothing may come into a namespace once its controller has begun to empty it.
+    plan.related = admission.namespaceRecord + admission.claims(object, replacing: nil)
+    if !quotas.isEmpty { plan.related += quotas }
+    return plan
+  }
+
+  /// The object with all that a server gives it, and the fields of its creator if it does not name them.
+  private func completed(
+    _ proposed: ProposedObject
+  ) throws(APIError) -> (object: Value, fields: Bytes?) {
+    let type = target.type
+    var object = ServerFields.folded(proposed.object, type)
+    if ServerFields.dropsStatus(type) { object = object.with("status", nil) }
+    object = object.withMetadata { metadata in
+      metadata.set(
+        ("creationTimestamp", target.time), ("deletionGracePeriodSeconds", nil),
+        ("deletionTimestamp", nil), ("generation", type.countsGenerations ? 1 : nil),
+        ("name", target.name.isEmpty ? nil : .string(target.name)),
+        ("namespace", target.namespace.map(Value.string)), ("resourceVersion", nil),
+        ("selfLink", nil), ("uid", .string(target.moment.uniqueIdentifier)))
+    }
+    if target.kind == "/Namespace" { object = ServerFields.labelled(namespace: object) }
+    if let schema = target.schema { object = ObjectDefaults.filled(object, schema) }
+    var fields: Bytes?
+    if !admission.isExamined(.create), let created = target.created(object, proposed) {
+      (object, fields) = (created.object, created.fields)
+    } else {
+      object = try target.owned(object, proposed, replacing: nil)
+    }
+    object = try admission.admitted(object, replacing: nil)
+    object = try changed(object, isNamed: !proposed.object.text("metadata", "name").isEmpty)
+    if target.kind == "/Namespace" { object = ServerFields.completed(namespace: object) }
+    guard !type.isCustom, case .object(var members) = object else { return (object, fields) }
+    ObjectStrategy.prepareNew(&members, type, now: target.time)
+    return (.object(members), fields)
+  }
+
+  /// What only the server says of an object.
+  private static let ownFields = [
+    "creationTimestamp", "deletionGracePeriodSeconds", "deletionTimestamp", "generation",
+    "resourceVersion", "selfLink", "uid",
+  ]
+
+  /// The object as policies and webhooks make it, who do not see what only the server says.
+  /// - Parameter isNamed: whether the request names it.
+  private func changed(_ object: Value, isNamed: Bool) throws(APIError) -> Value {
+    if !admission.isExamined(.create) { return object }
+    let metadata = object["metadata"]
+    let hidden = Self.ownFields + (isNamed ? [] : ["name"])
+    func visible(_ object: Value) -> Value {
+      object.withMetadata { metadata in for field in hidden { metadata[field] = nil } }
+    }
+    let changed = try admission.changed(
+      visible(object), by: .create, isNamed: isNamed
+    ) { (object: Value) throws(APIError) in
+      let name = object.text("metadata", "name")
+      if name != (isNamed ? target.name : "") {
+        throw .internalError("policies and webhooks may not name an object, such as \"\(name)\"")
+      }
+      var object = ServerFields.folded(visible(object), target.type)
+      if ServerFields.dropsStatus(target.type) { object = object.with("status", nil) }
+      object = object.withMetadata {
+        $0["managedFields"] = metadata?["managedFields"]
+        $0["namespace"] = metadata?["namespace"]
+      }
+      return target.schema.map { ObjectDefaults.filled(object, $0) } ?? object
+    }
+    return changed.withMetadata { for field in hidden { $0[field] = metadata?[field] } }
+  }
+
+  private func errors(in object: Value) -> [FieldError] {
+    guard let schema = target.schema else { return [] }
+    return target.type.isCustom
+      ? CustomObjectRules.errors(in: object, replacing: nil, target.type, schema)
+      : ObjectRules.errors(in: object, replacing: nil, target.type, schema)
+  }
+}

@@ -1,0 +1,72 @@
+internal import APIMachinery
+internal import Admission
+internal import Documents
+internal import Requests
+internal import Serialization
+
+/// Gives a pod its node.
+struct PodBinding: Sendable {
+  var target: WriteTarget
+  /// Names the node.
+  var binding: Value
+
+  /// - Parameter current: the pod's record.
+  func plan(_ current: StoredRecord?) throws(APIError) -> WritePlan {
+    let written = binding.text("metadata", "name")
+    if !written.isEmpty, written != target.name {
+      throw .badRequest("name in URL does not match name in Binding object")
+    }
+    guard let current else { throw .notFound(target.type, target.name) }
+    let kind = binding.text("target", "kind")
+    if !kind.isEmpty, kind != "Node" {
+      throw .unknown(
+        "target.kind: Unsupported value: \"\(kind)\": supported values: \"Node\", \"<empty>\"")
+    }
+    let node = binding.text("target", "name")
+    if node.isEmpty { throw .unknown("target.name: Required value") }
+    let pod = try target.read(current)
+    // Another pod may have the name by now.
+    for (name, field) in [("UID", "uid"), ("ResourceVersion", "resourceVersion")] {
+      try target.check(name, binding.text("metadata", field), pod.text("metadata", field))
+    }
+    if let obstacle = obstacle(pod) {
+      var error = APIError.conflict(target.type, target.name, obstacle)
+      error.message =
+        "Operation cannot be fulfilled on pods/binding \"\(target.name)\": \(obstacle)"
+      error.details?.kind = "pods/binding"
+      throw error
+    }
+    let bytes = try target.stored(bound(pod, to: node), replacing: current)
+    return WritePlan(target.options.isDryRun ? .none : .write(bytes), done: nil, status: 201)
+  }
+
+  /// Why a pod cannot get a node.
+  private func obstacle(_ pod: Value) -> String? {
+    if pod[path: "metadata", "deletionTimestamp"] != nil {
+      return "pod \(target.name) is being deleted, cannot be assigned to a host"
+    }
+    let node = pod.text("spec", "nodeName")
+    if !node.isEmpty { return "pod \(target.name) is already assigned to node \"\(node)\"" }
+    return pod.list("spec", "schedulingGates").isEmpty
+      ? nil : "pod \(target.name) has non-empty .spec.schedulingGates"
+  }
+
+  private func bound(_ pod: Value, to node: String) -> Value {
+    let condition: Value = .object([
+      "type": "PodScheduled", "status": "True", "lastTransitionTime": target.time,
+    ])
+    let others = pod.list("status", "conditions").filter { $0["type"] != "PodScheduled" }
+    let status = (pod["status"] ?? .emptyObject).with("conditions", .array(others + [condition]))
+      .with("nominatedNodeName", nil)
+    return pod.with("spec", pod["spec"]?.with("nodeName", .string(node))).with("status", status)
+      .withMetadata { metadata in
+        for field in ["annotations", "labels"] {
+          let added = binding[path: "metadata", field]?.object?.members ?? []
+          if added.isEmpty { continue }
+          var all = metadata[field]?.object ?? Value.Object()
+          for member in added { all[member.name] = member.value }
+          metadata[field] = .object(all)
+        }
+      }
+  }
+}

@@ -1,0 +1,143 @@
+internal import APIMachinery
+internal import Admission
+internal import Documents
+internal import Kinds
+internal import Primitives
+internal import Requests
+internal import Serialization
+
+/// Deletes a pod, unless its disruption budget keeps it.
+///
+/// Source: https://kubernetes.io/docs/concepts/scheduling-eviction/api-eviction.
+struct PodEviction: Sendable {
+  var target: WriteTarget
+  /// What the request says: the pod's name, and how to delete it.
+  var eviction: Value
+  /// The budgets of the pod's namespace, by their keys, and perhaps other records.
+  var budgets: [Bytes: StoredRecord]
+
+  /// Pods of one budget that were evicted, and that its controller has not seen go yet.
+  private static let unconfirmedMax = 2_000
+  private static let message =
+    "Cannot evict pod as it would violate the pod's disruption budget."
+  private static let budgetType: ResourceType = {
+    guard let type = ResourceTable.kubernetes.type(named: "poddisruptionbudgets") else {
+      fatalError("the table has no PodDisruptionBudget")
+    }
+    return type
+  }()
+
+  /// What the keys of all budgets begin with that may be about a pod.
+  static func needs(of target: WriteTarget) -> [Bytes] {
+    [budgetType.prefix(namespace: target.namespace)]
+  }
+
+  /// - Parameter current: the pod's record.
+  func plan(_ current: StoredRecord?) throws(APIError) -> WritePlan {
+    if eviction.text("metadata", "name") != target.name {
+      throw .badRequest("name in URL does not match name in Eviction object")
+    }
+    guard let current else { throw .notFound(target.type, target.name) }
+    var target = target
+    if let options = eviction["deleteOptions"] {
+      let isDryRun = target.options.isDryRun
+      target.options = try WriteOptions(deletion: options)
+      target.options.isDryRun = target.options.isDryRun || isDryRun
+    }
+    let pod = try target.read(current)
+    let budget = Self.isGuarded(pod) ? try budget(of: pod) : nil
+    let removal = try ObjectRemoval(target: target).plan(current)
+    var plan = WritePlan(removal.change, done: nil, status: 201)
+    if let budget, !target.options.isDryRun { plan.related = [budget] }
+    return plan
+  }
+
+  /// Whether anybody misses a pod that goes.
+  private static func isGuarded(_ pod: Value) -> Bool {
+    pod[path: "metadata", "deletionTimestamp"] == nil
+      && !["Succeeded", "Failed", "Pending"].contains(pod.text("status", "phase"))
+  }
+
+  /// The pod's budget with one disruption less; nil if none is used up.
+  private func budget(of pod: Value) throws(APIError) -> RelatedRecord? {
+    let labels = pod[path: "metadata", "labels"]
+    let prefix = Self.budgetType.prefix(namespace: target.namespace)
+    let found = budgets.values.filter { record in
+      record.key.starts(with: prefix)
+        && ObjectRules.selects(StoredValue(record.value).object?[path: "spec", "selector"], labels)
+    }
+    guard let record = found.first else { return nil }
+    if found.count > 1 {
+      throw .unknown(
+        "This pod has more than one PodDisruptionBudget, which the eviction subresource does not support."
+      )
+    }
+    var place = WriteTarget(
+      type: Self.budgetType, version: Self.budgetType.versions[0], namespace: target.namespace,
+      name: "", kinds: target.kinds, options: target.options, moment: target.moment)
+    let budget = try place.read(record)
+    place.name = budget.text("metadata", "name")
+    let conditions = pod.list("status", "conditions")
+    let isReady = conditions.contains { $0["type"] == "Ready" && $0["status"] == "True" }
+    if !isReady, mayGoUnready(budget) { return nil }
+    let used = try used(budget, place)
+    return RelatedRecord(
+      key: record.key, state: .changed(at: record.modRevision),
+      value: try place.stored(used, replacing: record))
+  }
+
+  /// Whether a pod that does not work may go without counting.
+  private func mayGoUnready(_ budget: Value) -> Bool {
+    if budget.text("spec", "unhealthyPodEvictionPolicy") == "AlwaysAllow" { return true }
+    let wanted = budget.number("status", "desiredHealthy")
+    return wanted > 0 && budget.number("status", "currentHealthy") >= wanted
+  }
+
+  private func used(_ budget: Value, _ place: WriteTarget) throws(APIError) -> Value {
+    let allowed = budget.number("status", "disruptionsAllowed")
+    let evicted = budget[path: "status", "disruptedPods"]?.object ?? Value.Object()
+    if budget.number("status", "observedGeneration") < budget.number("metadata", "generation") {
+      throw refusal(
+        "The disruption budget \(place.name) is still being processed by the server.",
+        retryAfterSeconds: 10)
+    }
+    if allowed < 0 {
+      throw .forbidden(place.type, place.name, "pdb disruptions allowed is negative")
+    }
+    if evicted.members.count > Self.unconfirmedMax {
+      throw .forbidden(
+        place.type, place.name,
+        "DisruptedPods map too big - too many evictions not confirmed by PDB controller")
+    }
+    if allowed == 0 {
+      throw refusal(
+        "The disruption budget \(place.name) needs \(budget.number("status", "desiredHealthy")) "
+          + "healthy pods and has \(budget.number("status", "currentHealthy")) currently")
+    }
+    var pods = evicted
+    pods[target.name] = target.time
+    var status = (budget["status"] ?? .emptyObject)
+      .with("disruptionsAllowed", .integer(allowed - 1)).with("disruptedPods", .object(pods))
+    if allowed == 1 { status = exhausted(status) }
+    return budget.with("status", status)
+  }
+
+  /// The status of a budget that allows nothing more.
+  private func exhausted(_ status: Value) -> Value {
+    let type: Value = "DisruptionAllowed"
+    let condition: Value = .object([
+      "type": type, "status": "False", "reason": "InsufficientPods", "message": "",
+      "lastTransitionTime": target.time,
+      "observedGeneration": status["observedGeneration"] ?? 0,
+    ])
+    let others = status.list("conditions").filter { $0["type"] != type }
+    return status.with("conditions", .array(others + [condition]))
+  }
+
+  private func refusal(_ cause: String, retryAfterSeconds seconds: Int64 = 0) -> APIError {
+    var details = APIError.Details()
+    details.causes = [FieldError(.disruptionBudget, "", cause)]
+    details.retryAfterSeconds = seconds
+    return APIError(429, "TooManyRequests", Self.message, details)
+  }
+}

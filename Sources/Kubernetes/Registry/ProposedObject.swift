@@ -1,0 +1,151 @@
+internal import APIMachinery
+internal import Documents
+internal import Encoding
+internal import FieldManager
+internal import Kinds
+internal import Primitives
+internal import Requests
+internal import Serialization
+
+/// What a request wants in place of an object, or of the part that its path names.
+struct ProposedObject: Sendable {
+  /// The object, or the part of it.
+  var object: Value
+  /// The whole object with its new owners, if the request applies a configuration.
+  var applied: Value?
+  /// What was tolerated, for `Warning` headers.
+  var warnings: [String] = []
+
+  /// What the request's body says.
+  init(_ body: Value) {
+    object = body
+    dropRepeatedOwners()
+  }
+
+  /// Has each owner named once, by the first of its references.
+  private mutating func dropRepeatedOwners(after event: String = "") {
+    let owners = object.list("metadata", "ownerReferences")
+    if owners.count < 2 { return }
+    var seen: Set<Value?> = []
+    let kept = owners.filter { seen.insert($0["uid"]).inserted }
+    if kept.count == owners.count { return }
+    seen = []
+    let repeated = owners.map { $0["uid"] }.filter { !seen.insert($0).inserted }
+    object = object.withMetadata { $0["ownerReferences"] = .array(kept) }
+    warnings.append(
+      ".metadata.ownerReferences contains duplicate entries\(event); API server dedups owner references "
+        + "in 1.20+, and may reject such requests as early as 1.24; please fix your requests; "
+        + "duplicate UID(s) observed: \(repeated.map { $0?.text ?? "" }.joined(separator: ", "))")
+  }
+
+  // MARK: Patches
+
+  /// An object after a patch.
+  /// - Parameter old: the object, or the part of it, as an answer shows it.
+  /// - Parameter kind: the kind of that.
+  init(
+    _ patch: ObjectPatch, of old: Value, _ kind: GroupVersionKind, _ target: WriteTarget
+  ) throws(APIError) {
+    let schema = target.kinds.schema.type(kind) ?? target.schema
+    let patched = try patch.applied(to: old, schema: schema)
+    guard let schema else {
+      object = patched
+      return
+    }
+    func refusal(_ message: String) -> APIError {
+      let text = Self.text(of: patched, after: patch, schema)
+      return .invalid(
+        group: "", kind: "", name: "",
+        [FieldError(.invalid, "patch", "Invalid value: \(GoText.quoted(text)): \(message)")])
+    }
+    let named = GroupVersionKind(
+      apiVersion: patched.text("apiVersion"), kind: patched.text("kind"))
+    if let complaint = ObjectBody.complaint(about: named, as: kind, target.kinds) {
+      throw refusal(complaint)
+    }
+    var complaints = patch.complaints
+    if let plain = patched.read(plainly: schema) {
+      object = plain
+    } else {
+      var reader = FieldReader(patch.kind == .strategic ? .maps : .json)
+      // Who owns what is long, and seldom changed by a patch: then it need not be read again.
+      let owners = old[path: "metadata", "managedFields"]
+      let isOwnedAsBefore =
+        owners.map { patched[path: "metadata", "managedFields"]?.isIdentical(to: $0) == true }
+        ?? false
+      let written = isOwnedAsBefore ? patched.withMetadata { $0["managedFields"] = nil } : patched
+      do throws(FieldReader.Failure) {
+        object = try reader.read(OrderedValue(written), as: schema)
+        if isOwnedAsBefore { object = object.withMetadata { $0["managedFields"] = owners } }
+      } catch {
+        throw refusal(error.message)
+      }
+      complaints += reader.strictComplaints
+    }
+    if object["apiVersion"]?.text != kind.apiVersion {
+      object = object.with("apiVersion", .string(kind.apiVersion))
+    }
+    switch target.options.fieldValidation {
+    case .strict where !complaints.isEmpty:
+      throw refusal("strict decoding error: " + complaints.joined(separator: ", "))
+    case .warn: warnings = complaints
+    case .strict, .ignore: break
+    }
+    dropRepeatedOwners(after: " after mutating admission happens")
+  }
+
+  /// What could not be read, as kube-apiserver has it: after a strategic patch that is the patch itself, and else the
+  /// object, where the maps that the patch goes into come in the order of their names.
+  private static func text(
+    of patched: Value, after patch: ObjectPatch, _ schema: SchemaType
+  ) -> String {
+    if patch.kind == .strategic { return GoText.text(patch.body) }
+    var json = TextBuffer()
+    ValueJSON.append(patched, .structure(schema), sorted: patch.changedMaps, to: &json)
+    return String(decoding: json.bytes, as: UTF8.self)
+  }
+
+  // MARK: Configurations
+
+  /// An object after a configuration was applied.
+  /// - Parameter old: the object as it is stored; nil if there is none yet.
+  init(
+    applying patch: ObjectPatch, to old: Value?, _ subresource: String?, _ target: WriteTarget
+  ) throws(APIError) {
+    let options = target.options
+    let paths = subresource == "scale" ? target.type.scalePaths(in: target.version) : nil
+    var configuration = patch.body
+    if let paths {
+      // Fields are booked as those of the object, though the part has names of its own for them.
+      configuration = Value.object([
+        "apiVersion": .string(target.apiVersion), "kind": .string(target.type.kind),
+        "metadata": patch.body["metadata"] ?? .emptyObject,
+      ])
+      if let replicas = patch.body[path: "spec", "replicas"] {
+        configuration = configuration.with(path: paths.replicas[...], replicas)
+      }
+    }
+    var applied = try FieldOwnership.applied(
+      configuration, to: old, manager: options.manager, force: options.isForced ?? false,
+      subresource: subresource ?? "", apiVersion: target.apiVersion,
+      time: Timestamp.text(target.moment.seconds), schema: target.schema,
+      versions: FieldVersions(target, subresource))
+    if let schema = target.schema {
+      var reader = FieldReader(.maps)
+      do throws(FieldReader.Failure) {
+        applied = try reader.read(OrderedValue(applied), as: schema)
+      } catch {
+        throw .unknown("failed to convert new typed object to object: \(error.message)")
+      }
+    }
+    self.applied = applied
+    object = paths.map { Scale.of(applied, $0) } ?? applied
+    if patch.complaints.isEmpty { return }
+    let complaint = "error strict decoding YAML: " + patch.complaints.joined(separator: ", ")
+    switch options.fieldValidation {
+    case .strict: throw .badRequest(complaint)
+    case .warn: warnings = [complaint]
+    case .ignore: break
+    }
+  }
+}

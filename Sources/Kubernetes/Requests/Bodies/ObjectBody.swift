@@ -1,0 +1,229 @@
+public import APIMachinery
+public import Documents
+public import Primitives
+internal import Serialization
+
+/// What a request carries: an object of the kind that its path asks for.
+public struct ObjectBody: Hashable, Sendable {
+  /// The object, without fields that its kind does not have.
+  public var object: Value
+  /// What was tolerated, for `Warning` headers.
+  public var warnings: [String] = []
+
+  /// Bytes that a body may have.
+  public static let bytesMax = 3 * 1024 * 1024
+
+  /// What request bodies are read within.
+  public static let limits: DocumentLimits = {
+    var limits = DocumentLimits()
+    limits.bytes = bytesMax
+    return limits
+  }()
+
+  /// Kinds that several versions have, whose messages are the same everywhere.
+  private static let shared: Set<String> = ["DeleteOptions", "Eviction"]
+
+  /// Reads a body.
+  /// - Parameter kind: what it must be. An object that does not say its kind or version is taken for one.
+  /// - Parameter kinds: the kinds that are known.
+  /// - Parameter validation: what becomes of fields that the kind does not have, and of those that occur twice.
+  public init(
+    _ bytes: Bytes, _ encoding: ObjectEncoding = .json, as kind: GroupVersionKind,
+    kinds: ResourceTable, validation: ValidationMode = .warn
+  ) throws(APIError) {
+    guard bytes.count <= Self.bytesMax else { throw .tooLarge(bytesMax: Self.bytesMax) }
+    let plain: Value? =
+      switch encoding {
+      case .json: Self.plain(bytes, as: kind, kinds)
+      case .protobuf: Value(protobuf: bytes, plainly: kind)
+      case .yaml: nil
+      }
+    if let plain {
+      object = plain
+    } else {
+      self = try ObjectBody(carefully: bytes, encoding, as: kind, kinds: kinds, validation)
+    }
+  }
+
+  /// Reads a body of which there may be something to say.
+  init(
+    carefully bytes: Bytes, _ encoding: ObjectEncoding, as kind: GroupVersionKind,
+    kinds: ResourceTable, _ validation: ValidationMode
+  ) throws(APIError) {
+    let written = try Self.written(bytes, encoding, as: kind)
+    let named = try Self.named(written, bytes, as: kind)
+    try Self.check(named, is: kind, kinds: kinds)
+    guard let type = kinds.schema.type(kind) else {
+      object = written.value
+      return
+    }
+    var reader = FieldReader()
+    do throws(FieldReader.Failure) {
+      object = try reader.read(written, as: type)
+    } catch {
+      throw Self.unusable(named, as: kind, error.message)
+    }
+    // What the binary form holds beyond the kind's fields nobody complains of.
+    if encoding != .protobuf, !reader.strictComplaints.isEmpty {
+      switch validation {
+      case .strict:
+        throw Self.unusable(
+          named, as: kind,
+          "strict decoding error: " + reader.strictComplaints.joined(separator: ", "))
+      case .warn: warnings = reader.strictComplaints
+      case .ignore: break
+      }
+    }
+    guard case .object(var members) = object else { return }
+    members["apiVersion"] = .string(kind.apiVersion)
+    members["kind"] = .string(kind.kind)
+    object = .object(members)
+  }
+
+  /// An object of which there is nothing to say; nil: it has to be looked at more closely.
+  static func plain(
+    _ bytes: Bytes, as kind: GroupVersionKind, _ kinds: ResourceTable
+  ) -> Value? {
+    guard let type = kinds.schema.type(kind),
+      case .object(var members)? = Value(json: bytes, plainly: type)
+    else { return nil }
+    for (name, wanted) in [("apiVersion", kind.apiVersion), ("kind", kind.kind)] {
+      switch members[name] {
+      case nil: members[name] = .string(wanted)
+      case .string(let text)? where isSame(text, wanted): break
+      default: return nil
+      }
+    }
+    return .object(members)
+  }
+
+  private static func written(
+    _ bytes: Bytes, _ encoding: ObjectEncoding, as kind: GroupVersionKind
+  ) throws(APIError) -> OrderedValue {
+    let complaint: String
+    switch encoding {
+    case .json:
+      do throws(SyntaxError) {
+        return try OrderedValue(json: bytes, limits: limits)
+      } catch {
+        complaint =
+          "couldn't get version/kind; json parse error: "
+          + (JSONComplaint.text(bytes) ?? error.message)
+      }
+    case .yaml:
+      do throws(SyntaxError) {
+        return try OrderedValue(yaml: bytes, limits: limits)
+      } catch {
+        complaint = "yaml: line \(error.position.line): \(error.message)"
+      }
+    case .protobuf where !bytes.starts(with: StorageEnvelope.prefix):
+      complaint =
+        "provided data does not appear to be a protobuf message, expected prefix [107 56 115 0]"
+    case .protobuf:
+      do throws(CodecError) {
+        return OrderedValue(try ObjectCodec.decode(renamed(bytes, as: kind)).value)
+      } catch {
+        complaint = error.description
+      }
+    }
+    throw .badRequest(
+      "the object provided is unrecognized (must be of type \(kind.kind)): \(complaint) "
+        + "(\(summary(bytes)))")
+  }
+
+  /// An object in protobuf whose envelope names the group that is meant, where that makes no difference.
+  private static func renamed(
+    _ bytes: Bytes, as kind: GroupVersionKind
+  ) throws(CodecError) -> Bytes {
+    let envelope = try StorageEnvelope(bytes)
+    guard shared.contains(kind.kind), envelope.kind.kind == kind.kind else { return bytes }
+    var renamed: Bytes = []
+    ProtobufEnvelope.append(kind, count: envelope.content.count, to: &renamed)
+    renamed += bytes[envelope.content]
+    ProtobufEnvelope.appendEnd(to: &renamed)
+    return renamed
+  }
+
+  /// The beginning of a body that nobody can read: JSON as it is, all else in hexadecimal digits.
+  private static func summary(_ bytes: Bytes) -> String {
+    if bytes.isEmpty { return "<empty>" }
+    let start = bytes.prefix(30)
+    let text =
+      bytes[0] == UInt8(ascii: "{")
+      ? String(decoding: start, as: UTF8.self)
+      : start.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+    return start.count < bytes.count ? text + " ..." : text
+  }
+
+  /// The kind that an object says it is, with what is asked for where it says nothing.
+  private static func named(
+    _ written: OrderedValue, _ bytes: Bytes, as kind: GroupVersionKind
+  ) throws(APIError) -> GroupVersionKind {
+    func text(_ name: String, or missing: String) throws(APIError) -> String {
+      switch written[name] {
+      case nil, .scalar(.null)?, .scalar(.string(""))?: return missing
+      case .scalar(.string(let text))?: return text
+      case let other?:
+        throw .badRequest(
+          "the object provided is unrecognized (must be of type \(kind.kind)): couldn't get "
+            + "version/kind; json parse error: json: cannot unmarshal "
+            + "\(FieldReader.name(of: other)) into Go struct field .\(name) of type string "
+            + "(\(summary(bytes)))")
+      }
+    }
+    return GroupVersionKind(
+      apiVersion: try text("apiVersion", or: kind.apiVersion),
+      kind: try text("kind", or: kind.kind))
+  }
+
+  private static func unusable(
+    _ named: GroupVersionKind, as kind: GroupVersionKind, _ message: String
+  ) -> APIError {
+    let version = named.apiVersion.split(separator: "/").last ?? ""
+    return .badRequest(
+      "\(named.kind) in version \"\(version)\" cannot be handled as a \(kind.kind): \(message)")
+  }
+
+  private static func check(
+    _ named: GroupVersionKind, is kind: GroupVersionKind, kinds: ResourceTable
+  ) throws(APIError) {
+    if named.kind == kind.kind, named != kind, !shared.contains(kind.kind) {
+      throw .badRequest(
+        "the API version in the data (\(named.apiVersion)) does not match the expected API version "
+          + "(\(kind.apiVersion))")
+    }
+    if let complaint = complaint(about: named, as: kind, kinds) {
+      throw unusable(named, as: kind, complaint)
+    }
+  }
+
+  /// Why objects of one kind cannot stand for those of another; nil if they are of one.
+  public static func complaint(
+    about named: GroupVersionKind, as kind: GroupVersionKind, _ kinds: ResourceTable
+  ) -> String? {
+    if named.kind == kind.kind { return nil }
+    guard kinds.schema.type(named) != nil else {
+      return
+        "no kind \"\(named.kind)\" is registered for version \"\(named.apiVersion)\" in scheme "
+        + "\"pkg/api/legacyscheme/scheme.go:30\""
+    }
+    let version = named.apiVersion.split(separator: "/").last ?? ""
+    let group = kind.apiVersion.split(separator: "/").dropLast().first ?? "core"
+    return "converting (\(version).\(named.kind)) to (\(group.prefix { $0 != "." }).\(kind.kind)): "
+      + "unknown conversion"
+  }
+}
+
+extension ObjectBody {
+  /// The kind that the body of a request must be.
+  public static func bodyKind(
+    of type: ResourceType, version: String, subresource: String?
+  ) -> GroupVersionKind {
+    switch subresource {
+    case "scale": GroupVersionKind(apiVersion: "autoscaling/v1", kind: "Scale")
+    case "binding": GroupVersionKind(apiVersion: "v1", kind: "Binding")
+    case "eviction": GroupVersionKind(apiVersion: "policy/v1", kind: "Eviction")
+    default: GroupVersionKind(apiVersion: type.apiVersion(version), kind: type.kind)
+    }
+  }
+}

@@ -1,0 +1,29 @@
+public import APIMachinery
+
+extension ResourceTable {
+  /// The groups besides the core one with their versions, in the order in which clients prefer them: Kubernetes' own, then
+  /// those that stored definitions make.
+  public var servedGroups: [(name: String, versions: [String])] {
+    var versions: [String: Set<String>] = [:]
+    for resource in ServedResource.questions where !resource.group.isEmpty {
+      versions[resource.group, default: []].insert(resource.version)
+    }
+    for type in types where !type.group.isEmpty {
+      versions[type.group, default: []].formUnion(type.versions.filter(type.isServed))
+    }
+    let ranks = Dictionary(uniqueKeysWithValues: Self.groupOrder.enumerated().map { ($1, $0) })
+    let names = versions.filter { !$0.value.isEmpty }.keys.sorted { left, right in
+      let (first, second) = (ranks[left] ?? .max, ranks[right] ?? .max)
+      return first == second ? left < right : first < second
+    }
+    return names.map { ($0, (versions[$0] ?? []).sorted(by: Self.isPreferred)) }
+  }
+
+  private static let groupOrder = [
+    "apiregistration.k8s.io", "apps", "events.k8s.io", "authentication.k8s.io",
+    "authorization.k8s.io", "autoscaling", "batch", "certificates.k8s.io", "networking.k8s.io",
+    "policy", "rbac.authorization.k8s.io", "storage.k8s.io", "admissionregistration.k8s.io",
+    "apiextensions.k8s.io", "scheduling.k8s.io", "coordination.k8s.io", "node.k8s.io",
+    "discovery.k8s.io", "resource.k8s.io", "flowcontrol.apiserver.k8s.io",
+  ]
+}

@@ -1,0 +1,186 @@
+public import APIMachinery
+public import Documents
+internal import Kinds
+internal import Serialization
+
+/// What came of a conversion.
+public struct ConversionReply: Sendable {
+  /// Why there are no objects, by the names that kube-apiserver's metrics have.
+  public enum Failure: String, Sendable {
+    /// The webhook gave no answer.
+    case call = "conversion_webhook_call_failure"
+    /// It answered something else, or that it could not do it.
+    case response = "conversion_webhook_malformed_response_failure"
+    /// It answered with more objects or fewer.
+    case count = "conversion_webhook_partial_response_failure"
+    /// It answered with objects that are others than those that it got.
+    case object = "conversion_webhook_invalid_converted_object_failure"
+  }
+
+  private struct Problem: Error {
+    var failure: Failure
+    var message: String
+
+    init(_ failure: Failure, _ message: String) {
+      self.failure = failure
+      self.message = message
+    }
+  }
+
+  let call: ConversionCall
+  /// The objects in the version that was wanted, in the order in which they were sent; or what is answered instead.
+  public let objects: Result<[Value], APIError>
+  /// Why there are none; nil if there are.
+  public let failure: Failure?
+
+  /// Reads an answer. Cost: O(its length).
+  public init(_ answer: WebhookAnswer, to call: ConversionCall) {
+    self.call = call
+    do throws(Problem) {
+      objects = .success(try Self.objects(in: answer, to: call))
+      failure = nil
+    } catch {
+      let kind = "\(call.objects[0].text("apiVersion")), Kind=\(call.objects[0].text("kind"))"
+      objects = .failure(.unknown("conversion webhook for \(kind) \(error.message)"))
+      failure = error.failure
+    }
+  }
+
+  // MARK: The answer
+
+  private static func objects(
+    in answer: WebhookAnswer, to call: ConversionCall
+  ) throws(Problem) -> [Value] {
+    let review: Value
+    do throws(WebhookFailure) { review = try answer.document(orFailing: "") } catch {
+      throw Problem(.call, "failed: \(error.message)")
+    }
+    if let complaint = complaint(about: review, to: call) {
+      throw Problem(.response, "failed: \(complaint)")
+    }
+    let converted = review.list("response", "convertedObjects")
+    if converted.count != call.objects.count {
+      throw Problem(
+        .count, "returned \(converted.count) objects, expected \(call.objects.count)")
+    }
+    var objects: [Value] = []
+    objects.reserveCapacity(converted.count)
+    for (index, object) in converted.enumerated() {
+      objects.append(try completed(object, index, call))
+    }
+    return objects
+  }
+
+  /// Why a review holds no objects; nil if it may.
+  private static func complaint(about review: Value, to call: ConversionCall) -> String? {
+    // Nobody has ever held answers of the older version to all this.
+    let isChecked = call.reviewVersion == "v1"
+    let version = review.text("apiVersion")
+    if isChecked, version != "apiextensions.k8s.io/v1" || review["kind"] != "ConversionReview" {
+      return "expected webhook response of apiextensions.k8s.io/v1, Kind=ConversionReview, got "
+        + "\(version.contains("/") ? "" : "/")\(version), Kind=\(review.text("kind"))"
+    }
+    guard let response = review["response"], response != .null else {
+      return "no response provided"
+    }
+    let uid = response.text("uid")
+    if isChecked, uid != call.uid {
+      return "expected response.uid=\"\(call.uid)\", got \(GoText.quoted(uid))"
+    }
+    let status = response.text("result", "status")
+    if status == "Success" { return nil }
+    let message = response.text("result", "message")
+    return message.isEmpty ? "response.result.status was '\(status)', not 'Success'" : message
+  }
+
+  // MARK: Objects
+
+  /// An object as the webhook has made it, which may change no more of the metadata than labels and annotations.
+  private static func completed(
+    _ converted: Value, _ index: Int, _ call: ConversionCall
+  ) throws(Problem) -> Value {
+    let original = call.objects[index]
+    let isOnly = call.objects.count == 1
+    func invalid(_ complaint: String) -> Problem {
+      Problem(
+        .object,
+        isOnly
+          ? "returned invalid object: \(complaint)"
+          : "returned invalid converted object at index \(index): \(complaint)")
+    }
+    for (field, title, wanted) in [
+      ("apiVersion", "groupVersion", call.apiVersion), ("kind", "kind", original.text("kind")),
+    ] where converted.text(field) != wanted {
+      throw Problem(
+        .object,
+        "returned invalid \(isOnly ? "" : "converted ")object at index \(index): invalid \(title) "
+          + "(expected \(wanted), received \(converted.text(field)))")
+    }
+    for (field, title) in [("name", "name"), ("namespace", "namespace"), ("uid", "UID")] {
+      let (sent, received) = (original.text("metadata", field), converted.text("metadata", field))
+      if sent != received { throw invalid("must have the same \(title): \(sent) != \(received)") }
+    }
+    let metadata: Value
+    do throws(MetadataProblem) { metadata = try self.metadata(of: converted, original, call) } catch
+    {
+      throw Problem(
+        .object,
+        "returned invalid metadata\(isOnly ? "" : " in object at index \(index)"): "
+          + error.message)
+    }
+    guard let schema = call.schema else { return converted.with("metadata", metadata) }
+    // Fields that the version does not have are left out, as from every other object, and nulls that say nothing: programs
+    // written in Go send many.
+    var reader = FieldReader()
+    do throws(FieldReader.Failure) {
+      return try reader.read(OrderedValue(converted.with("metadata", nil)), as: schema)
+        .inResponseForm(schema).with("metadata", metadata)
+    } catch { throw invalid(error.message) }
+  }
+
+  private struct MetadataProblem: Error {
+    let message: String
+  }
+
+  /// The metadata of the object that was sent, with the labels and annotations of the one that came back.
+  private static func metadata(
+    of converted: Value, _ original: Value, _ call: ConversionCall
+  ) throws(MetadataProblem) -> Value {
+    guard let written = converted["metadata"] else {
+      throw MetadataProblem(message: "missing metadata in converted object")
+    }
+    guard let received = written.object else {
+      throw MetadataProblem(
+        message: "invalid metadata of type \(GoText.type(of: written)) in converted object")
+    }
+    var changed: Set<String> = []
+    var metadata = original["metadata"]?.object ?? Value.Object()
+    for field in ["labels", "annotations"] {
+      var value = received[field] == .null ? nil : received[field]
+      if let value, value.object == nil {
+        throw MetadataProblem(
+          message: "invalid metadata.\(field) of type \(GoText.type(of: value)) in converted object"
+        )
+      }
+      for member in value?.object?.members ?? [] where member.value.text == nil {
+        throw MetadataProblem(
+          message: "metadata.\(field)[\(member.name)] must be a string, but is "
+            + "\(GoText.type(of: member.value)) in converted object")
+      }
+      if value == .emptyObject { value = nil }
+      if value != metadata[field] { changed.insert("metadata.\(field)") }
+      metadata[field] = value
+    }
+    if !changed.isEmpty, let schema = call.schema {
+      let errors = ObjectRules.errors(
+        in: .object(["metadata": .object(metadata)]), replacing: nil, call.type, schema,
+        evaluatesRules: false
+      ).filter { changed.contains($0.field) }.map(\.description)
+      if let first = errors.first {
+        throw MetadataProblem(
+          message: errors.count == 1 ? first : "[\(errors.joined(separator: ", "))]")
+      }
+    }
+    return .object(metadata)
+  }
+}

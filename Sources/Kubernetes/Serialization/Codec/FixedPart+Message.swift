@@ -1,0 +1,32 @@
+internal import APIMachinery
+internal import Documents
+public import Kinds
+public import Primitives
+
+extension FixedPart {
+  /// The part as a protobuf message.
+  public var message: Bytes { Self.messages[index] }
+
+  private static let messages = all.map { part in
+    var encoder = MessageEncoder(knowsParts: false)
+    do throws(CodecError) {
+      return try encoder.message(part.value, as: SchemaType(kubernetes: part.type))
+    } catch {
+      fatalError("a fixed part of pods cannot be encoded: \(error)")
+    }
+  }
+
+  /// The part whose message lies at a place among other bytes; nil: it is none.
+  static func find(_ range: Range<Int>, in bytes: Span<UInt8>, _ type: Int) -> Value.Object? {
+    types[type] ? all.first { $0.type == type && $0.isAt(range, in: bytes) }?.object : nil
+  }
+
+  /// Whether its message lies at a place among other bytes.
+  public func isAt(_ range: Range<Int>, in bytes: Span<UInt8>) -> Bool {
+    let message = message
+    guard range.count == message.count else { return false }
+    return unsafe bytes.extracting(range).withUnsafeBytes { bytes in
+      unsafe message.withUnsafeBytes { unsafe compare(bytes, $0) == 0 }
+    }
+  }
+}

@@ -1,0 +1,363 @@
+internal import APIMachinery
+internal import Documents
+internal import Primitives
+
+/// Reads protobuf messages as values, by the schema.
+///
+/// What JSON would leave out is left out: zero values of fields that cannot tell zero from absent. What the schema does
+/// not know is named in `issues`. Hostile bytes end in an error; what is read takes memory in proportion to them.
+struct MessageDecoder {
+  /// What could not be carried over, at most `issuesMax` of it.
+  private(set) var issues: [FieldIssue] = []
+  private let bytes: Bytes
+  private let depthMax: Int
+  private var depth = 0
+  private var path = FieldPath()
+
+  /// The most issues that are told; those beyond it are counted in the last one.
+  static let issuesMax = 100
+
+  private var issuesLeftOut = 0
+
+  /// A field of all objects that kube-apiserver wrote before 1.25: it was never set, but always there.
+  private static let clusterName: UInt64 = 15
+
+  init(_ bytes: Bytes, depthMax: Int = DocumentLimits().depth) {
+    self.bytes = bytes
+    self.depthMax = depthMax
+  }
+
+  /// Reads a message of this type that fills `range`.
+  /// - Parameter rest: where it goes on: a message that comes again adds to the first one.
+  mutating func object(
+    _ type: SchemaType, in range: Range<Int>, and rest: [Range<Int>] = []
+  ) throws(CodecError) -> Value.Object {
+    guard let layout = type.layout else {
+      throw CodecError(path, "the type \(type.shortName) has no protobuf message")
+    }
+    depth += 1
+    defer { depth -= 1 }
+    guard depth <= depthMax else {
+      throw CodecError(path, "messages lie deeper than \(depthMax) levels")
+    }
+    let contents = type.contents
+    var slots = [Slot](repeating: .empty, count: contents.fields.count)
+    try read(layout, type, contents, range, into: &slots)
+    for range in rest { try read(layout, type, contents, range, into: &slots) }
+    var members: [Value.Object.Member] = []
+    members.reserveCapacity(slots.count { if case .empty = $0 { false } else { true } } + 2)
+    for place in slots.indices {
+      guard let value = try value(of: slots[place], at: place, contents) else { continue }
+      members.append(.init(contents.fields[place].name, value, at: place))
+    }
+    if depth > 1, let kind = type.kind {
+      members.insert(.init("apiVersion", .string(kind.apiVersion)), at: 0)
+      members.append(.init("kind", .string(kind.kind)))
+    }
+    guard let object = Value.Object(unordered: members) else {
+      fatalError("the type \(type.name) has two fields of one name")
+    }
+    return object
+  }
+
+  /// What a field holds. A message inside is read only here, when all of it has been found.
+  private mutating func value(
+    of slot: Slot, at place: Int, _ contents: SchemaFields
+  ) throws(CodecError) -> Value? {
+    guard case .message(let range, let rest) = slot,
+      case .structure(let type) = contents.fields[place].type
+    else { return slot.value }
+    path.push(.field(contents.fields[place].name))
+    defer { path.pop() }
+    return .object(try object(type, in: range, and: rest))
+  }
+
+  private mutating func read(
+    _ layout: ProtobufLayout, _ type: SchemaType, _ contents: SchemaFields, _ range: Range<Int>,
+    into slots: inout [Slot]
+  ) throws(CodecError) {
+    var reader = ByteReader(bytes, in: range)
+    while !reader.isAtEnd {
+      let (number, wireType) = try wire { () throws(DecodingError) in try reader.readTag() }
+      switch layout.target(number) {
+      case nil:
+        let start = reader.position
+        try wire { () throws(DecodingError) in try reader.skipField(wireType: wireType) }
+        if number == Self.clusterName, wireType == 2, reader.position == start + 1,
+          type.shortName == "ObjectMeta"
+        {
+          continue
+        }
+        report(
+          "the type \(type.shortName) has no field \(number), whose \(reader.position - start) "
+            + "bytes are left out")
+      case .embedded(let inner):
+        try read(inner, type, contents, try content(&reader, wireType), into: &slots)
+      case .field(let place):
+        let type = contents.fields[place].type
+        path.push(.field(contents.fields[place].name))
+        if contents.isWrapped(place) {
+          var inner = ByteReader(bytes, in: try content(&reader, wireType))
+          try readWrapped(&inner, type, into: &slots[place])
+        } else {
+          let showsZero = contents.showsZero(place)
+          try read(&reader, wireType, type, showsZero: showsZero, into: &slots[place])
+        }
+        path.pop()
+      }
+    }
+  }
+
+  /// A list in a message of its own, as field 1.
+  private mutating func readWrapped(
+    _ reader: inout ByteReader, _ type: FieldType, into slot: inout Slot
+  ) throws(CodecError) {
+    while !reader.isAtEnd {
+      let (number, wireType) = try wire { () throws(DecodingError) in try reader.readTag() }
+      if number == 1 {
+        try read(&reader, wireType, type, showsZero: false, into: &slot)
+      } else {
+        try skip(&reader, number, wireType)
+      }
+    }
+  }
+
+  private mutating func skip(
+    _ reader: inout ByteReader, _ number: UInt64, _ wireType: UInt8
+  ) throws(CodecError) {
+    try wire { () throws(DecodingError) in try reader.skipField(wireType: wireType) }
+    report("has an unknown field \(number) inside, which is left out")
+  }
+
+  private mutating func read(
+    _ reader: inout ByteReader, _ wireType: UInt8, _ type: FieldType, showsZero: Bool,
+    into slot: inout Slot
+  ) throws(CodecError) {
+    switch type {
+    case .list(let element):
+      // Numbers may come in one piece.
+      if wireType == 2, element.isVarint {
+        var packed = ByteReader(bytes, in: try content(&reader, wireType))
+        while !packed.isAtEnd {
+          if let value = try value(&packed, 0, element) { slot.append(value) }
+        }
+        return
+      }
+      path.push(.element(slot.count))
+      slot.append(try value(&reader, wireType, element) ?? .null)
+      path.pop()
+    case .map(let element):
+      if let member = try entry(try content(&reader, wireType), element) { slot.append(member) }
+    case .structure: slot.append(message: try content(&reader, wireType))
+    default:
+      if let value = try value(&reader, wireType, type),
+        showsZero || !value.isZero || !type.canBeAbsent
+      {
+        slot = .single(value)
+      } else {
+        slot = .empty
+      }
+    }
+  }
+
+  private mutating func entry(
+    _ range: Range<Int>, _ type: FieldType
+  ) throws(CodecError) -> Value.Object.Member? {
+    var reader = ByteReader(bytes, in: range)
+    var key = ""
+    var slot = Slot.empty
+    while !reader.isAtEnd {
+      let (number, wireType) = try wire { () throws(DecodingError) in try reader.readTag() }
+      switch number {
+      case 1: key = text(try content(&reader, wireType))
+      case 2:
+        path.push(.key(key))
+        if case .list = type {
+          var inner = ByteReader(bytes, in: try content(&reader, wireType))
+          slot = .list([])
+          try readWrapped(&inner, type, into: &slot)
+        } else if let value = try value(&reader, wireType, type) {
+          slot = .single(value)
+        }
+        path.pop()
+      default: try skip(&reader, number, wireType)
+      }
+    }
+    return (slot.value ?? type.zero).map { .init(key, $0) }
+  }
+
+  /// One value; nil if it is one that JSON has no text for, which is an issue unless it means that there is none.
+  private mutating func value(
+    _ reader: inout ByteReader, _ wireType: UInt8, _ type: FieldType
+  ) throws(CodecError) -> Value? {
+    switch type {
+    case .boolean: return .bool(try varint(&reader, wireType) != 0)
+    case .int32:
+      return .integer(Int64(Int32(truncatingIfNeeded: try varint(&reader, wireType))))
+    case .int64: return .integer(Int64(bitPattern: try varint(&reader, wireType)))
+    case .double:
+      guard wireType == 1 else { throw unexpected(wireType) }
+      let bits: UInt64 = try wire { () throws(DecodingError) in try reader.readLittleEndian() }
+      guard let value = Value.canonical(Double(bitPattern: bits)) else {
+        report("is no number that JSON can write")
+        return nil
+      }
+      return value
+    default: return try message(try content(&reader, wireType), type)
+    }
+  }
+
+  /// A value whose form is bytes behind a length.
+  private mutating func message(_ range: Range<Int>, _ type: FieldType) throws(CodecError) -> Value?
+  {
+    switch type {
+    case .string: return .string(text(range))
+    case .bytes: return .string(Base64.encoded(Bytes(bytes[range])))
+    case .structure(let structure): return .object(try object(structure, in: range))
+    case .intOrString:
+      let parts = try scalars(range)
+      switch parts.numbers.0 ?? 0 {
+      case 0: return .integer(Int64(Int32(truncatingIfNeeded: parts.numbers.1 ?? 0)))
+      case 1: return .string(parts.ranges.2.map { text($0) } ?? "")
+      case let other:
+        report("is neither a number nor text, but of the unknown form \(other)")
+        return nil
+      }
+    case .quantity:
+      let amount = try scalars(range).ranges.0.map { text($0) } ?? ""
+      return .string(amount.isEmpty ? "0" : amount)
+    case .time, .microTime: return try time(range, isMicro: type == .microTime)
+    case .any: return try any(range)
+    case .either(let first, let second): return try either(range, first, second)
+    case .boolean, .int32, .int64, .double, .list, .map:
+      fatalError("the type \(type) has no length")
+    }
+  }
+
+  private mutating func time(_ range: Range<Int>, isMicro: Bool) throws(CodecError) -> Value? {
+    // Go's zero time is an empty message, and means that there is none.
+    if range.isEmpty { return nil }
+    let parts = try scalars(range)
+    let seconds = Int64(bitPattern: parts.numbers.0 ?? 0)
+    let nanoseconds = Int32(truncatingIfNeeded: parts.numbers.1 ?? 0)
+    guard ProtobufTimestamp.range.contains(seconds), (0..<1_000_000_000).contains(nanoseconds)
+    else {
+      report("is no time that RFC 3339 can write: \(seconds) s and \(nanoseconds) ns since 1970")
+      return nil
+    }
+    if seconds == ProtobufTimestamp.range.lowerBound, nanoseconds == 0 { return nil }
+    let moment = ProtobufTimestamp(seconds: seconds, nanoseconds: nanoseconds)
+    return .string(isMicro ? moment.microText : moment.text)
+  }
+
+  /// JSON inside a message, or an object in the storage form inside another.
+  private mutating func any(_ range: Range<Int>) throws(CodecError) -> Value? {
+    guard let raw = try scalars(range).ranges.0, !raw.isEmpty else { return nil }
+    let content = Bytes(bytes[raw])
+    if content.starts(with: StorageEnvelope.prefix) {
+      let inner = try ObjectCodec.decodeProtobuf(content, depthMax: depthMax - depth - 1)
+      for issue in inner.issues { report(issue.description) }
+      return inner.value
+    }
+    do throws(SyntaxError) {
+      return try Value(json: content)
+    } catch {
+      report("holds \(content.count) bytes that are no JSON and are left out: \(error.message)")
+      return nil
+    }
+  }
+
+  private mutating func either(
+    _ range: Range<Int>, _ first: FieldType, _ second: FieldType
+  ) throws(CodecError) -> Value? {
+    var reader = ByteReader(bytes, in: range)
+    let schemaNumber: UInt64 = second == .boolean ? 2 : 1
+    var schema: Value?
+    var other = Slot.empty
+    while !reader.isAtEnd {
+      let (number, wireType) = try wire { () throws(DecodingError) in try reader.readTag() }
+      if number == schemaNumber {
+        schema = try message(try content(&reader, wireType), first)
+      } else if number == 3 - schemaNumber {
+        if second == .boolean {
+          other = .single(.bool(try varint(&reader, wireType) != 0))
+        } else {
+          try read(&reader, wireType, second, showsZero: false, into: &other)
+        }
+      } else {
+        try skip(&reader, number, wireType)
+      }
+    }
+    return schema ?? other.value ?? second.zero
+  }
+
+  /// The first three fields of a small message, each a number or bytes; nil where there is none.
+  private struct Scalars {
+    var numbers: (UInt64?, UInt64?, UInt64?)
+    var ranges: (Range<Int>?, Range<Int>?, Range<Int>?)
+  }
+
+  /// The fields of a small message of numbers and texts.
+  private mutating func scalars(_ range: Range<Int>) throws(CodecError) -> Scalars {
+    var reader = ByteReader(bytes, in: range)
+    var scalars = Scalars()
+    while !reader.isAtEnd {
+      let (number, wireType) = try wire { () throws(DecodingError) in try reader.readTag() }
+      switch (wireType, number) {
+      case (0, 1): scalars.numbers.0 = try varint(&reader, wireType)
+      case (0, 2): scalars.numbers.1 = try varint(&reader, wireType)
+      case (0, 3): scalars.numbers.2 = try varint(&reader, wireType)
+      case (2, 1): scalars.ranges.0 = try content(&reader, wireType)
+      case (2, 2): scalars.ranges.1 = try content(&reader, wireType)
+      case (2, 3): scalars.ranges.2 = try content(&reader, wireType)
+      default: try skip(&reader, number, wireType)
+      }
+    }
+    return scalars
+  }
+
+  private mutating func text(_ range: Range<Int>) -> String {
+    if let text = try? UTF8Span(validating: bytes.span.extracting(range)) {
+      return String(copying: text)
+    }
+    report("holds bytes that are not UTF-8, which are shown as U+FFFD")
+    return String(repairing: Bytes(bytes[range]))
+  }
+
+  private func content(
+    _ reader: inout ByteReader, _ wireType: UInt8
+  ) throws(CodecError) -> Range<Int> {
+    guard wireType == 2 else { throw unexpected(wireType) }
+    return try wire { () throws(DecodingError) in try reader.readLengthDelimited() }
+  }
+
+  private func varint(_ reader: inout ByteReader, _ wireType: UInt8) throws(CodecError) -> UInt64 {
+    guard wireType == 0 else { throw unexpected(wireType) }
+    return try wire { () throws(DecodingError) in try reader.readVarint() }
+  }
+
+  private func unexpected(_ wireType: UInt8) -> CodecError {
+    CodecError(path, "the protobuf field has the wrong wire type \(wireType)")
+  }
+
+  private func wire<Result>(
+    _ body: () throws(DecodingError) -> Result
+  ) throws(CodecError) -> Result {
+    do throws(DecodingError) {
+      return try body()
+    } catch {
+      throw CodecError(
+        path, error == .truncated ? "the protobuf ends too early" : "the protobuf is malformed")
+    }
+  }
+
+  private mutating func report(_ message: String) {
+    if issues.count < Self.issuesMax {
+      issues.append(FieldIssue(path: path.text, message: message))
+    } else {
+      issuesLeftOut += 1
+      issues[Self.issuesMax - 1] = FieldIssue(
+        path: "", message: "\(issuesLeftOut + 1) further parts could not be read either")
+    }
+  }
+}

@@ -1,0 +1,334 @@
+internal import APIMachinery
+internal import Documents
+internal import Kinds
+internal import Primitives
+
+/// Writes values as protobuf messages, by the schema.
+///
+/// Only what a value has is written: a field that is absent reads as its zero value. Fields come in the order of
+/// their numbers, and the entries of maps in the order of their keys, so equal values give equal bytes.
+struct MessageEncoder: ~Copyable {
+  /// Fields that the messages do not have, and that are left out.
+  private(set) var issues: [FieldIssue] = []
+  private var writer = ReverseWriter()
+  /// What is being written as a whole, and where in it the encoder is.
+  private var root = Value.null
+  private var path = ValuePath()
+  /// Where the fields' values lie among the members of the objects that are being written, one object behind the other, each in
+  /// the order in which its fields are written.
+  private var places: [Int32] = []
+  private var placeCount = 0
+  /// The JSON that stands for the fields of the object's only manager; nil: the object has them.
+  private let creatorFields: Bytes?
+  /// Whether parts are known whose messages need not be written anew.
+  private let knowsParts: Bool
+  private let types = KubernetesSchema.shared.types
+  private let forms = FieldForms.kubernetes
+  private let order = MessageOrder.kubernetes
+
+  init(creatorFields: Bytes? = nil, knowsParts: Bool = true) {
+    self.creatorFields = creatorFields
+    self.knowsParts = knowsParts
+  }
+
+  /// Writes an object in the form in which it is stored.
+  mutating func envelope(
+    _ object: Value, as type: SchemaType, kind: GroupVersionKind
+  ) throws(CodecError) -> Bytes {
+    // The envelope's last two fields, which are empty: no compression, and no other form than protobuf.
+    writer.prependField(4, "")
+    writer.prependField(3, "")
+    let end = writer.count
+    try write(object, as: type, isWhole: true)
+    StorageEnvelope.wrap(&writer, messageEnd: end, kind: kind)
+    return writer.bytes
+  }
+
+  /// Writes a value as a message of this type.
+  mutating func message(_ value: Value, as type: SchemaType) throws(CodecError) -> Bytes {
+    try write(value, as: type, isWhole: false)
+    return writer.bytes
+  }
+
+  private mutating func write(
+    _ value: Value, as type: SchemaType, isWhole: Bool
+  ) throws(CodecError) {
+    root = value
+    guard let place = type.kubernetesPlace else { throw missing(type) }
+    try write(value, place, isWhole: isWhole)
+  }
+
+  // MARK: Messages
+
+  /// - Parameter type: the place of the message's type in the schema.
+  private mutating func write(
+    _ value: Value, _ type: Int, isWhole: Bool = false
+  ) throws(CodecError) {
+    guard case .object(let object) = value else { throw mismatch(value, "a map") }
+    let contents = types[type]
+    guard contents.hasMessage else { throw missing(SchemaType(kubernetes: type)) }
+    let members = object.members
+    let start = Int(forms.starts[type])
+    let base = placeCount
+    placeCount += contents.fields.count
+    if places.count < placeCount {
+      places += repeatElement(0, count: placeCount + 64 - places.count)
+    }
+    var rest = findPlaces(members, contents, start, base, isWhole: isWhole)
+    var group = 0
+    var ends = InlineArray<4, Int>(repeating: 0)
+    while rest != 0 {
+      let rank = rest.trailingZeroBitCount
+      rest &= rest &- 1
+      let step = order.steps[start + rank]
+      if step.group != group { leave(&group, for: step.group, &ends) }
+      let member = Int(places[base + rank])
+      path.push(.part(member))
+      if step.isWrapped {
+        try writeWrapped(step.number, members[member].value, step.form)
+      } else {
+        try writeField(step.number, members[member].value, step.form)
+      }
+      path.pop()
+    }
+    if group != 0 { leave(&group, for: 0, &ends) }
+    placeCount = base
+  }
+
+  /// Notes where the values of fields lie that are to be written.
+  /// - Parameter start: where the fields of the type begin among all.
+  /// - Returns: a bit for each of them, the lowest for what is written first.
+  private mutating func findPlaces(
+    _ members: [Value.Object.Member], _ contents: SchemaFields, _ start: Int, _ base: Int,
+    isWhole: Bool
+  ) -> UInt64 {
+    var found: UInt64 = 0
+    var next = 0
+    for index in members.indices {
+      guard let place = contents.place(of: members, at: index, from: &next) else {
+        note(index, "the type \(contents.shortName) has no such field")
+        continue
+      }
+      let rank = order.ranks[start + place]
+      if rank == MessageOrder.none {
+        if !isWhole { dropKind(members[index], at: index, contents) }
+      } else if !members[index].value.isNull {
+        places[base + Int(rank)] = Int32(index)
+        found |= 1 &<< UInt64(rank)
+      }
+    }
+    return found
+  }
+
+  /// Closes the messages around the last field that the next one is not in, and begins those that it alone is in.
+  /// - Parameter ends: how much had been written when each began.
+  private mutating func leave(
+    _ group: inout Int, for next: Int, _ ends: inout InlineArray<4, Int>
+  ) {
+    while !order.contains(group, next) {
+      let (number, end) = (order.groups[group].number, ends[order.groups[group].depth])
+      if writer.count > end { writer.close(number, since: end) }
+      group = order.groups[group].parent
+    }
+    var inner = next
+    while inner != group {
+      ends[order.groups[inner].depth] = writer.count
+      inner = order.groups[inner].parent
+    }
+    group = next
+  }
+
+  /// Messages inside others do not say their kind: it is the one that the type has.
+  private mutating func dropKind(
+    _ member: Value.Object.Member, at index: Int, _ contents: SchemaFields
+  ) {
+    guard let kind = contents.kind else { return }
+    let expected = member.name == "kind" ? kind.kind : kind.apiVersion
+    if member.value == .string(expected) { return }
+    note(index, "can only be \"\(expected)\" here")
+  }
+
+  /// Notes what cannot be written of a member.
+  private mutating func note(_ member: Int, _ message: String) {
+    path.push(.part(member))
+    issues.append(FieldIssue(path: path.named(in: root).text, message: message))
+    path.pop()
+  }
+
+  /// A list in a message of its own.
+  private mutating func writeWrapped(
+    _ number: UInt32, _ value: Value, _ form: FieldForm
+  ) throws(CodecError) {
+    let end = writer.count
+    try writeField(1, value, form)
+    writer.close(number, since: end)
+  }
+
+  // MARK: Fields
+
+  private mutating func writeField(
+    _ number: UInt32, _ value: Value, _ form: FieldForm
+  ) throws(CodecError) {
+    switch form.kind {
+    case .string:
+      guard case .string(let text) = value else { throw mismatch(value, "text") }
+      writer.prependField(number, text)
+    case .list:
+      guard case .array(let elements) = value else { throw mismatch(value, "a list") }
+      let element = forms.all[Int(form.inner)]
+      for index in elements.indices.reversed() {
+        path.push(.part(index))
+        try writeField(number, elements[index], element)
+        path.pop()
+      }
+    case .map: try writeEntries(number, value, forms.all[Int(form.inner)])
+    case .boolean:
+      guard case .bool(let truth) = value else { throw mismatch(value, "true or false") }
+      writer.prependVarintField(number, truth ? 1 : 0)
+    case .int32, .int64:
+      writer.prependVarintField(number, UInt64(bitPattern: try whole(value, form.kind)))
+    case .double:
+      let double: Double
+      switch value {
+      case .integer(let whole): double = Double(whole)
+      case .number(let number): double = number
+      default: throw mismatch(value, "a number")
+      }
+      writer.prepend((0..<8).map { UInt8(truncatingIfNeeded: double.bitPattern >> (8 * $0)) })
+      writer.prependTag(number, wireType: 1)
+    default:
+      let end = writer.count
+      try writeContent(value, form)
+      writer.close(number, since: end)
+    }
+  }
+
+  private mutating func writeEntries(
+    _ number: UInt32, _ value: Value, _ element: FieldForm
+  ) throws(CodecError) {
+    guard case .object(let object) = value else { throw mismatch(value, "a map") }
+    let members = object.members
+    for index in members.indices.reversed() {
+      path.push(.entry(index))
+      let end = writer.count
+      if element.kind == .list {
+        try writeWrapped(2, members[index].value, element)
+      } else {
+        try writeField(2, members[index].value, element)
+      }
+      writer.prependField(1, members[index].name)
+      writer.close(number, since: end)
+      path.pop()
+    }
+  }
+
+  private func whole(_ value: Value, _ kind: FieldForm.Kind) throws(CodecError) -> Int64 {
+    guard case .integer(let number) = value else { throw mismatch(value, "a whole number") }
+    guard kind == .int64 || Int32(exactly: number) != nil else {
+      throw failure("must lie between -2147483648 and 2147483647, not \(number)")
+    }
+    return number
+  }
+
+  /// What stands behind a tag and a length.
+  private mutating func writeContent(_ value: Value, _ form: FieldForm) throws(CodecError) {
+    switch form.kind {
+    case .structure:
+      if knowsParts, case .object(let object) = value,
+        let part = FixedPart.find(object, Int(form.inner))
+      {
+        writer.prepend(part.message)
+      } else {
+        try write(value, Int(form.inner))
+      }
+    case .bytes:
+      guard case .string(let text) = value, let bytes = Base64.decoded(text) else {
+        throw mismatch(value, "text in base64")
+      }
+      writer.prepend(bytes)
+    case .intOrString: try writeIntOrString(value)
+    case .quantity:
+      writer.prependField(1, try quantity(value))
+    case .time, .microTime:
+      guard case .string(let text) = value, let moment = ProtobufTimestamp(text) else {
+        throw mismatch(value, "a time such as 2006-01-02T15:04:05Z")
+      }
+      let nanoseconds = form.kind == .time ? 0 : moment.nanoseconds / 1000 * 1000
+      writer.prependVarintField(2, UInt64(nanoseconds))
+      writer.prependVarintField(1, UInt64(bitPattern: moment.seconds))
+    case .any:
+      // Of all that is in metadata, only these fields may be anything.
+      if let creatorFields, path.field(of: root) == "metadata" {
+        writer.prependField(1, creatorFields)
+      } else {
+        writer.prependField(1, value.json)
+      }
+    case .either:
+      let first = Int(form.inner)
+      try writeEither(value, forms.all[first], forms.all[first + 1])
+    case .string, .boolean, .int32, .int64, .double, .list, .map:
+      fatalError("a \(form.kind) is written with its tag")
+    }
+  }
+
+  private mutating func writeIntOrString(_ value: Value) throws(CodecError) {
+    switch value {
+    case .string(let text):
+      writer.prependField(3, text)
+      writer.prependVarintField(2, 0)
+      writer.prependVarintField(1, 1)
+    case .integer:
+      writer.prependField(3, "")
+      writer.prependVarintField(2, UInt64(bitPattern: try whole(value, .int32)))
+      writer.prependVarintField(1, 0)
+    default: throw mismatch(value, "a whole number or text")
+    }
+  }
+
+  private func quantity(_ value: Value) throws(CodecError) -> String {
+    let text: String
+    switch value {
+    case .string(let string): text = string
+    case .integer(let number): text = String(number)
+    case .number(let number): text = NumberText.text(number)
+    default: throw mismatch(value, "an amount such as 100m or 2Gi")
+    }
+    guard Quantity.isValid(text) else { throw mismatch(value, "an amount such as 100m or 2Gi") }
+    return text
+  }
+
+  /// The parts of JSON schemas that are a schema or something simpler.
+  private mutating func writeEither(
+    _ value: Value, _ first: FieldForm, _ second: FieldForm
+  ) throws(CodecError) {
+    switch (value, second.kind) {
+    case (.object, .boolean):
+      try writeField(2, value, first)
+      writer.prependVarintField(1, 1)
+    case (.bool, .boolean): try writeField(1, value, second)
+    case (.object, _): try writeField(1, value, first)
+    default: try writeField(2, value, second)
+    }
+  }
+
+  // MARK: Failures
+
+  private func failure(_ message: String) -> CodecError {
+    CodecError(path.named(in: root), message)
+  }
+
+  private func mismatch(_ value: Value, _ expected: String) -> CodecError {
+    failure("must be \(expected), not \(value.kindName)")
+  }
+
+  private func missing(_ type: SchemaType) -> CodecError {
+    failure("the type \(type.shortName) has no protobuf message")
+  }
+}
+
+extension SchemaType {
+  /// The fields in the order of their numbers; nil if there is no message for the type.
+  var layout: ProtobufLayout? {
+    hasMessage ? kubernetesPlace.map { ProtobufLayout.kubernetes[$0] } : nil
+  }
+}

@@ -1,0 +1,348 @@
+public import APIMachinery
+public import Documents
+internal import Kinds
+public import Primitives
+
+extension Value {
+  /// Reads an object of one of Kubernetes' own kinds from the binary form, if it is written as nearly all are.
+  /// - Returns: the object without its nulls; nil for all that takes a reader that can complain, or be lenient.
+  public init?(protobuf bytes: Bytes, plainly kind: GroupVersionKind) {
+    guard bytes.starts(with: StorageEnvelope.prefix), let envelope = try? StorageEnvelope(bytes),
+      envelope.kind == kind, envelope.encoding.isEmpty, envelope.contentType != "application/json",
+      let type = Schema.kubernetes.type(kind)
+    else { return nil }
+    var reader = PlainMessageReader(bytes)
+    guard var object = reader.object(type, in: envelope.content) else { return nil }
+    object["apiVersion"] = .string(kind.apiVersion)
+    object["kind"] = .string(kind.kind)
+    self = .object(object)
+  }
+}
+
+/// Reads protobuf messages that are written as nearly all are: each field in one piece, and none that the schema does not know.
+/// It takes one pass, and nothing is made that is not a part of the object.
+///
+/// `MessageDecoder` reads all others, and says what is wrong with them.
+struct PlainMessageReader {
+  /// Something is written otherwise, which need not be wrong.
+  struct Peculiarity: Error {}
+
+  private let bytes: Bytes
+  private var depth = 0
+  private let types = KubernetesSchema.shared.types
+  private let forms = FieldForms.kubernetes
+  private let numbers = MessageNumbers.kubernetes
+
+  /// Messages inside one another; others may be deeper.
+  static let depthMax = 64
+
+  init(_ bytes: Bytes) { self.bytes = bytes }
+
+  /// The object of a kind whose message fills `range`; nil: it takes a reader that can complain.
+  mutating func object(_ type: SchemaType, in range: Range<Int>) -> Value.Object? {
+    guard let place = type.kubernetesPlace else { return nil }
+    return try? readMessage(place, in: range)
+  }
+
+  // MARK: Messages
+
+  /// What has been read of a message, in the order of its type's fields.
+  private struct Parts {
+    var members: [Value.Object.Member] = []
+    /// A bit for each field that has come, and for each that has a value.
+    var named: UInt64 = 0
+    private var present: UInt64 = 0
+
+    mutating func add(_ member: Value.Object.Member, _ bit: UInt64) {
+      if present < bit {
+        members.append(member)
+      } else {
+        members.insert(member, at: (present & (bit &- 1)).nonzeroBitCount)
+      }
+      present |= bit
+    }
+  }
+
+  private mutating func readMessage(
+    _ type: Int, in range: Range<Int>
+  ) throws(Peculiarity) -> Value.Object {
+    if let part = FixedPart.find(range, in: bytes.span, type) { return part }
+    let fields = types[type]
+    // Objects inside others say their kind, which the message does not.
+    guard fields.hasMessage, fields.fields.count <= 64, depth == 0 || fields.kind == nil,
+      depth < Self.depthMax
+    else { throw Peculiarity() }
+    depth += 1
+    var parts = Parts()
+    parts.members.reserveCapacity(min(fields.fields.count, 8))
+    try readFields(fields, Int(forms.starts[type]), type, in: range, into: &parts)
+    depth -= 1
+    return Value.Object(inOrder: parts.members)
+  }
+
+  /// - Parameter start: where the forms of the type's fields begin.
+  /// - Parameter message: the place of the message in `numbers`.
+  private mutating func readFields(
+    _ fields: SchemaFields, _ start: Int, _ message: Int, in range: Range<Int>,
+    into parts: inout Parts
+  ) throws(Peculiarity) {
+    var place = range.lowerBound
+    while place < range.upperBound {
+      let tag = try readVarint(&place, until: range.upperBound)
+      switch numbers.target(tag >> 3, in: message) {
+      case .none: throw Peculiarity()
+      case .message(let inner):
+        guard tag & 7 == 2 else { throw Peculiarity() }
+        let content = try readContent(&place, until: range.upperBound)
+        try readFields(fields, start, inner, in: content, into: &parts)
+      case .field(let field):
+        let bit: UInt64 = 1 &<< UInt64(field)
+        guard parts.named & bit == 0, !fields.isWrapped(field) else { throw Peculiarity() }
+        parts.named |= bit
+        let form = forms.all[start + field]
+        guard let value = try readField(form, tag, &place, until: range.upperBound),
+          !fields.leavesZeroOut(field) || !value.isZero
+        else { continue }
+        parts.add(.init(fields.fields[field].name, value, at: field), bit)
+      }
+    }
+  }
+
+  // MARK: Fields
+
+  /// What stands behind a tag, and behind the same tags that follow; nil for what says that there is nothing.
+  private mutating func readField(
+    _ form: FieldForm, _ tag: UInt64, _ place: inout Int, until end: Int
+  ) throws(Peculiarity) -> Value? {
+    switch form.kind {
+    case .list:
+      let element = forms.all[Int(form.inner)]
+      var elements: [Value] = []
+      repeat {
+        guard let value = try readValue(element, tag & 7, &place, until: end) else {
+          throw Peculiarity()
+        }
+        elements.append(value)
+      } while try goesOn(tag, &place, until: end)
+      return .array(elements)
+    case .map:
+      let element = forms.all[Int(form.inner)]
+      var members: [Value.Object.Member] = []
+      repeat {
+        guard tag & 7 == 2 else { throw Peculiarity() }
+        members.append(try readEntry(element, in: try readContent(&place, until: end)))
+      } while try goesOn(tag, &place, until: end)
+      guard let object = Value.Object(unordered: members) else { throw Peculiarity() }
+      return .object(object)
+    default: return try readValue(form, tag & 7, &place, until: end)
+    }
+  }
+
+  /// Passes the next tag if it is the same one.
+  private func goesOn(
+    _ tag: UInt64, _ place: inout Int, until end: Int
+  ) throws(Peculiarity) -> Bool {
+    if place == end { return false }
+    var next = place
+    guard try readVarint(&next, until: end) == tag else { return false }
+    place = next
+    return true
+  }
+
+  /// An entry of a map: its key, and then its value.
+  private mutating func readEntry(
+    _ element: FieldForm, in range: Range<Int>
+  ) throws(Peculiarity) -> Value.Object.Member {
+    var place = range.lowerBound
+    guard try readVarint(&place, until: range.upperBound) == 1 << 3 | 2 else {
+      throw Peculiarity()
+    }
+    let key = try text(in: try readContent(&place, until: range.upperBound))
+    let tag = try readVarint(&place, until: range.upperBound)
+    guard tag >> 3 == 2,
+      let value = try readValue(element, tag & 7, &place, until: range.upperBound),
+      place == range.upperBound
+    else { throw Peculiarity() }
+    return .init(key, value)
+  }
+
+  // MARK: Values
+
+  private mutating func readValue(
+    _ form: FieldForm, _ wireType: UInt64, _ place: inout Int, until end: Int
+  ) throws(Peculiarity) -> Value? {
+    switch form.kind {
+    case .boolean: return .bool(try readNumber(wireType, &place, until: end) != 0)
+    case .int32:
+      let number = try readNumber(wireType, &place, until: end)
+      return .integer(Int64(Int32(truncatingIfNeeded: number)))
+    case .int64:
+      return .integer(Int64(bitPattern: try readNumber(wireType, &place, until: end)))
+    case .double, .list, .map, .either: throw Peculiarity()
+    default:
+      guard wireType == 2 else { throw Peculiarity() }
+      return try readContent(form, in: try readContent(&place, until: end))
+    }
+  }
+
+  /// A value whose form is bytes behind a length.
+  private mutating func readContent(
+    _ form: FieldForm, in range: Range<Int>
+  ) throws(Peculiarity) -> Value? {
+    switch form.kind {
+    case .string: return .string(try text(in: range))
+    case .structure: return .object(try readMessage(Int(form.inner), in: range))
+    case .bytes: return .string(Base64.encoded(Bytes(bytes[range])))
+    case .quantity:
+      let amount = try text(in: try readSmall(range, content: 1).content)
+      if amount.isEmpty { return "0" }
+      guard Quantity(amount) != nil else { throw Peculiarity() }
+      return .string(amount)
+    case .intOrString:
+      let parts = try readSmall(range, content: 3)
+      switch parts.first {
+      case 0: return .integer(Int64(Int32(truncatingIfNeeded: parts.second)))
+      case 1: return .string(try text(in: parts.content))
+      default: throw Peculiarity()
+      }
+    case .time, .microTime:
+      // Go's zero time is an empty message, and means that there is none.
+      if range.isEmpty { return nil }
+      let parts = try readSmall(range)
+      let seconds = Int64(bitPattern: parts.first)
+      guard ProtobufTimestamp.range.contains(seconds), parts.second < 1_000_000_000,
+        seconds > ProtobufTimestamp.range.lowerBound
+      else { throw Peculiarity() }
+      let moment = ProtobufTimestamp(seconds: seconds, nanoseconds: Int32(parts.second))
+      return .string(form.kind == .microTime ? moment.microText : moment.text)
+    case .any:
+      let content = Bytes(bytes[try readSmall(range, content: 1).content])
+      if content.isEmpty { return nil }
+      guard let value = Value(plainJSON: content), !value.isNull else { throw Peculiarity() }
+      return value
+    case .boolean, .int32, .int64, .double, .list, .map, .either:
+      fatalError("a \(form.kind) has no length")
+    }
+  }
+
+  /// The fields of a small message: numbers in the first two, and bytes in one of them or in another.
+  /// - Parameter content: the number of the field with the bytes; zero: there is none.
+  private func readSmall(
+    _ range: Range<Int>, content field: UInt64 = 0
+  ) throws(Peculiarity) -> (first: UInt64, second: UInt64, content: Range<Int>) {
+    var parts: (first: UInt64, second: UInt64, content: Range<Int>) = (0, 0, 0..<0)
+    var place = range.lowerBound
+    while place < range.upperBound {
+      switch try readVarint(&place, until: range.upperBound) {
+      case 1 << 3: parts.first = try readVarint(&place, until: range.upperBound)
+      case 2 << 3: parts.second = try readVarint(&place, until: range.upperBound)
+      case let tag where field > 0 && tag == field << 3 | 2:
+        parts.content = try readContent(&place, until: range.upperBound)
+      default: throw Peculiarity()
+      }
+    }
+    return parts
+  }
+
+  // MARK: Bytes
+
+  private func text(in range: Range<Int>) throws(Peculiarity) -> String {
+    guard let text = try? UTF8Span(validating: bytes.span.extracting(range)) else {
+      throw Peculiarity()
+    }
+    return String(copying: text)
+  }
+
+  private func readNumber(
+    _ wireType: UInt64, _ place: inout Int, until end: Int
+  ) throws(Peculiarity) -> UInt64 {
+    guard wireType == 0 else { throw Peculiarity() }
+    return try readVarint(&place, until: end)
+  }
+
+  /// Where the bytes lie behind a length.
+  @inline(__always)
+  private func readContent(
+    _ place: inout Int, until end: Int
+  ) throws(Peculiarity) -> Range<Int> {
+    let count = try readVarint(&place, until: end)
+    guard count <= UInt64(end - place) else { throw Peculiarity() }
+    let start = place
+    place += Int(count)
+    return start..<place
+  }
+
+  @inline(__always)
+  private func readVarint(_ place: inout Int, until end: Int) throws(Peculiarity) -> UInt64 {
+    guard place < end else { throw Peculiarity() }
+    let byte = bytes[place]
+    place += 1
+    return byte < 0x80 ? UInt64(byte) : try readLongVarint(UInt64(byte & 0x7f), &place, until: end)
+  }
+
+  /// - Parameter start: the lowest bits, which have been read.
+  private func readLongVarint(
+    _ start: UInt64, _ place: inout Int, until end: Int
+  ) throws(Peculiarity) -> UInt64 {
+    var number = start
+    var shift: UInt64 = 7
+    while place < end, shift < 64 {
+      let byte = bytes[place]
+      place += 1
+      // Of the tenth byte one bit is left.
+      guard shift < 63 || byte < 2 else { break }
+      number |= UInt64(byte & 0x7f) &<< shift
+      if byte < 0x80 { return number }
+      shift += 7
+    }
+    throw Peculiarity()
+  }
+}
+
+/// What the numbers of messages' fields stand for: `ProtobufLayout` as a table.
+struct MessageNumbers: Sendable {
+  enum Target: Sendable {
+    /// No field that is known.
+    case none
+    /// The type's field at this place.
+    case field(Int)
+    /// A message with further fields of the same type: its place among all.
+    case message(Int)
+  }
+
+  /// Those of Kubernetes' types, made when the first message is read. Cost: about 1 ms.
+  static let kubernetes = MessageNumbers(ProtobufLayout.kubernetes)
+
+  /// By the numbers, one message behind the other: those of the types in the order of the schema, and behind them those that JSON
+  /// has no level for.
+  private var targets: [Target] = []
+  /// Where each message begins, and where the last one ends.
+  private var starts: [Int32] = [0]
+
+  private init(_ layouts: [ProtobufLayout]) {
+    var layouts = layouts
+    var next = 0
+    while next < layouts.count {
+      let count = layouts[next].entries.last.map { Int($0.number) + 1 } ?? 0
+      var message = [Target](repeating: .none, count: count)
+      for entry in layouts[next].entries {
+        switch entry.target {
+        case .field(let place): message[Int(entry.number)] = .field(place)
+        case .embedded(let inner):
+          message[Int(entry.number)] = .message(layouts.count)
+          layouts.append(inner)
+        }
+      }
+      targets += message
+      starts.append(Int32(targets.count))
+      next += 1
+    }
+  }
+
+  /// - Parameter message: the place of a message among all.
+  @inline(__always)
+  func target(_ number: UInt64, in message: Int) -> Target {
+    let (start, end) = (Int(starts[message]), Int(starts[message + 1]))
+    return number < UInt64(end - start) ? targets[start + Int(number)] : .none
+  }
+}

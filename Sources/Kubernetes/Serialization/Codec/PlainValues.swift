@@ -1,0 +1,96 @@
+public import APIMachinery
+public import Documents
+
+extension Value {
+  /// An object as a reader of its kind takes it: without nulls. As nearly all objects, it has fields of its kind alone, and each of
+  /// its type.
+  /// - Returns: nil for all that takes a reader that can complain, or be lenient.
+  public func read(plainly type: SchemaType) -> Value? {
+    guard let place = type.kubernetesPlace, case .object(let object) = self else { return nil }
+    do throws(PlainValues.Peculiarity) {
+      return try PlainValues().changed(object, place).map(Value.object) ?? self
+    } catch { return nil }
+  }
+}
+
+/// Holds values that have been read already against the types of their fields.
+private struct PlainValues {
+  /// Something is written otherwise, which need not be wrong.
+  struct Peculiarity: Error {}
+
+  private let types = KubernetesSchema.shared.types
+  private let forms = FieldForms.kubernetes
+
+  /// The object without its nulls; nil if it has none.
+  /// - Parameter type: the place of its type in the schema.
+  func changed(_ object: Value.Object, _ type: Int) throws(Peculiarity) -> Value.Object? {
+    let fields = types[type]
+    let start = Int(forms.starts[type])
+    var members = ChangedMembers(of: object)
+    var next = 0
+    for index in object.members.indices {
+      guard let place = fields.place(of: object.members, at: index, from: &next) else {
+        throw Peculiarity()
+      }
+      if object.members[index].value.isNull {
+        members.drop(index)
+      } else if let value = try changed(object.members[index].value, forms.all[start + place]) {
+        members.replace(index, with: .init(object.members[index].name, value, at: place))
+      } else {
+        members.keep(index)
+      }
+    }
+    return members.take()
+  }
+
+  private func changed(_ value: Value, _ form: FieldForm) throws(Peculiarity) -> Value? {
+    switch (form.kind, value) {
+    case (.any, _), (.string, .string), (.boolean, .bool), (.int64, .integer),
+      (.double, .integer), (.double, .number), (.intOrString, .string), (.quantity, .integer),
+      (.quantity, .number):
+      return nil
+    case (.int32, .integer(let number)), (.intOrString, .integer(let number)):
+      return try unchanged(Int32(exactly: number) != nil)
+    case (.quantity, .string(let text)): return try unchanged(Quantity(text) != nil)
+    case (.bytes, .string(let text)): return try unchanged(Base64.firstFault(in: text) == nil)
+    case (.time, .string(let text)), (.microTime, .string(let text)):
+      return try unchanged(Timestamp.isPlain(text, hasMicroseconds: form.kind == .microTime))
+    case (.structure, .object(let object)):
+      return try changed(object, Int(form.inner)).map(Value.object)
+    case (.list, .array(let elements)): return try changed(elements, forms.all[Int(form.inner)])
+    case (.map, .object(let object)): return try changed(map: object, forms.all[Int(form.inner)])
+    default: throw Peculiarity()
+    }
+  }
+
+  private func unchanged(_ isPlain: Bool) throws(Peculiarity) -> Value? {
+    if isPlain { return nil }
+    throw Peculiarity()
+  }
+
+  private func changed(
+    _ elements: [Value], _ element: FieldForm
+  ) throws(Peculiarity) -> Value? {
+    var result: [Value]?
+    for index in elements.indices {
+      guard let value = try changed(elements[index], element) else { continue }
+      if result == nil { result = elements }
+      result?[index] = value
+    }
+    return result.map(Value.array)
+  }
+
+  private func changed(
+    map object: Value.Object, _ element: FieldForm
+  ) throws(Peculiarity) -> Value? {
+    var members = ChangedMembers(of: object)
+    for index in object.members.indices {
+      if let value = try changed(object.members[index].value, element) {
+        members.replace(index, with: .init(object.members[index].name, value))
+      } else {
+        members.keep(index)
+      }
+    }
+    return members.take().map(Value.object)
+  }
+}

@@ -1,0 +1,82 @@
+public import APIMachinery
+public import Documents
+
+/// The form in which an API server answers an object: fields that it never leaves out are there, if need be as null.
+public enum ResponseForm {
+  /// Completes an object that was read from its stored form.
+  public static func completed(_ object: Value, _ type: SchemaType) -> Value {
+    completed(object, .structure(type))
+  }
+
+  private static func completed(_ value: Value, _ type: FieldType) -> Value {
+    switch (type, value) {
+    case (.structure(let type), .object(var object)):
+      guard let place = type.kubernetesPlace, reaches[place] else { return value }
+      let contents = type.contents
+      for index in object.members.indices {
+        guard let field = contents.place(of: object.members[index].name),
+          reachingFields[place][field]
+        else { continue }
+        object.setValue(
+          completed(object.members[index].value, contents.fields[field].type), at: index)
+      }
+      for name in nullFields[place] where object[name] == nil { object[name] = .null }
+      return .object(object)
+    case (.list(let element), .array(let elements)):
+      return .array(elements.map { completed($0, element) })
+    default: return value
+    }
+  }
+
+  /// The fields of a type that are null where an object has nothing.
+  /// - Parameter place: the place of the type in the schema.
+  public static func nullFields(_ place: Int) -> [String] { nullFields[place] }
+
+  /// The fields of each type that are null where an object has nothing, in the order of the schema's types.
+  private static let nullFields: [[String]] = KubernetesSchema.shared.types.map { type in
+    type.fields.filter { field in
+      switch field.type {
+      case .list where field.isRequired, .microTime where field.isRequired: true
+      default: shown.contains("\(type.name).\(field.name)")
+      }
+    }.map(\.name)
+  }
+
+  /// Whether a type or anything in it has such fields.
+  private static let reaches = KubernetesSchema.holding(nullFields.map { !$0.isEmpty }) { _ in true
+  }
+
+  /// Whether there are such fields in a field, for each field of each type.
+  private static let reachingFields: [[Bool]] = {
+    var all: [[Bool]] = []
+    for type in KubernetesSchema.shared.types {
+      var own: [Bool] = []
+      for field in type.fields { own.append(isReaching(field.type)) }
+      all.append(own)
+    }
+    return all
+  }()
+
+  @inline(never)
+  private static func isReaching(_ type: FieldType) -> Bool {
+    guard let place = type.innermostStructure?.kubernetesPlace else { return false }
+    return reaches[place]
+  }
+
+  /// Fields that the schema does not require, and that are null in an answer nevertheless.
+  private static let shown: Set<String> = [
+    "io.k8s.api.authentication.v1.TokenRequestSpec.boundObjectRef",
+    "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionStatus.conditions",
+    "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionStatus.storedVersions",
+    "io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerStatus.currentMetrics",
+    "io.k8s.api.core.v1.Event.eventTime", "io.k8s.api.core.v1.Event.firstTimestamp",
+    "io.k8s.api.core.v1.Event.lastTimestamp", "io.k8s.api.core.v1.PodCondition.lastProbeTime",
+    "io.k8s.api.core.v1.PodCondition.lastTransitionTime",
+    "io.k8s.api.core.v1.ProjectedVolumeSource.sources",
+    "io.k8s.api.discovery.v1.EndpointSlice.endpoints",
+    "io.k8s.api.discovery.v1.EndpointSlice.ports",
+    "io.k8s.api.events.v1.Event.deprecatedFirstTimestamp",
+    "io.k8s.api.events.v1.Event.deprecatedLastTimestamp", "io.k8s.api.rbac.v1.ClusterRole.rules",
+    "io.k8s.api.rbac.v1.Role.rules", "io.k8s.api.resource.v1.DeviceClaim.requests",
+  ]
+}

@@ -1,0 +1,125 @@
+internal import Documents
+internal import Primitives
+
+/// Writes a protobuf message from its end to its beginning, so that the length of what lies inside is known when its
+/// tag is written.
+///
+/// In memory that nobody else sees: an array would ask for each byte who else holds it.
+@safe
+struct ReverseWriter: ~Copyable {
+  /// What has been written lies at the end, behind `start`.
+  private var memory: UnsafeMutablePointer<UInt8>
+  private var capacity = 2048
+  private var start = 2048
+
+  init() { unsafe memory = .allocate(capacity: 2048) }
+
+  deinit { unsafe memory.deallocate() }
+
+  /// How much has been written.
+  var count: Int { capacity - start }
+
+  /// What has been written, in its own order.
+  var bytes: Bytes { unsafe Bytes(UnsafeBufferPointer(start: memory + start, count: count)) }
+
+  mutating func prepend(_ bytes: Bytes) {
+    unsafe bytes.withUnsafeBufferPointer { unsafe prepend($0) }
+  }
+
+  mutating func prepend(_ text: String) {
+    let words = TextWords(text)
+    if words.isShort { return prepend(short: words) }
+    var text = text
+    text.withUTF8 { unsafe prepend($0) }
+  }
+
+  /// Most texts are short, and lie in two words.
+  private mutating func prepend(short words: TextWords) {
+    let count = words.shortCount
+    makeRoom(count)
+    start -= count
+    let target = unsafe UnsafeMutableRawPointer(memory + start)
+    if count >= 8 {
+      // The last eight bytes may cover some of the first ones.
+      let end = UInt128(words.second) << 64 | UInt128(words.first)
+      unsafe target.storeBytes(of: words.first, as: UInt64.self)
+      unsafe target.storeBytes(
+        of: UInt64(truncatingIfNeeded: end >> UInt128(8 * (count - 8))), toByteOffset: count - 8,
+        as: UInt64.self)
+    } else {
+      for place in 0..<count {
+        unsafe memory[start + place] = UInt8(truncatingIfNeeded: words.first >> (8 * place))
+      }
+    }
+  }
+
+  private mutating func prepend(_ bytes: UnsafeBufferPointer<UInt8>) {
+    guard let source = bytes.baseAddress else { return }
+    makeRoom(bytes.count)
+    start -= bytes.count
+    unsafe (memory + start).update(from: source, count: bytes.count)
+  }
+
+  @inline(__always)
+  private mutating func makeRoom(_ count: Int) { if start < count { grow(by: count) } }
+
+  @inline(never)
+  private mutating func grow(by extra: Int) {
+    let larger = max(2 * capacity, count + extra)
+    let new = UnsafeMutablePointer<UInt8>.allocate(capacity: larger)
+    unsafe (new + (larger - count)).update(from: memory + start, count: count)
+    unsafe memory.deallocate()
+    start += larger - capacity
+    unsafe memory = new
+    capacity = larger
+  }
+
+  @inline(__always)
+  mutating func prependVarint(_ number: UInt64) {
+    if number >= 0x80 { return prependLongVarint(number) }
+    makeRoom(1)
+    start -= 1
+    unsafe memory[start] = UInt8(truncatingIfNeeded: number)
+  }
+
+  private mutating func prependLongVarint(_ number: UInt64) {
+    let length = (70 - number.leadingZeroBitCount) / 7
+    makeRoom(length)
+    start -= length
+    var place = start
+    var rest = number
+    while rest >= 0x80 {
+      unsafe memory[place] = UInt8(truncatingIfNeeded: rest) | 0x80
+      rest >>= 7
+      place &+= 1
+    }
+    unsafe memory[place] = UInt8(truncatingIfNeeded: rest)
+  }
+
+  mutating func prependTag(_ field: UInt32, wireType: UInt64) {
+    prependVarint(UInt64(field) << 3 | wireType)
+  }
+
+  mutating func prependVarintField(_ field: UInt32, _ number: UInt64) {
+    prependVarint(number)
+    prependTag(field, wireType: 0)
+  }
+
+  mutating func prependField(_ field: UInt32, _ content: Bytes) {
+    let end = count
+    prepend(content)
+    close(field, since: end)
+  }
+
+  mutating func prependField(_ field: UInt32, _ content: String) {
+    let end = count
+    prepend(content)
+    close(field, since: end)
+  }
+
+  /// Puts the tag and the length in front of what was written since `end`, which was the count then.
+  mutating func close(_ field: UInt32, since end: Int) {
+    prependVarint(UInt64(count - end))
+    prependTag(field, wireType: 2)
+  }
+}

@@ -1,0 +1,190 @@
+internal import Documents
+public import Primitives
+
+/// What decides about the end of an object: read from its record without the rest of it.
+public struct ObjectMetadata: Hashable, Sendable {
+  /// What tells objects of one name apart.
+  public var uid = ""
+  /// Whether it is to be deleted.
+  public var isDeleted = false
+  /// What holds it back.
+  public var finalizers: [String] = []
+  /// The objects that it belongs to.
+  public var owners: [Owner] = []
+
+  /// An object that another one belongs to.
+  public struct Owner: Hashable, Sendable {
+    /// As manifests write it.
+    public var apiVersion = ""
+    /// The kind.
+    public var kind = ""
+    /// The name.
+    public var name = ""
+    /// Which of the objects of that name.
+    public var uid = ""
+    /// Whether the owner, if it is deleted in the foreground, waits for the object.
+    public var isWaitedFor = false
+  }
+
+  /// Nil if the value cannot be read.
+  /// - Parameter value: what lies under an object's key.
+  public init?(_ value: Bytes) {
+    if value.starts(with: StorageEnvelope.prefix), let envelope = try? StorageEnvelope(value),
+      envelope.encoding.isEmpty, envelope.contentType.isEmpty
+    {
+      guard (try? read(value, in: envelope.content)) != nil else { return nil }
+    } else if value.first == UInt8(ascii: "{"), let metadata = Self.json(value) {
+      read(metadata)
+    } else if let object = StoredValue(value).object {
+      read(object["metadata"] ?? .emptyObject)
+    } else {
+      return nil
+    }
+  }
+
+  // MARK: At a glance
+
+  /// Whether an object may have owners or finalizers, or be about to go: most have nothing of that, which is seen without
+  /// reading anything.
+  /// - Parameter value: what lies under an object's key.
+  public static func mayDecide(_ value: Bytes) -> Bool {
+    if value.first == UInt8(ascii: "{") { return mayDecide(json: value) }
+    guard value.starts(with: StorageEnvelope.prefix) else { return true }
+    let bytes = value.span
+    var position = StorageEnvelope.prefix.count
+    do throws(AnswerFault) {
+      while position < bytes.count {
+        let (tag, content) = try bytes.field(&position, until: bytes.count)
+        if tag == 2 << 3 | 2, try mayDecide(bytes, object: content) { return true }
+        // It is compressed, or no protobuf.
+        if tag > 2 << 3 | 2, !content.isEmpty { return true }
+      }
+      return false
+    } catch {
+      return true
+    }
+  }
+
+  private static func mayDecide(
+    _ bytes: Span<UInt8>, object: Range<Int>
+  ) throws(AnswerFault) -> Bool {
+    var position = object.lowerBound
+    while position < object.upperBound {
+      let (tag, metadata) = try bytes.field(&position, until: object.upperBound)
+      guard tag == 1 << 3 | 2 else { continue }
+      var position = metadata.lowerBound
+      while position < metadata.upperBound {
+        let (tag, _) = try bytes.field(&position, until: metadata.upperBound)
+        switch tag >> 3 {
+        case 9, 13, 14: return true
+        default: break
+        }
+      }
+    }
+    return false
+  }
+
+  private static func mayDecide(json bytes: Bytes) -> Bool {
+    // Names with escapes are left to those who read them.
+    func isPlain(_ name: Range<Int>) -> Bool { !bytes[name].contains(UInt8(ascii: "\\")) }
+    var scanner = JSONScanner(bytes, in: bytes.indices)
+    let hasNothing = scanner.skipMembers { scanner, name in
+      guard isPlain(name) else { return false }
+      guard bytes[name].elementsEqual("metadata".utf8) else { return scanner.skipValue() }
+      return scanner.skipMembers { scanner, name in
+        let decides = ["deletionTimestamp", "finalizers", "ownerReferences"].contains {
+          bytes[name].elementsEqual($0.utf8)
+        }
+        return isPlain(name) && !decides && scanner.skipValue()
+      }
+    }
+    return !hasNothing
+  }
+
+  // MARK: JSON
+
+  /// The metadata of an object in JSON. What follows them, mostly the larger part, is not looked at.
+  private static func json(_ bytes: Bytes) -> Value? {
+    var scanner = JSONScanner(bytes, in: bytes.indices)
+    var found: Range<Int>?
+    _ = scanner.skipMembers { scanner, name in
+      let start = scanner.place
+      guard scanner.skipValue() else { return false }
+      guard bytes[name].elementsEqual("metadata".utf8) else { return true }
+      found = start..<scanner.place
+      return false
+    }
+    return found.flatMap { try? Value(json: Bytes(bytes[$0])) }
+  }
+
+  private mutating func read(_ metadata: Value) {
+    uid = metadata.text("uid")
+    isDeleted = !Value.isMissing(metadata["deletionTimestamp"])
+    finalizers = metadata.list("finalizers").compactMap(\.text)
+    owners = metadata.list("ownerReferences").map { reference in
+      Owner(
+        apiVersion: reference.text("apiVersion"), kind: reference.text("kind"),
+        name: reference.text("name"), uid: reference.text("uid"),
+        isWaitedFor: reference["blockOwnerDeletion"] == true)
+    }
+  }
+
+  // MARK: Protobuf
+
+  /// Reads a message whose field 1 is an ObjectMeta, as in all of Kubernetes' kinds.
+  private mutating func read(_ bytes: Bytes, in range: Range<Int>) throws(DecodingError) {
+    try Self.fields(of: bytes, in: range) { number, content throws(DecodingError) in
+      guard number == 1 else { return }
+      try Self.fields(of: bytes, in: content) { number, content throws(DecodingError) in
+        switch number {
+        case 5: uid = String(decoding: bytes[content], as: UTF8.self)
+        case 9: isDeleted = !content.isEmpty
+        case 13: owners.append(try Self.owner(bytes, in: content))
+        case 14: finalizers.append(String(decoding: bytes[content], as: UTF8.self))
+        default: break
+        }
+      }
+    }
+  }
+
+  private static func owner(_ bytes: Bytes, in range: Range<Int>) throws(DecodingError) -> Owner {
+    var owner = Owner()
+    var reader = ByteReader(bytes, in: range)
+    while !reader.isAtEnd {
+      let (number, wireType) = try reader.readTag()
+      if number == 7, wireType == 0 {
+        owner.isWaitedFor = try reader.readVarint() != 0
+        continue
+      }
+      guard wireType == 2 else {
+        try reader.skipField(wireType: wireType)
+        continue
+      }
+      let text = String(decoding: bytes[try reader.readLengthDelimited()], as: UTF8.self)
+      switch number {
+      case 1: owner.kind = text
+      case 3: owner.name = text
+      case 4: owner.uid = text
+      case 5: owner.apiVersion = text
+      default: break
+      }
+    }
+    return owner
+  }
+
+  /// Goes through the fields of a message that are texts or messages.
+  private static func fields(
+    of bytes: Bytes, in range: Range<Int>,
+    _ body: (UInt64, Range<Int>) throws(DecodingError) -> Void
+  ) throws(DecodingError) {
+    var reader = ByteReader(bytes, in: range)
+    while !reader.isAtEnd {
+      let (number, wireType) = try reader.readTag()
+      if wireType == 2 {
+        try body(number, try reader.readLengthDelimited())
+      } else {
+        try reader.skipField(wireType: wireType)
+      }
+    }
+  }
+}

@@ -1,0 +1,109 @@
+public import Primitives
+
+/// Why the bytes of an object could not be written as JSON.
+public enum AnswerFault: Error, Hashable {
+  /// They are damaged.
+  case damaged
+  /// They hold something for which there is no short way.
+  case unsupported
+}
+
+/// Protobuf's wire format, read where it lies.
+extension Span<UInt8> {
+  /// Passes a field, and tells its tag and where its content lies.
+  /// - Parameter end: at most their number, which is not looked at again for each field.
+  @inline(__always)
+  public func field(
+    _ position: inout Int, until end: Int
+  ) throws(AnswerFault) -> (tag: UInt64, content: Range<Int>) {
+    // Nearly always the tag takes a byte, and so does the number or the length behind it.
+    if position &+ 1 < end {
+      let (first, second) = unsafe (self[unchecked: position], self[unchecked: position &+ 1])
+      // No field has the number 0.
+      if (first &- 8) | first | second < 0x80, first & 5 == 0 {
+        let hasLength = first & 2 != 0
+        let start = position &+ (hasLength ? 2 : 1)
+        let next = position &+ 2 &+ (hasLength ? Int(second) : 0)
+        guard next <= end else { throw .damaged }
+        position = next
+        return unsafe (UInt64(first), Range(uncheckedBounds: (start, next)))
+      }
+    }
+    return try longField(&position, until: end)
+  }
+
+  /// Passes the fields that follow as long as they have a number.
+  public func skipFields(
+    numbered number: UInt64, _ position: inout Int, until end: Int
+  ) throws(AnswerFault) {
+    while position < end {
+      var next = position
+      guard try field(&next, until: end).tag >> 3 == number else { return }
+      position = next
+    }
+  }
+
+  @inline(never)
+  private func longField(
+    _ position: inout Int, until end: Int
+  ) throws(AnswerFault) -> (tag: UInt64, content: Range<Int>) {
+    let tag = try varint(&position, until: end)
+    guard tag >= 1 << 3, tag < 1 << 32 else { throw .damaged }
+    var start = position
+    switch tag & 7 {
+    case 0: _ = try varint(&position, until: end)
+    case 1: position += 8
+    case 2:
+      let length = try varint(&position, until: end)
+      guard length <= UInt64(end - position) else { throw .damaged }
+      start = position
+      position += Int(length)
+    case 5: position += 4
+    default: throw .damaged
+    }
+    guard position <= end else { throw .damaged }
+    return (tag, start..<position)
+  }
+
+  /// Passes a base-128 varint.
+  @inline(__always)
+  public func varint(_ position: inout Int, until end: Int) throws(AnswerFault) -> UInt64 {
+    guard position < end else { throw .damaged }
+    let byte = self[position]
+    if byte < 0x80 {
+      position &+= 1
+      return UInt64(byte)
+    }
+    if position &+ 1 < end, self[position &+ 1] < 0x80 {
+      position &+= 2
+      return UInt64(byte & 0x7f) | UInt64(self[position &- 1]) << 7
+    }
+    return try longVarint(&position, until: end)
+  }
+
+  @inline(never)
+  private func longVarint(_ position: inout Int, until end: Int) throws(AnswerFault) -> UInt64 {
+    var number: UInt64 = 0
+    var shift: UInt64 = 0
+    while shift < 64, position < end {
+      let byte = self[position]
+      position += 1
+      number |= UInt64(byte & 0x7f) << shift
+      if byte < 0x80 { return number }
+      shift += 7
+    }
+    throw .damaged
+  }
+}
+
+extension Bytes {
+  /// Appends a base-128 varint.
+  public mutating func appendVarint(_ number: UInt64) {
+    var rest = number
+    while rest >= 0x80 {
+      append(UInt8(truncatingIfNeeded: rest) | 0x80)
+      rest >>= 7
+    }
+    append(UInt8(truncatingIfNeeded: rest))
+  }
+}

@@ -1,0 +1,29 @@
+import Primitives
+
+@testable import Documents
+
+/// All documents of a text.
+func documents(
+  _ text: String, limits: DocumentLimits = DocumentLimits()
+) throws(SyntaxError) -> [Node] {
+  var reader = DocumentReader(Bytes(text.utf8), limits: limits)
+  var nodes: [Node] = []
+  while let node = try reader.next() { nodes.append(node) }
+  return nodes
+}
+
+/// The one document of a text, as JSON.
+func json(_ text: String) throws -> String {
+  let nodes = try documents(text)
+  return nodes.map { String(decoding: $0.value.json, as: UTF8.self) }.joined(separator: " ")
+}
+
+/// Why a text cannot be read; nil if it can.
+func complaint(_ text: String, limits: DocumentLimits = DocumentLimits()) -> String? {
+  do {
+    _ = try documents(text, limits: limits)
+    return nil
+  } catch {
+    return "\(error.position): \(error.message)"
+  }
+}

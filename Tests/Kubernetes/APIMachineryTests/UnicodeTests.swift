@@ -1,0 +1,61 @@
+import Primitives
+import Testing
+
+@testable import Documents
+
+@Suite("Files as people save them")
+struct UnicodeTests {
+  private static let text = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ä🦢}\n"
+
+  private static func utf16(_ text: String, isLittle: Bool) -> Bytes {
+    var bytes: Bytes = []
+    for unit in "\u{feff}\(text)".utf16 {
+      let pair = [UInt8(unit >> 8), UInt8(unit & 255)]
+      bytes += isLittle ? pair.reversed() : pair
+    }
+    return bytes
+  }
+
+  /// Hands bytes out in small pieces.
+  private final class SlowSource: DocumentSource {
+    private var bytes: ArraySlice<UInt8>
+    private let step: Int
+
+    init(_ bytes: Bytes, step: Int) {
+      self.bytes = bytes[...]
+      self.step = step
+    }
+
+    func read(upTo count: Int) throws(SourceError) -> Bytes {
+      let part = bytes.prefix(min(step, count))
+      bytes = bytes.dropFirst(part.count)
+      return Bytes(part)
+    }
+  }
+
+  private static func names(_ bytes: Bytes, step: Int = .max) throws -> [String?] {
+    var reader = DocumentReader(SlowSource(bytes, step: step))
+    var names: [String?] = []
+    while let node = try reader.next() { names.append(node["metadata"]?["name"]?.text) }
+    return names
+  }
+
+  @Test(
+    "UTF-16 and byte-order marks, however the text is cut", arguments: [1, 2, 3, 5, 7, 64, .max])
+  func encodings(step: Int) throws {
+    #expect(try Self.names(Self.utf16(Self.text, isLittle: true), step: step) == ["ä🦢"])
+    #expect(try Self.names(Self.utf16(Self.text, isLittle: false), step: step) == ["ä🦢"])
+    let marked = Bytes("\u{feff}\(Self.text)\u{feff}---\n\u{feff}\(Self.text)".utf8)
+    #expect(try Self.names(marked, step: step) == ["ä🦢", "ä🦢"])
+    let json = Bytes("\u{feff}{\"metadata\": {\"name\": \"\u{feff}a\"}}".utf8)
+    // Inside of a text it is a letter like others.
+    #expect(try Self.names(json, step: step) == ["\u{feff}a"])
+  }
+
+  @Test(
+    "what is no UTF-16 after all is refused",
+    arguments: [[0xff, 0xfe, 0x61], [0xff, 0xfe, 0, 0xd8]])
+  func brokenText(bytes: Bytes) {
+    #expect(throws: SyntaxError.self) { try Self.names(bytes) }
+  }
+}

@@ -1,0 +1,31 @@
+import Primitives
+@testable import Documents
+import Testing
+
+@testable import APIMachinery
+@testable import Manifests
+@testable import Serialization
+
+@Suite("Reading objects of a store")
+struct ObjectReaderTests {
+  @Test("a list has all pages, in the order of the keys, with the revision of each object")
+  func lists() async throws {
+    let store = FakeStore()
+    var text = ""
+    for index in 0..<7 {
+      text +=
+        "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: m\(index), namespace: n\(index % 2)}\n"
+    }
+    _ = try await importing(text, into: store)
+    let type = try #require(ResourceTable.kubernetes.type(named: "cm"))
+    let catalogue = ObjectReader(store)
+    let all = try await catalogue.list(type)
+    #expect(all.map(\.name) == ["m0", "m2", "m4", "m6", "m1", "m3", "m5"])
+    #expect(try await catalogue.list(type, namespace: "n1").map(\.name) == ["m1", "m3", "m5"])
+    // An import writes several objects at the same time, so they take their revisions in any order.
+    let revisions = all.map { $0.stored.object?.text("metadata", "resourceVersion") ?? "" }
+    #expect(revisions.sorted() == (2...8).map(String.init))
+    #expect(try await catalogue.object(type, namespace: "n0", name: "m1") == nil)
+    #expect(try await catalogue.object(type, namespace: "n1", name: "m1")?.title == "configmap/m1")
+  }
+}

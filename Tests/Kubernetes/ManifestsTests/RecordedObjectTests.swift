@@ -1,0 +1,242 @@
+import Foundation
+import Primitives
+import Synchronization
+import TestSupport
+import Testing
+
+@testable import APIMachinery
+@testable import Documents
+@testable import Manifests
+@testable import Serialization
+
+/// Manifests, and what a kube-apiserver made of each: lines of JSON with `name` and `input`, then `stored`, or `refused`
+/// with its `causes`.
+@Suite(
+  "Recordings of kube-apiserver",
+  .enabled(if: TestSettings.dataFolder("apiserver") != nil, "\(TestSettings.dataReason)"))
+struct RecordedObjectTests {
+  /// What differs on purpose; docs/import.md gives the reasons.
+  private static let differences: Set = [
+    "Pod/generate name",
+    // Who asks is another one here.
+    "CertificateSigningRequest/minimal", "CertificateSigningRequest/client",
+    "CertificateSigningRequest/user given",
+    // What is never stored.
+    "Reviews/subject access without user", "Reviews/subject access both attributes",
+    "Reviews/local access other namespace",
+    // There is one range of addresses.
+    "Service on a dual-stack server/prefer dual stack",
+    "Service on a dual-stack server/require dual stack", "Service on a dual-stack server/family 6",
+    // What controllers write.
+    "APIService/minimal", "FlowSchema/minimal", "FlowSchema/rules",
+    // Objects are read in the version that is preferred.
+    "HorizontalPodAutoscaler/first version", "HorizontalPodAutoscaler/first version without target",
+  ]
+
+  private struct Recording {
+    var name: String
+    var line: Value
+    var input: Value { line["input"] ?? .null }
+  }
+
+  private static func recordings() throws -> [Recording] {
+    let path = try #require(TestSettings.dataFolder("apiserver")) + "/objects.jsonl"
+    return try String(contentsOfFile: path, encoding: .utf8).split(separator: "\n").compactMap {
+      let line = expanded(try Value(json: Bytes($0.utf8)))
+      // Requests for parts of objects, and by others than administrators, are for a served API.
+      let path = line.text("path")
+      guard line["input"]?.object != nil, line["user"] == nil,
+        line["answer"] == nil || line["stored"] != nil,
+        path.isEmpty || path.hasSuffix("/gadgets")
+      else { return nil }
+      return Recording(name: line.text("name"), line: line)
+    }
+  }
+
+  /// Long runs of one letter are written as `<x * 1000>`.
+  private static func expanded(_ value: Value) -> Value {
+    switch value {
+    case .string(let text):
+      guard text.hasPrefix("<x * "), let count = Int(text.dropFirst(5).dropLast()) else {
+        return value
+      }
+      return .string(String(repeating: "x", count: count))
+    default: return value.mapped(expanded)
+    }
+  }
+
+  private struct Outcome {
+    var actions: [ImportAction] = []
+    var errors: [ManifestError] = []
+  }
+
+  private static func apply(_ object: Value, to store: FakeStore) async throws -> Outcome {
+    var outcome = Outcome()
+    // Each object that a store receives gets other numbers, and so another UID.
+    let numbers = Mutex(SplitMix64(seed: UInt64(store.state.withLock { $0.records.count })))
+    var manifests = ManifestImport(
+      into: store, now: { 1_700_000_000 }, random: { numbers.withLock { $0.next() } })
+    _ = try await manifests.run([MemoryFile(String(decoding: object.json, as: UTF8.self))]) {
+      switch $0 {
+      case .imported(_, let action, _): outcome.actions.append(action)
+      case .failed(let error): outcome.errors.append(error)
+      default: break
+      }
+    }
+    return outcome
+  }
+
+  private static func store(for recording: Recording) async throws -> FakeStore {
+    let store = FakeStore()
+    try store.giveAddresses()
+    for object in recording.line["given"]?.elements ?? [] { _ = try await apply(object, to: store) }
+    return store
+  }
+
+  private static func type(of recording: Recording, in store: FakeStore) async throws
+    -> ResourceType
+  {
+    let table = try await ObjectReader(store).table()
+    return try #require(
+      table.type(
+        apiVersion: recording.input.text("apiVersion"), kind: recording.input.text("kind")))
+  }
+
+  @Test("each object is stored, or refused for the same causes, as there, but for a few")
+  func outcomes() async throws {
+    var count = 0
+    for recording in try Self.recordings() {
+      let difference = try await Self.difference(of: recording)
+      if Self.differences.contains(recording.name) {
+        #expect(difference != nil, "\(recording.name) is as recorded now: docs/import.md counts it")
+      } else {
+        #expect(difference == nil, "\(recording.name)")
+        count += 1
+      }
+    }
+    #expect(count == 735)
+  }
+
+  /// How the fate of a manifest differs from what was recorded; nil if it does not.
+  private static func difference(of recording: Recording) async throws -> String? {
+    let store = try await store(for: recording)
+    let outcome = try await apply(recording.input, to: store)
+    if let refusal = recording.line["strict"] ?? recording.line["refused"] {
+      if outcome.errors.isEmpty { return "it is taken" }
+      guard let causes = refusal["causes"]?.elements else { return nil }
+      // What a server says twice is told once.
+      let wanted = Set(causes).filter { $0["field"] != "<nil>" }
+        .map { "\($0.text("reason")) \($0.text("field"))" }
+      let found = outcome.errors.map {
+        "\($0.cause?.reason.rawValue ?? "") \($0.cause?.field ?? $0.message)"
+      }
+      return found.sorted() == wanted.sorted() ? nil : "refused for \(found), not \(wanted)"
+    }
+    if !outcome.errors.isEmpty { return "refused: \(outcome.errors)" }
+    let wanted = try #require(recording.line["stored"])
+    let type = try await type(of: recording, in: store)
+    let object = try await ObjectReader(store).object(
+      type, namespace: type.isNamespaced ? wanted.text("metadata", "namespace") : nil,
+      name: wanted.text("metadata", "name"))
+    return difference(comparable(wanted), comparable(object?.stored.object ?? .null))
+  }
+
+  @Test("applying what a server stored, with the manifest that it came from, changes nothing")
+  func unchanged() async throws {
+    var count = 0
+    for recording in try Self.recordings() {
+      guard recording.line["strict"] == nil, let wanted = recording.line["stored"],
+        recording.input[path: "metadata", "name"] != nil
+      else { continue }
+      let noted = try await Self.store(for: recording)
+      _ = try await Self.apply(recording.input, to: noted)
+      let type = try await Self.type(of: recording, in: noted)
+      let namespace = type.isNamespaced ? wanted.text("metadata", "namespace") : nil
+      let own = try await ObjectReader(noted).object(
+        type, namespace: namespace, name: wanted.text("metadata", "name"))
+      // Refused on purpose, as the other test shows: there is no annotation to begin with.
+      guard let own else {
+        #expect(Self.differences.contains(recording.name), "\(recording.name) was not stored")
+        continue
+      }
+      count += 1
+      let store = try await Self.store(for: recording)
+      var live = try #require(Self.unmasked(wanted).object)
+      var metadata = try #require(live["metadata"]?.object)
+      var annotations = metadata["annotations"]?.object ?? Value.Object()
+      annotations[LastApplied.annotation] =
+        own.stored.object?[
+          path: "metadata", "annotations", LastApplied.annotation]
+      metadata["annotations"] = .object(annotations)
+      metadata["resourceVersion"] = nil
+      live["metadata"] = .object(metadata)
+      let bytes = try ObjectCodec.encodeForStorage(.object(live), type).bytes
+      let key = type.key(namespace: namespace, name: wanted.text("metadata", "name"))
+      store.state.withLock { $0.set(key, bytes) }
+      let outcome = try await Self.apply(recording.input, to: store)
+      #expect(outcome.actions == [.unchanged], "\(recording.name): \(outcome.errors)")
+    }
+    #expect(count > 250)
+  }
+
+  // MARK: Comparison
+
+  /// A recorded object as it would lie in a store, with values in place of masks.
+  private static func unmasked(_ value: Value) -> Value {
+    switch value {
+    case "<uid>": "11111111-2222-4333-8444-555555555555"
+    case "<time>": "2026-01-02T03:04:05Z"
+    case "<ip>": "10.0.0.9"
+    case "<port>": 30_500
+    case .string(let text): .string(text.replacing("<random>", with: "abcde"))
+    default: value.mapped(unmasked)
+    }
+  }
+
+  /// An object without what is booked about it.
+  private static func comparable(_ value: Value) -> Value {
+    guard var object = value.object, var metadata = object["metadata"]?.object else { return value }
+    var annotations = metadata["annotations"]?.object ?? Value.Object()
+    annotations[LastApplied.annotation] = nil
+    metadata["annotations"] = annotations.isEmpty ? nil : .object(annotations)
+    for field in ["managedFields", "resourceVersion"] { metadata[field] = nil }
+    object["metadata"] = .object(metadata)
+    return .object(object)
+  }
+
+  private static let masks = ["<uid>", "<time>", "<version>", "<ip>", "<port>", "<random>"]
+
+  /// The first difference; nil if there is none. A mask stands for any text or number.
+  private static func difference(_ wanted: Value, _ found: Value, _ path: String = "") -> String? {
+    if let text = wanted.text, masks.contains(where: text.contains) {
+      return found.text != nil || found.wholeNumber != nil ? nil : "\(path): \(found)"
+    }
+    switch (wanted, found) {
+    case (.object(let left), .object(let right)):
+      let names = Set((left.members + right.members).map(\.name)).sorted()
+      return names.lazy.compactMap { name in
+        guard let wanted = left[name], let found = right[name] else {
+          return "\(path).\(name) is \(left[name] == nil ? "too much" : "missing")"
+        }
+        return difference(wanted, found, "\(path).\(name)")
+      }.first
+    case (.array(let left), .array(let right)) where left.count == right.count:
+      return zip(left, right).enumerated().lazy
+        .compactMap { difference($1.0, $1.1, "\(path)[\($0)]") }.first
+    default: return wanted == found ? nil : "\(path): \(wanted) and \(found)"
+    }
+  }
+}
+
+extension Value {
+  /// The value with each value directly inside it changed.
+  fileprivate func mapped(_ change: (Value) -> Value) -> Value {
+    switch self {
+    case .array(let elements): return .array(elements.map(change))
+    case .object(let object):
+      let members = object.members.map { Object.Member($0.name, change($0.value)) }
+      return Object(unordered: members).map(Value.object) ?? self
+    default: return self
+    }
+  }
+}

@@ -1,0 +1,175 @@
+import Primitives
+import Synchronization
+
+@testable import Admission
+@testable import Documents
+@testable import Manifests
+@testable import Registry
+@testable import Serialization
+
+/// Manifests in memory.
+struct MemoryFile: ManifestFile {
+  var name = "test.yaml"
+  var text: String
+
+  init(_ text: String) { self.text = text }
+
+  func open() throws(SourceError) -> any DocumentSource { MemorySource(Bytes(text.utf8)) }
+}
+
+/// A store in memory, whose writes tests may disturb.
+final class FakeStore: WritableObjectStore {
+  struct State {
+    var records: [Bytes: StoredRecord] = [:]
+    var revision: Int64 = 1
+    var puts = 0
+    /// Requests that read records.
+    var reads = 0
+    /// Called in front of each put; may change the store as somebody else would.
+    var beforePut: @Sendable (inout State, Bytes) -> Void = { _, _ in }
+    var failure: StoreFailure?
+    /// Namespaces that others find though nobody has made them.
+    var namespaces: Set<String> = ["shop", "data", "n0", "n1", "x", "other"]
+
+    /// Changes an object as somebody else would.
+    mutating func change(_ key: Bytes, _ body: (inout Value.Object) -> Void) {
+      guard let record = records[key], var object = StoredValue(record.value).object?.object else {
+        return
+      }
+      body(&object)
+      set(key, Value.object(object).json)
+    }
+
+    mutating func record(_ key: Bytes) -> StoredRecord? {
+      if let record = records[key] { return record }
+      let name = String(decoding: key, as: UTF8.self).split(separator: "/").map(String.init)
+      guard name.count == 3, name[1] == "namespaces", namespaces.contains(name[2]) else {
+        return nil
+      }
+      return StoredRecord(key: key, value: Bytes("{}".utf8), modRevision: Revision(1))
+    }
+
+    mutating func set(_ key: Bytes, _ value: Bytes?) {
+      revision += 1
+      put(key, value)
+    }
+
+    /// The same at the present revision.
+    mutating func put(_ key: Bytes, _ value: Bytes?) {
+      records[key] = value.map {
+        StoredRecord(key: key, value: $0, modRevision: Revision(revision))
+      }
+    }
+  }
+
+  let state = Mutex(State())
+
+  func record(_ key: Bytes, revision: Revision) async throws(StoreFailure) -> StoredRecord? {
+    let (record, failure) = state.withLock { state in
+      state.reads += 1
+      return (state.records[key], state.failure)
+    }
+    if let failure { throw failure }
+    return record
+  }
+
+  func records(
+    prefix: Bytes, from key: Bytes, limit: Int, revision: Revision
+  ) async throws(StoreFailure) -> RecordPage {
+    let (all, newest, failure) = state.withLock {
+      ($0.records.values, $0.revision, $0.failure)
+    }
+    if let failure { throw failure }
+    let found = all.filter { $0.key.starts(with: prefix) && !isOrdered($0.key, before: key) }
+      .sorted { isOrdered($0.key, before: $1.key) }
+    // Small pages, so that lists take several.
+    let count = min(limit, 2)
+    return RecordPage(
+      records: Array(found.prefix(count)), hasMore: found.count > count, revision: Revision(newest))
+  }
+
+  func records(at keys: [Bytes]) async throws(StoreFailure) -> [StoredRecord] {
+    let (records, failure) = state.withLock { state in
+      state.reads += 1
+      let found = keys.flatMap { key in
+        key.last == UInt8(ascii: "/")
+          ? state.records.values.filter { $0.key.starts(with: key) }
+          : state.record(key).map { [$0] } ?? []
+      }
+      return (found, state.failure)
+    }
+    if let failure { throw failure }
+    return records
+  }
+
+  func commit(_ transaction: RecordTransaction) async throws(StoreFailure) -> WriteOutcome {
+    let key = transaction.conditions[0].key
+    let (outcome, failure) = state.withLock { state -> (WriteOutcome, StoreFailure?) in
+      state.puts += 1
+      let before = state.beforePut
+      before(&state, key)
+      let holds = transaction.conditions.allSatisfy {
+        let record = $0.key == key ? state.records[key] : state.record($0.key)
+        return switch $0.state {
+        case .changed(let revision): (record?.modRevision ?? .zero) == revision
+        case .holding(let value): record?.value == value
+        }
+      }
+      guard holds else { return (.conflict(state.records[key]), state.failure) }
+      if state.failure == nil {
+        state.revision += 1
+        for write in transaction.writes { state.put(write.key, write.value) }
+      }
+      return (.written(Revision(state.revision)), state.failure)
+    }
+    if let failure { throw failure }
+    return outcome
+  }
+
+  /// Has services get addresses, as in a store that a server gives them out for.
+  func giveAddresses(of range: String = "10.0.0.0/16") throws {
+    let record = Value.object([
+      "apiVersion": "v1", "kind": "RangeAllocation", "metadata": .emptyObject,
+      "range": .string(range), "data": "AQ==",
+    ])
+    let bytes = try ObjectCodec.encode(record, as: .protobuf).bytes
+    state.withLock { $0.set(ServiceNetwork.recordKeys[0], bytes) }
+  }
+
+  func text(_ key: String) -> String? {
+    state.withLock { $0.records[Bytes(key.utf8)] }
+      .map { String(decoding: $0.value, as: UTF8.self) }
+  }
+
+  func object(_ key: String) throws -> Value? {
+    state.withLock { $0.records[Bytes(key.utf8)] }.flatMap { StoredValue($0.value).object }
+  }
+
+  var keys: [String] {
+    state.withLock { $0.records.keys.map { String(decoding: $0, as: UTF8.self) } }.sorted()
+  }
+}
+
+/// Imports texts into a store; returns what was reported and how it ended.
+func importing(
+  _ texts: String..., into store: FakeStore, now: Int64 = 1_700_000_000,
+  options: ManifestImport<FakeStore>.Options = .init()
+) async throws -> (lines: [String], summary: String) {
+  let numbers = Mutex(SplitMix64(seed: 7))
+  var manifests = ManifestImport(
+    into: store, options: options, now: { now },
+    random: { numbers.withLock { $0.next() } })
+  var lines: [String] = []
+  let summary = try await manifests.run(texts.map { MemoryFile($0) }) { event in
+    switch event {
+    case .imported(let manifest, let action, let difference):
+      lines.append("\(manifest.title) \(action.rawValue)")
+      if !difference.isEmpty { lines.append(difference) }
+    case .failed(let error): lines.append("\(error)")
+    case .warned(let warning): lines.append("Warning: \(warning)")
+    case .pruned(let title): lines.append("\(title) pruned")
+    case .progressed: break
+    }
+  }
+  return (lines, summary.text)
+}

@@ -1,0 +1,77 @@
+import Primitives
+import Testing
+
+@testable import APIMachinery
+@testable import Documents
+@testable import Encoding
+@testable import Requests
+
+@Suite("Documents about the API and definitions")
+struct APIDocumentsTests {
+  private static let documents = APIDocuments(
+    RequestPathTests.table, serverAddress: "127.0.0.1:1")
+
+  private static func value(_ document: APIDocument, accept: String = "") throws -> Value {
+    try Value(json: documents.answer(document, accept: accept).body)
+  }
+
+  @Test("name what definitions add")
+  func definitions() throws {
+    let groups = try Self.value(.groups)["groups"]?.elements
+    #expect(groups?.last?["name"] == "shop.example")
+    #expect(groups?.last?[path: "preferredVersion", "version"] == "v1")
+    let list = try Self.value(.resources(group: "shop.example", version: "v1"))
+    #expect(list["resources"]?.elements?.map { $0["name"] } == ["gadgets", "gadgets/status"])
+    let other = try Self.value(.resources(group: "shop.example", version: "v1beta1"))
+    #expect(other["resources"]?.elements?.map { $0["name"] } == ["gadgets"])
+    #expect(throws: APIError.unknownResource) { try Self.value(.group("none.example")) }
+  }
+
+  @Test("tell in OpenAPI what custom resources are made of")
+  func openAPI() throws {
+    let document = try Self.value(.openAPIv3("apis/shop.example/v1"))
+    let gadget = document[path: "components", "schemas", "example.shop.v1.Gadget"]
+    #expect(gadget?["description"] == "Something to sell.")
+    #expect(
+      gadget?[path: "properties", "spec", "properties", "size", "type"] == "integer")
+    let path = document["paths"]?["/apis/shop.example/v1/namespaces/{namespace}/gadgets/{name}"]
+    let parameters = path?[path: "patch", "parameters"]?.elements?.map { $0["name"] }
+    #expect(parameters?.contains("fieldValidation") == true)
+    #expect(path?[path: "patch", "x-kubernetes-group-version-kind", "kind"] == "Gadget")
+    let definitions = try Self.value(.openAPIv2)["definitions"]
+    #expect(definitions?["example.shop.v1.GadgetList"] != nil)
+  }
+
+  @Test("have a mark that changes when they do")
+  func marks() throws {
+    let plain = APIDocuments(.kubernetes, serverAddress: "127.0.0.1:1")
+    let ours = try Self.documents.answer(.groups)
+    #expect(try ours.entityTag != plain.answer(.groups).entityTag)
+    #expect(try ours.entityTag == Self.documents.answer(.groups).entityTag)
+    #expect(ours.isKnown(ifNoneMatch: "\"x\", \(ours.entityTag)"))
+    #expect(!ours.isKnown(ifNoneMatch: "\"x\""))
+    let paths = try Self.value(.openAPIv3Paths)["paths"]
+    #expect(paths?["apis/shop.example/v1"]?["serverRelativeURL"] != nil)
+    #expect(
+      try Self.documents.answer(.openAPIv3Paths).contentType == "text/plain; charset=utf-8")
+    // The example of FIPS 180-4.
+    #expect(
+      DocumentAnswer.hash(Bytes("abc".utf8))
+        == "BA7816BF8F01CFEA414140DE5DAE2223B00361A396177A9CB410FF61F20015AD")
+  }
+
+  @Test("come in the binary form that kubectl asks for")
+  func binary() throws {
+    let accept = "application/com.github.proto-openapi.spec.v2@v1.0+protobuf"
+    let answer = try Self.documents.answer(.openAPIv2, accept: accept)
+    #expect(answer.contentType == "application/com.github.proto-openapi.spec.v2.v1.0+protobuf")
+    var reader = ByteReader(answer.body)
+    var numbers: Set<UInt64> = []
+    while !reader.isAtEnd {
+      let (number, wireType) = try reader.readTag()
+      numbers.insert(number)
+      try reader.skipField(wireType: wireType)
+    }
+    #expect(numbers == [1, 2, 8, 9, 13])
+  }
+}

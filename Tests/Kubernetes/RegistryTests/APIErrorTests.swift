@@ -1,0 +1,19 @@
+import Primitives
+import Testing
+
+@testable import APIMachinery
+@testable import Documents
+
+@Suite("Refusals")
+struct APIErrorTests {
+  @Test("say what they are about as a kube-apiserver does")
+  func notFound() throws {
+    let type = try #require(ResourceTable.kubernetes.type(named: "deployments"))
+    let status = APIError.notFound(type, "nothing").status
+    #expect(
+      String(decoding: status.json, as: UTF8.self)
+        == #"{"apiVersion":"v1","code":404,"details":{"group":"apps","kind":"deployments","name":"nothing"},"#
+        + #""kind":"Status","message":"deployments.apps \"nothing\" not found","metadata":{},"#
+        + #""reason":"NotFound","status":"Failure"}"#)
+  }
+}

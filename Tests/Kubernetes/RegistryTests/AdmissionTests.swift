@@ -1,0 +1,348 @@
+import Primitives
+import Testing
+
+@testable import APIMachinery
+@testable import Admission
+@testable import Documents
+@testable import Serialization
+
+@Suite("What namespaces and classes say of new objects")
+struct AdmissionTests {
+  private static func pod(_ container: String = "", _ spec: String = "") -> Value {
+    json(
+      #"{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "p"}, "spec": {\#(spec)"#
+        + #""containers": [{"name": "c", "image": "i:1"\#(container)}]}}"#)
+  }
+
+  @Test("a pod runs as an account, whose token it gets, unless one of them does not want that")
+  func accounts() throws {
+    var store = ObjectServer()
+    let pod = store.post(Self.pod()).answer
+    #expect(pod.text("spec", "serviceAccountName") == "default")
+    let volume = pod.list("spec", "volumes").first?.text("name") ?? ""
+    #expect(volume.hasPrefix("kube-api-access-"))
+    #expect(pod.list("spec", "containers")[0].list("volumeMounts").first?.text("name") == volume)
+    var other = ObjectServer()
+    let plain = other.post(Self.pod("", #""automountServiceAccountToken": false, "#)).answer
+    #expect(plain.list("spec", "volumes").isEmpty)
+    let refusal = store.post(Self.pod("", #""serviceAccountName": "x", "#)).refusal
+    #expect(refusal?.message.contains("serviceaccount \"x\" not found") == true)
+  }
+
+  @Test("limits of a namespace are filled in, and kept")
+  func limits() throws {
+    var store = ObjectServer()
+    let range = json(
+      #"{"apiVersion": "v1", "kind": "LimitRange", "metadata": {"name": "l"}, "spec": {"limits": ["#
+        + #"{"type": "Container", "default": {"cpu": "1"}, "max": {"cpu": "2"}}, "#
+        + #"{"type": "Pod", "max": {"cpu": "1500m"}, "maxLimitRequestRatio": {"cpu": "2"}}]}}"#)
+    #expect(store.post(range).status == 201)
+    func refusal(_ limit: String, _ request: String) throws -> String {
+      let resources =
+        #", "resources": {"limits": {"cpu": "\#(limit)"}, "requests": {"cpu": "\#(request)"}}"#
+      return store.post(Self.pod(resources), parameters: "?dryRun=All").refusal?.message ?? ""
+    }
+    #expect(try refusal("1", "1") == "")
+    #expect(try refusal("3", "2").contains("maximum cpu usage per Container is 2, but limit is 3"))
+    #expect(try refusal("1600m", "1").contains("per Pod is 1500m, but limit is 1600m"))
+    #expect(try refusal("1", "300m").contains("provided ratio is 3.333333"))
+    #expect(try refusal("1E", "1n").contains("provided ratio is 1000000000000000"))
+    let pod = store.post(Self.pod()).answer
+    #expect(pod.list("spec", "containers")[0].text("resources", "limits", "cpu") == "1")
+  }
+
+  @Test("a namespace holds its pods to a level of security")
+  func security() throws {
+    var store = ObjectServer()
+    let namespace = json(
+      #"{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "n", "labels": "#
+        + #"{"pod-security.kubernetes.io/enforce": "baseline", "#
+        + #""pod-security.kubernetes.io/warn": "restricted"}}}"#)
+    #expect(store.post(namespace).status == 201)
+    store.create("v1", "ServiceAccount", "default", in: "n")
+    func post(_ container: String, _ spec: String) throws -> ObjectServer.Outcome {
+      let pod = Self.pod(container, spec).withMetadata { $0["namespace"] = "n" }
+      return store.post(pod, parameters: "?dryRun=All")
+    }
+    let plain = try post("", "")
+    #expect(plain.status == 201 && plain.warnings.count == 1)
+    let refused = try post(
+      #", "ports": [{"containerPort": 1, "hostPort": 2}], "securityContext": "#
+        + #"{"capabilities": {"add": ["SYS_ADMIN"]}}"#, #""hostPID": true, "#)
+    #expect(
+      refused.refusal?.message
+        == "pods \"p\" is forbidden: violates PodSecurity \"baseline:latest\": non-default "
+        + "capabilities (container \"c\" must not include \"SYS_ADMIN\" in "
+        + "securityContext.capabilities.add), host namespaces (hostPID=true), hostPort (container "
+        + "\"c\" uses hostPort 2)")
+    let safe = try post(
+      #", "securityContext": {"allowPrivilegeEscalation": false, "capabilities": {"drop": ["ALL"]}}"#,
+      #""securityContext": {"runAsNonRoot": true, "seccompProfile": {"type": "RuntimeDefault"}}, "#)
+    #expect(safe.warnings.isEmpty)
+  }
+
+  @Test("services get addresses and ports that are free, until none are left")
+  func network() throws {
+    var store = ObjectServer()
+    store.network = ServiceNetwork(ranges: ["10.1.2.0/29"], ports: 30_000...30_003)
+    func post(_ name: String, _ spec: String = "") throws -> ObjectServer.Outcome {
+      store.post(
+        json(
+          #"{"apiVersion": "v1", "kind": "Service", "metadata": {"name": "\#(name)"}, "spec": "#
+            + #"{\#(spec)"type": "NodePort", "ports": [{"port": 80}]}}"#))
+    }
+    var addresses: Set<String> = []
+    var ports: Set<Int64> = []
+    for index in 0..<4 {
+      let service = try post("s\(index)").answer
+      addresses.insert(service.text("spec", "clusterIP"))
+      ports.insert(service.list("spec", "ports")[0].number("nodePort"))
+    }
+    #expect(addresses.count == 4 && addresses.allSatisfy { $0.hasPrefix("10.1.2.") })
+    #expect(ports == [30_000, 30_001, 30_002, 30_003])
+    let taken = try post("t", "\"clusterIP\": \"\(addresses.first ?? "")\", ")
+    #expect(taken.refusal?.message.contains("provided IP is already allocated") == true)
+  }
+
+  @Test("what is taken is kept where a kube-apiserver keeps it, too")
+  func ranges() throws {
+    var store = ObjectServer()
+    store.network = ServiceNetwork(ranges: ["10.1.2.0/24"])
+    func record(_ name: String) throws -> Value? {
+      try store.records[Bytes("/registry/ranges/\(name)".utf8)]
+        .map { try ObjectCodec.decode($0.value).value }
+    }
+    func post(_ name: String, _ spec: String) throws {
+      let service = #"{"apiVersion": "v1", "kind": "Service", "metadata": {"name": "\#(name)"}, "#
+      let outcome = store.post(json(service + #""spec": {\#(spec), "ports": [{"port": 80}]}}"#))
+      try #require(outcome.status == 201, "\(outcome.answer.jsonText)")
+    }
+    try post("a", #""clusterIP": "10.1.2.1""#)
+    #expect(try record("serviceips")?["range"] == "10.1.2.0/24")
+    #expect(try record("serviceips")?["data"] == .string(Base64.encoded([1])))
+    #expect(try record("servicenodeports") == nil)
+    try post("b", #""clusterIP": "10.1.2.10""#)
+    #expect(try record("serviceips")?["data"] == .string(Base64.encoded([2, 1])))
+    try post("c", #""type": "NodePort", "clusterIP": "10.1.2.11""#)
+    #expect(try record("servicenodeports")?["range"] == "30000-32767")
+    // The first addresses and ports are left to people.
+    let port = try #require(store.network.takenPorts.first)
+    #expect(port >= 30_086)
+    try post("d", #""type": "ClusterIP""#)
+    let last = try #require(store.get("v1", "Service", "d", in: "default"))
+    #expect(IPAddress(last.text("spec", "clusterIP")).map { $0.bits & 255 > 16 } == true)
+  }
+
+  private static func service(_ name: String, _ spec: String) -> Value {
+    json(
+      #"{"apiVersion": "v1", "kind": "Service", "metadata": {"name": "\#(name)"}, "#
+        + #""spec": {\#(spec), "ports": [{"port": 80}]}}"#)
+  }
+
+  @Test(
+    "a service and the objects of its addresses come and go together",
+    arguments: ["DELETE", "PATCH"])
+  func addressObjects(method: String) throws {
+    var store = ObjectServer()
+    func object(_ key: String) -> Value? {
+      store.records[Bytes("/registry/\(key)".utf8)].flatMap { StoredValue($0.value).object }
+    }
+    func ports() -> Bytes? {
+      object("ranges/servicenodeports").flatMap { Base64.decoded($0.text("data")) }
+    }
+    let web = Self.service("web", #""type": "NodePort", "clusterIP": "10.0.3.4""#)
+    #expect(store.post(web).status == 201)
+    let address = try #require(object("ipaddresses/10.0.3.4"))
+    #expect(address.text("spec", "parentRef", "resource") == "services")
+    #expect(address.text("spec", "parentRef", "namespace") == "default")
+    #expect(address.text("spec", "parentRef", "name") == "web")
+    #expect(address.text("metadata", "labels", "ipaddress.kubernetes.io/ip-family") == "IPv4")
+    #expect(ports()?.contains { $0 != 0 } == true)
+    // A service that only names another host has neither address nor port.
+    let body = #"{"spec": {"type": "ExternalName", "externalName": "a.b"}}"#
+    let outcome = store.handle(
+      .init(
+        method: method, path: "/api/v1/namespaces/default/services/web",
+        body: method == "PATCH" ? Bytes(body.utf8) : [],
+        contentType: "application/merge-patch+json"))
+    #expect(outcome.status == 200, "\(outcome.answer.jsonText)")
+    #expect(object("ipaddresses/10.0.3.4") == nil)
+    #expect(ports()?.allSatisfy { $0 == 0 } == true)
+  }
+
+  @Test("an address that another server has given out is no other service's")
+  func foreignAddresses() throws {
+    var store = ObjectServer()
+    func note(_ address: String, _ parent: String) {
+      let object =
+        #"{"apiVersion": "networking.k8s.io/v1", "kind": "IPAddress", "metadata": {"name": "\#(address)"}, "#
+        + #""spec": {"parentRef": \#(parent)}}"#
+      #expect(store.post(json(object)).status == 201)
+    }
+    func post(_ name: String, _ address: String) -> String {
+      store.post(Self.service(name, #""clusterIP": "\#(address)""#)).refusal?.message ?? ""
+    }
+    note("10.0.3.4", #"{"resource": "services", "namespace": "default", "name": "web"}"#)
+    note("10.0.3.5", #"{"resource": "services", "namespace": "default", "name": "web"}"#)
+    note("10.0.3.6", #"{"group": "example.com", "resource": "gates", "name": "web"}"#)
+    #expect(post("other", "10.0.3.4").hasSuffix("provided IP is already allocated"))
+    #expect(post("web", "10.0.3.4").isEmpty)
+    // The service did not come, so the server that wanted it has given up.
+    store.time += 60
+    #expect(post("other", "10.0.3.5").isEmpty)
+    #expect(post("third", "10.0.3.6").hasSuffix("provided IP is already allocated"))
+  }
+
+  private static func service(_ name: String, with spec: String) -> Value {
+    json(
+      #"{"apiVersion": "v1", "kind": "Service", "metadata": {"name": "\#(name)"}, "spec": {\#(spec)}}"#
+    )
+  }
+
+  private static let isFull = "Internal error occurred: failed to allocate a"
+
+  @Test("a port of the nodes is one service's, whichever field names it")
+  func nodePorts() throws {
+    var store = ObjectServer()
+    store.network = ServiceNetwork(ranges: ["10.1.2.0/24"], ports: 30_000...30_003)
+    func post(_ name: String, _ spec: String) -> ObjectServer.Outcome {
+      store.post(Self.service(name, with: spec))
+    }
+    func patch(_ member: String) -> ObjectServer.Outcome {
+      store.handle(
+        .init(
+          method: "PATCH", path: "/api/v1/namespaces/default/services/checked",
+          body: Bytes(#"{"spec": {\#(member)}}"#.utf8), contentType: "application/merge-patch+json")
+      )
+    }
+    let both = post(
+      "both",
+      #""type": "NodePort", "ports": [{"name": "a", "port": 53, "protocol": "UDP"}, "#
+        + #"{"name": "b", "port": 53, "protocol": "TCP", "nodePort": 30001}]"#)
+    #expect(both.answer.list("spec", "ports").map { $0["nodePort"] } == [30_001, 30_001])
+
+    let balanced = #""type": "LoadBalancer", "allocateLoadBalancerNodePorts": false, "#
+    let named = post("named", balanced + #""ports": [{"port": 80, "nodePort": 30001}]"#)
+    #expect(
+      named.refusal?.message.hasSuffix(
+        "spec.ports[0].nodePort: Invalid value: 30001: provided port is already allocated") == true)
+    let local = balanced + #""externalTrafficPolicy": "Local", "ports": [{"port": 80}]"#
+    #expect(
+      post("other", local + #", "healthCheckNodePort": 30001"#).refusal?.message
+        == "Internal error occurred: failed to allocate requested HealthCheck NodePort 30001: "
+        + "provided port is already allocated")
+    let checked = post("checked", local + #", "healthCheckNodePort": 30002"#)
+    #expect(checked.status == 201, "\(checked.answer.jsonText)")
+    // It stays when nobody names it, and is no other.
+    let kept = patch(#""healthCheckNodePort": null"#).answer
+    #expect(kept.number("spec", "healthCheckNodePort") == 30_002)
+    #expect(
+      patch(#""healthCheckNodePort": 30003"#).refusal?.message.hasSuffix(
+        "spec.healthCheckNodePort: Forbidden: field is immutable") == true)
+
+    let plain = #""type": "NodePort", "ports": [{"port": 80}]"#
+    #expect(post("a", plain).status == 201 && post("b", plain).status == 201)
+    #expect(post("c", plain).refusal?.message == Self.isFull + " nodePort: range is full")
+  }
+
+  @Test("all addresses of a range but its ends are given out, lately used ones last")
+  func wholeRange() throws {
+    var store = ObjectServer()
+    store.network = ServiceNetwork(ranges: ["10.1.2.0/29"])
+    func post(_ name: String, _ spec: String = "") -> ObjectServer.Outcome {
+      store.post(Self.service(name, with: #"\#(spec)"ports": [{"port": 80}]"#))
+    }
+    for end in ["10.1.2.0", "10.1.2.7"] {
+      let message = post("end", #""clusterIP": "\#(end)", "#).refusal?.message
+      #expect(message?.hasSuffix("does not match the current range") == true)
+    }
+    // Another server has deleted their services, and is about to delete these objects.
+    for number in 1...5 {
+      let object =
+        #"{"apiVersion": "networking.k8s.io/v1", "kind": "IPAddress", "metadata": {"name": "10.1.2.\#(number)"}, "#
+        + #""spec": {"parentRef": {"resource": "services", "namespace": "x", "name": "x"}}}"#
+      #expect(store.post(json(object)).status == 201)
+    }
+    store.time += 60
+    let addresses = (0..<6).map { post("s\($0)").answer.text("spec", "clusterIP") }
+    #expect(addresses.first == "10.1.2.6" && Set(addresses).count == 6, "\(addresses)")
+    #expect(post("last").refusal?.message == Self.isFull + " serviceIP: range is full")
+  }
+
+  @Test("a service takes nobody's address by another way to say it")
+  func otherWays() throws {
+    var store = ObjectServer()
+    store.network = ServiceNetwork(ranges: ["fd00::/108"])
+    func refusal(_ name: String, _ spec: String) -> String {
+      store.post(Self.service(name, spec)).refusal?.message ?? ""
+    }
+    #expect(refusal("one", #""clusterIP": "fd00::5""#).isEmpty)
+    #expect(refusal("two", #""clusterIP": "fd00:0::5""#).hasSuffix("already allocated"))
+    let list = #"["None", "fd00::5"]"#
+    #expect(
+      refusal("three", #""clusterIP": "None", "clusterIPs": \#(list)"#).hasSuffix(
+        "'None' must be the first and only value"))
+    func cost(_ count: Int) -> Double {
+      let many = Array(repeating: #""10.0.0.1""#, count: count).joined(separator: ",")
+      return processorTime {
+        let message = refusal("many", #""clusterIPs": [\#(many)]"#)
+        #expect(message.contains("may only hold up to 2 values"))
+      }
+    }
+    // Linear work grows by a factor of 50, and quadratic work by 2,500.
+    #expect(cost(20_000) / cost(400) < 400)
+    // Such a service may be there from earlier.
+    let claims = ServiceClaims(json(#"{"spec": {"clusterIP": "None", "clusterIPs": \#(list)}}"#))
+    #expect(claims.isEmpty)
+    #expect(
+      refusal("four", #""ipFamilies": ["IPv4", "IPv6"], "ipFamilyPolicy": "RequireDualStack""#)
+        .hasSuffix("this cluster is not configured for dual-stack services"))
+  }
+
+  @Test("a service that is held back gives everything back when it goes")
+  func heldService() throws {
+    var store = ObjectServer()
+    let service = Self.service("web", #""type": "LoadBalancer", "clusterIP": "10.0.3.4""#)
+      .withMetadata { $0["finalizers"] = .array(["service.kubernetes.io/load-balancer-cleanup"]) }
+    #expect(store.post(service).status == 201)
+    let path = "/api/v1/namespaces/default/services/web"
+    #expect(store.handle(.init(method: "DELETE", path: path)).status == 200)
+    let address = Bytes("/registry/ipaddresses/10.0.3.4".utf8)
+    #expect(store.records[address] != nil)
+    // Cloud controllers say so with the service's status.
+    let outcome = store.handle(
+      .init(
+        method: "PATCH", path: path + "/status",
+        body: Bytes(#"{"metadata": {"finalizers": null}}"#.utf8),
+        contentType: "application/merge-patch+json"))
+    #expect(outcome.status == 200, "\(outcome.answer.jsonText)")
+    #expect(store.get(service) == nil)
+    #expect(store.records[address] == nil)
+    let ports = try #require(store.records[Bytes("/registry/ranges/servicenodeports".utf8)])
+    let data = StoredValue(ports.value).object?.text("data") ?? ""
+    #expect(Base64.decoded(data)?.allSatisfy { $0 == 0 } == true)
+  }
+
+  @Test("what a service takes is never recorded as another has recorded it")
+  func distinctRecords() throws {
+    var network = ServiceNetwork(ranges: ["10.1.2.0/24"])
+    for key in network.rangeKeys { network.rangeStates[key] = .changed(at: .zero) }
+    let service = json(
+      #"{"spec": {"clusterIP": "10.1.2.1", "clusterIPs": ["10.1.2.1"], "ports": [{"nodePort": 30080}]}}"#
+    )
+    let records = (1...2).flatMap {
+      network.related(
+        to: service, replacing: nil, at: Moment(seconds: 1, random: UInt128($0)))
+    }
+    #expect(records.count == 6 && Set(records.map(\.value)).count == 6)
+  }
+
+  @Test("addresses are written in their one way")
+  func addresses() {
+    for text in ["10.0.0.1", "::", "::1", "fd00::", "2001:db8::1:0:0:1", "1:2:3:4:5:6:7:8"] {
+      #expect(IPAddress(text)?.text == text)
+    }
+    #expect(IPAddress("2001:0db8:0:0:1:0:0:1")?.text == "2001:db8::1:0:0:1")
+    #expect(IPAddress("1:0:3:4:5:6:7:8")?.text == "1:0:3:4:5:6:7:8")
+  }
+}

@@ -1,0 +1,39 @@
+import Primitives
+import Testing
+
+@testable import APIMachinery
+@testable import Documents
+@testable import FieldManager
+@testable import Kinds
+
+@Suite("Changes of fields that their manager has set before")
+struct BookedFieldsTests {
+  @Test("are noted as if all sets of fields were read, whoever changes what", arguments: 1...4)
+  func changes(seed: UInt64) throws {
+    var count = 0
+    for type in Schema.types where type.hasMessage && type.field(named: "spec") != nil {
+      guard let kind = type.kind, let place = type.kubernetesPlace else { continue }
+      var maker = ObjectMaker(state: seed << 32 | UInt64(place))
+      var object = ObjectDefaults.filled(maker.object(type), type)
+      var managed = ManagedFields()
+      func manager(_ name: String, applies: Bool = false) -> ManagedFields.Manager {
+        .init(name, applies: applies, apiVersion: kind.apiVersion, subresource: "")
+      }
+      for (round, name) in ["a", "m", "m", "m", "o", "m", "o", "m", "m", "o"].enumerated() {
+        let new = ObjectDefaults.filled(maker.changed(object), type)
+        let changes = FieldComparison(round == 1 ? .emptyObject : object, new, ValueSchema(type))
+        let manager = manager(name, applies: round == 0)
+        let time = "2030-01-01T00:00:0\(round)Z"
+        let booked = BookedFields(managed.value)?.noting(changes, by: manager, time: time)
+        managed.record(changes, by: manager, apiVersion: kind.apiVersion, time: time)
+        if let booked {
+          count += 1
+          #expect(
+            managed.value?.isIdentical(to: booked) == true, "\(kind), seed \(seed), round \(round)")
+        }
+        object = new
+      }
+    }
+    #expect(count > 50)
+  }
+}

@@ -1,0 +1,74 @@
+import Primitives
+import Testing
+
+@testable import APIMachinery
+@testable import Authorization
+@testable import Documents
+@testable import Serialization
+
+/// What a kube-apiserver 1.34 has made of the same Secrets.
+@Suite("Tokens of machines that are to become nodes")
+struct BootstrapTokenTests {
+  private static let text = "abcdef.0123456789abcdef"
+
+  /// The groups that a token puts its bearer into; nil if it is nobody's.
+  /// - Parameter change: what the Secret says besides, or instead.
+  private static func groups(_ change: String = "", type: String = "bootstrap.kubernetes.io/token")
+    throws -> [String]?
+  {
+    let token = try #require(BootstrapToken(text))
+    #expect(token.key == Bytes("/registry/secrets/kube-system/bootstrap-token-abcdef".utf8))
+    var data = Value.Object()
+    let usual =
+      #"{"token-id": "abcdef", "token-secret": "0123456789abcdef", "#
+      + #""usage-bootstrap-authentication": "true"}"#
+    for object in [json(usual), json("{\(change)}")] {
+      for member in object.object?.members ?? [] {
+        data[member.name] = .string(Base64.encoded(Bytes((member.value.text ?? "").utf8)))
+      }
+    }
+    let secret = Value.object([
+      "apiVersion": "v1", "kind": "Secret", "type": .string(type), "data": .object(data),
+    ])
+    let requester = token.requester(
+      by: StoredRecord(key: token.key, value: secret.json, modRevision: .zero), at: 1_800_000_000)
+    #expect(requester == nil || requester?.name == "system:bootstrap:abcdef")
+    return requester?.groups
+  }
+
+  @Test("have the form of an identifier and a secret")
+  func form() {
+    let others = ["", "abcdef", "abcdef.0123456789abcde", "Abcdef.0123456789abcdef", "a.b.c"]
+    for text in others { #expect(BootstrapToken(text) == nil) }
+  }
+
+  @Test(
+    "put their bearers into groups of such machines alone",
+    arguments: [
+      ("", []), ("a,a", nil), ("system:bootstrappers:a:b-c", ["system:bootstrappers:a:b-c"]),
+      (
+        "system:bootstrappers:b,system:bootstrappers:a,system:bootstrappers:b",
+        ["system:bootstrappers:a", "system:bootstrappers:b"]
+      ),
+      ("system:masters", nil), ("system:bootstrappers", nil), ("system:bootstrappers:a,", nil),
+      ("system:bootstrappers:A", nil), ("system:bootstrappers:a-", nil),
+    ] as [(String, [String]?)])
+  func names(given: String, groups: [String]?) throws {
+    #expect(
+      try Self.groups(#""auth-extra-groups": "\#(given)""#)
+        == groups.map { ["system:bootstrappers"] + $0 + ["system:authenticated"] })
+  }
+
+  @Test(
+    "count while their Secret says so",
+    arguments: [
+      (#""expiration": "2030-01-01T00:00:00+02:00""#, true), (#""expiration": """#, true),
+      (#""expiration": "2020-01-01T00:00:00Z""#, false), (#""expiration": "2030-01-01""#, false),
+      (#""token-id": "zzzzzz""#, false), (#""token-secret": "0123456789abcdee""#, false),
+      (#""token-secret": """#, false), (#""usage-bootstrap-authentication": "True""#, false),
+    ])
+  func conditions(change: String, counts: Bool) throws {
+    #expect(try (Self.groups(change) != nil) == counts)
+    #expect(try Self.groups(change, type: "Opaque") == nil)
+  }
+}

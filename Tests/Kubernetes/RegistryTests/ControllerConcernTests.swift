@@ -1,0 +1,113 @@
+import Primitives
+import Testing
+
+@testable import APIMachinery
+@testable import Controllers
+@testable import Registry
+@testable import Serialization
+
+@Suite("Controllers: which changes concern them")
+struct ControllerConcernTests {
+  private static let pod =
+    "{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {containers: [{name: c, image: i}]}}"
+
+  /// The keys of the changes since the last call that concern somebody.
+  private static func concerning(_ cluster: inout ControlledCluster) -> [String] {
+    cluster.takeChanges().map { String(decoding: $0, as: UTF8.self) }
+  }
+
+  @Test("objects that belong to nobody and stay concern none, whatever changes in them")
+  func plainObjects() throws {
+    var cluster = try ControlledCluster()
+    let definition = try cluster.store.carryOut(
+      ObjectWrite(
+        .create, type: .known("customresourcedefinitions"), version: "v1", namespace: nil, name: "",
+        body: Samples.definition, kinds: .kubernetes, at: cluster.moment))
+    try cluster.settle()
+    let pod = try cluster.create(Self.pod)
+    let map = try cluster.create("{apiVersion: v1, kind: ConfigMap, metadata: {name: m}}")
+    let gadget = try cluster.create(
+      "{apiVersion: shop.example/v1, kind: Gadget, metadata: {name: g}, spec: {size: 1}}")
+    try cluster.patch(pod, #"{"metadata": {"labels": {"ownerReferences": "x"}}}"#)
+    try cluster.patch(map, #"{"data": {"finalizers": "x"}}"#)
+    try cluster.patch(gadget, #"{"metadata": {"annotations": {"a": "\\\"finalizers\\\":"}}}"#)
+    cluster.store.put(Bytes("/registry/pods".utf8), [1])
+    cluster.store.put(Bytes("/registry/others/a".utf8), [1])
+    #expect(Self.concerning(&cluster) == [])
+    try cluster.delete(map)
+    #expect(Self.concerning(&cluster) == [])
+
+    try cluster.patch(gadget, #"{"metadata": {"finalizers": ["shop.example/wait"]}}"#)
+    try cluster.create("{apiVersion: v1, kind: ConfigMap, metadata: {name: next}}", ownedBy: pod)
+    try cluster.patch(definition, #"{"metadata": {"labels": {"a": "b"}}}"#)
+    #expect(
+      Self.concerning(&cluster) == [
+        "/registry/shop.example/gadgets/default/g", "/registry/configmaps/default/next",
+        "/registry/apiextensions.k8s.io/customresourcedefinitions/gadgets.shop.example",
+      ])
+  }
+
+  @Test("the end of an object concerns those who wait for it")
+  func ends() throws {
+    var cluster = try ControlledCluster()
+    let pod = try cluster.create(Self.pod)
+    let map = try cluster.create(
+      "{apiVersion: v1, kind: ConfigMap, metadata: {name: m}}", ownedBy: pod)
+    try cluster.settle()
+    cluster.store.put(Bytes("/registry/pods/default/p".utf8), nil)
+    #expect(Self.concerning(&cluster) == ["/registry/pods/default/p"])
+    cluster.store.put(Bytes("/registry/configmaps/default/m".utf8), nil)
+    #expect(Self.concerning(&cluster) == ["/registry/configmaps/default/m"])
+    #expect(try cluster.get(map) == nil)
+  }
+
+  @Test("a value that cannot be looked into concerns those who read it")
+  func damagedValues() {
+    var object = Bytes("k8s\0".utf8)
+    #expect(!ObjectMetadata.mayDecide(object))
+    // Compressed, cut off, no object, a name with an escape.
+    object += [0x12, 0, 0x1a, 1, 0x78]
+    #expect(ObjectMetadata.mayDecide(object))
+    #expect(ObjectMetadata.mayDecide(Bytes("k8s\0".utf8) + [0x12, 9, 1]))
+    for text in ["", "x", "{", #"{"metadata": 1}"#, #"{"met\u0061data": {}}"#] {
+      #expect(ObjectMetadata.mayDecide(Bytes(text.utf8)), "\(text)")
+    }
+    #expect(!ObjectMetadata.mayDecide(Bytes(#"{"spec": {"finalizers": []}, "metadata": {}}"#.utf8)))
+  }
+
+  @Test("none are left where other programs do all the work, and then nothing concerns them")
+  func otherPrograms() {
+    var others = OtherControlPlane()
+    others.hasControllerManager = true
+    #expect(!ObjectControllers(ControlledCluster.description, besides: others).isEmpty)
+    others.hasServer = true
+    var none = ObjectControllers(ControlledCluster.description, besides: others)
+    none.learn(.kubernetes)
+    #expect(none.isEmpty)
+    #expect(!none.concerns(Bytes("/registry/namespaces/default".utf8)) { [] })
+  }
+
+  @Test("their kinds are found by keys as everywhere, and no kind lies within another")
+  func kinds() throws {
+    var kinds = ResourceTable.kubernetes
+    kinds.define(Samples.definition)
+    let inner = try yaml(
+      """
+      spec:
+        {group: pods, scope: Cluster, names: {plural: default, kind: Inner},
+        versions: [{name: v1, served: true, storage: true}]}
+      """)
+    #expect(kinds.define(inner) == nil)
+    let followers = KindFollowers(kinds) { _ in [] }
+    let ends = ["", "a", "a/b", "default/a", "default", "zeta/a", "specs/a"]
+    let keys =
+      kinds.types.flatMap { type in ends.map { type.prefix() + Bytes($0.utf8) } }
+      + ["", "/", "/registry/", "/registry/pods", "/registry/podt/a/b", "/registry/~"]
+      .map { Bytes($0.utf8) }
+    for key in keys {
+      #expect(
+        followers.place(of: key)?.type == kinds.type(ofKey: key),
+        "\(String(decoding: key, as: UTF8.self))")
+    }
+  }
+}

@@ -1,0 +1,258 @@
+import Primitives
+import Testing
+
+@testable import APIMachinery
+@testable import Admission
+@testable import Documents
+@testable import Requests
+
+/// Cups: in v1 their size is one text, in v2 it has two parts.
+enum Cups {
+  static let definition = json(
+    #"""
+    {"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",
+     "metadata": {"name": "cups.shop.example"},
+     "spec": {"group": "shop.example", "scope": "Namespaced", "names": {"plural": "cups", "kind": "Cup"},
+      "conversion": {"strategy": "Webhook", "webhook": {"conversionReviewVersions": ["v2", "v1"],
+        "clientConfig": {"url": "https://127.0.0.1:9/convert"}}},
+      "versions": [
+       {"name": "v1", "served": true, "storage": false, "subresources": {"status": {}, "scale":
+         {"specReplicasPath": ".spec.count", "statusReplicasPath": ".status.count"}},
+        "schema": {"openAPIV3Schema": {"type": "object", "properties": {"spec": {"type": "object",
+          "properties": {"size": {"type": "string"}, "count": {"type": "integer"}}}}}}},
+       {"name": "v2", "served": true, "storage": true, "subresources": {"status": {}, "scale":
+         {"specReplicasPath": ".spec.replicas", "statusReplicasPath": ".status.replicas"}},
+        "schema": {"openAPIV3Schema": {"type": "object", "properties": {"spec": {"type": "object",
+          "properties": {"amount": {"type": "integer"}, "unit": {"type": "string", "default": "ml"},
+          "replicas": {"type": "integer"}}}}}}}]}}
+    """#)
+
+  static let path = "/apis/shop.example/v1/namespaces/default/cups"
+
+  static func cup(_ version: String, _ spec: String, _ metadata: String = "") -> Value {
+    json(
+      #"{"apiVersion": "shop.example/\#(version)", "kind": "Cup", "#
+        + #""metadata": {\#(metadata) "name": "c", "namespace": "default"}, "spec": \#(spec)}"#)
+  }
+
+  /// What a webhook makes of a cup.
+  static func converted(_ cup: Value, to apiVersion: String) -> Value {
+    let spec = cup["spec"] ?? .emptyObject
+    var new = Value.Object()
+    if apiVersion.hasSuffix("v2") {
+      let parts = spec.text("size").split(separator: " ").map(String.init)
+      new["amount"] = parts.first.flatMap { Int64($0) }.map(Value.integer)
+      new["unit"] = parts.last.map(Value.string)
+      new["replicas"] = spec["count"]
+    } else {
+      new["size"] = .string("\(spec.number("amount")) \(spec.text("unit"))")
+      new["count"] = spec["replicas"]
+    }
+    return cup.with("apiVersion", .string(apiVersion)).with("spec", .object(new))
+  }
+
+  /// An answer with some objects.
+  static func answer(
+    _ call: ConversionCall, _ objects: [Value], _ result: String = #"{"status": "Success"}"#
+  ) -> WebhookAnswer {
+    let list = text(Value.array(objects).json)
+    return .response(
+      status: 200, isText: false,
+      body: Bytes(
+        """
+        {"apiVersion": "apiextensions.k8s.io/v1", "kind": "ConversionReview", "response": {
+          "uid": "\(call.uid)", "result": \(result), "convertedObjects": \(list)}}
+        """.utf8))
+  }
+
+  /// Does what it is asked for, as far as the request says it.
+  static func convert(_ call: ConversionCall) -> WebhookAnswer {
+    let request = json(text(call.body))["request"]
+    let version = request?.text("desiredAPIVersion") ?? ""
+    return answer(call, (request?.list("objects") ?? []).map { converted($0, to: version) })
+  }
+
+  /// A server that has the definition.
+  static func server() -> ObjectServer {
+    var server = ObjectServer()
+    server.requester = .administrator("admin")
+    let outcome = server.post(definition)
+    precondition(outcome.refusal == nil, "\(String(describing: outcome.refusal))")
+    server.conversion = { convert($0) }
+    return server
+  }
+}
+
+@Suite("Conversion by webhooks")
+struct ConversionTests {
+  static let kinds = {
+    var kinds = ResourceTable.kubernetes
+    kinds.define(Cups.definition)
+    return kinds
+  }()
+  static let type = {
+    guard let type = kinds.type(named: "cups") else { fatalError("there are no cups") }
+    return type
+  }()
+
+  /// The question how stored objects look in v1.
+  private static func call(_ objects: [Value]) throws -> ConversionCall {
+    let conversion = try #require(RecordConversion(type, version: "v1", in: kinds))
+    let batch = try conversion.batch(
+      objects.map(\.json), at: Moment(seconds: 0, random: 0x1234_5678 << 96))
+    return try #require(batch.call)
+  }
+
+  private static func stored(_ name: String = "c") -> Value {
+    Cups.cup("v2", #"{"amount": 3}"#, #""uid": "u", "labels": {"a": "<b>"},"#)
+      .withMetadata { $0["name"] = .string(name) }
+  }
+
+  // MARK: Reviews
+
+  @Test("a webhook is sent the objects with what their version has by default")
+  func review() throws {
+    let call = try Self.call([Self.stored(), Self.stored("d")])
+    let object =
+      #"{"apiVersion":"shop.example/v2","kind":"Cup","metadata":{"labels":{"a":"\u003cb\u003e"},"#
+      + #""name":"NAME","namespace":"default","uid":"u"},"spec":{"amount":3,"unit":"ml"}}"#
+    #expect(
+      text(call.body)
+        == #"{"kind":"ConversionReview","apiVersion":"apiextensions.k8s.io/v1","request":{"uid":"#
+        + #""\#(call.uid)","desiredAPIVersion":"shop.example/v1","objects":["#
+        + ["c", "d"].map { object.replacing("NAME", with: $0) }.joined(separator: ",") + "]}}")
+    #expect(call.uid.utf8.count == 36)
+    #expect(call.address.authority == "127.0.0.1:9")
+  }
+
+  @Test("what lies there in the version that is read needs no webhook")
+  func sameVersion() throws {
+    let conversion = try #require(RecordConversion(Self.type, version: "v2", in: Self.kinds))
+    let moment = Moment(seconds: 0, random: 1)
+    let batch = try conversion.batch(
+      [Self.stored().json, Cups.cup("v1", "{}").json, Bytes("?".utf8)], at: moment)
+    #expect(batch.call?.objects.map { $0.text("apiVersion") } == ["shop.example/v1"])
+    // Older objects lack what the definition says by now.
+    #expect(batch.replacements.map { $0 != nil } == [true, false, false])
+    let filled = try Value(json: try #require(batch.replacements[0]))
+    #expect(filled[path: "spec", "unit"] == "ml")
+    #expect(RecordConversion(Samples.type("gadgets"), version: "v1", in: Self.kinds) == nil)
+  }
+
+  // MARK: Answers
+
+  @Test("an object may come back with other fields, labels and annotations, and all else stays")
+  func metadata() throws {
+    let call = try Self.call([Self.stored().withMetadata { $0["finalizers"] = .array(["a/b"]) }])
+    let answer = Cups.converted(Self.stored(), to: "shop.example/v1").withMetadata {
+      $0["labels"] = .emptyObject
+      $0["annotations"] = .object(["k": "v"])
+      $0["generation"] = 7
+    }
+    .with("more", "than the schema has").with(path: ["spec", "count"], .null)
+    let reply = ConversionReply(Cups.answer(call, [answer]), to: call)
+    let object = try #require(try reply.objects.get().first)
+    #expect(
+      object
+        == json(
+          #"""
+          {"apiVersion": "shop.example/v1", "kind": "Cup", "spec": {"size": "3 "},
+           "metadata": {"name": "c", "namespace": "default", "uid": "u", "finalizers": ["a/b"],
+             "annotations": {"k": "v"}}}
+          """#))
+    #expect(reply.failure == nil)
+  }
+
+  private struct Nonsense: Sendable {
+    /// What the webhook answers, with CALL where the request has its own.
+    var review: String
+    var failure: ConversionReply.Failure
+    var message: String
+
+    init(_ review: String, _ failure: ConversionReply.Failure, _ message: String) {
+      (self.review, self.failure, self.message) = (review, failure, message)
+    }
+
+    /// An answer with one object.
+    init(_ version: String, _ metadata: String, _ message: String) {
+      self.init(
+        ConversionTests.start + #", "response": {"uid": "CALL", "result": {"status": "Success"}, "#
+          + #""convertedObjects": [{"apiVersion": "shop.example/\#(version)", "kind": "Cup", "#
+          + #""metadata": {\#(metadata)}}]}"#,
+        .object, "returned invalid \(message)")
+    }
+  }
+
+  private static let start =
+    #""apiVersion": "apiextensions.k8s.io/v1", "kind": "ConversionReview""#
+  private static let identity = #""name": "c", "namespace": "default", "uid": "u""#
+
+  /// Answers that do not count, and what is said of them.
+  private static let nonsense = [
+    Nonsense(start, .response, "failed: no response provided"),
+    Nonsense(
+      #""apiVersion": "v1", "kind": "Status""#, .response,
+      "failed: expected webhook response of apiextensions.k8s.io/v1, Kind=ConversionReview, got /v1, "
+        + "Kind=Status"),
+    Nonsense(
+      start + #", "response": {"uid": "x"}"#, .response,
+      "failed: expected response.uid=\"CALL\", got \"x\""),
+    Nonsense(
+      start + #", "response": {"uid": "CALL"}"#, .response,
+      "failed: response.result.status was '', not 'Success'"),
+    Nonsense(
+      start + #", "response": {"uid": "CALL", "result": {"status": "Failure", "message": "no"}}"#,
+      .response, "failed: no"),
+    Nonsense(
+      start + #", "response": {"uid": "CALL", "result": {"status": "Success"}}"#, .count,
+      "returned 0 objects, expected 1"),
+    Nonsense(
+      "v2", identity,
+      "object at index 0: invalid groupVersion (expected shop.example/v1, received shop.example/v2)"
+    ),
+    Nonsense(
+      "v1", #""name": "d", "namespace": "default", "uid": "u""#,
+      "object: must have the same name: c != d"),
+    Nonsense(
+      "v1", #""name": "c", "namespace": "default""#, "object: must have the same UID: u != "),
+    Nonsense(
+      "v1", identity + #", "labels": {"a": 1}"#,
+      "metadata: metadata.labels[a] must be a string, but is int64 in converted object"),
+    Nonsense(
+      "v1", identity + #", "annotations": []"#,
+      "metadata: invalid metadata.annotations of type []interface {} in converted object"),
+  ]
+
+  @Test("answers that do not count are refused in the API's words", arguments: nonsense.indices)
+  func failures(_ index: Int) throws {
+    let nonsense = Self.nonsense[index]
+    let call = try Self.call([Self.stored()])
+    func known(_ text: String) -> String { text.replacing("CALL", with: call.uid) }
+    let reply = ConversionReply(
+      .response(status: 200, isText: false, body: Bytes("{\(known(nonsense.review))}".utf8)),
+      to: call)
+    #expect(reply.failure == nonsense.failure)
+    let message = "conversion webhook for shop.example/v2, Kind=Cup \(known(nonsense.message))"
+    #expect(throws: APIError.unknown(message)) { try reply.objects.get() }
+  }
+
+  @Test("a webhook that gives no answer, or a wrong label, is told of in the same way")
+  func silence() throws {
+    let call = try Self.call([Self.stored()])
+    let title = "conversion webhook for shop.example/v2, Kind=Cup "
+    let silent = ConversionReply(.none("Post: connection refused"), to: call)
+    #expect(silent.failure == .call)
+    #expect(throws: APIError.unknown(title + "failed: Post: connection refused")) {
+      try silent.objects.get()
+    }
+    let labelled = Cups.converted(Self.stored(), to: "shop.example/v1")
+      .withMetadata { $0["labels"] = .object(["a": "-"]) }
+    let reply = ConversionReply(Cups.answer(call, [labelled]), to: call)
+    guard case .failure(let error) = reply.objects else {
+      Issue.record("the label was taken")
+      return
+    }
+    let start = title + "returned invalid metadata: metadata.labels: Invalid value: \"-\": a valid"
+    #expect(error.message.hasPrefix(start), "\(error.message)")
+  }
+}

@@ -1,0 +1,37 @@
+import Primitives
+import Testing
+
+@testable import APIMachinery
+@testable import Documents
+@testable import FieldManager
+@testable import Kinds
+
+@Suite("The fields that a creator owns")
+struct CreatorFieldsTests {
+  @Test("are those that it sets, whatever the kind", arguments: 0..<4)
+  func kinds(seed: UInt64) throws {
+    var count = 0
+    for type in Schema.types where type.hasMessage && type.field(named: "metadata") != nil {
+      guard let kind = type.kind, let place = type.kubernetesPlace, UnwrittenFields.areUsual(type)
+      else { continue }
+      var maker = ObjectMaker(state: seed << 32 | UInt64(place))
+      let object = ObjectDefaults.filled(maker.object(type), type)
+      let recorded = FieldOwnership.recorded(
+        object, replacing: nil, manager: "m", subresource: "", apiVersion: kind.apiVersion,
+        time: "2030-01-01T00:00:00Z", schema: type, areFilled: true)
+      let entry = recorded["metadata"]?["managedFields"]?.elements?.first
+      let fields = CreatorFields.text(of: object, place, besides: FieldOwnership.nothing(type))
+      #expect(fields.map(text) == entry?["fieldsV1"]?.jsonText, "\(kind): \(object.jsonText)")
+      count += 1
+    }
+    #expect(count > 50)
+  }
+
+  @Test("are stored with an object that does not say its version, as those of controllers do not")
+  func controllers() throws {
+    let service = try #require(try ControlledCluster().get("v1", "Service", "kubernetes"))
+    let fields = service.list("metadata", "managedFields").first?["fieldsV1"]
+    #expect(fields?["f:metadata"] != nil)
+    #expect(fields?["f:spec"] != nil)
+  }
+}

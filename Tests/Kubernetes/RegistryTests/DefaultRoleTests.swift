@@ -1,0 +1,104 @@
+import Primitives
+import Testing
+
+@testable import APIMachinery
+@testable import Authorization
+@testable import Controllers
+@testable import Documents
+
+@Suite("Controllers: the roles that every cluster has")
+struct DefaultRoleTests {
+  private static let group = "rbac.authorization.k8s.io/v1"
+
+  private static func role(_ cluster: ControlledCluster, _ name: String) throws -> Value {
+    try #require(try cluster.get(group, "ClusterRole", name), "\(name)")
+  }
+
+  @Test("a new cluster has them, with the rules that some take from others")
+  func start() throws {
+    let cluster = try ControlledCluster()
+    #expect(cluster.names(in: "clusterroles").count == 70)
+    #expect(cluster.names(in: "roles").count == 7)
+    #expect(cluster.refusals == [])
+    let view = AccessRule.all(of: try Self.role(cluster, "view"))
+    #expect(view.contains { $0.resources.contains("pods/log") })
+    #expect(!view.contains { $0.resources.contains("secrets") })
+    // What may be viewed may be edited, and what may be edited administered.
+    for name in ["edit", "admin"] {
+      let rules = AccessRule.all(of: try Self.role(cluster, name))
+      #expect(AccessRule.missing(view, in: rules) == [], "\(name)")
+    }
+    var again = cluster
+    again.changeLeader()
+    try again.settle()
+    #expect(again.log == [], "what is complete is not written again")
+  }
+
+  @Test("those in namespaces are made as soon as the namespaces are there, and not tried before")
+  func namespaces() throws {
+    var store = MemoryStore()
+    let numbers = SeededNumbers(seed: 1)
+    var controllers = ObjectControllers(ControlledCluster.description)
+    /// Has the controllers decide once, with what has changed, and tells how many such objects they make.
+    func step() throws -> (writes: [ControllerWrite], count: Int) {
+      let changed = store.takeChanges(for: &controllers)
+      let step = try controllers.reconcile(
+        store, changed: changed, at: Moment(seconds: 0, random: numbers.next()))
+      let roles = step.writes.filter { $0.controller == "default-roles" && $0.type.isNamespaced }
+      return (step.writes, roles.count)
+    }
+    let first = try step()
+    #expect(first.count == 0)
+    for write in first.writes { _ = try store.carryOut(write.write) }
+    #expect(try step().count == BootstrapPolicy.items.filter { $0.namespace != nil }.count)
+  }
+
+  @Test("the next leader gives back what they lack, and leaves what was added or is not to change")
+  func reconciliation() throws {
+    var cluster = try ControlledCluster()
+    let metrics = #"{"nonResourceURLs": ["/metrics"], "verbs": ["get"]}"#
+    let discovery = try Self.role(cluster, "system:discovery")
+    try cluster.patch(discovery, #"{"rules": [\#(metrics)], "metadata": {"labels": null}}"#)
+    let basic = try Self.role(cluster, "system:basic-user")
+    let annotation = #"{"rbac.authorization.kubernetes.io/autoupdate": "false"}"#
+    try cluster.patch(basic, #"{"rules": [], "metadata": {"annotations": \#(annotation)}}"#)
+    let binding = try #require(
+      try cluster.get(Self.group, "ClusterRoleBinding", "system:discovery"))
+    let bob = #"{"kind": "User", "name": "bob", "apiGroup": "rbac.authorization.k8s.io"}"#
+    try cluster.patch(binding, #"{"subjects": [\#(bob)]}"#)
+    try cluster.delete(try Self.role(cluster, "system:node"))
+    try cluster.settle()
+    #expect(AccessRule.all(of: try Self.role(cluster, "system:discovery")).count == 1)
+
+    cluster.changeLeader()
+    try cluster.settle()
+    let healed = try Self.role(cluster, "system:discovery")
+    let rules = AccessRule.all(of: healed)
+    #expect(rules.contains(AccessRule(verbs: ["get"], nonResourceURLs: ["/metrics"])))
+    #expect(AccessRule.missing(AccessRule.all(of: discovery), in: rules) == [])
+    #expect(healed[path: "metadata", "labels"] == discovery[path: "metadata", "labels"])
+    #expect(AccessRule.all(of: try Self.role(cluster, "system:basic-user")) == [])
+    #expect(try cluster.get(binding)?.list("subjects").count == 2)
+    _ = try Self.role(cluster, "system:node")
+  }
+
+  @Test("a role that takes up others changes with them")
+  func aggregation() throws {
+    var cluster = try ControlledCluster()
+    try cluster.create(
+      """
+      apiVersion: \(Self.group)
+      kind: ClusterRole
+      metadata: {name: gadgets, labels: {rbac.authorization.k8s.io/aggregate-to-view: "true"}}
+      rules: [{apiGroups: [shop.example], resources: [gadgets], verbs: [get]}]
+      """)
+    try cluster.settle()
+    func has(_ name: String) throws -> Bool {
+      AccessRule.all(of: try Self.role(cluster, name)).contains { $0.resources == ["gadgets"] }
+    }
+    #expect(try has("view") && has("edit") && has("admin"))
+    try cluster.delete(try Self.role(cluster, "gadgets"))
+    try cluster.settle()
+    #expect(try !has("view") && !has("edit") && !has("admin"))
+  }
+}

@@ -1,0 +1,223 @@
+import KubernetesRecordings
+import Primitives
+import TestSupport
+import Testing
+
+@testable import APIMachinery
+@testable import Controllers
+@testable import Documents
+@testable import Registry
+@testable import Requests
+
+@Suite("Controllers: the life of a namespace")
+struct NamespaceControllerTests {
+  private static let namespace = "{apiVersion: v1, kind: Namespace, metadata: {name: team}}"
+
+  private static func map(_ name: String, _ metadata: String = "") -> String {
+    "{apiVersion: v1, kind: ConfigMap, metadata: {name: \(name), namespace: team\(metadata)}}"
+  }
+
+  private static func conditions(_ namespace: Value?) -> [String: String] {
+    let conditions = namespace?.list("status", "conditions") ?? []
+    return Dictionary(
+      uniqueKeysWithValues: conditions.map {
+        ($0.text("type"), "\($0.text("status")) \($0.text("reason")): \($0.text("message"))")
+      })
+  }
+
+  @Test("a new namespace gets its account and the certificates, again and again")
+  func content() throws {
+    var cluster = try ControlledCluster()
+    try cluster.create(Self.namespace)
+    try cluster.settle()
+    let account = try #require(try cluster.get("v1", "ServiceAccount", "default", in: "team"))
+    let map = try #require(try cluster.get("v1", "ConfigMap", "kube-root-ca.crt", in: "team"))
+    #expect(map["data"] == .object(["ca.crt": "-----BEGIN CERTIFICATE-----\n"]))
+    #expect(map.text("metadata", "annotations", "kubernetes.io/description").hasPrefix("Contains"))
+    #expect(map.list("metadata", "managedFields").first?["manager"] == "kube-controller-manager")
+    try cluster.delete(account)
+    try cluster.patch(
+      map, #"{"data": {"ca.crt": "x", "other": "y"}, "metadata": {"labels": {"a": "b"}}}"#)
+    try cluster.settle()
+    #expect(try cluster.get(account) != nil)
+    let healed = try #require(try cluster.get(map))
+    #expect(healed["data"] == map["data"] && healed[path: "metadata", "labels", "a"] == "b")
+    #expect(cluster.refusals == [])
+  }
+
+  @Test("a namespace that is deleted is emptied, pods first, and goes when nothing is left")
+  func deletion() throws {
+    var cluster = try ControlledCluster()
+    let namespace = try cluster.create(Self.namespace)
+    try cluster.settle()
+    _ = try cluster.store.carryOut(
+      ObjectWrite(
+        .create, type: .known("customresourcedefinitions"), version: "v1", namespace: nil, name: "",
+        body: Samples.definition, kinds: .kubernetes, at: cluster.moment))
+    try cluster.create(Self.map("m"))
+    try cluster.create(
+      "{apiVersion: shop.example/v1, kind: Gadget, metadata: {name: g, namespace: team}}")
+    let pod = try cluster.create(
+      """
+      apiVersion: v1
+      kind: Pod
+      metadata: {name: p, namespace: team}
+      spec: {nodeName: n1, containers: [{name: c, image: i}]}
+      """)
+    try cluster.delete(namespace)
+    try cluster.settle()
+    // Its node has to stop the pod first.
+    let waiting = Self.conditions(try cluster.get(namespace))
+    #expect(
+      waiting["NamespaceContentRemaining"]
+        == "True SomeResourcesRemain: Some resources are remaining: pods. has 1 resource instances")
+    #expect(cluster.names(in: "configmaps/team") == ["kube-root-ca.crt", "m"])
+    #expect(cluster.names(in: "shop.example/gadgets/team") == ["g"])
+    var options = WriteOptions()
+    options.gracePeriodSeconds = 0
+    _ = try cluster.store.carryOut(
+      ObjectWrite(
+        .delete, type: .known("pods"), version: "v1", namespace: "team", name: "p",
+        options: options, kinds: .kubernetes, at: cluster.moment))
+    #expect(try cluster.get(pod) == nil)
+    try cluster.settle(seconds: 0)
+    #expect(try cluster.get(namespace) == nil)
+    #expect(cluster.store.records.keys.allSatisfy { !$0.contains("/team/") })
+    #expect(cluster.refusals == [])
+  }
+
+  @Test(
+    "a namespace goes whatever is said of what belongs to it",
+    arguments: [WriteOptions.PropagationPolicy.foreground, .orphan])
+  func policies(policy: WriteOptions.PropagationPolicy) throws {
+    var cluster = try ControlledCluster()
+    let namespace = try cluster.create(Self.namespace)
+    try cluster.create(Self.map("m"), ownedBy: namespace)
+    try cluster.delete(namespace, policy)
+    try cluster.settle()
+    #expect(try cluster.get(namespace) == nil)
+    #expect(cluster.names(in: "configmaps/team") == [])
+  }
+
+  @Test("the conditions name who holds a namespace back")
+  func finalizers() throws {
+    var cluster = try ControlledCluster()
+    let namespace = try cluster.create(Self.namespace)
+    let held = try cluster.create(Self.map("held", ", finalizers: [a.example/b]"))
+    try cluster.create(Self.map("free"))
+    try cluster.delete(namespace)
+    try cluster.settle(seconds: 100)
+    let conditions = Self.conditions(try cluster.get(namespace))
+    #expect(
+      conditions["NamespaceFinalizersRemaining"]
+        == "True SomeFinalizersRemain: Some content in the namespace has finalizers remaining: "
+        + "a.example/b in 1 resource instances")
+    #expect(
+      conditions["NamespaceContentRemaining"]
+        == "True SomeResourcesRemain: Some resources are remaining: configmaps. has 1 resource "
+        + "instances")
+    #expect(cluster.names(in: "configmaps/team") == ["held"])
+    let calls = cluster.calls
+    try cluster.settle(seconds: 1_000)
+    #expect(cluster.calls - calls < 150, "nobody hurries while nothing happens")
+    try cluster.patch(held, #"{"metadata": {"finalizers": null}}"#)
+    try cluster.settle(seconds: 0)
+    #expect(try cluster.get(namespace) == nil)
+  }
+
+  @Test("one broken object does not keep the others, and is named")
+  func broken() throws {
+    var cluster = try ControlledCluster()
+    let namespace = try cluster.create(Self.namespace)
+    try cluster.create(Self.map("m"))
+    let key = Bytes("/registry/secrets/team/s".utf8)
+    cluster.store.put(key, Bytes("k8s:enc:aescbc:v1:key:...".utf8))
+    try cluster.delete(namespace)
+    try cluster.settle(seconds: 20)
+    #expect(cluster.names(in: "configmaps/team") == [])
+    let condition = Self.conditions(try cluster.get(namespace))["NamespaceDeletionContentFailure"]
+    #expect(
+      condition?.hasPrefix("True ContentDeletionFailed: Failed to delete all resource types, 1")
+        ?? false)
+    #expect(condition?.contains("encrypted") ?? false)
+    cluster.store.put(key, nil)
+    try cluster.settle(seconds: 0)
+    #expect(try cluster.get(namespace) == nil)
+  }
+
+  @Test(
+    "the certificates are published as kube-controller-manager does it",
+    .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
+  func recordedCertificates() throws {
+    let wanted = try #require(
+      try RecordedExchange.all().flatMap(\.objects).first {
+        $0["kind"] == "ConfigMap" && $0[path: "metadata", "name"] == "kube-root-ca.crt"
+      })
+    let cluster = try ControlledCluster()
+    let found = try #require(try cluster.get("v1", "ConfigMap", "kube-root-ca.crt"))
+    let masked = try Value(json: Bytes(Recordings.masked(wanted.jsonText).utf8))
+    for field in ["annotations", "managedFields"] {
+      #expect(
+        Recordings.difference(
+          masked[path: "metadata", field] ?? .null, found[path: "metadata", field] ?? .null) == nil)
+    }
+  }
+
+  @Test(
+    "an empty namespace goes as kube-controller-manager lets it go",
+    .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
+  func recorded() throws {
+    let exchange = try #require(
+      try RecordedExchange.all().last { $0.title == "kubectl delete namespace team" })
+    let recorded = (exchange.line["events"]?.elements ?? []).compactMap { $0["object"]?.value }
+    var cluster = try ControlledCluster()
+    let namespace = try cluster.create(Self.namespace)
+    try cluster.settle()
+    try cluster.delete(namespace)
+    var states: [Value] = []
+    while try cluster.step() == 0 {
+      if let state = try cluster.get(namespace)?["status"], state != states.last {
+        states.append(state)
+      }
+    }
+    let wanted = recorded.filter { $0["status"]?["phase"] != nil }.map { $0["status"] ?? .null }
+    #expect(states.count == 2)
+    let masked = try Value(json: Bytes(Recordings.masked(wanted.last?.jsonText ?? "").utf8))
+    #expect(Recordings.difference(masked, states.last ?? .null) == nil)
+  }
+
+  @Test("an object that takes the place of a deleted one stays, though an old leader is at work")
+  func lateDeletion() throws {
+    var cluster = try ControlledCluster()
+    let namespace = try cluster.create(Self.namespace)
+    let map = try cluster.create(Self.map("m"))
+    try cluster.settle()
+    try cluster.delete(namespace)
+    let step = try cluster.controllers.reconcile(
+      cluster.store, changed: cluster.store.takeChanges(), at: cluster.moment)
+    let write = try #require(step.writes.first { $0.write.name == "m" }).write
+    // Meanwhile the namespace has gone and come back.
+    cluster.store.put(write.key, map.withMetadata { $0["uid"] = "another" }.json)
+    #expect(throws: APIError.self) { try cluster.store.carryOut(write) }
+    #expect(cluster.store.records[write.key] != nil)
+  }
+
+  @Test("a namespace that calls itself otherwise than its key takes nothing of others along")
+  func otherName() throws {
+    var cluster = try ControlledCluster()
+    let map = try cluster.create("{apiVersion: v1, kind: ConfigMap, metadata: {name: m}}")
+    let namespace = try #require(try cluster.get("v1", "Namespace", "default"))
+    cluster.store.put(
+      Bytes("/registry/namespaces/other".utf8),
+      namespace.withMetadata { $0["deletionTimestamp"] = "2026-01-02T03:04:05Z" }.json)
+    try cluster.settle()
+    #expect(try cluster.get(map) != nil)
+  }
+}
+
+extension Bytes {
+  /// Whether a text occurs in them.
+  fileprivate func contains(_ text: String) -> Bool {
+    String(decoding: self, as: UTF8.self).contains(text)
+  }
+}

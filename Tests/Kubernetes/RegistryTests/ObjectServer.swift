@@ -1,0 +1,318 @@
+import Primitives
+import Testing
+
+@testable import APIMachinery
+@testable import Admission
+@testable import Authorization
+@testable import Documents
+@testable import Encoding
+@testable import FieldManager
+@testable import Registry
+@testable import Requests
+@testable import Serialization
+
+/// An API that writes into a store in memory, without HTTP in front of it.
+struct ObjectServer {
+  /// What a request asks for.
+  struct Request {
+    var method: String
+    /// With parameters, as in a URL.
+    var path: String
+    var body: Bytes = []
+    var contentType = ""
+    var userAgent = ""
+  }
+
+  /// What came of a request.
+  struct Outcome {
+    var status = 200
+    var answer = Value.null
+    var warnings: [String] = []
+    var refusal: APIError?
+    /// Whether a record was written or deleted.
+    var isWritten = false
+  }
+
+  private(set) var records: [Bytes: StoredRecord] = [:]
+  private(set) var revision: Int64 = 100
+  var kinds = ResourceTable.kubernetes
+  var requester = UserInfo()
+  /// Where services get their addresses.
+  var network = ServiceNetwork(ranges: ["10.0.0.0/16"])
+  /// Whose tokens there are.
+  var tokens: [String: UserInfo] = [:]
+  /// How tokens are made, and for whom they are.
+  var tokenRules = TokenRules()
+  /// Who may do what.
+  var roles = RoleIndex.usual
+  /// Whether the requester is held to them in what it hands on.
+  var isGuarded = false
+  /// Hears what is to be noted in the audit log.
+  var auditAnnotations: AuditAnnotations?
+  /// The policies that are in force.
+  var policies = AdmissionPolicies()
+  /// How webhooks answer.
+  var webhook: @Sendable (WebhookCall) -> WebhookAnswer = { _ in .none("nobody is there") }
+  /// How webhooks convert objects.
+  var conversion: @Sendable (ConversionCall) -> WebhookAnswer = { _ in .none("nobody is there") }
+  /// Seconds since 1970; each request comes a second later.
+  var time: Int64 = 1_767_323_045
+  private let numbers = SeededNumbers(seed: 1)
+
+  /// A store as a server has it after its start.
+  init() {
+    for name in ["default", "kube-system", "kube-public"] {
+      create("v1", "Namespace", name)
+      create("v1", "ServiceAccount", "default", in: name)
+    }
+    for (name, value) in [("cluster", 2_000_000_000), ("node", 2_000_001_000)] {
+      _ = post(
+        .object([
+          "apiVersion": "scheduling.k8s.io/v1", "kind": "PriorityClass",
+          "metadata": .object(["name": .string("system-\(name)-critical")]),
+          "value": .integer(Int64(value)),
+        ]))
+    }
+  }
+
+  /// Makes an object that needs no more than a name.
+  mutating func create(
+    _ apiVersion: String, _ kind: String, _ name: String, in namespace: String = ""
+  ) {
+    let body = Value.object([
+      "apiVersion": .string(apiVersion), "kind": .string(kind),
+      "metadata": .object(["name": .string(name), "namespace": .string(namespace)]),
+    ])
+    let outcome = post(body)
+    precondition(outcome.refusal == nil, "\(String(describing: outcome.refusal))")
+  }
+
+  /// Creates an object in its own namespace, or in `default`.
+  mutating func post(_ object: Value, _ body: Bytes? = nil, parameters: String = "") -> Outcome {
+    let apiVersion = object.text("apiVersion")
+    let kind = GroupVersionKind(apiVersion: apiVersion, kind: object.text("kind"))
+    let type = kinds.type(apiVersion: apiVersion, kind: kind.kind)
+    let question = ServedResource.questions.first { $0.kind == kind }
+    guard let plural = type?.plural ?? question?.name else {
+      return Outcome(refusal: .unknownResource)
+    }
+    let isNamespaced = type?.isNamespaced ?? question?.isNamespaced ?? false
+    let namespace = object.text("metadata", "namespace", or: "default")
+    let path =
+      (apiVersion.contains("/") ? "/apis/" : "/api/") + apiVersion
+      + (isNamespaced ? "/namespaces/\(namespace)" : "") + "/\(plural)" + parameters
+    return handle(Request(method: "POST", path: path, body: body ?? object.json))
+  }
+
+  /// Carries a request out.
+  mutating func handle(_ request: Request) -> Outcome {
+    time += 1
+    do throws(APIError) {
+      return try carryOut(request)
+    } catch {
+      return Outcome(status: error.code, answer: error.status, refusal: error)
+    }
+  }
+
+  private mutating func carryOut(_ request: Request) throws(APIError) -> Outcome {
+    let parts = request.path.split(separator: "?", maxSplits: 1).map(String.init)
+    let query = QueryParameters(parts.count > 1 ? parts[1] : "")
+    guard case .objects(let path) = try RequestPath(parts[0], in: kinds) else {
+      throw .unknownResource
+    }
+    guard let type = path.resource.type else { return try answer(request, path, query) }
+    if path.part == "token" { return try issueToken(request, path, query) }
+    let version = path.resource.version
+    let verbs: [Verb: (ObjectWrite.Verb, String)] = [
+      .create: (.create, "CreateOptions"), .update: (.update, "UpdateOptions"),
+      .patch: (.patch, "PatchOptions"), .delete: (.delete, "DeleteOptions"),
+    ]
+    guard let (verb, kind) = verbs[try path.verb(method: request.method)] else {
+      throw .methodNotAllowed
+    }
+    var options = try WriteOptions(query.all, kind: kind)
+    var body: ObjectBody?
+    var patch: ObjectPatch?
+    switch verb {
+    case .delete:
+      if !request.body.isEmpty {
+        options = try WriteOptions(deletion: request.body, contentType: request.contentType)
+      }
+    case .patch:
+      patch = try ObjectPatch(
+        contentType: request.contentType, request.body, isCustom: type.isCustom)
+    default:
+      body = try ObjectBody(
+        request.body, ObjectEncoding(contentType: request.contentType, isCustom: type.isCustom),
+        as: ObjectBody.bodyKind(of: type, version: version, subresource: path.part), kinds: kinds,
+        validation: options.fieldValidation)
+    }
+    options.requester = requester
+    options.userAgent = request.userAgent
+    let write = try ObjectWrite(
+      verb, type: type, version: version, namespace: path.namespace, name: path.name ?? "",
+      subresource: path.part, body: body?.object, patch: patch, options: options, kinds: kinds,
+      at: Moment(seconds: time, random: numbers.next()))
+    var outcome = try carryOut(
+      write, AnswerWriter(type, version: version, form: AnswerForm(.json), now: 0))
+    outcome.warnings = (body?.warnings ?? []) + outcome.warnings
+    return outcome
+  }
+
+  /// Answers a question, which changes nothing.
+  private func answer(
+    _ request: Request, _ path: ObjectPath, _ query: QueryParameters
+  ) throws(APIError) -> Outcome {
+    _ = try path.verb(method: request.method)
+    var options = try WriteOptions(query.all, kind: "CreateOptions")
+    options.requester = requester
+    options.userAgent = request.userAgent
+    let body = try ObjectBody(
+      request.body, ObjectEncoding(contentType: request.contentType), as: path.resource.kind,
+      kinds: kinds, validation: options.fieldValidation)
+    let review = Review(
+      path.resource, namespace: path.namespace, options: options, authority: roles,
+      at: Moment(seconds: time, random: 0))
+    let token = try review.token(in: body.object, tokenRules)
+    let finding = token.map { TokenFinding(tokens[$0.text], for: $0.audiences, tokenRules) }
+    return Outcome(
+      status: 201, answer: try review.answer(body.object, about: finding ?? .nobody(nil)),
+      warnings: body.warnings)
+  }
+
+  /// Answers a request for a token of a service account.
+  private func issueToken(
+    _ request: Request, _ path: ObjectPath, _ query: QueryParameters
+  ) throws(APIError) -> Outcome {
+    var options = try WriteOptions(query.all, kind: "CreateOptions")
+    options.userAgent = request.userAgent
+    let body = try ObjectBody(
+      request.body, ObjectEncoding(contentType: request.contentType), as: path.resource.kind,
+      kinds: kinds)
+    let (answer, warnings) = try TokenRequest(
+      path.name ?? "", in: path.namespace ?? "", options: options, rules: tokenRules,
+      authority: roles, at: Moment(seconds: time, random: numbers.next())
+    ).answer(body.object) { key throws(APIError) in
+      records[key]
+    } sign: { _ throws(APIError) in
+      "<token>"
+    }
+    return Outcome(status: 201, answer: answer, warnings: warnings)
+  }
+
+  private mutating func carryOut(
+    _ request: ObjectWrite, _ writer: AnswerWriter
+  ) throws(APIError) -> Outcome {
+    var write = request
+    write.policies = policies
+    if isGuarded { write.authority = roles }
+    write.auditAnnotations = auditAnnotations
+    var others: [Bytes: StoredRecord] = [:]
+    for need in write.needs {
+      for (key, record) in records
+      where key == need || need.last == UInt8(ascii: "/") && key.starts(with: need) {
+        others[key] = record
+      }
+    }
+    for key in network.rangeKeys {
+      network.rangeStates[key] = .changed(at: records[key]?.modRevision ?? .zero)
+    }
+    for (key, record) in records where key.starts(with: ServiceNetwork.addressPrefix) {
+      network.note(address: record)
+    }
+    network.keepAddresses(at: Set(records.keys))
+    // Members look at what is taken only for requests that may take something.
+    let network = write.needsNetwork ? network : nil
+    var plan = try write.plan(records[write.key], others, network: network)
+    while !plan.calls.isEmpty || plan.conversion != nil {
+      if let call = plan.conversion {
+        write.note(ConversionReply(conversion(call), to: call))
+      } else {
+        write.note(plan.calls.map { WebhookReply(webhook($0), to: $0) })
+      }
+      plan = try write.plan(records[write.key], others, network: network)
+    }
+    if plan.change != .none { revision += 1 }
+    for related in plan.related {
+      let state = RecordState.changed(at: records[related.key]?.modRevision ?? .zero)
+      precondition(related.state == nil || related.state == state)
+      if plan.change == .none { continue }
+      if related.isRemoved { records[related.key] = nil }
+      guard let value = related.value else { continue }
+      records[related.key] = StoredRecord(
+        key: related.key, value: value, modRevision: Revision(revision))
+    }
+    switch plan.change {
+    case .write(let bytes):
+      records[write.key] = StoredRecord(
+        key: write.key, value: bytes, modRevision: Revision(revision))
+    case .delete: records[write.key] = nil
+    case .none: break
+    }
+    let answer = plan.answer(at: Revision(revision))
+    // Servers answer from the bytes that they have written.
+    let (body, expected) = (
+      try writer.answer(plan, at: Revision(revision)), try writer.answer(answer)
+    )
+    #expect(String(decoding: body, as: UTF8.self) == String(decoding: expected, as: UTF8.self))
+    note(answer)
+    return Outcome(
+      status: plan.status, answer: answer, warnings: plan.warnings, isWritten: plan.change != .none)
+  }
+
+  /// Learns from an object what requests for others depend on.
+  private mutating func note(_ object: Value) {
+    if object["kind"] == "CustomResourceDefinition" { kinds.define(object) }
+    if object.text("apiVersion").hasPrefix("admissionregistration.k8s.io/") {
+      policies = policies.updated(
+        records.values.filter { record in
+          AdmissionPolicies.prefixes.contains { record.key.starts(with: $0) }
+        })
+    }
+    if object["kind"] == "Service" {
+      network.take(ServiceClaims(object))
+    }
+  }
+
+  // MARK: The store
+
+  /// Puts an object there as it is, at the revision that it says.
+  mutating func put(_ object: Value) throws {
+    let target = try #require(self.target(of: object))
+    revision = Int64(object.text("metadata", "resourceVersion")) ?? revision + 1
+    records[target.key] = StoredRecord(
+      key: target.key, value: try target.stored(object), modRevision: Revision(revision))
+    note(object)
+  }
+
+  /// Takes the object at a key away.
+  mutating func remove(_ key: Bytes) { records[key] = nil }
+
+  private func target(of object: Value) -> WriteTarget? {
+    let apiVersion = object.text("apiVersion")
+    return kinds.type(apiVersion: apiVersion, kind: object.text("kind")).map { type in
+      WriteTarget(
+        type: type, version: String(apiVersion.split(separator: "/").last ?? ""),
+        namespace: type.isNamespaced ? object.text("metadata", "namespace") : nil,
+        name: object.text("metadata", "name"), kinds: kinds, options: WriteOptions(),
+        moment: Moment(seconds: 0, random: 0))
+    }
+  }
+
+  /// An object of the same kind and name as a GET returns it; nil if there is none.
+  func get(_ object: Value) -> Value? {
+    guard let target = target(of: object), let record = records[target.key] else { return nil }
+    return (try? target.read(record)).map(target.answered)
+  }
+
+  /// An object as a GET returns it in a version; nil if there is none.
+  func get(_ apiVersion: String, _ kind: String, _ name: String, in namespace: String?) -> Value? {
+    get(
+      .object([
+        "apiVersion": .string(apiVersion), "kind": .string(kind),
+        "metadata": .object([
+          "name": .string(name), "namespace": .string(namespace ?? ""),
+        ]),
+      ]))
+  }
+}

@@ -1,0 +1,416 @@
+import Primitives
+import Testing
+
+@testable import APIMachinery
+@testable import Admission
+@testable import Documents
+@testable import FieldManager
+@testable import Kinds
+@testable import Registry
+@testable import Serialization
+
+@Suite("The life of an object")
+struct ObjectWriteTests {
+  private static func map(_ metadata: String = "", data: String = "b") -> Value {
+    json(
+      #"{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "m"\#(metadata)}, "#
+        + #""data": {"a": "\#(data)"}}"#)
+  }
+
+  private static func deployment(replicas: Int = 1) -> Value {
+    json(
+      #"{"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "web"}, "spec": "#
+        + #"{"replicas": \#(replicas), "selector": {"matchLabels": {"a": "b"}}, "template": "#
+        + #"{"metadata": {"labels": {"a": "b"}}, "spec": {"containers": [{"name": "c", "image": "i"}]}}}}"#
+    )
+  }
+
+  private static func pod(_ spec: String = "") -> Value {
+    json(
+      #"{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "p"}, "spec": {\#(spec)"#
+        + #""containers": [{"name": "c", "image": "i:1"}]}}"#)
+  }
+
+  private static let maps = "/api/v1/namespaces/default/configmaps/m"
+  private static let web = "/apis/apps/v1/namespaces/default/deployments/web"
+  private static let pods = "/api/v1/namespaces/default/pods/p"
+
+  // MARK: Creating
+
+  @Test("a new object gets an identity, a time and its defaults, and a second one is refused")
+  func create() throws {
+    var store = ObjectServer()
+    let outcome = store.post(Self.deployment())
+    #expect(outcome.status == 201 && outcome.isWritten)
+    let metadata = try #require(outcome.answer["metadata"])
+    #expect(metadata["resourceVersion"] == .string(String(store.revision)))
+    #expect(metadata["generation"] == 1 && metadata.text("uid").utf8.count == 36)
+    #expect(outcome.answer[path: "spec", "revisionHistoryLimit"] == 10)
+    #expect(store.post(Self.deployment()).refusal?.reason == "AlreadyExists")
+  }
+
+  @Test("a name is made up where only its beginning is given, and another one if it is taken")
+  func generateName() throws {
+    let type = try #require(ResourceTable.kubernetes.type(named: "configmaps"))
+    let body = json(#"{"metadata": {"generateName": "m-"}}"#)
+    var write = try ObjectWrite(
+      .create, type: type, version: "v1", namespace: "default", name: "", body: body,
+      kinds: .kubernetes, at: Moment(seconds: 0, random: 1))
+    let first = write.key
+    #expect(first.starts(with: "/registry/configmaps/default/m-".utf8))
+    #expect(first.count == "/registry/configmaps/default/m-".utf8.count + 5)
+    let isRenamed = write.rename(at: Moment(seconds: 0, random: 2 << 64))
+    #expect(isRenamed && write.key != first)
+    var named = try ObjectWrite(
+      .create, type: type, version: "v1", namespace: "default", name: "", body: Self.map(),
+      kinds: .kubernetes, at: Moment(seconds: 0, random: 1))
+    let isRenamedToo = named.rename(at: Moment(seconds: 0, random: 2))
+    #expect(!isRenamedToo)
+  }
+
+  @Test("a dry run answers with the object, and writes nothing")
+  func dryRun() throws {
+    var store = ObjectServer()
+    let outcome = store.post(Self.map(), parameters: "?dryRun=All")
+    #expect(outcome.status == 201 && !outcome.isWritten)
+    #expect(outcome.answer[path: "metadata", "resourceVersion"] == nil)
+    #expect(store.get("v1", "ConfigMap", "m", in: "default") == nil)
+  }
+
+  @Test("nothing is made in a namespace that is missing or about to go")
+  func namespaces() throws {
+    var store = ObjectServer()
+    let map = Self.map(#", "namespace": "n""#)
+    #expect(store.post(map).refusal?.code == 404)
+    store.create("v1", "Namespace", "n")
+    let deleted = store.handle(.init(method: "DELETE", path: "/api/v1/namespaces/n"))
+    #expect(deleted.answer[path: "status", "phase"] == "Terminating")
+    let refusal = store.post(map).refusal
+    #expect(refusal?.code == 403)
+    #expect(refusal?.details?.causes.first?.reason == .namespaceTerminating)
+    let finalized = deleted.answer.with("spec", .emptyObject)
+    let end = store.handle(
+      .init(method: "PUT", path: "/api/v1/namespaces/n/finalize", body: finalized.json))
+    #expect(end.status == 200 && end.isWritten)
+    #expect(store.get("v1", "Namespace", "n", in: nil) == nil)
+  }
+
+  // MARK: Changing
+
+  @Test("an object is replaced by who knows its version, and only if something changes")
+  func update() throws {
+    var store = ObjectServer()
+    let created = store.post(Self.map()).answer
+    #expect(!store.handle(.init(method: "PUT", path: Self.maps, body: created.json)).isWritten)
+    let changed = created.with("data", .object(["a": "c"]))
+    let first = store.handle(.init(method: "PUT", path: Self.maps, body: changed.json))
+    #expect(first.isWritten && first.answer[path: "data", "a"] == "c")
+    let second = store.handle(.init(method: "PUT", path: Self.maps, body: changed.json))
+    #expect(second.refusal?.code == 409)
+    // Without a version the last one wins.
+    let free = store.handle(
+      .init(method: "PUT", path: Self.maps, body: Self.map(data: "d").json))
+    #expect(free.isWritten && free.answer[path: "metadata", "uid"] == created["metadata"]?["uid"])
+    let other = json(#"{"metadata": {"name": "x"}}"#)
+    #expect(
+      store.handle(.init(method: "PUT", path: Self.maps, body: other.json)).refusal?.code == 400)
+  }
+
+  @Test("a lease that has gone comes back, but not for who still knows the former one")
+  func replacingNothing() throws {
+    var store = ObjectServer()
+    let path = "/apis/coordination.k8s.io/v1/namespaces/default/leases/n"
+    let known = store.post(
+      json(#"{"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": {"name": "n"}}"#)
+    ).answer
+    #expect(store.handle(.init(method: "DELETE", path: path)).isWritten)
+    let refusal = store.handle(.init(method: "PUT", path: path, body: known.json)).refusal
+    #expect(refusal?.code == 409)
+    // As a kube-apiserver has it.
+    #expect(
+      refusal?.message
+        == "Operation cannot be fulfilled on leases.coordination.k8s.io \"n\": StorageError: invalid "
+        + "object, Code: 4, Key: /registry/leases/default/n, ResourceVersion: 0, AdditionalErrorMsg: "
+        + "Precondition failed: UID in precondition: \(known.text("metadata", "uid")), "
+        + "UID in object meta: ")
+    let other = known.withMetadata { $0["uid"] = nil }
+    let made = store.handle(.init(method: "PUT", path: path, body: other.json))
+    #expect(made.status == 201 && made.isWritten)
+    #expect(made.answer[path: "metadata", "uid"] != known[path: "metadata", "uid"])
+  }
+
+  @Test("changes of the task are counted, those of labels and of the status are not")
+  func generations() throws {
+    var store = ObjectServer()
+    func put(_ path: String, _ object: Value) -> Value? {
+      store.handle(.init(method: "PUT", path: path, body: object.json)).answer
+    }
+    let created = store.post(Self.deployment()).answer
+    let labelled = try #require(
+      put(Self.web, created.withMetadata { $0["labels"] = .object(["x": "y"]) }))
+    #expect(labelled.number("metadata", "generation") == 1)
+    let status = labelled.with("status", .object(["replicas": 3]))
+      .with("spec", labelled["spec"]?.with("replicas", 9))
+    #expect(put(Self.web, status)?[path: "status", "replicas"] == nil)
+    let running = try #require(
+      put(Self.web + "/status", status.withMetadata { $0["resourceVersion"] = nil }))
+    #expect(running[path: "status", "replicas"] == 3)
+    #expect(running.number("metadata", "generation") == 2)
+  }
+
+  @Test("a workload is scaled through a part of its own")
+  func scale() throws {
+    var store = ObjectServer()
+    _ = store.post(Self.deployment(replicas: 2))
+    let scale = json(#"{"metadata": {"name": "web"}, "spec": {"replicas": 5}}"#)
+    let outcome = store.handle(.init(method: "PUT", path: Self.web + "/scale", body: scale.json))
+    #expect(outcome.answer["kind"] == "Scale")
+    #expect(outcome.answer[path: "status", "selector"] == "a=b")
+    let found = store.get("apps/v1", "Deployment", "web", in: "default")
+    #expect(found?.number("spec", "replicas") == 5)
+  }
+
+  @Test("what a pod does changes only through the parts that are for it")
+  func podParts() throws {
+    var store = ObjectServer()
+    let pod = store.post(Self.pod()).answer
+    let debug = Value.object(["name": "d", "image": "i:2"])
+    let looked = pod.with("spec", pod["spec"]?.with("ephemeralContainers", .array([debug])))
+    func put(_ part: String, _ body: Value) -> ObjectServer.Outcome {
+      let body = body.withMetadata { $0["resourceVersion"] = nil }
+      return store.handle(.init(method: "PUT", path: Self.pods + part, body: body.json))
+    }
+    #expect(put("", looked).refusal?.code == 422)
+    #expect(put("/ephemeralcontainers", looked).isWritten)
+    #expect(put("/ephemeralcontainers", pod).refusal?.code == 422)
+    let container = pod.list("spec", "containers")[0]
+      .with("resources", .object(["limits": .object(["cpu": "1"])]))
+    let resized = pod.with("spec", pod["spec"]?.with("containers", .array([container])))
+    #expect(put("", resized).refusal?.code == 422)
+    let outcome = put("/resize", resized)
+    #expect(outcome.isWritten, "\(String(describing: outcome.refusal))")
+  }
+
+  @Test("a pod gets one node")
+  func binding() throws {
+    var store = ObjectServer()
+    _ = store.post(Self.pod())
+    let binding = json(
+      #"{"metadata": {"name": "p", "annotations": {"x": "y"}}, "target": {"kind": "Node", "name": "n"}}"#
+    )
+    let request = ObjectServer.Request(
+      method: "POST", path: Self.pods + "/binding", body: binding.json)
+    #expect(store.handle(request).status == 201)
+    let pod = try #require(store.get("v1", "Pod", "p", in: "default"))
+    #expect(pod.text("spec", "nodeName") == "n" && pod.text("metadata", "annotations", "x") == "y")
+    #expect(store.handle(request).refusal?.code == 409)
+  }
+
+  @Test("a node is for the pod that was meant, and not for another one with its name")
+  func bindingPreconditions() throws {
+    var store = ObjectServer()
+    let pod = store.post(Self.pod()).answer
+    func bind(_ field: String, _ value: Value?) -> ObjectServer.Outcome {
+      let target: Value = .object(["target": .object(["kind": "Node", "name": "n"])])
+      let binding = target.withMetadata { $0[field] = value }
+      return store.handle(
+        .init(method: "POST", path: Self.pods + "/binding", body: binding.json))
+    }
+    let refusal = bind("uid", "another").refusal
+    #expect(refusal?.code == 409)
+    #expect(refusal?.message.contains("UID in precondition: another") ?? false)
+    #expect(bind("resourceVersion", "1").refusal?.code == 409)
+    let nomination = json(#"{"status": {"nominatedNodeName": "n"}}"#)
+    let nominated = store.handle(
+      .init(
+        method: "PATCH", path: Self.pods + "/status", body: nomination.json,
+        contentType: "application/merge-patch+json"))
+    #expect(nominated.answer.text("status", "nominatedNodeName") == "n")
+    #expect(bind("uid", pod[path: "metadata", "uid"]).status == 201)
+    let bound = try #require(store.get("v1", "Pod", "p", in: "default"))
+    #expect(bound.text("spec", "nodeName") == "n")
+    #expect(bound[path: "status", "nominatedNodeName"] == nil)
+  }
+
+  // MARK: Deleting
+
+  @Test("an object goes at once, or when its last finalizer is gone")
+  func finalizers() throws {
+    var store = ObjectServer()
+    let delete = ObjectServer.Request(method: "DELETE", path: Self.maps)
+    _ = store.post(Self.map())
+    #expect(store.handle(delete).answer[path: "details", "name"] == "m")
+    #expect(store.handle(delete).refusal?.code == 404)
+    _ = store.post(Self.map(#", "finalizers": ["a.example/x"]"#))
+    let marked = store.handle(delete)
+    #expect(marked.isWritten && marked.answer[path: "metadata", "deletionTimestamp"] != nil)
+    #expect(!store.handle(delete).isWritten)
+    let more = marked.answer.withMetadata {
+      $0["finalizers"] = .array(["a.example/x", "a.example/y"])
+    }
+    #expect(
+      store.handle(.init(method: "PUT", path: Self.maps, body: more.json)).refusal?.code == 422)
+    let free = marked.answer.withMetadata { $0["finalizers"] = nil }
+    #expect(store.handle(.init(method: "PUT", path: Self.maps, body: free.json)).isWritten)
+    #expect(store.get("v1", "ConfigMap", "m", in: "default") == nil)
+  }
+
+  @Test("policies for dependents become finalizers, and replace one another")
+  func policies() throws {
+    var store = ObjectServer()
+    _ = store.post(Self.deployment())
+    func finalizers(_ policy: String) -> [Value] {
+      let path = Self.web + "?propagationPolicy=\(policy)"
+      return store.handle(.init(method: "DELETE", path: path)).answer.list("metadata", "finalizers")
+    }
+    #expect(finalizers("Orphan") == ["orphan"])
+    #expect(finalizers("Foreground") == ["foregroundDeletion"])
+    _ = finalizers("Background")
+    #expect(store.get("apps/v1", "Deployment", "web", in: "default") == nil)
+  }
+
+  @Test("a running pod has time to stop, and may get less")
+  func grace() throws {
+    var store = ObjectServer()
+    _ = store.post(Self.pod(#""nodeName": "n", "terminationGracePeriodSeconds": 60, "#))
+    func seconds(_ parameters: String) -> Int64 {
+      store.handle(.init(method: "DELETE", path: Self.pods + parameters)).answer
+        .number("metadata", "deletionGracePeriodSeconds")
+    }
+    #expect(seconds("") == 60)
+    #expect(seconds("?gracePeriodSeconds=90") == 60)
+    #expect(seconds("?gracePeriodSeconds=10") == 10)
+    #expect(store.get("v1", "Pod", "p", in: "default") != nil)
+    #expect(seconds("?gracePeriodSeconds=0") == 0)
+    #expect(store.get("v1", "Pod", "p", in: "default") == nil)
+  }
+
+  @Test("a pod that wants forever to stop gets until the end of time, and may get less")
+  func endlessGrace() throws {
+    for pod in [
+      Self.pod(#""nodeName": "n", "terminationGracePeriodSeconds": \#(Int64.max), "#),
+      Self.pod(#""nodeName": "n", "#),
+    ] {
+      var store = ObjectServer()
+      _ = store.post(pod)
+      let delete = Self.pods + "?gracePeriodSeconds="
+      let marked = store.handle(.init(method: "DELETE", path: "\(delete)\(Int64.max)")).answer
+      #expect(marked[path: "metadata", "deletionTimestamp"] == "9999-12-31T23:59:59Z")
+      #expect(marked[path: "metadata", "deletionGracePeriodSeconds"] == .integer(.max))
+      let soon = store.handle(.init(method: "DELETE", path: delete + "30")).answer
+      #expect(
+        soon[path: "metadata", "deletionTimestamp"] == .string(Timestamp.text(store.time + 30)))
+    }
+  }
+
+  // MARK: What others have stored
+
+  @Test("an object keeps what holds a namespace back, whoever replaces it")
+  func namespaceFinalizers() throws {
+    var store = ObjectServer()
+    store.create("v1", "Namespace", "n")
+    let manifest = json(#"{"metadata": {"name": "n", "labels": {"a": "b"}}}"#)
+    let replaced = store.handle(
+      .init(method: "PUT", path: "/api/v1/namespaces/n", body: manifest.json))
+    #expect(replaced.isWritten && replaced.answer.list("spec", "finalizers") == ["kubernetes"])
+    let patched = store.handle(
+      .init(
+        method: "PATCH", path: "/api/v1/namespaces/n", body: Bytes(#"{"spec": null}"#.utf8),
+        contentType: ObjectPatch.Kind.merge.rawValue))
+    #expect(!patched.isWritten && patched.answer.list("spec", "finalizers") == ["kubernetes"])
+  }
+
+  @Test("an object of an older server can be changed, and one with unknown fields cannot")
+  func olderObjects() throws {
+    let type = ResourceType.known("configmaps")
+    let namespace: Bytes = [0x1a, 7] + "default".utf8
+    for (field, isKnown) in [([0x7a, 0], true), ([0x7a, 1, 0x61], false)] as [(Bytes, Bool)] {
+      // The message of an object whose metadata have a field that is not in the schema.
+      let metadata = [0x0a, 1, 0x6d] + namespace + field
+      let message = [0x0a, UInt8(metadata.count)] + metadata
+      var value: Bytes = []
+      ProtobufEnvelope.append(
+        GroupVersionKind(apiVersion: "v1", kind: "ConfigMap"), count: message.count, to: &value)
+      value += message
+      ProtobufEnvelope.appendEnd(to: &value)
+      let write = try ObjectWrite(
+        .patch, type: type, version: "v1", namespace: "default", name: "m",
+        patch: ObjectPatch(.merge, json(#"{"data": {"a": "b"}}"#)), kinds: .kubernetes,
+        at: Moment(seconds: 0, random: 0))
+      let record = StoredRecord(key: write.key, value: value, modRevision: Revision(5))
+      if isKnown {
+        #expect(try write.plan(record).change != .none)
+      } else {
+        #expect(throws: APIError.self) { try write.plan(record) }
+      }
+    }
+  }
+
+  @Test(
+    "a scaler that goes by other things than processors does so after a change in its old version")
+  func scalerVersions() throws {
+    var store = ObjectServer()
+    let metric = json(
+      #"{"type": "Pods", "pods": {"metric": {"name": "m"}, "target": {"type": "AverageValue", "#
+        + #""averageValue": "1k"}}}"#)
+    for (name, metrics) in [("others", [metric]), ("none", [])] {
+      let created = store.post(
+        .object([
+          "apiVersion": "autoscaling/v2", "kind": "HorizontalPodAutoscaler",
+          "metadata": .object(["name": .string(name)]),
+          "spec": .object([
+            "maxReplicas": 3, "metrics": .array(metrics),
+            "scaleTargetRef": .object([
+              "apiVersion": "apps/v1", "kind": "Deployment", "name": "web",
+            ]),
+          ]),
+        ])
+      ).answer
+      let path = "/apis/autoscaling/v1/namespaces/default/horizontalpodautoscalers/\(name)"
+      let labels = Bytes(#"{"metadata": {"labels": {"a": "b"}}}"#.utf8)
+      let patched = store.handle(
+        .init(
+          method: "PATCH", path: path, body: labels, contentType: ObjectPatch.Kind.merge.rawValue))
+      #expect(patched.isWritten)
+      #expect(
+        patched.answer[path: "spec", "targetCPUUtilizationPercentage"]
+          == (metrics.isEmpty ? 80 : nil))
+      #expect(store.get(created)?["spec"] == created["spec"])
+    }
+  }
+
+  @Test("an owner that is named twice counts once")
+  func repeatedOwners() {
+    var store = ObjectServer()
+    func owner(_ uid: String) -> String {
+      #"{"apiVersion": "v1", "kind": "Node", "name": "n", "uid": "\#(uid)"}"#
+    }
+    let owners = [owner("1"), owner("2"), owner("1")].joined(separator: ", ")
+    let created = store.post(Self.map(#", "ownerReferences": [\#(owners)]"#))
+    #expect(created.answer.list("metadata", "ownerReferences").map { $0["uid"] } == ["1", "2"])
+    #expect(created.warnings.count == 1 && created.warnings[0].hasSuffix("observed: 1"))
+    let patched = store.handle(
+      .init(
+        method: "PATCH", path: Self.maps,
+        body: Bytes(#"{"metadata": {"ownerReferences": [\#(owners)]}}"#.utf8),
+        contentType: ObjectPatch.Kind.merge.rawValue))
+    #expect(!patched.isWritten && patched.warnings.count == 1)
+  }
+
+  // MARK: Bounds
+
+  @Test("of many mistakes some are told")
+  func manyMistakes() {
+    var store = ObjectServer()
+    let containers = String(repeating: "{},", count: 9_999) + "{}"
+    let pod = json(
+      #"{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "p"}, "spec": {"containers": [\#(containers)]}}"#
+    )
+    #expect(store.post(pod).refusal?.details?.causes.count == FieldError.countMax)
+    _ = store.post(Samples.definition)
+    let gadget = json(
+      #"{"apiVersion": "shop.example/v1", "kind": "Gadget", "metadata": {"name": "g"}, "spec": {"size": "x"}}"#
+    )
+    #expect(store.post(gadget).refusal?.details?.causes.count == 1)
+  }
+}

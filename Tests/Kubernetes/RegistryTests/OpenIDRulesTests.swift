@@ -1,0 +1,58 @@
+import Primitives
+import Testing
+
+@testable import APIMachinery
+@testable import Authorization
+
+@Suite("Whom the tokens of an OpenID Connect issuer stand for")
+struct OpenIDRulesTests {
+  private static let usual =
+    #""iss": "https://id.example", "aud": ["kube", "b"], "exp": 2000, "sub": "7", "email": "a@b.c""#
+
+  private static func user(
+    _ claims: String = "", at seconds: Int64 = 1_000,
+    _ change: (inout OpenIDRules) -> Void = { _ in }
+  ) throws -> UserInfo {
+    var rules = OpenIDRules(issuer: "https://id.example", client: "kube")
+    change(&rules)
+    return try rules.user(of: Bytes("{\(usual)\(claims)}".utf8), at: seconds).requester
+  }
+
+  @Test("follows from the claims, with prefixes as kube-apiserver puts them")
+  func names() throws {
+    #expect(try Self.user().name == "https://id.example#7")
+    #expect(try Self.user { $0.userPrefix = "" }.name == "7")
+    #expect(try Self.user { $0.userClaim = "email" }.name == "a@b.c")
+    #expect(
+      try Self.user {
+        $0.userClaim = "email"
+        $0.userPrefix = "oidc:"
+      }.name == "oidc:a@b.c")
+    let groups: (inout OpenIDRules) -> Void = {
+      ($0.groupsClaim, $0.groupsPrefix) = ("roles", "g:")
+    }
+    #expect(try Self.user(#", "roles": ["x", "y"]"#, groups).groups.prefix(2) == ["g:x", "g:y"])
+    #expect(try Self.user(#", "roles": "x""#, groups).groups == ["g:x", "system:authenticated"])
+    #expect(try Self.user("", groups).groups == ["system:authenticated"])
+    #expect(throws: OpenIDRules.Refusal.self) { try Self.user(#", "roles": [1]"#, groups) }
+  }
+
+  @Test("is nobody where a claim is missing or another one")
+  func refusals() throws {
+    let changes: [(inout OpenIDRules) -> Void] = [
+      { $0.issuer = "https://other.example" }, { $0.client = "other" }, { $0.userClaim = "name" },
+      { $0.requiredClaims = [("hd", "b.c")] },
+    ]
+    for change in changes {
+      #expect(throws: OpenIDRules.Refusal.self) { try Self.user("", change) }
+    }
+    _ = try Self.user(#", "hd": "b.c""#) { $0.requiredClaims = [("hd", "b.c")] }
+    #expect(throws: OpenIDRules.Refusal.self) { try Self.user(at: 2_001) }
+    #expect(throws: OpenIDRules.Refusal.self) { try Self.user(#", "nbf": 1900"#) }
+    // The issuer's clock may be some minutes ahead.
+    _ = try Self.user(#", "nbf": 1290"#)
+    #expect(throws: OpenIDRules.Refusal.self) {
+      try Self.user(#", "email_verified": false"#) { $0.userClaim = "email" }
+    }
+  }
+}

@@ -1,0 +1,254 @@
+import Primitives
+import Testing
+
+@testable import APIMachinery
+@testable import Documents
+@testable import Encoding
+@testable import FieldManager
+@testable import Kinds
+@testable import Requests
+
+@Suite("Patches of stored objects")
+struct PatchedObjectTests {
+  private static let web = "/apis/apps/v1/namespaces/default/deployments/web"
+  private static let map = "/api/v1/namespaces/default/configmaps/m"
+
+  private static let deployment = json(
+    #"""
+    {"apiVersion": "apps/v1", "kind": "Deployment",
+     "metadata": {"name": "web", "namespace": "default"}, "spec": {"replicas": 2,
+     "selector": {"matchLabels": {"a": "b"}}, "template": {"metadata": {"labels": {"a": "b"}},
+     "spec": {"containers": [{"name": "c", "image": "i"}]}}}}
+    """#)
+
+  private static func server() -> ObjectServer {
+    var server = ObjectServer()
+    _ = server.post(deployment, parameters: "?fieldManager=maker")
+    return server
+  }
+
+  private static func patch(
+    _ server: inout ObjectServer, _ body: String, _ kind: ObjectPatch.Kind = .merge,
+    _ path: String = web, _ parameters: String = ""
+  ) -> ObjectServer.Outcome {
+    server.handle(
+      .init(
+        method: "PATCH", path: path + parameters, body: Bytes(body.utf8),
+        contentType: kind.rawValue + "; charset=utf-8"))
+  }
+
+  // MARK: Bodies
+
+  @Test("come in the form that their media type names")
+  func mediaTypes() throws {
+    func refusal(_ type: String, _ body: String = "{}", isCustom: Bool = false) -> String {
+      do throws(APIError) {
+        _ = try ObjectPatch(contentType: type, Bytes(body.utf8), isCustom: isCustom)
+        return ""
+      } catch {
+        return "\(error.code) \(error.message)"
+      }
+    }
+    #expect(refusal("application/json") == "415 415: Unsupported Media Type")
+    #expect(refusal("") == "415 415: Unsupported Media Type")
+    let accepted =
+      "415 the body of the request was in an unknown format - accepted media types include: "
+      + "application/json-patch+json, application/merge-patch+json, application/apply-patch+yaml"
+    #expect(refusal(ObjectPatch.Kind.strategic.rawValue, isCustom: true) == accepted)
+    #expect(refusal("text/plain", isCustom: true) == accepted)
+    #expect(refusal(ObjectPatch.Kind.apply.rawValue, "a: {b: 1}") == "")
+    #expect(
+      refusal(ObjectPatch.Kind.merge.rawValue, "{")
+        == "400 error decoding patch: unexpected end of JSON input")
+    #expect(refusal(ObjectPatch.Kind.apply.rawValue, "a: [").hasPrefix("400 error decoding YAML: "))
+    let long = String(repeating: " ", count: ObjectBody.bytesMax + 1)
+    #expect(refusal(ObjectPatch.Kind.json.rawValue, long).hasPrefix("413 "))
+  }
+
+  @Test("are held to the kind as the object that they make")
+  func validation() {
+    var server = Self.server()
+    let unknown = #"{"spec": {"replica": 3, "paused": true, "paused": true}}"#
+    let complaints = [#"duplicate field "spec.paused""#, #"unknown field "spec.replica""#]
+    #expect(Self.patch(&server, unknown).warnings == complaints)
+    #expect(
+      Self.patch(&server, unknown, .merge, Self.web, "?fieldValidation=Ignore").warnings == [])
+    let strict = Self.patch(&server, unknown, .merge, Self.web, "?fieldValidation=Strict")
+    #expect(strict.refusal?.code == 422)
+    #expect(
+      strict.refusal?.message.hasSuffix(
+        "strict decoding error: " + complaints.joined(separator: ", ")) == true)
+    let steps = #"[{"op": "test", "path": "/kind", "value": "Deployment", "valu": 1}]"#
+    #expect(
+      Self.patch(&server, steps, .json).warnings == [#"json patch unknown field "[0].valu""#])
+    #expect(
+      Self.patch(&server, #"{"spec": {"replicas": "x"}}"#, .strategic).refusal?.message
+        == #" "" is invalid: patch: Invalid value: "map[spec:map[replicas:x]]": unrecognized type: int32"#
+    )
+    // Maps that the patch goes into come in the order of their names, others in that of the structures.
+    let wrong = Self.patch(&server, #"{"spec": {"selector": {"matchLabels": 1}}}"#).refusal
+    #expect(wrong?.message.contains(#""{\"apiVersion\":\"apps/v1\",\"kind\":"#) == true)
+    #expect(wrong?.message.contains(#"\"metadata\":{\"name\":\"web\",\"namespace\""#) == true)
+    #expect(
+      wrong?.message.hasSuffix(
+        "json: cannot unmarshal number into Go struct field "
+          + "LabelSelector.spec.selector.matchLabels of type map[string]string") == true)
+  }
+
+  @Test("may name a place that is too deep where it does not matter")
+  func depth() {
+    var server = Self.server()
+    let deep = String(repeating: "/a", count: 1_000_000)
+    let steps = #"[{"op": "add", "path": "/spec", "value": "x", "from": "\#(deep)"}]"#
+    #expect(Self.patch(&server, steps, .json).refusal?.code == 422)
+  }
+
+  @Test("change no object's identity")
+  func identity() {
+    var server = Self.server()
+    #expect(Self.patch(&server, #"{"metadata": {"name": "x"}}"#).refusal?.code == 400)
+    #expect(Self.patch(&server, #"{"metadata": {"namespace": "x"}}"#).refusal?.code == 400)
+    #expect(Self.patch(&server, #"{"metadata": {"uid": "x"}}"#).refusal?.code == 422)
+    #expect(Self.patch(&server, #"{"metadata": {"resourceVersion": "1"}}"#).refusal?.code == 409)
+    #expect(
+      Self.patch(&server, #"{"kind": "Pod", "apiVersion": "v1"}"#).refusal?.message
+        .hasSuffix("converting (v1.Pod) to (apps.Deployment): unknown conversion") == true)
+    #expect(Self.patch(&server, "{}", .merge, Self.map).refusal?.code == 404)
+  }
+
+  @Test("write nothing where they change nothing")
+  func unchanged() {
+    var server = Self.server()
+    #expect(!Self.patch(&server, #"{"spec": {"replicas": 2}}"#).isWritten)
+    #expect(
+      !Self.patch(&server, #"{"spec": {"revisionHistoryLimit": null}}"#, .strategic).isWritten)
+    let scaled = Self.patch(&server, #"{"spec": {"replicas": 3}}"#, .merge, Self.web + "/scale")
+    #expect(scaled.isWritten && scaled.answer[path: "spec", "replicas"] == 3)
+    #expect(scaled.answer["kind"] == "Scale")
+  }
+
+  // MARK: Owners
+
+  private static func owners(_ object: Value) -> [String] {
+    object.list("metadata", "managedFields").map {
+      "\($0.text("manager")) \($0.text("operation")) \($0.text("subresource"))"
+    }
+  }
+
+  @Test("book who changed what, under the name of the manager or of the program")
+  func owners() throws {
+    var server = Self.server()
+    let object = try #require(server.get(Self.deployment))
+    #expect(Self.owners(object) == ["maker Update "])
+    // What the server adds belongs to nobody.
+    #expect(
+      object.list("metadata", "managedFields")[0][path: "fieldsV1", "f:metadata"] == nil)
+    let outcome = server.handle(
+      .init(
+        method: "PATCH", path: Self.web + "/status",
+        body: Bytes(#"{"status":{"replicas":1}}"#.utf8),
+        contentType: ObjectPatch.Kind.merge.rawValue, userAgent: "watcher/v1 (linux)"))
+    #expect(Self.owners(outcome.answer) == ["maker Update ", "watcher Update status"])
+    // An empty list ends the bookkeeping.
+    let reset = Self.patch(&server, #"{"metadata": {"managedFields": []}}"#)
+    #expect(Self.owners(reset.answer) == [])
+    #expect(Self.owners(Self.patch(&server, #"{"spec": {"replicas": 5}}"#).answer) == [])
+  }
+
+  @Test("that apply a configuration make the object, and ask before they take fields from others")
+  func applies() {
+    var server = Self.server()
+    func apply(_ data: String, _ parameters: String) -> ObjectServer.Outcome {
+      Self.patch(
+        &server, "{apiVersion: v1, kind: ConfigMap, metadata: {name: m}, data: {\(data)}}", .apply,
+        Self.map, parameters)
+    }
+    let made = apply("a: b", "?fieldManager=one")
+    #expect(made.status == 201 && Self.owners(made.answer) == ["one Apply "])
+    #expect(!apply("a: b", "?fieldManager=one").isWritten)
+    #expect(apply("a: c", "?fieldManager=two").refusal?.code == 409)
+    #expect(apply("a: c", "?fieldManager=two&force=true").answer[path: "data", "a"] == "c")
+    #expect(apply("c: d", "?fieldManager=two").answer["data"] == json(#"{"c": "d"}"#))
+    #expect(apply("a: c", "").refusal?.message.contains("fieldManager: Required value") == true)
+    #expect(
+      Self.patch(&server, "{}", .merge, Self.web, "?force=false").refusal?.message
+        .contains("force: Forbidden: may not be specified for non-apply patch") == true)
+    func twice(_ parameters: String) -> ObjectServer.Outcome {
+      let body =
+        #"{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {}, "metadata": {"name": "m"}}"#
+      return Self.patch(&server, body, .apply, Self.map, "?fieldManager=two" + parameters)
+    }
+    #expect(twice("&fieldValidation=Strict").refusal?.code == 400)
+    #expect(twice("").warnings == [#"error strict decoding YAML: duplicate field "metadata""#])
+  }
+
+  @Test("that apply a number of replicas book it for the object")
+  func appliesScale() {
+    var server = Self.server()
+    func apply(_ parameters: String) -> ObjectServer.Outcome {
+      Self.patch(
+        &server,
+        "{apiVersion: autoscaling/v1, kind: Scale, metadata: {name: web}, spec: {replicas: 7}}",
+        .apply, Self.web + "/scale", parameters)
+    }
+    #expect(
+      apply("?fieldManager=scaler").refusal?.message
+        == "Apply failed with 1 conflict: conflict with \"maker\" using apps/v1: .spec.replicas")
+    let scaled = apply("?fieldManager=scaler&force=true")
+    #expect(scaled.answer["kind"] == "Scale" && scaled.answer[path: "spec", "replicas"] == 7)
+    let object = server.get(Self.deployment)
+    #expect(object.map(Self.owners) == ["scaler Apply scale", "maker Update "])
+    #expect(object?[path: "spec", "replicas"] == 7)
+  }
+
+  // MARK: Parts
+
+  @Test("of a custom resource's scale go where its definition says")
+  func customScale() throws {
+    var server = ObjectServer()
+    let definition = json(
+      #"""
+      {"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",
+       "metadata": {"name": "farms.shop.example"}, "spec": {"group": "shop.example",
+        "scope": "Namespaced", "names": {"kind": "Farm", "plural": "farms"}, "versions": [
+         {"name": "v1", "served": true, "storage": true, "subresources": {"scale":
+          {"specReplicasPath": ".spec.size.wanted", "statusReplicasPath": ".status.size",
+           "labelSelectorPath": ".status.selector"}},
+          "schema": {"openAPIV3Schema":
+           {"type": "object", "x-kubernetes-preserve-unknown-fields": true}}}]}}
+      """#)
+    #expect(server.post(definition).refusal == nil)
+    let farm = json(
+      #"""
+      {"apiVersion": "shop.example/v1", "kind": "Farm", "metadata": {"name": "f"},
+       "spec": {"size": {"wanted": 1}}, "status": {"size": 4, "selector": "a=b"}}
+      """#)
+    #expect(server.post(farm).refusal == nil)
+    let path = "/apis/shop.example/v1/namespaces/default/farms/f/scale"
+    let outcome = Self.patch(&server, #"{"spec": {"replicas": 6}}"#, .merge, path)
+    #expect(outcome.answer["status"] == json(#"{"replicas": 4, "selector": "a=b"}"#))
+    let scaled = try #require(server.get("shop.example/v1", "Farm", "f", in: "default"))
+    #expect(scaled["spec"] == json(#"{"size": {"wanted": 6}}"#))
+    let type = try #require(server.kinds.type(apiVersion: "shop.example/v1", kind: "Farm"))
+    let record = try #require(server.records[type.key(namespace: "default", name: "f")])
+    let writer = AnswerWriter(type, version: "v1", form: AnswerForm(.json), now: 0)
+    #expect(
+      try json(text(writer.answer(record, part: "scale")))["spec"] == json(#"{"replicas": 6}"#))
+  }
+
+  @Test("of a status may change labels, which are looked at as well")
+  func statusMetadata() {
+    var server = ObjectServer()
+    server.create("v1", "Node", "n")
+    func patch(_ value: String) -> ObjectServer.Outcome {
+      Self.patch(
+        &server,
+        #"{"metadata": {"labels": {"a": "\#(value)"}}, "spec": {"unschedulable": true}}"#,
+        .strategic, "/api/v1/nodes/n/status")
+    }
+    let changed = patch("b").answer
+    #expect(changed[path: "metadata", "labels", "a"] == "b")
+    #expect(changed[path: "spec", "unschedulable"] == nil)
+    #expect(patch("-").refusal?.code == 422)
+  }
+}

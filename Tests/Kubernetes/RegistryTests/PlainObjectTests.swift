@@ -1,0 +1,110 @@
+import Primitives
+import Testing
+
+@testable import APIMachinery
+@testable import Documents
+@testable import Kinds
+@testable import Requests
+@testable import Serialization
+
+@Suite("Objects that are read in one pass")
+struct PlainObjectTests {
+  /// What the reader makes of a text that can complain; nil if it does.
+  private func carefully(_ text: Bytes, as kind: GroupVersionKind) -> Value? {
+    let body = try? ObjectBody(carefully: text, .json, as: kind, kinds: .kubernetes, .warn)
+    return body.flatMap { $0.warnings.isEmpty ? $0.object : nil }
+  }
+
+  @Test("are the same as those that are read carefully", arguments: 0..<4)
+  func kinds(seed: UInt64) throws {
+    var count = 0
+    for type in Schema.types {
+      guard let kind = type.kind, let place = type.kubernetesPlace else { continue }
+      var maker = ObjectMaker(state: seed << 32 | UInt64(place))
+      let text = maker.object(type).json
+      guard let object = ObjectBody.plain(text, as: kind, .kubernetes) else { continue }
+      count += 1
+      #expect(carefully(text, as: kind)?.isIdentical(to: object) == true, "\(kind) \(seed)")
+    }
+    #expect(count > 50)
+  }
+
+  @Test("are the same in the binary form", arguments: 0..<4)
+  func binary(seed: UInt64) throws {
+    var count = 0
+    for type in Schema.types where type.hasMessage {
+      guard let kind = type.kind, let place = type.kubernetesPlace else { continue }
+      var maker = ObjectMaker(state: seed << 32 | UInt64(place))
+      let filled = ObjectDefaults.filled(maker.object(type), type)
+      guard let bytes = try? ObjectCodec.encode(filled, as: .protobuf).bytes,
+        let object = Value(protobuf: bytes, plainly: kind)
+      else { continue }
+      count += 1
+      let body = try ObjectBody(carefully: bytes, .protobuf, as: kind, kinds: .kubernetes, .warn)
+      #expect(body.object.isIdentical(to: object), "\(kind) \(seed)")
+    }
+    #expect(count > 50)
+  }
+
+  @Test("are the same when a patch has changed them", arguments: 0..<4)
+  func patched(seed: UInt64) throws {
+    var count = 0
+    for type in Schema.types where type.kind != nil {
+      var maker = ObjectMaker(state: seed << 32 | UInt64(type.kubernetesPlace ?? 0))
+      var object = maker.object(type)
+      for round in 0..<8 {
+        if let plain = object.read(plainly: type) {
+          count += 1
+          var reader = FieldReader()
+          let read = try? reader.read(OrderedValue(object), as: type)
+          #expect(
+            read?.isIdentical(to: plain) == true && reader.strictComplaints.isEmpty,
+            "\(type.name), seed \(seed), round \(round)")
+        }
+        object = maker.changed(object)
+      }
+    }
+    #expect(count > 100)
+  }
+
+  @Test(
+    "may be written in any order, with space, nulls and escapes",
+    arguments: [
+      #" { "metadata" : { "name" : "a" , "creationTimestamp" : null } , "kind" : "Pod" } "#,
+      #"{"spec":{"nodeName":"a\n\t\"\u00e9\\\/","hostNetwork":true,"priority":-7,"containers":[]}}"#,
+      #"{"metadata":{"labels":{"b":"1","a":"2"},"annotations":{}},"spec":{"volumes":[{"name":"é"}]}}"#,
+      #"{"spec":{"containers":[{"resources":{"limits":{"cpu":"1.5","memory":64}},"image":"x"}]}}"#,
+      #"{"metadata":{"creationTimestamp":"2026-01-02T03:04:05Z"},"spec":{"priority":0}}"#,
+      #"{"spec":{"containers":[{"livenessProbe":{"httpGet":{"port":"web"}},"ports":[{"containerPort":1}]}]}}"#,
+    ])
+  func plain(text: String) throws {
+    let kind = GroupVersionKind(apiVersion: "v1", kind: "Pod")
+    let object = try #require(ObjectBody.plain(Bytes(text.utf8), as: kind, .kubernetes))
+    #expect(carefully(Bytes(text.utf8), as: kind)?.isIdentical(to: object) == true)
+    #expect(object["kind"] == "Pod" && object["apiVersion"] == "v1")
+  }
+
+  @Test(
+    "have nothing about them that somebody might complain of, or that means something else",
+    arguments: [
+      "", "{", "[]", "null", "{}}", "{} x", #"{"a":1}"#, #"{"spec":{"a":1}}"#, #"{"spec":[]}"#,
+      #"{"spec":{},"spec":{}}"#, #"{"spec":null,"spec":{}}"#, #"{"kind":"Node"}"#, #"{"kind":""}"#,
+      #"{"apiVersion":"v2"}"#, #"{"metadata":{"labels":{"a":"1","a":"2"}}}"#,
+      #"{"metadata":{"labels":{"a":null}}}"#, #"{"metadata":{"finalizers":[null]}}"#,
+      #"{"metadata":{"name":"\ud800"}}"#, "{\"metadata\":{\"name\":\"a\n\"}}",
+      #"{"metadata":{"name":"\x"}}"#, #"{"metadata":{"name":"a}}"#, #"{"metadata":{"name":1}}"#,
+      #"{"metadata":{"creationTimestamp":"2026-01-02"}}"#,
+      #"{"metadata":{"creationTimestamp":"2026-01-02T03:04:05.1Z"}}"#,
+      #"{"metadata":{"creationTimestamp":"2026-13-02T03:04:05Z"}}"#,
+      #"{"metadata":{"creationTimestamp":"2026-02-29T03:04:05Z"}}"#, #"{"spec":{"priority":1.0}}"#,
+      #"{"spec":{"priority":1.5}}"#, #"{"spec":{"priority":1e2}}"#, #"{"spec":{"priority":01}}"#,
+      #"{"spec":{"priority":3000000000}}"#, #"{"spec":{"priority":-}}"#,
+      #"{"spec":{"hostNetwork":tru}}"#, #"{"spec":{"hostNetwork":"true"}}"#,
+      #"{"spec":{"overhead":{"cpu":"x"}}}"#, #"{"spec":{"hostNetwork":true,}}"#,
+      #"{"spec":{"priority":1 "hostNetwork":true}}"#, #"{"spec":{"priority" 1}}"#,
+    ])
+  func peculiar(text: String) {
+    let kind = GroupVersionKind(apiVersion: "v1", kind: "Pod")
+    #expect(ObjectBody.plain(Bytes(text.utf8), as: kind, .kubernetes) == nil)
+  }
+}

@@ -1,0 +1,348 @@
+import Primitives
+import Testing
+
+@testable import APIMachinery
+@testable import Admission
+@testable import Controllers
+@testable import Documents
+@testable import Registry
+@testable import Requests
+@testable import Serialization
+
+@Suite("Quotas of a namespace")
+struct QuotaTests {
+  private static func pod(_ name: String, _ containers: String = "{name: c, image: i}") -> String {
+    "{apiVersion: v1, kind: Pod, metadata: {name: \(name)}, spec: {containers: [\(containers)]}}"
+  }
+
+  private static func quota(_ spec: String) -> String {
+    "{apiVersion: v1, kind: ResourceQuota, metadata: {name: q}, spec: {\(spec)}}"
+  }
+
+  // MARK: What is refused
+
+  /// What a request is told that is refused; empty if it is not.
+  private static func refusal(_ request: () throws -> Void) throws -> String {
+    do { try request() } catch let error as APIError {
+      #expect(error.code == 403 && error.reason == "Forbidden")
+      return error.message
+    }
+    return ""
+  }
+
+  private static let refused: [(hard: String, objects: [String], message: String)] = [
+    (
+      "pods: '2', count/pods: '9'", [pod("a"), pod("b"), pod("c")],
+      """
+      pods "c" is forbidden: exceeded quota: q, requested: pods=1, used: pods=2, limited: pods=2
+      """
+    ),
+    (
+      "limits.cpu: '1', requests.memory: 1Gi",
+      [
+        pod("a", "{name: d, image: i}, {name: c, image: i, resources: {limits: {memory: 1Mi}}}")
+      ],
+      """
+      pods "a" is forbidden: failed quota: q: must specify limits.cpu for: c,d; \
+      requests.memory for: d
+      """
+    ),
+    (
+      "requests.cpu: '1', memory: 3Gi, pods: '9'",
+      [
+        pod("a", "{name: c, image: i, resources: {requests: {cpu: 600m, memory: 2Gi}}}"),
+        pod("b", "{name: c, image: i, resources: {requests: {cpu: 600m, memory: 2Gi}}}"),
+      ],
+      """
+      pods "b" is forbidden: exceeded quota: q, requested: memory=2Gi,requests.cpu=600m, \
+      used: memory=2Gi,requests.cpu=600m, limited: memory=3Gi,requests.cpu=1
+      """
+    ),
+    (
+      "requests.storage: 3Gi", [claim("a"), claim("b")],
+      """
+      persistentvolumeclaims "b" is forbidden: exceeded quota: q, requested: requests.storage=2Gi, \
+      used: requests.storage=2Gi, limited: requests.storage=3Gi
+      """
+    ),
+    (
+      "count/deployments.apps: '0'",
+      [
+        """
+        apiVersion: apps/v1
+        kind: Deployment
+        metadata: {name: a}
+        spec:
+          selector: {matchLabels: {a: b}}
+          template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: i}]}}
+        """
+      ],
+      """
+      deployments.apps "a" is forbidden: exceeded quota: q, requested: count/deployments.apps=1, \
+      used: count/deployments.apps=0, limited: count/deployments.apps=0
+      """
+    ),
+    (
+      "gpu.deviceclass.resource.k8s.io/devices: '3'", [devices("a"), devices("b")],
+      """
+      resourceclaims.resource.k8s.io "b" is forbidden: exceeded quota: q, \
+      requested: gpu.deviceclass.resource.k8s.io/devices=2, \
+      used: gpu.deviceclass.resource.k8s.io/devices=2, \
+      limited: gpu.deviceclass.resource.k8s.io/devices=3
+      """
+    ),
+  ]
+
+  private static func devices(_ name: String) -> String {
+    """
+    apiVersion: resource.k8s.io/v1
+    kind: ResourceClaim
+    metadata: {name: \(name)}
+    spec: {devices: {requests: [{name: r, exactly: {deviceClassName: gpu, count: 2}}]}}
+    """
+  }
+
+  private static func claim(_ name: String) -> String {
+    """
+    apiVersion: v1
+    kind: PersistentVolumeClaim
+    metadata: {name: \(name)}
+    spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 2Gi}}}
+    """
+  }
+
+  @Test("refuse what does not fit, as kube-apiserver does", arguments: refused)
+  func refusals(hard: String, objects: [String], message: String) throws {
+    var cluster = try ControlledCluster()
+    // It holds from the first moment, and when its status has been written.
+    for isSettled in [false, true] {
+      let quota = try cluster.create(Self.quota("hard: {\(hard)}"))
+      if isSettled { try cluster.settle() }
+      var made: [Value] = []
+      for object in objects.dropLast() { made.append(try cluster.create(object)) }
+      let refusal = try Self.refusal { try cluster.create(objects.last ?? "") }
+      #expect(refusal == message)
+      for object in made + [quota] { try cluster.delete(object) }
+      // What protects claims lets them go.
+      try cluster.settle()
+    }
+  }
+
+  @Test("a change that uses more has to fit as well, and one that does not is always possible")
+  func changes() throws {
+    var cluster = try ControlledCluster()
+    let service = try cluster.create(
+      "{apiVersion: v1, kind: Service, metadata: {name: s}, spec: {ports: [{port: 80}]}}")
+    let pod = try cluster.create(Self.pod("p"))
+    try cluster.create(Self.quota("hard: {services.nodeports: '0', limits.cpu: '0', pods: '0'}"))
+    try cluster.settle()
+    try cluster.patch(service, #"{"metadata": {"labels": {"a": "b"}}}"#)
+    try cluster.patch(pod, #"{"metadata": {"labels": {"a": "b"}}}"#)
+    let refusal = try Self.refusal {
+      try cluster.patch(service, #"{"spec": {"type": "NodePort"}}"#)
+    }
+    let message = """
+      services "s" is forbidden: exceeded quota: q, requested: services.nodeports=1, \
+      used: services.nodeports=0, limited: services.nodeports=0
+      """
+    #expect(refusal == message)
+  }
+
+  @Test("a pod that is to get more has to fit as well, and a dry run takes nothing")
+  func resize() throws {
+    var cluster = try ControlledCluster()
+    func pod(_ name: String) throws -> Value {
+      try yaml(Self.pod(name, "{name: c, image: i, resources: {requests: {cpu: 600m}}}"))
+    }
+    func write(
+      _ verb: ObjectWrite.Verb, _ object: Value, part: String? = nil, isDryRun: Bool = false
+    ) throws {
+      var options = WriteOptions()
+      options.isDryRun = isDryRun
+      _ = try cluster.store.carryOut(
+        ObjectWrite(
+          verb, type: .known("pods"), version: "v1", namespace: "default",
+          name: part == nil ? "" : "a", subresource: part, body: object, options: options,
+          kinds: .kubernetes, at: cluster.moment))
+    }
+    try cluster.create(Self.quota("hard: {requests.cpu: '1'}"))
+    for _ in 0..<2 { try write(.create, pod("a"), isDryRun: true) }
+    try write(.create, pod("a"))
+    let refusal = try Self.refusal { try write(.create, pod("b"), isDryRun: true) }
+    #expect(
+      refusal.hasSuffix(
+        "requested: requests.cpu=600m, used: requests.cpu=600m, limited: requests.cpu=1"))
+
+    let stored = try #require(try cluster.get("v1", "Pod", "a"))
+    func resized(to amount: String) throws -> Value {
+      let containers = stored.list("spec", "containers").map {
+        $0.with("resources", json(#"{"requests": {"cpu": "\#(amount)"}}"#))
+      }
+      return stored.with("spec", stored["spec"]?.with("containers", .array(containers)))
+    }
+    let second = try Self.refusal { try write(.update, resized(to: "1100m"), part: "resize") }
+    #expect(
+      second == """
+        pods "a" is forbidden: exceeded quota: q, requested: requests.cpu=500m, \
+        used: requests.cpu=600m, limited: requests.cpu=1
+        """)
+    try write(.update, resized(to: "900m"), part: "resize")
+    #expect(try Self.used(cluster) == "requests.cpu=900m")
+  }
+
+  @Test("are about the same objects as long as they are there, and about what these can use")
+  func scopes() throws {
+    var cluster = try ControlledCluster()
+    func complaint(_ request: () throws -> Void) -> String {
+      do { try request() } catch { return (error as? APIError)?.message ?? "\(error)" }
+      return ""
+    }
+    let quota = try cluster.create(
+      Self.quota("hard: {pods: '1', count/pods: '1'}, scopes: [BestEffort, Terminating]"))
+    try cluster.patch(quota, #"{"spec": {"scopes": ["Terminating", "BestEffort"]}}"#)
+    let change = complaint {
+      try cluster.patch(quota, #"{"spec": {"scopes": ["BestEffort"]}}"#)
+    }
+    #expect(change.hasSuffix(#"spec.scopes: Invalid value: ["BestEffort"]: field is immutable"#))
+    let creation = complaint {
+      try cluster.create(
+        Self.quota(
+          """
+          hard: {secrets: '1'},
+          scopeSelector: {matchExpressions: [{scopeName: PriorityClass, operator: Exists}]}
+          """))
+    }
+    let message = """
+      spec.scopeSelector.matchExpressions: Invalid value: \
+      {"MatchExpressions":[{"ScopeName":"PriorityClass","Operator":"Exists","Values":null}]}: \
+      unsupported scope applied to resource
+      """
+    #expect(creation.hasSuffix(message))
+  }
+
+  @Test("what a volume has got counts, and is not refused any more")
+  func grownVolume() throws {
+    var cluster = try ControlledCluster()
+    try cluster.create(Self.quota("hard: {requests.storage: 3Gi}"))
+    let claim = try cluster.create(Self.claim("c"))
+    let grown = claim.with(
+      "status", json(#"{"phase": "Bound", "allocatedResources": {"storage": "4Gi"}}"#))
+    _ = try cluster.store.carryOut(
+      ObjectWrite(
+        .update, type: .known("persistentvolumeclaims"), version: "v1", namespace: "default",
+        name: "c", subresource: "status", body: grown, kinds: .kubernetes, at: cluster.moment))
+    #expect(try Self.used(cluster) == "requests.storage=4Gi")
+    let refusal = try Self.refusal { try cluster.create(Self.claim("d")) }
+    #expect(refusal.hasSuffix("used: requests.storage=4Gi, limited: requests.storage=3Gi"))
+  }
+
+  @Test("without a controller that counts, they hold as far as somebody has counted")
+  func uncounted() throws {
+    var cluster = try ControlledCluster(ControllerSelection("-resourcequota"))
+    cluster.store.countsQuotas = false
+    let quota = try cluster.create(Self.quota("hard: {pods: '0'}"))
+    try cluster.create(Self.pod("a"))
+    try cluster.settle(seconds: 600)
+    #expect(try cluster.get(quota)?[path: "status", "used"] == nil)
+    func write(status: String) throws {
+      let object = try #require(try cluster.get(quota)).with("status", json(status))
+      _ = try cluster.store.carryOut(
+        ObjectWrite(
+          .update, type: .resourceQuotas, version: "v1", namespace: "default", name: "q",
+          subresource: "status", body: object, kinds: .kubernetes, at: cluster.moment))
+    }
+    try write(status: #"{"hard": {"pods": "2"}}"#)
+    let refusal = try Self.refusal { try cluster.create(Self.pod("b")) }
+    #expect(refusal == #"pods "b" is forbidden: status unknown for quota: q, resources: pods"#)
+    try write(status: #"{"hard": {"pods": "2"}, "used": {"pods": "1"}}"#)
+    try cluster.create(Self.pod("b"))
+    #expect(try cluster.get(quota)?[path: "status", "used", "pods"] == "2")
+  }
+
+  // MARK: Who counts
+
+  /// What a quota says that is used.
+  private static func used(_ cluster: ControlledCluster) throws -> String {
+    let quota = try cluster.get("v1", "ResourceQuota", "q")
+    return ResourceAmounts(quota?[path: "status", "used"]).text
+  }
+
+  @Test("say what is used, and soon what is not any more")
+  func controller() throws {
+    var cluster = try ControlledCluster()
+    var pods: [Value] = []
+    for name in ["a", "b", "c"] { pods.append(try cluster.create(Self.pod(name))) }
+    let quota = try cluster.create(
+      Self.quota(
+        "hard: {pods: '3', count/pods: '9', count/gadgets.shop.example: '1', storage: '1'}"))
+    try cluster.settle()
+    let all = "count/gadgets.shop.example=0,count/pods=3,pods=3"
+    #expect(try Self.used(cluster) == all)
+    #expect(
+      try cluster.get(quota)?[path: "status", "hard"] == quota[path: "spec", "hard"])
+    let revision = try cluster.get(quota)?[path: "metadata", "resourceVersion"]
+    try cluster.settle(seconds: 3_000)
+    #expect(
+      try cluster.get(quota)?[path: "metadata", "resourceVersion"] == revision,
+      "what is right is not written again")
+
+    try cluster.delete(pods[0])
+    var ended = try #require(try cluster.get(pods[1]))
+    ended = ended.with("status", ended["status"]?.with("phase", "Succeeded"))
+    _ = try cluster.store.carryOut(
+      ObjectWrite(
+        .update, type: .known("pods"), version: "v1", namespace: "default", name: "b",
+        subresource: "status", body: ended, kinds: .kubernetes, at: cluster.moment))
+    try cluster.settle(seconds: 1)
+    #expect(try Self.used(cluster) == "count/gadgets.shop.example=0,count/pods=2,pods=1")
+
+    // Somebody writes past the API.
+    let key = Bytes("/registry/pods/default/c".utf8)
+    cluster.store.put(Bytes("/registry/pods/default/d".utf8), cluster.store.records[key]?.value)
+    try cluster.settle()
+    #expect(try Self.used(cluster) == "count/gadgets.shop.example=0,count/pods=3,pods=2")
+
+    try cluster.patch(quota, #"{"spec": {"hard": {"count/pods": null, "secrets": "1"}}}"#)
+    try cluster.settle(seconds: 1)
+    #expect(try Self.used(cluster) == "count/gadgets.shop.example=0,pods=2,secrets=0")
+    cluster.changeLeader()
+    try cluster.settle()
+    #expect(try Self.used(cluster) == "count/gadgets.shop.example=0,pods=2,secrets=0")
+  }
+
+  @Test("what is created just before the others are counted is not forgotten")
+  func race() throws {
+    var cluster = try ControlledCluster()
+    try cluster.create(Self.quota("hard: {pods: '9'}"))
+    let changed = cluster.takeChanges()
+    let step = try cluster.controllers.reconcile(
+      cluster.store, changed: changed, at: cluster.moment)
+    try cluster.create(Self.pod("p"))
+    #expect(step.writes.count == 1)
+    for write in step.writes { _ = try cluster.store.carryOut(write.write) }
+    #expect(try Self.used(cluster) == "pods=1")
+  }
+
+  @Test("changes in other namespaces concern none of them, and in their own few do")
+  func concern() throws {
+    var cluster = try ControlledCluster()
+    try cluster.create(
+      "{apiVersion: v1, kind: ResourceQuota, metadata: {name: q, namespace: kube-public}, spec: {}}"
+    )
+    try cluster.settle()
+    func create(_ name: String, in namespace: String) throws {
+      try cluster.create(
+        "{apiVersion: v1, kind: ConfigMap, metadata: {name: \(name), namespace: \(namespace)}}")
+    }
+    for name in ["a", "b"] { try create(name, in: "default") }
+    var concerning = cluster.takeChanges()
+    #expect(concerning == [])
+    for name in ["a", "b"] {
+      try create(name, in: "kube-public")
+      _ = try cluster.step()
+    }
+    try create("c", in: "kube-public")
+    concerning = cluster.takeChanges()
+    #expect(concerning == [])
+  }
+}

@@ -1,0 +1,124 @@
+import KubernetesRecordings
+import Primitives
+import TestSupport
+import Testing
+
+@testable import APIMachinery
+@testable import Authorization
+@testable import Documents
+@testable import FieldManager
+@testable import Registry
+@testable import Requests
+@testable import Serialization
+
+/// `KEELSON_TEST_DATA=FOLDER make check FILTER=RecordedAccessTests` decides what a kube-apiserver decided.
+@Suite("Recorded decisions", .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
+struct RecordedAccessTests {
+  /// A cluster with the recorded roles, and those who ask.
+  private struct Stage {
+    var cluster: ControlledCluster
+    var index = RoleIndex()
+    var users: [String: UserInfo] = [:]
+
+    init(_ lines: [Value]) throws {
+      cluster = try ControlledCluster()
+      for name in ["team", "other"] {
+        try cluster.create("{apiVersion: v1, kind: Namespace, metadata: {name: \(name)}}")
+      }
+      for line in lines {
+        if let object = line["object"] { try cluster.create(object.jsonText) }
+        let groups = line.list("groups").compactMap(\.text)
+        if groups.isEmpty { continue }
+        var user = UserInfo()
+        (user.name, user.groups) = (line.text("user"), groups)
+        users[user.name] = user
+      }
+      try cluster.settle()
+      learn()
+    }
+
+    mutating func learn() {
+      index = RoleIndex()
+      for (key, record) in cluster.store.records { index.update(key, record.value) }
+    }
+
+    /// Tries to write a role or a binding. Only changes last: what was made was deleted again.
+    mutating func carryOut(
+      _ attempt: Value, _ requester: UserInfo
+    ) throws(APIError) {
+      guard case .objects(let path) = try RequestPath(attempt.text("path"), in: .kubernetes),
+        let type = path.resource.type
+      else { throw .unknownResource }
+      let verb = try path.verb(method: attempt.text("method"))
+      try index.check(AccessRequest(verb, path, QueryParameters("")), for: requester)
+      var options = WriteOptions()
+      options.requester = requester
+      let body = attempt["body"] ?? .null
+      var write = try ObjectWrite(
+        verb == .create ? .create : .patch, type: type, version: "v1", namespace: path.namespace,
+        name: path.name ?? "", body: verb == .create ? body : nil,
+        patch: verb == .create ? nil : ObjectPatch(.merge, body), options: options,
+        kinds: .kubernetes, at: cluster.moment)
+      if !requester.isAdministrator { write.authority = index }
+      var store = cluster.store
+      _ = try store.carryOut(write)
+      if verb == .create { return }
+      cluster.store = store
+      learn()
+    }
+  }
+
+  @Test("are the same, with their reasons, and so is what becomes of attempts to gain rights")
+  func decisions() throws {
+    let lines = try Recordings.lines("access.jsonl").map(\.value)
+    var stage = try Stage(lines)
+    var decisions = 0
+    var attempts = 0
+    for line in lines {
+      let requester = stage.users[line.text("user")] ?? UserInfo()
+      if let name = line["aggregated"]?.text {
+        let role = try stage.cluster.get("rbac.authorization.k8s.io/v1", "ClusterRole", name)
+        #expect(role.map(AccessRule.all) == AccessRule.all(of: line), "\(name)")
+      } else if let attempt = line["attempt"] {
+        attempts += 1
+        var refusal: APIError?
+        do throws(APIError) { try stage.carryOut(attempt, requester) } catch { refusal = error }
+        let difference =
+          line["refused"].map { Recordings.difference(refusal: $0, refusal) } ?? refusal?.message
+        #expect(difference == nil, "\(requester.name): \(attempt.jsonText)")
+      } else if line["allowed"] != nil || line["denied"] != nil {
+        decisions += Self.check(line, requester, stage.index)
+      }
+    }
+    #expect(decisions == 11_238)
+    #expect(attempts == 68)
+  }
+
+  /// Holds the verbs of a line against what is decided, and tells how many there are.
+  private static func check(
+    _ line: Value, _ requester: UserInfo, _ index: RoleIndex
+  ) -> Int {
+    var count = 0
+    for (field, isAllowed) in [("allowed", true), ("denied", false)] {
+      for (reason, verbs) in (line[field]?.object?.members ?? []).map({ ($0.name, $0.value) }) {
+        for verb in (verbs.elements ?? []).compactMap(\.text) {
+          count += 1
+          let request =
+            line["path"]?.text.map { AccessRequest(verb, path: $0) }
+            ?? AccessRequest(
+              verb, line.text("resource"), subresource: line.text("subresource"),
+              apiGroup: line.text("group"), name: line.text("name"),
+              namespace: line.text("namespace"))
+          #expect(
+            index.allows(request, to: requester) == isAllowed, "\(requester.name): \(request)")
+          // Of several bindings that allow something the recording names any one.
+          let reasons = isAllowed ? index.reasons(for: request, of: requester) : []
+          #expect(
+            reasons.contains(reason) || reason == index.reason(for: request, of: requester),
+            "\(requester.name): \(request): \(reason)")
+        }
+      }
+    }
+    return count
+  }
+}

@@ -1,0 +1,163 @@
+import Foundation
+import KubernetesRecordings
+import Primitives
+import TestSupport
+import Testing
+
+@testable import APIMachinery
+@testable import Documents
+@testable import Encoding
+@testable import Requests
+
+@Suite(
+  "Documents about the API", .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
+struct RecordedDiscoveryTests {
+  static let documents = APIDocuments(.kubernetes, serverAddress: "127.0.0.1:33002")
+
+  static func files(_ isMeant: (String) -> Bool) throws -> [String] {
+    try FileManager.default.contentsOfDirectory(atPath: (Recordings.folder ?? "") + "/discovery")
+      .filter(isMeant).sorted()
+  }
+
+  @Test("name the same resources in the same order")
+  func discovery() throws {
+    let aggregated =
+      "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json"
+    var held = 0
+    for file in try Self.files({ !$0.hasPrefix("openapi") }) {
+      let name = file.replacing(".json", with: "")
+      let document: APIDocument
+      let parts = name.split(separator: "-", maxSplits: 1).map(String.init)
+      if parts.count == 1 {
+        document = name.hasPrefix("apis") ? .groups : .coreVersions
+      } else if parts[0] == "api" {
+        document = .resources(group: "", version: parts[1])
+      } else {
+        let place = parts[1].lastIndex(of: "-") ?? parts[1].endIndex
+        document = .resources(
+          group: String(parts[1][..<place]), version: String(parts[1][place...].dropFirst()))
+      }
+      let answer = try Self.documents.answer(
+        document, accept: name.hasSuffix("aggregated") ? aggregated : "application/json, */*")
+      let ours = try Recordings.ordered(answer.body).jsonText
+      let theirs = try Recordings.document("discovery/" + file).jsonText
+      #expect(Recordings.difference(ours, theirs) == nil, "\(file)")
+      if ours == theirs { held += 1 }
+    }
+    print("discovery documents that are equal: \(held)")
+    #expect(held > 20)
+  }
+
+  /// Documents about what other parts of a server do.
+  static let exceptions = [
+    "openapi-v3-.well-known-openid-configuration", "openapi-v3-openid-v1-jwks",
+  ]
+
+  @Test("tell in OpenAPI what objects are made of and what can be done with them")
+  func openAPI() throws {
+    var (documents, paths, schemas) = (0, 0, 0)
+    var others: [String] = []
+    for file in try Self.files({ $0.hasPrefix("openapi-v") }) {
+      let name = file.replacing(".json.gz", with: "")
+      if Self.exceptions.contains(name) { continue }
+      let recorded = try Recordings.document("discovery/" + file).value
+      let document: APIDocument
+      if name == "openapi-v2" {
+        document = .openAPIv2
+      } else if name == "openapi-v3" {
+        document = .openAPIv3Paths
+      } else {
+        let parts = name.dropFirst("openapi-v3-".count).split(separator: "-").map(String.init)
+        document = .openAPIv3(parts.joined(separator: "/"))
+      }
+      let ours: Value
+      do {
+        ours = try Value(json: Self.documents.answer(document).body)
+      } catch {
+        others.append("\(name): \(error)")
+        continue
+      }
+      documents += 1
+      let places = [["paths"], ["components", "schemas"], ["definitions"]]
+      for place in places {
+        func find(_ value: Value) -> Value.Object? {
+          place.reduce(Optional(value)) { $0?[$1] }?.object
+        }
+        guard let theirs = find(recorded) else { continue }
+        let shared = recorded["parameters"]?.object ?? Value.Object()
+        let known = find(ours)
+        for member in theirs.members where !Self.isForeign(member.name) {
+          let left = Self.compared(known?[member.name] ?? .null, [:])
+          let right = Self.compared(member.value, shared)
+          if document == .openAPIv3Paths ? known?[member.name] != nil : left == right {
+            if place == ["paths"] { paths += 1 } else { schemas += 1 }
+          } else {
+            let difference = Recordings.difference(
+              String(decoding: left.json, as: UTF8.self),
+              String(decoding: right.json, as: UTF8.self))
+            others.append("\(name) \(member.name): \(difference ?? "")")
+          }
+        }
+      }
+    }
+    print(
+      "OpenAPI: \(documents) documents, \(paths) paths and \(schemas) schemas hold, others: \(others.count)"
+    )
+    for other in others.prefix(25) { print(other) }
+    #expect(others.isEmpty)
+    #expect(documents > 20 && paths > 100 && schemas > 100)
+  }
+
+  private static func isForeign(_ path: String) -> Bool {
+    path.hasPrefix("/.well-known") || path.hasPrefix(".well-known") || path.contains("openid")
+  }
+
+  /// A part of a document without what is not compared: prose and defaults; what the schema does not know, which is the
+  /// allowed texts of a list's elements and which fields exclude one another; in the older form what clients may send.
+  /// - Parameter shared: parameters that a document has in one place.
+  private static func compared(_ value: Value, _ shared: Value.Object) -> Value {
+    let prefix = "#/parameters/"
+    if let name = value["$ref"]?.text, name.hasPrefix(prefix),
+      let parameter = shared[String(name.dropFirst(prefix.count))]
+    {
+      return compared(parameter, shared)
+    }
+    switch value {
+    case .array(let elements):
+      let parts = elements.map { compared($0, shared) }.filter { $0["name"] != "shardSelector" }
+      // The order of names says nothing.
+      return .array(parts.sorted { $0.json.lexicographicallyPrecedes($1.json) })
+    // Where nothing else is said, a reference may stand alone.
+    case .object(let object)
+    where object.count == (object["description"] == nil ? 1 : 2)
+      && object["allOf"]?.elements?.count == 1:
+      return compared(object["allOf"]?.elements?[0] ?? .null, shared)
+    case .object(let object):
+      var members: [Value.Object.Member] = []
+      for member in object.members {
+        if ["consumes", "schemes", "x-kubernetes-unions"].contains(member.name) { continue }
+        if ["additionalProperties", "items"].contains(member.name),
+          case .object(var element) = member.value, element["enum"] != nil
+        {
+          element["enum"] = nil
+          members.append(.init(member.name, .object(element)))
+          continue
+        }
+        // Options belong to each group anew.
+        if member.name == "x-kubernetes-group-version-kind", let kinds = member.value.elements,
+          kinds.contains(where: { ["DeleteOptions", "WatchEvent"].contains($0["kind"]?.text) })
+        {
+          continue
+        }
+        if ["default", "description"].contains(member.name), member.value.object?["type"] == nil,
+          member.value.object?["$ref"] == nil, member.value.object?["allOf"] == nil
+        {
+          continue
+        }
+        members.append(.init(member.name, compared(member.value, shared)))
+      }
+      return Value.Object(unordered: members).map(Value.object) ?? .null
+    default: return value
+    }
+  }
+}

@@ -1,0 +1,266 @@
+import KubernetesRecordings
+import Primitives
+import TestSupport
+import Testing
+
+@testable import APIMachinery
+@testable import Documents
+@testable import Encoding
+@testable import Manifests
+@testable import Requests
+@testable import Serialization
+
+/// Answers recorded requests from the objects that the recorded answers hold.
+struct ReadingServer {
+  let table: ResourceTable
+
+  /// What has to be the same.
+  struct Answer {
+    var status: Int
+    var contentType: String
+    var body: Bytes
+  }
+
+  func answer(_ exchange: RecordedExchange) throws -> Answer? {
+    var form = AnswerForm(.json)
+    do {
+      let path: ObjectPath
+      switch try RequestPath(exchange.path, in: table) {
+      case .objects(let objects): path = objects
+      case .document(let document):
+        let answer = try APIDocuments(table, serverAddress: "127.0.0.1:33002")
+          .answer(document, accept: exchange.headers["Accept"] ?? "")
+        return Answer(status: 200, contentType: answer.contentType, body: answer.body)
+      case .other:
+        // Whoever serves no other path there says so in plain text.
+        return Answer(
+          status: 404, contentType: "text/plain; charset=utf-8",
+          body: Bytes("404 page not found\n".utf8))
+      }
+      let isWatch = exchange.query.flag("watch") == true
+      let verb = try path.verb(method: exchange.method, isWatch: isWatch)
+      let target: AnswerForm.Target =
+        verb == .watch ? .watch : verb == .list ? .list : .object
+      form = try AnswerForm(
+        accept: exchange.headers["Accept"] ?? "", exchange.query, for: target,
+        isCustom: path.resource.type?.isCustom == true)
+      guard let type = path.resource.type else { return nil }
+      let writer = AnswerWriter(type, version: path.resource.version, form: form, now: 0)
+      // The rows do not hold the objects: RecordedTableTests looks for them elsewhere.
+      if writer.table != nil, exchange.status == 200 { return nil }
+      let body: Bytes
+      if verb == .get {
+        if exchange.status == 404, let name = path.name { throw APIError.notFound(type, name) }
+        let state = try ListOptions.revision(exchange.query["resourceVersion"] ?? "")
+        if exchange.status == 504, let state {
+          throw APIError.tooLargeRevision(state, current: Self.current(exchange))
+        }
+        body = try object(exchange, writer)
+      } else {
+        let options = try ListOptions(
+          exchange.query, type, version: path.resource.version, path: path)
+        switch (exchange.status, options.state) {
+        case (504, .notOlderThan(let state)), (504, .exactly(let state)):
+          throw APIError.tooLargeRevision(state, current: Self.current(exchange))
+        case (410, _):
+          let error = options.start == nil ? APIError.expiredList : .expiredContinue
+          return Answer(
+            status: error.code, contentType: form.contentType,
+            body: error.answer(form, next: options.start?.inNewestState))
+        default: break
+        }
+        body =
+          try options.isWatch
+          ? events(exchange, writer) : list(exchange, writer, options, path.namespace)
+      }
+      return Answer(status: 200, contentType: form.contentType, body: body)
+    } catch let error as APIError {
+      return Answer(
+        status: error.code, contentType: AnswerForm(form.encoding).contentType,
+        body: error.answer(form))
+    }
+  }
+
+  private static func current(_ exchange: RecordedExchange) -> Revision {
+    let message = exchange.body?["message"]?.text ?? ""
+    return Revision(Int64(message.split(separator: " ").last ?? "") ?? 0)
+  }
+
+  /// What lay in the store, if this came out of it.
+  private func record(_ object: Value, _ type: ResourceType) throws -> StoredRecord {
+    try StoredRecord(answered: object, type)
+  }
+
+  private func object(_ exchange: RecordedExchange, _ writer: AnswerWriter) throws -> Bytes {
+    if let text = exchange.line["text"]?.text {
+      return try writer.answer(record(yaml(text), writer.type))
+    }
+    if let encoded = exchange.line["base64"]?.text, let bytes = Base64.decoded(encoded) {
+      // The stored message differs only in its revision, which is put in anew.
+      let object = try ObjectCodec.decode(bytes).value
+      var stored = try record(object, writer.type)
+      stored.value = bytes
+      return try writer.answer(stored)
+    }
+    return try writer.answer(record(exchange.body?.value ?? .null, writer.type))
+  }
+
+  private func list(
+    _ exchange: RecordedExchange, _ writer: AnswerWriter, _ options: ListOptions,
+    _ namespace: String?
+  ) throws -> Bytes {
+    var output: Bytes = []
+    let body: Value
+    if let encoded = exchange.line["base64"]?.text, let bytes = Base64.decoded(encoded) {
+      body = try ObjectCodec.decode(bytes).value
+    } else {
+      body = exchange.body?.value ?? .null
+    }
+    let metadata = body["metadata"]
+    let records = try (body["items"]?.elements ?? []).map { try record($0, writer.type) }
+    for record in records { #expect(options.selector.matches(record), "\(exchange.title)") }
+    #expect(options.limit == 0 || records.count <= options.limit, "\(exchange.title)")
+    let revision = Revision(Int64(metadata?["resourceVersion"]?.text ?? "") ?? 0)
+    var next: ContinueToken?
+    if let token = metadata?["continue"]?.text, !token.isEmpty, let last = records.last {
+      next = ContinueToken(
+        behind: last.key, prefix: writer.type.prefix(namespace: namespace), revision: revision)
+      #expect(try next == ContinueToken(token))
+    }
+    let page = ListPage(
+      revision: revision, next: next, remaining: metadata?["remainingItemCount"]?.wholeNumber)
+    let count = try records.reduce(0) { try $0 + ListAnswer.itemByteCount(of: $1, writer) }
+    var list = ListAnswer(writer, page, itemByteCount: count, to: &output)
+    try list.append(records, to: &output)
+    list.end(to: &output)
+    return output
+  }
+
+  private func events(_ exchange: RecordedExchange, _ writer: AnswerWriter) throws -> Bytes {
+    var output: Bytes = []
+    for event in exchange.line["events"]?.elements ?? [] {
+      let object = event["object"]?.value ?? .null
+      let kind = ChangeKind(rawValue: event["type"]?.text ?? "") ?? .error
+      switch kind {
+      case .bookmark:
+        let metadata = MetadataView(object["metadata"] ?? .null)
+        writer.appendBookmark(
+          revision: Revision(Int64(metadata.resourceVersion ?? "") ?? 0),
+          marksInitialEvents: metadata.annotation("k8s.io/initial-events-end") != nil, to: &output)
+      case .error:
+        let numbers = (object["message"]?.text ?? "").split { !$0.isNumber }.compactMap {
+          Int64($0)
+        }
+        writer.appendError(
+          .expiredWatch(Revision(numbers[0]), oldest: Revision(numbers[1])), to: &output)
+      default:
+        try writer.appendEvent(
+          kind, record(object, writer.type), isFirst: true, to: &output)
+      }
+    }
+    if let encoded = exchange.line["base64"]?.text, let bytes = Base64.decoded(encoded) {
+      // One event: behind its length the kind, and the object as it would be answered alone.
+      guard
+        let start = bytes.indices.first(where: { bytes[$0...].starts(with: StorageEnvelope.prefix) }
+        )
+      else { return [] }
+      let object = try ObjectCodec.decode(Bytes(bytes[start...])).value
+      var stored = try record(object, writer.type)
+      stored.value = Bytes(bytes[start...])
+      try writer.appendEvent(.added, stored, isFirst: true, to: &output)
+    }
+    return output
+  }
+}
+
+@Suite(
+  "Recorded requests that read",
+  .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
+struct RecordedReadingTests {
+  /// Exchanges whose answers have another reason to differ.
+  static let exceptions = [
+    "compressed, large": "the recording has no body",
+    "impersonate a group alone": "who asks is checked before what is asked",
+    "deprecated version warned of": "the state of components is asked of them, not of the store",
+    "root": "the paths of other parts of a server are given to `APIDocuments`",
+    "path /version": "another program says so", "no credentials, open path": "the same",
+    "kubectl version": "the same", "kubectl version -o json": "the same",
+    "path /.well-known/openid-configuration": "a document about tokens",
+    "kubectl get --raw /healthz": "a probe", "ready, in detail": "a probe",
+    "path /healthz": "a probe", "path /livez": "a probe", "path /readyz": "a probe",
+    "path /livez?verbose": "a probe", "path /readyz?verbose&exclude=etcd": "a probe",
+    "path /readyz/etcd": "a probe",
+  ]
+
+  /// Parts that are made of objects when they are asked for: RecordedWriteTests has the objects.
+  static let parts = ["/scale"]
+
+  @Test("are answered as they were")
+  func exchanges() throws {
+    let exchanges = try RecordedExchange.all()
+    let server = ReadingServer(table: .recorded(exchanges))
+    var held = 0
+    var others: [String] = []
+    var skipped = 0
+    for exchange in exchanges where exchange.method == "GET" {
+      guard ![304, 401, 403].contains(exchange.status), exchange.line["see"] == nil else {
+        continue
+      }
+      do {
+        if Self.exceptions[exchange.title] != nil
+          || Self.parts.contains(where: exchange.path.hasSuffix)
+        {
+          continue
+        }
+        guard let answer = try server.answer(exchange) else {
+          skipped += 1
+          continue
+        }
+        if let difference = Self.difference(answer, exchange) {
+          others.append("\(exchange.title) \(exchange.path): \(difference)")
+        } else {
+          held += 1
+        }
+      } catch {
+        others.append("\(exchange.title) \(exchange.path): \(error)")
+      }
+    }
+    print(
+      "recorded reads that hold: \(held), others: \(others.count), tables: \(skipped)")
+    for other in others.prefix(30) { print(other) }
+    #expect(others.isEmpty)
+    #expect(held > 100)
+  }
+
+  private static func difference(
+    _ answer: ReadingServer.Answer, _ exchange: RecordedExchange
+  ) -> String? {
+    let type = exchange.line["answerHeaders"]?["Content-Type"]?.text
+    if answer.status != exchange.status { return "status \(answer.status), not \(exchange.status)" }
+    if let type, answer.contentType != type { return "\(answer.contentType), not \(type)" }
+    if let text = exchange.line["text"]?.text {
+      return Recordings.difference(String(decoding: answer.body, as: UTF8.self), text)
+    }
+    if let encoded = exchange.line["base64"]?.text, let theirs = Base64.decoded(encoded) {
+      // A single stored object comes back with its own bytes. Lists and refusals are encoded anew here, without the
+      // empty fields that Go writes: the same to every reader.
+      if let left = try? ObjectCodec.decode(answer.body),
+        let right = try? ObjectCodec.decode(theirs),
+        left.value["kind"]?.text?.hasSuffix("List") == true || left.value["kind"] == "Status"
+      {
+        return Recordings.difference(
+          String(decoding: left.value.json, as: UTF8.self),
+          String(decoding: right.value.json, as: UTF8.self))
+      }
+      return Recordings.difference(Base64.encoded(answer.body), encoded)
+    }
+    if let events = exchange.line["events"]?.elements {
+      return Recordings.difference(
+        String(decoding: answer.body, as: UTF8.self),
+        events.map { $0.jsonText + "\n" }.joined())
+    }
+    guard let body = exchange.body else { return nil }
+    guard let ours = try? Recordings.ordered(answer.body) else { return "no JSON" }
+    return Recordings.difference(ours.jsonText, body.jsonText)
+  }
+}

@@ -1,0 +1,335 @@
+import KubernetesRecordings
+import Primitives
+import TestSupport
+import Testing
+
+@testable import APIMachinery
+@testable import Admission
+@testable import Documents
+@testable import Encoding
+@testable import Kinds
+@testable import Requests
+@testable import Serialization
+
+/// `KEELSON_TEST_DATA=FOLDER make check FILTER=RecordedWriteTests` replays what a kube-apiserver did.
+@Suite(
+  "Recorded requests that write",
+  .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
+struct RecordedWriteTests {
+  /// Holds outcomes against what is expected of them.
+  private struct Judge {
+    /// Names of recordings that cannot hold, with the reason.
+    var exceptions: [String: String]
+    /// How many hold.
+    private(set) var count = 0
+    private var used: Set<String> = []
+
+    init(_ exceptions: [String: String]) { self.exceptions = exceptions }
+
+    /// - Parameter difference: between the recording and what was found; nil if there is none.
+    mutating func note(_ name: String, _ difference: String?) {
+      guard let difference else {
+        count += 1
+        return
+      }
+      // Of several requests under one name some may hold.
+      if exceptions[name] == nil { Issue.record("\(name): \(difference)") }
+      used.insert(name)
+    }
+
+    func checkExceptions() {
+      let rest = Set(exceptions.keys).subtracting(used).sorted()
+      #expect(rest.isEmpty, "they hold, or there are none")
+    }
+  }
+
+  private static let requester = user("admin", "system:masters")
+  private static let developer = user("dev", "devs")
+
+  private static func user(_ name: String, _ group: String) -> UserInfo {
+    var requester = UserInfo()
+    requester.name = name
+    requester.uid = name
+    requester.groups = [group, "system:authenticated"]
+    return requester
+  }
+
+  // MARK: Creating
+
+  private static let notCreated: [String: String] = {
+    let page = "a server answers so for paths that lead nowhere"
+    return [
+      "Deployment/old group": page, "Custom resource/version unknown": page,
+      "ValidatingAdmissionPolicy/expression wrong":
+        "what is no expression is told in other words",
+      "APIService/minimal": "a controller writes its status",
+      "Reviews/self rules": "they come in the order of the bindings, which is another each time",
+    ]
+  }()
+
+  @Test("objects are stored, or refused, as there")
+  func created() throws {
+    var judge = Judge(Self.notCreated)
+    var last: (given: Value?, server: ObjectServer)?
+    for line in try Recordings.lines("objects.jsonl") {
+      let recording = line.value
+      let name = recording.text("name")
+      var server = ObjectServer()
+      server.requester = recording["user"] == "dev" ? Self.developer : Self.requester
+      server.tokens = ["dev-token": Self.developer]
+      if name.contains("dual-stack") {
+        server.network = ServiceNetwork(ranges: ["10.0.0.0/16", "fd00::/108"])
+      }
+      // Parts of an object were written one after the other.
+      if name.hasPrefix("Binding/"), let last, last.given == recording["given"] {
+        server = last.server
+      } else {
+        for object in recording.list("given") {
+          let refusal = server.post(object).refusal
+          #expect(refusal == nil, "what \(name) needs")
+        }
+      }
+      judge.note(name, Self.difference(of: recording, line["input"]?.json ?? [], in: &server))
+      last = (recording["given"], server)
+    }
+    judge.checkExceptions()
+    #expect(judge.count == 766)
+  }
+
+  private static func difference(
+    of recording: Value, _ body: Bytes, in server: inout ObjectServer
+  ) -> String? {
+    let input = recording["input"] ?? .null
+    if let strict = recording["strict"] {
+      var other = server
+      let outcome = other.post(input, body, parameters: "?fieldValidation=Strict")
+      if let found = Recordings.difference(refusal: strict, outcome.refusal) { return found }
+    }
+    let path = recording.text("path")
+    let outcome =
+      path.isEmpty
+      ? server.post(input, body) : server.handle(.init(method: "POST", path: path, body: body))
+    let warnings = recording.list("warnings").compactMap(\.text)
+    if outcome.refusal == nil, outcome.warnings.sorted() != warnings.sorted() {
+      return "warnings \(outcome.warnings), not \(warnings)"
+    }
+    if let refused = recording["refused"] {
+      return Recordings.difference(refusal: refused, outcome.refusal)
+    }
+    if let refusal = outcome.refusal { return "refused: \(refusal.message)" }
+    if let answer = recording["answer"] {
+      return Recordings.difference(answer, outcome.answer.withoutManagers)
+    }
+    let stored = recording["stored"] ?? .null
+    let found = server.get(
+      stored.withMetadata { $0["name"] = outcome.answer[path: "metadata", "name"] })
+    return Recordings.difference(stored, found?.withoutManagers ?? .null)
+  }
+
+  // MARK: Changing and deleting
+
+  private static let notChanged: [String: String] = {
+    let meanwhile = "a controller had written the object since it was last shown"
+    let other = "who asks is decided before"
+    return [
+      "Deployment/merge text for a number":
+        "the refusal holds managedFields, which the recording of the object leaves out",
+      "Job/template may not": "the refusal shows one of Go's own structures",
+      "Job/selector may not": "one mistake is named twice among the causes",
+      "kubectl rollout pause deployment/web": meanwhile,
+      "kubectl set resources deployment web --limits=cpu=500m,memory=64Mi": meanwhile,
+      "kubectl set serviceaccount deployment web robot": meanwhile,
+      "kubectl edit deployment web": meanwhile,
+      "kubectl delete deployment web --cascade=orphan": meanwhile,
+      "kubectl create -f -": "a definition is established at once, and not by a controller",
+      "kubectl drain n2 --ignore-daemonsets --delete-emptydir-data --force --timeout=20s":
+        "a controller had worked out the disruption budget",
+      "delete collection": "objects are found by a selector, and deleted one by one",
+      "impersonate": other, "impersonate a service account": other,
+    ]
+  }()
+
+  /// Refusals that end with the difference between two of Go's own structures, which nobody else has: it is not compared.
+  private static let endsWithStructures: Set<String> = [
+    "Pod/command may not", "Pod/strategic env may not", "Pod/node may not be set",
+    "Pod/grace period may not change", "Pod/resources need resize",
+    "Pod/ephemeral container through the pod", "PersistentVolumeClaim/larger while pending",
+    "PersistentVolumeClaim/smaller", "PersistentVolumeClaim/access modes",
+    "PersistentVolumeClaim/class", "PersistentVolume/source may not",
+  ]
+
+  @Test("objects are changed, replaced, applied and deleted as there")
+  func changed() throws {
+    var judge = Judge(Self.notChanged)
+    for line in try Recordings.lines("updates.jsonl") {
+      judge.note(line["name"]?.text ?? "", try Self.difference(ofChange: line.value))
+    }
+    var server = ObjectServer()
+    server.requester = Self.requester
+    server.create("v1", "Namespace", "raw")
+    for exchange in try RecordedExchange.all() {
+      // Who may do what is decided before.
+      if !exchange.user.isEmpty, exchange.status == 403 { continue }
+      server.requester = exchange.user.isEmpty ? Self.requester : Self.developer
+      if ["POST", "PUT", "PATCH", "DELETE"].contains(exchange.method) {
+        judge.note(exchange.title, Self.difference(of: exchange, in: &server))
+      } else if exchange.path.hasSuffix("/scale") {
+        judge.note(exchange.title, try Self.difference(ofPart: exchange, in: server))
+      }
+      try Self.follow(exchange, in: &server)
+    }
+    judge.checkExceptions()
+    #expect(judge.count == 320)
+  }
+
+  /// A definition of the kind that the recordings use.
+  private static let gadgets = json(
+    """
+    {"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",
+     "metadata": {"name": "gadgets.shop.example"},
+     "spec": {"group": "shop.example", "scope": "Namespaced",
+       "names": {"kind": "Gadget", "plural": "gadgets"},
+       "versions": [{"name": "v1", "served": true, "storage": true, "subresources": {"status": {}},
+         "schema": {"openAPIV3Schema":
+           {"type": "object", "x-kubernetes-preserve-unknown-fields": true, "properties":
+             {"spec": {"type": "object", "x-kubernetes-preserve-unknown-fields": true, "properties":
+               {"fixed": {"type": "string", "x-kubernetes-validations":
+                 [{"rule": "self == oldSelf", "message": "fixed"}]}}}}}}}]}}
+    """)
+
+  private static func difference(ofChange recording: Value) throws -> String? {
+    var server = ObjectServer()
+    _ = server.post(gadgets)
+    let before = recording["before"].flatMap { $0 == .null ? nil : $0.unmasked(version: nil) }
+    if let before { try server.put(before) }
+    let name = recording.text("name")
+    let version = server.revision - (name.hasSuffix("old version") ? 1 : 0)
+    // Of kubectl's commands the requests are replayed that it sent.
+    let requests = recording["sent"]?.elements ?? [recording["request"] ?? .null]
+    var isWritten = false
+    for request in requests.map({ $0.unmasked(version: version) }) {
+      let outcome = server.handle(
+        .init(
+          method: request.text("method"), path: request.text("path"),
+          body: request["body"]?.json ?? [], contentType: request.text("type")))
+      if let refused = recording["refused"] {
+        return Recordings.difference(
+          refusal: endsWithStructures.contains(name) ? refused.withoutStructures : refused,
+          outcome.refusal)
+      }
+      let status = request["status"] ?? recording["status"]
+      if status != .integer(Int64(outcome.status)) {
+        return "\(outcome.status): \(outcome.refusal?.message ?? "")"
+      }
+      let warnings = recording.list("warnings").compactMap(\.text)
+      if outcome.warnings != warnings { return "warnings \(outcome.warnings)" }
+      if let answer = recording["answer"],
+        let found = Recordings.difference(answer, outcome.answer.withoutManagers)
+      {
+        return "answer" + found
+      }
+      isWritten = isWritten || outcome.isWritten
+    }
+    if let wanted = recording["written"]?.truth, wanted != isWritten {
+      return "written: \(isWritten)"
+    }
+    let after = recording["after"] ?? recording["before"] ?? .null
+    let found = server.get(after)
+    if recording["gone"] == true { return found == nil ? nil : "it is still there" }
+    // Managers are recorded only where something is applied.
+    return after["metadata"]?["managedFields"] == nil
+      ? Recordings.difference(after, found?.withoutManagers ?? .null)
+      : Recordings.difference(after.withSortedManagers, found?.withSortedManagers ?? .null)
+  }
+
+  // MARK: Sessions
+
+  /// Answers a request, and compares every byte but those that are others each time.
+  private static func difference(
+    of exchange: RecordedExchange, in server: inout ObjectServer
+  ) -> String? {
+    let answer = exchange.answer ?? .null
+    let times = answer.list("metadata", "managedFields").compactMap { $0["time"]?.text }
+    if let time = times.max().flatMap(Timestamp.seconds) { server.time = time - 1 }
+    let before = server.get(answer)
+    let outcome = server.handle(
+      .init(
+        method: exchange.method, path: exchange.target, body: exchange.sent,
+        contentType: exchange.headers["Content-Type"] ?? "",
+        userAgent: exchange.title.hasPrefix("kubectl") ? "kubectl/v1.36.3 (linux/amd64)" : ""))
+    if outcome.status != exchange.status { return "\(outcome.status): \(outcome.answer.jsonText)" }
+    let warnings = exchange.line["answerHeaders"]?.value.list("Warning").compactMap(\.text) ?? []
+    let headers = outcome.warnings.map { "299 - \(GoText.quoted($0))" }
+    if headers != warnings { return "warnings \(headers)" }
+    if let before, outcome.refusal == nil, exchange.method != "DELETE" {
+      let isWritten =
+        before[path: "metadata", "resourceVersion"] != answer[path: "metadata", "resourceVersion"]
+      if isWritten != outcome.isWritten { return "written: \(outcome.isWritten)" }
+    }
+    do throws(APIError) {
+      return try difference(exchange, outcome, server.kinds)
+    } catch {
+      return error.message
+    }
+  }
+
+  private static func difference(
+    _ exchange: RecordedExchange, _ outcome: ObjectServer.Outcome, _ kinds: ResourceTable
+  ) throws(APIError) -> String? {
+    guard case .objects(let path) = try RequestPath(exchange.path, in: kinds) else {
+      return "there is no such path"
+    }
+    let form = try AnswerForm(
+      accept: exchange.headers["Accept"] ?? "", exchange.query, for: .object,
+      isCustom: path.resource.type?.isCustom == true)
+    var bytes: Bytes = []
+    if let refusal = outcome.refusal {
+      bytes = refusal.answer(form)
+    } else if let type = path.resource.type {
+      bytes = try AnswerWriter(type, version: path.resource.version, form: form, now: 0)
+        .answer(outcome.answer)
+    } else {
+      bytes = form.answer(outcome.answer)
+    }
+    if form.encoding == .protobuf {
+      let ours = (try? ObjectCodec.decode(bytes))?.value ?? .null
+      return Recordings.difference(
+        Recordings.masked(ours.jsonText), Recordings.masked(exchange.answer?.jsonText ?? ""))
+    }
+    return Recordings.difference(
+      Recordings.masked(String(decoding: bytes.dropLast(), as: UTF8.self)),
+      Recordings.masked(String(decoding: exchange.body?.goJSON ?? [], as: UTF8.self)))
+  }
+
+  /// Compares a part of an object that is made of it when somebody asks.
+  private static func difference(
+    ofPart exchange: RecordedExchange, in server: ObjectServer
+  ) throws -> String? {
+    guard case .objects(let path) = try RequestPath(exchange.path, in: server.kinds),
+      let type = path.resource.type, let name = path.name,
+      let record = server.records[type.key(namespace: path.namespace, name: name)]
+    else { return "there is no such object" }
+    let writer = AnswerWriter(
+      type, version: path.resource.version, form: AnswerForm(.json), now: 0)
+    let answer = try writer.answer(record, part: path.part)
+    return Recordings.difference(
+      String(decoding: answer.dropLast(), as: UTF8.self), exchange.body?.jsonText ?? "")
+  }
+
+  /// Brings the store to what the recorded server had after an exchange: others wrote there as well.
+  private static func follow(
+    _ exchange: RecordedExchange, in server: inout ObjectServer
+  ) throws {
+    if exchange.method == "GET", exchange.status == 404,
+      case .objects(let path)? = try? RequestPath(exchange.path, in: server.kinds),
+      let type = path.resource.type, let name = path.name
+    {
+      server.remove(type.key(namespace: path.namespace, name: name))
+    }
+    for object in exchange.objects where object["kind"] != "Scale" {
+      // The answer to a deletion is what was.
+      if exchange.method == "DELETE", server.get(object) == nil { continue }
+      if exchange.query["dryRun"] == nil { try server.put(object) }
+    }
+  }
+}

@@ -1,0 +1,34 @@
+import KubernetesRecordings
+
+@testable import APIMachinery
+@testable import Documents
+@testable import Requests
+
+extension Recordings {
+  /// How a refusal differs from what was recorded.
+  static func difference(refusal wanted: Value, _ found: APIError?) -> String? {
+    guard let found else { return "it is taken" }
+    if wanted.number("code") != Int64(found.code) { return "\(found.code): \(found.message)" }
+    if wanted.text("reason") != found.reason { return "\(found.reason): \(found.message)" }
+    let causes = (found.details?.causes ?? []).map {
+      masked("\($0.reason.rawValue) \($0.field) \($0.message)")
+    }
+    let wantedCauses = (wanted.list("causes") + wanted.list("details", "causes")).map {
+      masked("\($0.text("reason")) \($0.text("field")) \($0.text("message"))")
+    }
+    let (ours, theirs) = (masked(found.message), masked(wanted.text("message")))
+    if ours == theirs, causes == wantedCauses { return nil }
+    // Go goes through its maps in another order each time.
+    if causes.count > 1, causes.sorted() == wantedCauses.sorted(),
+      ours.utf8.count == theirs.utf8.count
+    {
+      return nil
+    }
+    return difference(ours, theirs) ?? "\(causes), not \(wantedCauses)"
+  }
+}
+
+extension RecordedExchange {
+  /// What the path is followed by.
+  var query: QueryParameters { QueryParameters(queryText) }
+}

@@ -1,0 +1,75 @@
+import Primitives
+import Testing
+
+@testable import APIMachinery
+@testable import Authorization
+@testable import Documents
+@testable import Requests
+
+@Suite("Questions about identities and rights")
+struct ReviewTests {
+  private static func server(_ groups: String...) -> ObjectServer {
+    var server = ObjectServer()
+    server.requester.name = "jane"
+    server.requester.groups = groups
+    return server
+  }
+
+  private static func ask(_ server: ObjectServer, _ kind: String, _ spec: String) -> Value {
+    var server = server
+    let group =
+      kind.contains("Access") || kind.contains("Rules") ? "authorization" : "authentication"
+    return server.post(
+      json(#"{"apiVersion": "\#(group).k8s.io/v1", "kind": "\#(kind)", "spec": \#(spec)}"#)
+    ).answer
+  }
+
+  @Test("administrators may do everything, and others nothing")
+  func access() {
+    let question = #"{"resourceAttributes": {"verb": "delete", "resource": "nodes"}}"#
+    for (groups, isAllowed) in [("system:masters", true), ("team", false)] {
+      let own = Self.ask(Self.server(groups), "SelfSubjectAccessReview", question)
+      #expect(own[path: "status", "allowed"] == .bool(isAllowed))
+      let other = Self.ask(
+        Self.server("system:masters"), "SubjectAccessReview",
+        #"{"groups": ["\#(groups)"], "nonResourceAttributes": {"path": "/", "verb": "get"}}"#)
+      #expect(other[path: "status", "allowed"] == .bool(isAllowed))
+    }
+    let incomplete = Self.ask(Self.server(), "SelfSubjectAccessReview", "{}")
+    #expect(
+      incomplete.text("message").hasSuffix(
+        "exactly one of nonResourceAttributes or resourceAttributes must be specified"))
+  }
+
+  @Test("another API server may ask in the older form, and is answered in it")
+  func formerReview() throws {
+    let resource = try #require(
+      ResourceTable.kubernetes.served(
+        group: "authorization.k8s.io", version: "v1", resource: "subjectaccessreviews", part: nil))
+    let old =
+      #"{"apiVersion":"authorization.k8s.io/v1beta1","spec":{"user":"ann","group":["devs"]}}"#
+    let review = try #require(FormerReview(Bytes(old.utf8), for: resource))
+    let question = json(String(decoding: review.question, as: UTF8.self))
+    #expect(question.text("apiVersion") == "authorization.k8s.io/v1")
+    #expect(question[path: "spec", "groups"] == .array(["devs"]))
+    #expect(review.answer(question).isIdentical(to: json(old)))
+    let new = old.replacing("v1beta1", with: "v1")
+    #expect(FormerReview(Bytes(new.utf8), for: resource) == nil)
+  }
+
+  @Test("a token tells whose it is")
+  func token() {
+    var server = Self.server()
+    server.tokens = ["secret": server.requester]
+    let known = Self.ask(server, "TokenReview", #"{"token": "secret"}"#)
+    #expect(known[path: "status", "user", "username"] == "jane")
+    #expect(known[path: "status", "authenticated"] == true)
+    for spec in [#"{"token": "other"}"#, #"{"token": "secret", "audiences": ["vault"]}"#] {
+      let unknown = Self.ask(server, "TokenReview", spec)
+      #expect(unknown[path: "status", "authenticated"] == nil)
+    }
+    server.tokenRules.ownAudiences = ["a", "vault"]
+    let meant = Self.ask(server, "TokenReview", #"{"token": "secret", "audiences": ["vault"]}"#)
+    #expect(meant[path: "status", "audiences"] == .array(["vault"]))
+  }
+}

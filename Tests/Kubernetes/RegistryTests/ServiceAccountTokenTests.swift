@@ -1,0 +1,185 @@
+import Primitives
+import Testing
+
+@testable import APIMachinery
+@testable import Authorization
+@testable import Documents
+@testable import Requests
+@testable import Serialization
+
+@Suite("Tokens of service accounts")
+struct ServiceAccountTokenTests {
+  private static let path = "/api/v1/namespaces/default/serviceaccounts/robot/token"
+
+  /// A server with an account, and a pod of it on a node.
+  private static func server() throws -> ObjectServer {
+    var server = ObjectServer()
+    server.create("v1", "ServiceAccount", "robot")
+    server.create("v1", "Node", "n1")
+    try server.put(
+      json(
+        """
+        {"apiVersion": "v1", "kind": "Pod",
+         "metadata": {"name": "p", "namespace": "default", "uid": "pod-uid"},
+         "spec": {"serviceAccountName": "robot", "nodeName": "n1",
+           "containers": [{"name": "a", "image": "a"}]}}
+        """))
+    return server
+  }
+
+  /// The claims of a token that is asked for, with the answer.
+  private static func ask(
+    _ server: ObjectServer, _ spec: String, _ rules: TokenRules = TokenRules()
+  ) throws -> (claims: ServiceAccountClaims, answer: Value, warnings: [String]) {
+    var written: Bytes = []
+    let order = TokenRequest(
+      "robot", in: "default", options: WriteOptions(), rules: rules,
+      authority: RoleIndex(), at: Moment(seconds: 1_800_000_000, random: 7))
+    let (answer, warnings) = try order.answer(
+      json(
+        #"{"apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest", "spec": \#(spec)}"#)
+    ) { key throws(APIError) in
+      server.records[key]
+    } sign: { claims throws(APIError) in
+      written = claims
+      return "t"
+    }
+    return (try #require(ServiceAccountClaims(written)), answer, warnings)
+  }
+
+  private static func complaint(
+    about claims: ServiceAccountClaims, in server: ObjectServer, at seconds: Int64 = 1_800_000_000
+  ) -> String? {
+    var end = Int64.max
+    return claims.complaint(
+      about: claims.needs.map { server.records[$0] }, at: seconds, end: &end)
+  }
+
+  @Test("say what kube-apiserver writes")
+  func claims() throws {
+    let server = try Self.server()
+    var claims = try Self.ask(server, "{}").claims
+    claims.id = "1"
+    claims.account.uid = "2"
+    #expect(
+      text(claims.json)
+        == #"{"aud":["https://kubernetes.default.svc"],"exp":1800003600,"iat":1800000000,"#
+        + #""iss":"https://kubernetes.default.svc","jti":"1","kubernetes.io":{"namespace":"default","#
+        + #""serviceaccount":{"name":"robot","uid":"2"}},"nbf":1800000000,"#
+        + #""sub":"system:serviceaccount:default:robot"}"#)
+    #expect(claims.requester.value.text("username") == "system:serviceaccount:default:robot")
+    #expect(
+      claims.requester.groups == [
+        "system:serviceaccounts", "system:serviceaccounts:default", "system:authenticated",
+      ])
+    #expect(claims.requester.extra.map(\.name) == ["authentication.kubernetes.io/credential-id"])
+    #expect(claims.requester.extra.first?.values == ["JTI=1"])
+    #expect(claims.complaint(at: 1_800_003_600) == nil)
+    #expect(claims.complaint(at: 1_800_003_661) == "service account token has expired")
+    #expect(claims.complaint(at: 1_799_999_000) == "service account token is not valid yet")
+    // What cannot be read binds nobody.
+    let odd = text(claims.json).replacing(
+      #""serviceaccount":"#, with: #""pod":{},"serviceaccount":"#)
+    #expect(ServiceAccountClaims(Bytes(odd.utf8)) == nil)
+    let other = text(claims.json).replacing(":robot\"", with: ":other\"")
+    #expect(ServiceAccountClaims(Bytes(other.utf8)) == nil)
+  }
+
+  @Test("end with their account, and with what they are bound to")
+  func bonds() throws {
+    var server = try Self.server()
+    server.create("v1", "Secret", "s")
+    let bound = #"{"expirationSeconds": 3607, "boundObjectRef": {"kind": "Pod", "name": "p"}}"#
+    let pod = try Self.ask(server, bound)
+    #expect(pod.claims.pod == .init(name: "p", uid: "pod-uid") && pod.claims.node?.name == "n1")
+    // Programs that do not read their token again have a year.
+    #expect(pod.claims.renewal == 1_800_003_607 && pod.claims.end == 1_800_000_000 + 31_536_000)
+    #expect(pod.answer.text("status", "expirationTimestamp") == Timestamp.text(1_800_003_607))
+    let names = pod.claims.requester.extra.map { $0.name.split(separator: "/").last ?? "" }
+    #expect(names == ["credential-id", "node-name", "node-uid", "pod-name", "pod-uid"])
+    let node = try Self.ask(server, #"{"boundObjectRef": {"kind": "Node", "name": "n1"}}"#).claims
+    let secret = try Self.ask(server, #"{"boundObjectRef": {"kind": "Secret", "name": "s"}}"#)
+      .claims
+    for claims in [pod.claims, node, secret] {
+      #expect(Self.complaint(about: claims, in: server) == nil)
+      var other = server
+      other.remove(try #require(claims.needs.last))
+      #expect(
+        Self.complaint(about: claims, in: other) == "service account token has been invalidated")
+    }
+    // A pod that is to go may end its work.
+    let key = try #require(pod.claims.needs.last)
+    let record = try #require(server.records[key])
+    let leaving = try #require(StoredValue(record.value).object).withMetadata {
+      $0["deletionTimestamp"] = .string(Timestamp.text(1_800_000_030))
+      $0["resourceVersion"] = "500"
+    }
+    try server.put(leaving)
+    #expect(Self.complaint(about: pod.claims, in: server, at: 1_800_000_090) == nil)
+    #expect(Self.complaint(about: pod.claims, in: server, at: 1_800_000_091) != nil)
+
+    server.remove(try #require(node.needs.first))
+    #expect(Self.complaint(about: node, in: server) == #"serviceaccounts "robot" not found"#)
+    server.create("v1", "ServiceAccount", "robot")
+    #expect(
+      Self.complaint(about: node, in: server)?.hasPrefix("service account UID") ?? false)
+  }
+
+  @Test("that lie in a Secret count as long as it holds them")
+  func stored() throws {
+    var server = try Self.server()
+    let account = try Self.ask(server, "{}").claims.account
+    let claims = ServiceAccountClaims(storedIn: "s", namespace: "default", account: account)
+    #expect(
+      text(claims.json)
+        == #"{"iss":"kubernetes/serviceaccount","kubernetes.io/serviceaccount/namespace":"default","#
+        + #""kubernetes.io/serviceaccount/secret.name":"s","#
+        + #""kubernetes.io/serviceaccount/service-account.name":"robot","#
+        + #""kubernetes.io/serviceaccount/service-account.uid":"\#(account.uid)","#
+        + #""sub":"system:serviceaccount:default:robot"}"#)
+    #expect(ServiceAccountClaims(claims.json) == claims)
+    let other = text(claims.json).replacing(#"secret.name":"s""#, with: #"secret.name":"""#)
+    #expect(ServiceAccountClaims(Bytes(other.utf8)) == nil)
+    #expect(claims.complaint(at: 9_000_000_000) == nil)
+    func complaint(_ token: String) -> String? {
+      var end = Int64.max
+      return claims.complaint(
+        of: token, about: claims.needs.map { server.records[$0] }, at: 0, end: &end)
+    }
+    #expect(complaint("t") == "service account token has been invalidated")
+    for (type, isGood) in [("Opaque", false), ("kubernetes.io/service-account-token", true)] {
+      try server.put(
+        json(
+          """
+          {"apiVersion": "v1", "kind": "Secret", "type": "\(type)", "data": {"token": "dA=="},
+           "metadata": {"name": "s", "namespace": "default", "uid": "1",
+             "annotations": {"kubernetes.io/service-account.name": "robot"}}}
+          """))
+      #expect((complaint("t") == nil) == isGood)
+    }
+    #expect(complaint("u") == "service account token does not match its secret")
+  }
+
+  @Test("last as long as the rules allow, and are refused in the API's words")
+  func rules() throws {
+    let server = try Self.server()
+    var rules = TokenRules()
+    rules.secondsMax = 4_000
+    rules.issuers = ["https://a.example", "https://b.example"]
+    let short = try Self.ask(server, #"{"expirationSeconds": 7200}"#, rules)
+    #expect(short.claims.end == 1_800_004_000)
+    #expect(short.claims.issuer == "https://a.example")
+    #expect(short.claims.audiences == ["https://a.example"])
+    #expect(short.answer[path: "spec", "expirationSeconds"] == 4_000)
+    #expect(short.warnings == ["requested expiration of 7200 seconds shortened to 4000 seconds"])
+    for (spec, reason) in [
+      (#"{"expirationSeconds": 5}"#, "may not specify a duration less than 10 minutes"),
+      (#"{"boundObjectRef": {"kind": "ConfigMap", "apiVersion": "v1"}}"#, "/v1, Kind=ConfigMap"),
+      (#"{"boundObjectRef": {"kind": "Pod", "name": "p", "uid": "x"}}"#, "does not match the UID"),
+      (#"{"boundObjectRef": {"kind": "Pod", "name": "q"}}"#, #"pods "q" not found"#),
+    ] {
+      let error = #expect(throws: APIError.self) { try Self.ask(server, spec) }
+      #expect(error?.message.contains(reason) ?? false, "\(error?.message ?? "")")
+    }
+  }
+}

@@ -1,0 +1,314 @@
+import Primitives
+import Synchronization
+import Testing
+
+@testable import APIMachinery
+@testable import Admission
+@testable import Controllers
+@testable import Documents
+@testable import FieldManager
+@testable import Registry
+@testable import Requests
+@testable import Serialization
+
+/// What webhooks answer, and what becomes of it.
+extension WebhookTests {
+  @Test("a container that a webhook adds gets what all containers get")
+  func patch() throws {
+    let webhooks = Webhooks([
+      "a": Self.patch(
+        #"""
+        [{"op": "add", "path": "/spec/containers/-", "value": {"name": "side", "image": "i"}},
+         {"op": "add", "path": "/metadata/labels", "value": {"by": "a"}}]
+        """#)
+    ])
+    var server = try Self.server(
+      [
+        Self.configuration(
+          "w",
+          [
+            Self.webhook(
+              "a", rule: #""apiGroups": [""], "apiVersions": ["v1"], "resources": ["pods"]"#)
+          ], changes: true)
+      ], webhooks)
+    let outcome = server.post(
+      json(
+        """
+        {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "p"},
+         "spec": {"containers": [{"name": "c", "image": "i"}]}}
+        """))
+    #expect(outcome.status == 201, "\(outcome.refusal?.message ?? "")")
+    #expect(outcome.answer[path: "metadata", "labels", "by"] == "a")
+    let side = outcome.answer.list("spec", "containers").last
+    #expect(side?["terminationMessagePath"] == "/dev/termination-log")
+    #expect(side?.list("volumeMounts").count == 1)
+  }
+
+  @Test("a pod gets the account and the runtime class that a webhook names")
+  func classes() throws {
+    let webhooks = Webhooks([
+      "a": Self.patch(
+        #"""
+        [{"op": "replace", "path": "/spec/serviceAccountName", "value": "robot"},
+         {"op": "add", "path": "/spec/runtimeClassName", "value": "fast"}]
+        """#)
+    ])
+    let rule = #""apiGroups": [""], "apiVersions": ["v1"], "resources": ["pods"]"#
+    var server = try Self.server(
+      [Self.configuration("w", [Self.webhook("a", rule: rule)], changes: true)], webhooks)
+    server.create("v1", "ServiceAccount", "robot", in: "default")
+    let runtime = json(
+      """
+      {"apiVersion": "node.k8s.io/v1", "kind": "RuntimeClass", "metadata": {"name": "fast"},
+       "handler": "fast", "scheduling": {"nodeSelector": {"is": "fast"}}}
+      """)
+    #expect(server.post(runtime).status == 201)
+    let outcome = server.post(
+      json(
+        """
+        {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "p"},
+         "spec": {"containers": [{"name": "c", "image": "i"}]}}
+        """))
+    #expect(outcome.refusal?.message == nil)
+    #expect(outcome.answer[path: "spec", "serviceAccount"] == "robot")
+    #expect(outcome.answer[path: "spec", "nodeSelector", "is"] == "fast")
+  }
+
+  @Test("nobody hands on more through a webhook than the own rights")
+  func escalation() throws {
+    let webhooks = Webhooks([
+      "a": Self.patch(
+        #"[{"op": "replace", "path": "/rules/0/resources/0", "value": "secrets"}]"#)
+    ])
+    let group = "rbac.authorization.k8s.io"
+    let rule = #""apiGroups": ["\#(group)"], "apiVersions": ["v1"], "resources": ["roles"]"#
+    var server = try Self.server(
+      [Self.configuration("w", [Self.webhook("a", rule: rule)], changes: true)], webhooks)
+    let rules = "rules: [{apiGroups: [''], resources: [pods], verbs: [get]}]"
+    for text in [
+      "{kind: ClusterRole, metadata: {name: pods}, \(rules)}",
+      "{kind: ClusterRoleBinding, metadata: {name: pods}, roleRef: {kind: ClusterRole, name: pods}, subjects: [{kind: User, name: ann}]}",
+    ] { try server.roles.apply(text) }
+    server.requester = UserInfo("ann", groups: [])
+    server.isGuarded = true
+    let role = try yaml("{apiVersion: \(group)/v1, kind: Role, metadata: {name: r}, \(rules)}")
+    let refusal = server.post(role).refusal?.message
+    #expect(refusal?.contains("not currently held") == true, "\(refusal ?? "")")
+  }
+
+  @Test("who wants to see what others change is asked again, once")
+  func reinvocation() throws {
+    let webhooks = Webhooks([
+      "b": Self.patch(#"[{"op": "add", "path": "/data/b", "value": "2"}]"#),
+      "c": Self.patch(#"[{"op": "add", "path": "/data/c", "value": "3"}]"#),
+    ])
+    let again = #""reinvocationPolicy": "IfNeeded","#
+    let all = [
+      Self.webhook("a", again), Self.webhook("b"), Self.webhook("c", again), Self.webhook("d"),
+    ]
+    var server = try Self.server([Self.configuration("w", all, changes: true)], webhooks)
+    #expect(server.post(Self.map("m")).answer["data"] == .object(["a": "1", "b": "2", "c": "3"]))
+    #expect(webhooks.takeAsked() == ["a", "b", "c", "d", "a"])
+  }
+
+  @Test("the scale of a deployment can be changed as an object of its own")
+  func scale() throws {
+    let webhooks = Webhooks([
+      "a": Self.patch(#"[{"op": "replace", "path": "/spec/replicas", "value": 2}]"#)
+    ])
+    let rule = #""apiGroups": ["apps"], "apiVersions": ["v1"], "resources": ["deployments/scale"]"#
+    var server = try Self.server(
+      [Self.configuration("w", [Self.webhook("a", rule: rule)], changes: true)], webhooks)
+    let deployment = json(
+      """
+      {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "d"}, "spec":
+        {"replicas": 9, "selector": {"matchLabels": {"a": "b"}}, "template":
+          {"metadata": {"labels": {"a": "b"}}, "spec": {"containers": [{"name": "c", "image": "i"}]}}}}
+      """)
+    #expect(server.post(deployment).answer[path: "spec", "replicas"] == 9)
+    let scaled = server.handle(
+      .init(
+        method: "PATCH", path: "/apis/apps/v1/namespaces/default/deployments/d/scale",
+        body: Bytes(#"{"spec": {"replicas": 7}}"#.utf8),
+        contentType: "application/merge-patch+json"))
+    #expect(scaled.answer[path: "spec", "replicas"] == 2)
+    let stored = server.get("apps/v1", "Deployment", "d", in: "default")
+    #expect(stored?[path: "spec", "replicas"] == 2)
+  }
+
+  @Test("a denial is told in the webhook's words, with its code and its warnings")
+  func denial() throws {
+    let webhooks = Webhooks([
+      "a": #""allowed": false, "warnings": ["be careful"]"#,
+      "b": #""allowed": false, "status": {"reason": "Conflict", "code": 409}"#,
+      "c": #""allowed": false, "status": {"message": "no", "code": 200}"#,
+      "d": #""allowed": true, "warnings": ["it is late"]"#,
+    ])
+    func denied(_ name: String) throws -> ObjectServer.Outcome {
+      var server = try Self.server([Self.configuration("w", [Self.webhook(name)])], webhooks)
+      return server.post(Self.map("m"))
+    }
+    let first = try denied("a").refusal
+    #expect(
+      first?.message
+        == "admission webhook \"a.shop.example\" denied the request without explanation")
+    #expect(first?.code == 400 && first?.warnings == ["be careful"])
+    let second = try denied("b").refusal
+    #expect(second?.message == "admission webhook \"b.shop.example\" denied the request: Conflict")
+    #expect(second?.code == 409 && second?.reason == "Conflict")
+    let third = try denied("c").refusal
+    #expect(third?.message == "admission webhook \"c.shop.example\" denied the request: no")
+    #expect(third?.code == 400)
+    #expect(try denied("d").warnings == ["it is late"])
+  }
+
+  /// Answers that do not count, with what is said of them.
+  private static let broken: [(answer: WebhookAnswer, complaint: String)] = [
+    (
+      .none("Post \"x\": context deadline exceeded"),
+      "failed to call webhook: Post \"x\": context deadline exceeded"
+    ),
+    (
+      .unusable("unable to load root certificates"),
+      "could not get REST client: unable to load root certificates"
+    ),
+    (
+      .response(status: 404, isText: true, body: []),
+      "failed to call webhook: the server could not find the requested resource"
+    ),
+    (
+      .response(status: 500, isText: true, body: Bytes("oh\n".utf8)),
+      "failed to call webhook: an error on the server (\"oh\") has prevented the request from "
+        + "succeeding"
+    ),
+    (
+      .response(status: 200, isText: false, body: Bytes("{}".utf8)),
+      "received invalid webhook response: webhook response was absent"
+    ),
+  ]
+
+  @Test("an answer that does not count ends the request, or lets it pass", arguments: 0..<5)
+  func failures(_ index: Int) throws {
+    let (answer, complaint) = Self.broken[index]
+    for policy in ["Fail", "Ignore"] {
+      var server = try Self.server([
+        Self.configuration("w", [Self.webhook("a", "\"failurePolicy\": \"\(policy)\",")])
+      ])
+      server.webhook = { _ in answer }
+      let refusal = server.post(Self.map("m")).refusal
+      #expect(
+        refusal?.message
+          == (policy == "Ignore"
+            ? nil
+            : "Internal error occurred: failed calling webhook \"a.shop.example\": \(complaint)"))
+    }
+  }
+
+  @Test(
+    "an answer must be to the question, and of the right form",
+    arguments: [
+      (#""uid": "x", "allowed": true"#, true, "expected response.uid="),
+      (#""allowed": true, "patch": "W10=""#, true, "webhook returned response.patch but not"),
+      (
+        #""allowed": true, "patchType": "JSONPatch""#, true,
+        "webhook returned response.patchType but"
+      ),
+      (
+        #""allowed": true, "patch": "W10=""#, false,
+        "validating webhook may not return response.patch"
+      ),
+    ])
+  func form(_ members: String, changes: Bool, complaint: String) throws {
+    var server = try Self.server([
+      Self.configuration("w", [Self.webhook("a")], changes: changes)
+    ])
+    server.webhook = { call in
+      let uid = members.hasPrefix(#""uid""#) ? "" : "\"uid\": \"\(call.uid)\","
+      return .response(
+        status: 200, isText: false,
+        body: Bytes(
+          """
+          {"apiVersion": "admission.k8s.io/v1", "kind": "AdmissionReview",
+           "response": {\(uid) \(members)}}
+          """.utf8))
+    }
+    let message = server.post(Self.map("m")).refusal?.message ?? ""
+    #expect(message.contains("received invalid webhook response: \(complaint)"), "\(message)")
+  }
+
+  @Test("a patch that does not fit says where, and no webhook names an object")
+  func misfits() throws {
+    func message(_ steps: String) throws -> String? {
+      let webhooks = Webhooks(["a": Self.patch(steps)])
+      var server = try Self.server(
+        [Self.configuration("w", [Self.webhook("a")], changes: true)], webhooks)
+      return server.post(Self.map("m")).refusal?.message
+    }
+    #expect(
+      try message(#"[{"op": "add", "path": "/metadata/labels/a", "value": "b"}]"#)
+        == "Internal error occurred: add operation does not apply: doc is missing path: "
+        + "\"/metadata/labels/a\"")
+    #expect(
+      try message(#"[{"op": "replace", "path": "/metadata/name", "value": "n"}]"#)
+        == "Internal error occurred: policies and webhooks may not name an object, such as \"n\"")
+  }
+
+  @Test("who does something else besides is not asked what would happen")
+  func dryRun() throws {
+    let webhooks = Webhooks()
+    // Such a configuration comes from older releases alone.
+    let configuration = Self.configuration("w", [Self.webhook("a")])
+    let old = json(configuration.jsonText.replacing("\"None\"", with: "\"Some\""))
+    var server = ObjectServer()
+    server.webhook = { webhooks.answer($0) }
+    try server.put(old)
+    let outcome = server.handle(
+      .init(method: "POST", path: Self.path + "?dryRun=All", body: Self.map("m").json))
+    #expect(
+      outcome.refusal?.message == "admission webhook \"a.shop.example\" does not support dry run")
+    #expect(server.post(Self.map("m")).status == 201)
+  }
+
+  @Test("controllers say who they are, and a server asks nobody about what it removes itself")
+  func controllers() throws {
+    var server = try Self.server([Self.configuration("w", [Self.webhook("a")])])
+    server.webhook = { Self.answer($0, #""allowed": true"#) }
+    #expect(server.post(Self.map("m")).status == 201)
+    let type = Samples.type("configmaps")
+    let record = try #require(server.records[type.key(namespace: "default", name: "m")])
+    func deletion(by program: String) throws -> ObjectWrite {
+      var pass = ControllerPass(
+        Moment(seconds: 1_800_000_000, random: 1), .kubernetes, program, StoreScan())
+      pass.delete(record, type, .background)
+      return try #require(pass.writes.first?.write)
+    }
+    #expect(try deletion(by: ControllerPass.server).isInternal)
+    var write = try deletion(by: "kube-controller-manager")
+    #expect(!write.isInternal)
+    write.policies = server.policies
+    let call = try #require(try write.plan(record).calls.first)
+    #expect(
+      json(text(call.body))[path: "request", "userInfo", "username"]
+        == "system:kube-controller-manager")
+  }
+
+  @Test("an answer counts until the object is another one")
+  func changes() throws {
+    var server = try Self.server([Self.configuration("w", [Self.webhook("a")])])
+    server.webhook = { Self.answer($0, #""allowed": true"#) }
+    #expect(server.post(Self.map("m")).status == 201)
+    var write = try ObjectWrite(
+      .patch, type: Samples.type("configmaps"), version: "v1", namespace: "default", name: "m",
+      patch: ObjectPatch(.merge, json(#"{"data": {"b": "2"}}"#)), kinds: .kubernetes,
+      at: Moment(seconds: 1_800_000_000, random: 1))
+    write.policies = server.policies
+    var record = try #require(server.records[write.key])
+    let calls = try write.plan(record).calls
+    #expect(calls.count == 1)
+    write.note(calls.map { WebhookReply(Self.answer($0, #""allowed": true"#), to: $0) })
+    #expect(try write.plan(record).calls.isEmpty)
+    record.modRevision = Revision(9_999)
+    let others = try write.plan(record).calls
+    #expect(others.count == 1 && others.first?.uid != calls.first?.uid)
+  }
+}
