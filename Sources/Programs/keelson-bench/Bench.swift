@@ -3,21 +3,21 @@ internal import HTTPTransport
 internal import NIOCore
 internal import NIOPosix
 
-/// What all workloads share: the servers' programs, how long to measure, and what was found.
+/// The state that all workloads share: the server programs, the measurement durations, and the report.
 final class Bench {
-  /// Keelson first, then what it is compared with.
+  /// Keelson first, then the baseline.
   let programs: [ServerProgram]
-  /// Whether to be done in two minutes, with figures that mean little.
+  /// Whether to finish in two minutes, with imprecise results.
   let isQuick: Bool
   let group: MultiThreadedEventLoopGroup
   var report = Report()
-  /// What a server has done that it must never do: the run ends with this error once the report is written.
+  /// A correctness failure of a server. The run fails with it after the report is written.
   var failure: String?
-  /// Where servers and workloads keep their files.
+  /// The working directory of servers and workloads.
   let folder: String
-  /// The keelsonctl program; nil if it was not named.
+  /// The path of keelsonctl, if given.
   let control: String?
-  /// The kube-apiserver program; nil if it was not named.
+  /// The path of kube-apiserver, if given.
   let apiServer: String?
   private let only: [String]
   private let firstPort: Int
@@ -45,24 +45,24 @@ final class Bench {
   /// The one event loop of the load generator.
   var loop: any EventLoop { group.next() }
 
-  /// Windows for each server in a row.
+  /// The number of measurement windows per server and row.
   var windows: Int { isQuick ? 1 : 3 }
-  /// Seconds of a window.
+  /// The length of a window.
   var seconds: Double { isQuick ? 0.3 : 1.5 }
-  /// Seconds of load before a window, which do not count.
+  /// Seconds of unmeasured load before each window.
   var warmup: Double { isQuick ? 0.1 : 0.4 }
-  /// The keys of most key spaces.
+  /// The default size of a key space.
   var usualKeys: Int { isQuick ? 1_000 : 10_000 }
 
-  /// Whether a row, or one of a group of them, was asked for.
+  /// Returns whether `--only` selects a row or a group of rows.
   func wants(_ row: String) -> Bool {
     only.isEmpty || only.contains { row.hasPrefix($0) || $0.hasPrefix(row + "-") || $0 == row }
   }
 
-  /// Whether there is time left; the workloads look here before each row.
+  /// Whether the time limit has not been reached. Workloads check this before each row.
   var hasTime: Bool { ProcessClock.now < deadline }
 
-  /// Says what is going on.
+  /// Prints a progress line to standard error.
   func say(_ line: String) {
     let bytes = Array((line + "\n").utf8)
     _ = unsafe bytes.withUnsafeBytes { unsafe write(STDERR_FILENO, $0.baseAddress, $0.count) }
@@ -70,7 +70,7 @@ final class Bench {
 
   // MARK: Servers
 
-  /// Starts all servers with empty folders, and ends and removes them afterwards.
+  /// Starts all servers with empty data directories, and kills and removes them after `body`.
   func withServers<Result>(
     _ programs: [ServerProgram]? = nil, _ body: ([RunningServer]) async throws -> Result
   ) async throws -> Result {
@@ -100,10 +100,10 @@ final class Bench {
     }
   }
 
-  /// The first port that no single server uses.
+  /// The first port after those of single servers.
   var clusterPort: Int { firstPort + 500 }
 
-  /// A new folder for servers' data.
+  /// Creates a new directory for server data.
   func nextFolder() throws -> String {
     pairs += 1
     let own = "\(folder)/\(pairs)"
@@ -129,7 +129,7 @@ final class Bench {
     try await expectGrowth(server, before, by: keys.count - first)
   }
 
-  /// Holds a server to the number of requests that it has answered.
+  /// Checks that the revision has grown by the number of acknowledged writes.
   func expectGrowth(_ server: some MeasuredTarget, _ before: Int64, by count: Int) async throws {
     let grown = try await server.revision() - before
     guard grown == Int64(count) else {
@@ -137,11 +137,10 @@ final class Bench {
     }
   }
 
-  /// One load on each server, in alternating windows.
-  /// - Parameter traffic: what is asked; made once for each server, before its first window.
+  /// Runs one load on each server, in alternating windows.
+  /// - Parameter traffic: creates the requests for a server; called once, before its first window.
   /// - Returns: the windows of each server.
-  /// - Throws: `BenchError` if a call failed, an answer is wrong, or the revision does not tell of
-  ///   every write.
+  /// - Throws: `BenchError` if a call fails, a response is wrong, or the revision does not match the writes.
   func alternate<Target: MeasuredTarget>(
     _ servers: [Target], _ shape: LoadShape, _ pace: Pace = .closed, windows: Int? = nil,
     seconds: Double? = nil, streamMethod: String? = nil,
@@ -168,7 +167,7 @@ final class Bench {
     }
   }
 
-  /// A load on one server, with what it runs on.
+  /// A load on one server, with its connections.
   private struct Load {
     let server: any MeasuredTarget
     let connections: [ClientConnection]
@@ -216,7 +215,7 @@ final class Bench {
       ownSeconds: (ProcessClock.own.seconds ?? 0) - begin.2, latencies: counts.latencies,
       memory: server.memory)
     try await run.check()
-    guard window.answers > 0 else { throw BenchError("\(server.name): no answers") }
+    guard window.answers > 0 else { throw BenchError("\(server.name): no responses") }
     return window
   }
 }

@@ -1,6 +1,5 @@
-/// Why a measurement does not count.
+/// An error that invalidates a measurement.
 struct BenchError: Error, CustomStringConvertible {
-  /// What a person can act on.
   var description: String
 
   init(_ description: String) { self.description = description }

@@ -3,17 +3,17 @@ internal import HTTPTransport
 internal import NIOCore
 internal import NIOPosix
 
-/// Sends a number of requests to a server that runs already: for those who count what it did meanwhile.
+/// Sends a fixed number of requests to a running server, for external profiling such as instruction counts.
 struct DriveCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "drive",
-    abstract: "Sends a number of requests to a server that runs already.",
+    abstract: "Sends a number of requests to a server that is already running.",
     discussion: """
-      The keys are below /registry/drive/. The command fails if an answer is wrong. With --kind watch, each call in flight \
-      is a watch, and --requests is the number of events: a put is one event for each watch.
+      The keys are below /registry/drive/. The command fails if a response is wrong. With --kind \
+      watch, each call in flight is a watch, and --requests is the number of events: a put is one \
+      event for each watch.
       """)
 
-  /// What is asked.
   enum Kind: String, ExpressibleByArgument, CaseIterable {
     case get
     case put
@@ -71,7 +71,7 @@ struct DriveCommand: AsyncParsableCommand {
     for connection in connections { await connection.close() }
   }
 
-  /// Has all clients watch the keys, and puts one after the other: the next one when all have been told of the last.
+  /// Opens a watch per client, and sends each put after all watches have received the previous event.
   private func follow(_ connections: [ClientConnection], clients: Int) async throws {
     let keys = KeySpace("drive", count: 100, valueBytes: valueBytes)
     let writer = connections[0]

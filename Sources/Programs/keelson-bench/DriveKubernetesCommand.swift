@@ -2,34 +2,34 @@ internal import ArgumentParser
 internal import NIOCore
 internal import NIOPosix
 
-/// Sends a number of requests to the Kubernetes API of a member that runs already: for those who count what it did
-/// meanwhile.
+/// Sends a fixed number of requests to a running member's Kubernetes API, for external profiling.
 struct DriveKubernetesCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "drive-kubernetes",
-    abstract: "Sends a number of requests to the Kubernetes API of a member that runs already.",
+    abstract:
+      "Sends a number of requests to the Kubernetes API of a member that is already running.",
     discussion: """
-      The objects are in the namespace load. The command fails if an answer is wrong. It first creates the objects that \
-      it needs. So compare two runs with different numbers of requests to find the cost of one request.
+      The objects are in the namespace load. The command fails if a response is wrong. It first \
+      creates the objects that it needs. So compare two runs with different numbers of requests to \
+      find the cost of one request.
       """)
 
-  /// What is asked.
   enum Kind: String, ExpressibleByArgument, CaseIterable {
-    /// A pod.
+    /// Gets a pod.
     case get
-    /// A hundred pods as JSON.
+    /// Lists 100 pods as JSON.
     case list
-    /// The same as protobuf.
+    /// Lists 100 pods as protobuf.
     case protobuf
-    /// The creation of a pod.
+    /// Creates a pod.
     case pod
-    /// The creation of a ConfigMap of 1 KiB.
+    /// Creates a ConfigMap of 1 KiB.
     case map
-    /// The renewal of a node's lease: the kubelet puts the whole object back.
+    /// Renews a node's Lease with a full update, as the kubelet does.
     case lease
-    /// The same as a patch.
+    /// Renews a node's Lease with a patch.
     case patch
-    /// The event of a Secret's creation, of which a watch on each connection is told.
+    /// Creates Secrets, with one watch per connection.
     case watch
   }
 

@@ -1,6 +1,6 @@
 internal import ArgumentParser
 
-/// The load generator: drives servers of the etcd API and tells what a request cost them.
+/// The load generator: drives servers of the etcd API, and reports their cost per request.
 @main
 struct KeelsonBench: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

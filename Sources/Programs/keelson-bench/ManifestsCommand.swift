@@ -1,6 +1,6 @@
 internal import ArgumentParser
 
-/// Writes the manifests that the group import measures with: for those who look at one import by itself.
+/// Writes the manifests of the import workload to a file, for profiling an import on its own.
 struct ManifestsCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "manifests",

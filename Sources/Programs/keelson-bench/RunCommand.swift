@@ -2,14 +2,15 @@ internal import ArgumentParser
 internal import Glibc
 internal import NIOCore
 
-/// Measures two servers side by side and writes what it found.
+/// Benchmarks two servers side by side, and writes the report.
 struct RunCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "run",
     abstract: "Compares the speed of Keelson and etcd, and writes the results as Markdown.",
     discussion: """
-      The command starts both servers with empty folders, sends requests to them in turn, and checks every \
-      answer. Then it deletes their data. A full run takes about 45 minutes, and with --quick less than two.
+      The command starts both servers with empty folders, sends requests to them in turn, and \
+      checks every response. Then it deletes their data. A full run takes about 45 minutes, and \
+      with --quick less than two.
 
       Groups of rows: \(Bench.workloads.map(\.id).joined(separator: ", ")). The last two take a quarter of an \
       hour each, and are measured only if you name them: --only stress --alone, --only growth --alone. With --output \
@@ -138,10 +139,10 @@ struct RunCommand: AsyncParsableCommand {
       : bench.report.markdown(
         replacingPartsOf: old, origin: machine.origin(command: ownCommand), plots: stem)
     guard SystemFile.write(text, to: output) else { throw BenchError("cannot write \(output)") }
-    bench.say("wrote \(output); bars not met: \(bench.report.missed.map(\.id))")
+    bench.say("wrote \(output); targets not met: \(bench.report.missed.map(\.id))")
   }
 
-  /// What measures the same rows again.
+  /// The command that repeats this run's rows.
   private var ownCommand: String {
     (["keelson-bench run"] + only.map { "--only \($0)" } + (alone ? ["--alone"] : []))
       .joined(separator: " ")
@@ -155,17 +156,17 @@ struct RunCommand: AsyncParsableCommand {
     windows. A few parts differ from this, and say so.
 
     "10 × 32" means 10 connections with 32 requests at a time on each. In a *closed* loop, each \
-    client sends its next request when it has the last answer. In an *open* loop, requests are \
-    sent at a fixed rate, and their latency is measured from the time when they should have been \
-    sent.
+    client sends its next request when it has the previous response. In an *open* loop, requests \
+    are sent at a fixed rate, and their latency is measured from the time when they should have \
+    been sent.
 
     The CPU time is that of all threads of the server's process (`clock_getcpuclockid`), divided \
     by the number of requests. The load generator is one thread on the same machine, so the \
     throughput depends on both programs. To compare the servers, use their CPU time. The load \
     generator's own CPU time for a request is in the last columns.
 
-    All answers are checked: the revision after the writes, the bytes of each read, the result of \
-    each transaction, and the events of each watch. A row with a wrong answer is shown as an \
+    All responses are checked: the revision after the writes, the bytes of each read, the result \
+    of each transaction, and the events of each watch. A row with a wrong response is shown as an \
     error.
     """
 }

@@ -1,13 +1,11 @@
-/// Latencies, counted in buckets that are at most 1.6 % wide: constant memory, and a few
-/// instructions a value.
+/// A latency histogram with buckets at most 1.6 % wide. It needs constant memory, and a few instructions per value.
 struct Histogram: Sendable {
   private var counts = [UInt32](repeating: 0, count: Self.bucketCount)
-  /// Values that were added.
   private(set) var count = 0
 
   /// Buckets between two powers of two.
   private static let subBuckets = 64
-  /// The last one is that of what never ended.
+  /// The last bucket counts calls that never completed.
   private static let bucketCount = 64 * 58 + 1
 
   /// Adds a value, in nanoseconds.
@@ -16,20 +14,19 @@ struct Histogram: Sendable {
     count += 1
   }
 
-  /// Adds what another has counted.
+  /// Merges another histogram.
   mutating func add(_ other: Histogram) {
     for index in counts.indices { counts[index] += other.counts[index] }
     count += other.count
   }
 
-  /// Adds so many calls that were never answered: they took longer than all others.
+  /// Adds calls that never completed, as infinite latencies.
   mutating func addEndless(_ number: Int) {
     counts[counts.count - 1] += UInt32(clamping: number)
     count += number
   }
 
-  /// The value below which a share of the values lies, in microseconds; not a number without
-  /// values, and infinite where it is that of a call that was never answered.
+  /// Returns a quantile in microseconds: NaN without values, and infinity if it falls on a call that never completed.
   func quantile(_ share: Double) -> Double {
     guard count > 0 else { return .nan }
     let rank = max(1, Int((share * Double(count)).rounded(.up)))

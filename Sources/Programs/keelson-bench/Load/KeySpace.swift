@@ -2,11 +2,9 @@ internal import Primitives
 
 /// Numbered keys below one prefix, 24 bytes each, and values of one length.
 struct KeySpace: Sendable {
-  /// What all keys begin with.
   let prefix: Bytes
-  /// How many keys there are.
   let count: Int
-  /// What is stored under each key.
+  /// The value of every key.
   let value: Bytes
 
   private static let digits = 8
@@ -14,28 +12,27 @@ struct KeySpace: Sendable {
   init(_ name: String = "bench", count: Int, valueBytes: Int) {
     prefix = Bytes("/registry/\(name)/".utf8)
     self.count = count
-    // Not compressible to nothing, and not random: letters in a long cycle.
+    // A long cycle of letters, so that the value is neither trivially compressible nor random.
     value = Bytes((0..<valueBytes).map { UInt8(ascii: "a") + UInt8(($0 * 7 + $0 / 26) % 26) })
   }
 
   /// The end of the range of all keys.
   var end: Bytes { Requests.end(ofPrefix: prefix) }
 
-  /// The key of a number.
   func key(_ number: Int) -> Bytes {
     var key = prefix + Bytes(repeating: 0, count: Self.digits)
     write(number, at: prefix.count, in: &key)
     return key
   }
 
-  /// A put of the key of a number, made from another key's put.
+  /// Encodes a put by patching the key's number into `template`.
   func put(_ number: Int, template: Bytes) -> Bytes {
     var request = template
     write(number, at: prefix.count + 2, in: &request)
     return request
   }
 
-  /// A put whose key is to be replaced.
+  /// An encoded put for use with `put(_:template:)`.
   var putTemplate: Bytes { Requests.put(key(0), value) }
 
   private func write(_ number: Int, at position: Int, in bytes: inout Bytes) {
@@ -47,7 +44,7 @@ struct KeySpace: Sendable {
   }
 }
 
-/// Keys in an order that is the same in every run and looks like none (a linear congruence).
+/// A deterministic pseudorandom key order (a linear congruential generator).
 struct KeyOrder: Sendable {
   private var state: UInt64
 

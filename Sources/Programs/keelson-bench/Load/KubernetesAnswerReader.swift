@@ -1,22 +1,21 @@
 internal import NIOCore
 internal import Primitives
 
-/// What a request to the Kubernetes API was answered with.
+/// The status and body size of a response from the Kubernetes API.
 struct KubernetesAnswer: Equatable, Sendable {
   var status = 0
-  /// Bytes of its body.
   var byteCount = 0
 }
 
-/// Reads answers of HTTP/1.1, as they come in pieces, at little cost: it must not take the processor from the server.
+/// A minimal incremental HTTP/1.1 response parser. It must be cheap, so that it does not take CPU from the server.
 struct KubernetesAnswerReader {
-  /// What comes next of an answer.
+  /// The parser's state.
   private enum Part {
     case head
     case body(left: Int)
     case chunkHead
     case chunk(left: Int)
-    /// The line's end behind a chunk.
+    /// The CRLF after a chunk.
     case chunkEnd
     case end
   }
@@ -25,10 +24,10 @@ struct KubernetesAnswerReader {
   private var part = Part.head
   private var answer = KubernetesAnswer()
 
-  /// Whether the head of an answer has been read, and not its end.
+  /// Whether a response's head has been read, but not its end.
   var isWithinAnswer: Bool { answer.status != 0 }
 
-  /// Takes what has arrived.
+  /// Appends received bytes.
   mutating func add(_ bytes: ByteBuffer) {
     if input.readableBytes == 0 {
       input = bytes
@@ -38,9 +37,9 @@ struct KubernetesAnswerReader {
     }
   }
 
-  /// Reads on, up to the end of an answer.
-  /// - Parameter onPiece: called with each piece of its body.
-  /// - Returns: nil if more has to come first.
+  /// Parses up to the end of a response.
+  /// - Parameter onPiece: called with each piece of the body.
+  /// - Returns: nil if more input is needed.
   mutating func next(_ onPiece: (ByteBufferView) -> Void) -> KubernetesAnswer? {
     while true {
       switch part {
@@ -48,7 +47,7 @@ struct KubernetesAnswerReader {
         guard let head = takeText(until: "\r\n\r\n") else { return nil }
         let lines = head.split(separator: "\r\n")
         answer.status = lines.first.flatMap { Int($0.dropFirst(9).prefix(3)) } ?? 0
-        // Servers differ in how they write it.
+        // Servers differ in the case of the header name.
         let length = lines.first { $0.prefix(16).lowercased() == "content-length: " }?.dropFirst(16)
         part = length.flatMap { Int($0) }.map { .body(left: $0) } ?? .chunkHead
       case .body(let left):
@@ -76,7 +75,7 @@ struct KubernetesAnswerReader {
     return answer
   }
 
-  /// Takes bytes of a body; how many have not come yet.
+  /// Consumes up to `count` bytes of the body, and returns how many are still missing.
   private mutating func take(_ count: Int, _ onPiece: (ByteBufferView) -> Void) -> Int {
     let taken = min(count, input.readableBytes)
     if taken > 0 { onPiece(input.readableBytesView.prefix(taken)) }

@@ -4,16 +4,13 @@ internal import NIOPosix
 internal import NIOSSL
 internal import Primitives
 
-/// A request to the Kubernetes API, ready to be sent: the same bytes as often as it is asked.
+/// A pre-encoded request to the Kubernetes API, which can be sent repeatedly.
 struct KubernetesRequest: Sendable {
-  /// What stands in front of the token, and behind it.
+  /// The bytes before and after the authorization header.
   private let start: Bytes
   private let rest: Bytes
 
-  /// - Parameters:
-  ///   - accept: the form of the answer.
-  ///   - acceptsGzip: whether it may be compressed.
-  ///   - missingBytes: how much shorter the body is than the request says.
+  /// - Parameter missingBytes: how much shorter the body is than its content-length.
   init(
     _ method: String, _ path: String, accept: String = "application/json",
     acceptsGzip: Bool = false, contentType: String = "application/json", body: String = "",
@@ -27,7 +24,7 @@ struct KubernetesRequest: Sendable {
     rest = Bytes(("\r\n\r\n" + body).utf8)
   }
 
-  /// - Parameter token: who asks; nil where the connection's certificate says so.
+  /// - Parameter token: the bearer token; nil if a client certificate authenticates the connection.
   func write(token: String?, to buffer: inout ByteBuffer) {
     buffer.writeBytes(start)
     if let token { buffer.writeString("\r\nauthorization: Bearer \(token)") }
@@ -35,7 +32,7 @@ struct KubernetesRequest: Sendable {
   }
 }
 
-/// A connection to the Kubernetes API under TLS, with one request at a time. Used on its event loop, but for `ask`.
+/// A TLS connection to the Kubernetes API, with one request at a time. Confined to its event loop unless noted.
 final class KubernetesConnection: ChannelInboundHandler, @unchecked Sendable {
   typealias InboundIn = ByteBuffer
   typealias OutboundOut = ByteBuffer
@@ -43,12 +40,12 @@ final class KubernetesConnection: ChannelInboundHandler, @unchecked Sendable {
   private let channel: any Channel
   private let token: String?
   private var reader = KubernetesAnswerReader()
-  /// Called with each answer, and with nil if the connection ends.
+  /// Called with the response, or with nil if the connection closes.
   private var onAnswer: ((KubernetesAnswer?) -> Void)?
   /// Called with each piece of a body.
   var onPiece: (ByteBufferView) -> Void = { _ in }
 
-  /// Whether an answer has begun, and not ended.
+  /// Whether a response is partly received.
   var isAnswering: Bool { reader.isWithinAnswer }
 
   private init(_ channel: any Channel, token: String?) {
@@ -56,9 +53,8 @@ final class KubernetesConnection: ChannelInboundHandler, @unchecked Sendable {
     self.token = token
   }
 
-  /// - Parameters:
-  ///   - tls: knows the server, and may have a certificate that says who asks.
-  ///   - token: says so in each request.
+  /// - Parameter tls: verifies the server, and may have a client certificate.
+  /// - Parameter token: the bearer token to send with each request.
   static func connect(
     port: Int, tls: NIOSSLContext, token: String?, on loop: any EventLoop
   ) async throws -> KubernetesConnection {
@@ -75,7 +71,7 @@ final class KubernetesConnection: ChannelInboundHandler, @unchecked Sendable {
     }.get()
   }
 
-  /// Sends a request, and hears of its answer.
+  /// Sends a request, and calls `completion` with its response.
   func send(_ request: KubernetesRequest, _ completion: @escaping (KubernetesAnswer?) -> Void) {
     guard channel.isActive else { return completion(nil) }
     onAnswer = completion
@@ -84,7 +80,7 @@ final class KubernetesConnection: ChannelInboundHandler, @unchecked Sendable {
     channel.writeAndFlush(buffer, promise: nil)
   }
 
-  /// Asks once. Any thread.
+  /// Sends a request and awaits its response. Callable from any thread.
   func ask(_ request: KubernetesRequest) async throws -> KubernetesAnswer {
     let answer = try await channel.eventLoop.flatSubmit {
       let promise = self.channel.eventLoop.makePromise(of: KubernetesAnswer?.self)
@@ -95,10 +91,10 @@ final class KubernetesConnection: ChannelInboundHandler, @unchecked Sendable {
     return answer
   }
 
-  /// Takes nothing more from the socket. Any thread.
+  /// Stops reading from the socket. Callable from any thread.
   func stopReading() { _ = channel.setOption(.autoRead, value: false) }
 
-  /// Any thread.
+  /// Callable from any thread.
   func close() { channel.close(promise: nil) }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {

@@ -1,12 +1,12 @@
 internal import NIOCore
 
-/// Watches of Secrets that count what they are told, each on a connection of its own.
+/// Watches on Secrets that count their events, each on its own connection.
 final class KubernetesFollowers: @unchecked Sendable {
   private let connections: [KubernetesConnection]
   private let loop: any EventLoop
-  /// Events that have come, over all watches. Used on the event loop.
+  /// The total events received by all watches. Confined to the event loop.
   private var events = 0
-  /// Whether the server has refused or ended a watch. Used on the event loop.
+  /// Whether the server has rejected or closed a watch. Confined to the event loop.
   private var hasEnded = false
 
   private init(_ connections: [KubernetesConnection], on loop: any EventLoop) {
@@ -14,7 +14,7 @@ final class KubernetesFollowers: @unchecked Sendable {
     self.loop = loop
   }
 
-  /// Begins the watches, and waits until all of them stand.
+  /// Starts the watches, and waits until all are established.
   static func start(
     _ connections: [KubernetesConnection], on loop: any EventLoop
   ) async throws -> KubernetesFollowers {
@@ -30,8 +30,8 @@ final class KubernetesFollowers: @unchecked Sendable {
     return followers
   }
 
-  /// Creates so many Secrets, each one when all watches have been told of the last.
-  /// - Parameter first: the number of the first one.
+  /// Creates `count` Secrets, each after all watches have received the previous event.
+  /// - Parameter first: the number in the first Secret's name.
   func tell(of count: Int, from first: Int, by writer: KubernetesConnection) async throws {
     let before = try await loop.submit { self.events }.get()
     for number in 0..<count {
@@ -47,12 +47,13 @@ final class KubernetesFollowers: @unchecked Sendable {
   ) async throws {
     let deadline = ProcessClock.now + seconds
     while try await !loop.submit(condition).get() {
-      // A client knows of a watch that has ended, and starts it again. It cannot know of an event that an open one lacks.
+      // Distinguish the two failures: a client can restart a closed watch, but cannot detect an event missing from an
+      // open one.
       if try await loop.submit({ self.hasEnded }).get() {
         throw BenchError("the server has ended a watch")
       }
       guard ProcessClock.now < deadline else {
-        throw BenchError("an open watch has not been told within \(Int(seconds)) s")
+        throw BenchError("an open watch has not received an event within \(Int(seconds)) s")
       }
       try await Task.sleep(for: .milliseconds(1))
     }

@@ -1,16 +1,16 @@
 internal import NIOCore
 
-/// Requests to the Kubernetes API on several connections, where each answer sends the next one.
+/// A closed-loop load on the Kubernetes API over several connections.
 ///
-/// Used on the event loop, but for what says otherwise.
+/// Confined to the event loop unless noted.
 final class KubernetesLoad: @unchecked Sendable {
   private let connections: [KubernetesConnection]
   private let loop: any EventLoop
-  /// The status that every answer must have.
+  /// The expected status of every response.
   private let status: Int
-  /// Bytes that its body must have at least.
+  /// The minimum size of a response body.
   private let leastBytes: Int
-  /// The next request; nil when there are enough.
+  /// Returns the next request; nil when the load is finished.
   private let next: () -> KubernetesRequest?
   private var underWay = 0
   private var isStopped = false
@@ -31,20 +31,20 @@ final class KubernetesLoad: @unchecked Sendable {
     done = loop.makePromise()
   }
 
-  /// Begins. Any thread.
+  /// Callable from any thread.
   func start() { loop.execute { for connection in self.connections { self.goOn(connection) } } }
 
-  /// Lets no request follow, and waits for the last answer. Any thread.
+  /// Stops sending, and waits for the last response. Callable from any thread.
   func stop() async throws {
     loop.execute { self.isStopped = true }
     try await wait()
   }
 
-  /// Waits until there are no more requests. Any thread.
-  /// - Throws: if one was answered otherwise than it must be.
+  /// Waits until all requests have completed. Callable from any thread.
+  /// - Throws: if a response was not as expected.
   func wait() async throws { try await done.futureResult.get() }
 
-  /// How many requests have been answered. Any thread.
+  /// Returns the number of responses so far. Callable from any thread.
   func count() async throws -> Int { try await loop.submit { self.answers }.get() }
 
   private func goOn(_ connection: KubernetesConnection) {
@@ -58,9 +58,9 @@ final class KubernetesLoad: @unchecked Sendable {
       self.underWay -= 1
       let answer = answer ?? KubernetesAnswer()
       if answer.status != self.status {
-        self.fault = "the Kubernetes API answered \(answer.status), not \(self.status)"
+        self.fault = "the Kubernetes API returned \(answer.status), not \(self.status)"
       } else if answer.byteCount < self.leastBytes {
-        self.fault = "the Kubernetes API answered \(answer.byteCount) bytes, which is too little"
+        self.fault = "the Kubernetes API returned \(answer.byteCount) bytes, which is too little"
       } else {
         self.answers += 1
       }

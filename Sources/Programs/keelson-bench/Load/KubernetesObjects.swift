@@ -1,18 +1,18 @@
-/// The objects that loads of the Kubernetes API create, and where they lie.
+/// The paths of the objects in Kubernetes API loads, and the requests that create them.
 enum KubernetesObjects {
   static let namespace = "/api/v1/namespaces/load"
   static let pods = namespace + "/pods"
   private static let leases = "/apis/coordination.k8s.io/v1/namespaces/load/leases"
 
-  /// Has a namespace with its account, in which pods can be made.
+  /// Creates the namespace, and the default ServiceAccount that pods need.
   static func prepare(_ connection: KubernetesConnection) async throws {
     _ = try await connection.ask(creation("v1", "Namespace", "load", in: "/api/v1/namespaces"))
-    // The member's own controller may be quicker.
+    // The member's controller may already have created the ServiceAccount.
     _ = try await connection.ask(
       creation("v1", "ServiceAccount", "default", in: namespace + "/serviceaccounts"))
   }
 
-  /// - Parameter rest: further members of the object, with a comma in front.
+  /// - Parameter rest: additional JSON members of the object, with a leading comma.
   static func creation(
     _ apiVersion: String, _ kind: String, _ name: String, labels: String = "{}", in path: String,
     _ rest: String = ""
@@ -23,7 +23,7 @@ enum KubernetesObjects {
       body: #"{"apiVersion":"\#(apiVersion)","kind":"\#(kind)","metadata":\#(metadata)\#(rest)}"#)
   }
 
-  /// The creation of a pod as a small Deployment has it.
+  /// Returns a request that creates a pod like that of a small Deployment.
   static func pod(_ number: Int) -> KubernetesRequest {
     let container =
       #"{"name":"main","image":"registry.example/web:1","env":[{"name":"LEVEL","value":"info"}],"#
@@ -35,25 +35,26 @@ enum KubernetesObjects {
       #","spec":{"containers":[\#(container)]}"#)
   }
 
-  /// The creation of a ConfigMap with 1 KiB in it.
+  /// Returns a request that creates a ConfigMap of 1 KiB.
   static func configMap(_ number: Int) -> KubernetesRequest {
     creation(
       "v1", "ConfigMap", "c\(number)", in: namespace + "/configmaps",
       #","data":{"a":"\#(String(repeating: "x", count: 1_024))"}"#)
   }
 
-  /// The creation of a Secret, of which watches are told.
+  /// Returns a request that creates a Secret, to trigger a watch event.
   static func secret(_ number: Int) -> KubernetesRequest {
     creation(
       "v1", "Secret", "s\(number)", in: namespace + "/secrets",
       #","stringData":{"a":"\#(String(repeating: "x", count: 200))"}"#)
   }
 
-  /// From any version: with an old etcd, a kube-apiserver may not know for seconds that it has the newest one.
+  /// Watches from any resourceVersion: with an old etcd, kube-apiserver can take seconds to confirm that its cache is
+  /// current.
   static let secretWatch = KubernetesRequest(
     "GET", namespace + "/secrets?watch=1&resourceVersion=0&timeoutSeconds=600")
 
-  /// The leases of some nodes, so that renewals seldom meet at one.
+  /// Requests that create the Leases of enough nodes that concurrent renewals rarely conflict.
   static let newLeases = (0..<nodes).map {
     creation(
       "coordination.k8s.io/v1", "Lease", "node\($0)", in: leases,
@@ -62,10 +63,10 @@ enum KubernetesObjects {
   }
   private static let nodes = 32
 
-  /// Where the lease of a node lies.
+  /// Returns the path of a node's Lease.
   static func lease(of node: Int) -> String { leases + "/node\(node % nodes)" }
 
-  /// A patch that renews one of them.
+  /// Returns a patch that renews a node's Lease.
   static func patch(_ number: Int) -> KubernetesRequest {
     let time = "2026-01-01T00:00:00.\(100_000 + number % 900_000)Z"
     return KubernetesRequest(

@@ -1,13 +1,13 @@
 internal import NIOCore
 internal import Primitives
 
-/// Nodes that renew their leases as kubelets do: each puts back what it was answered last, with another time.
+/// Simulates kubelets that renew their Leases: each updates the last returned object with a new `renewTime`.
 final class KubernetesRenewals: @unchecked Sendable {
   /// A node with a connection of its own. Used on the event loop.
   private final class Node {
     let connection: KubernetesConnection
     let path: String
-    /// Its lease, as the server has answered it.
+    /// The Lease as the server last returned it.
     var lease: Bytes = []
 
     init(_ connection: KubernetesConnection, _ path: String) {
@@ -27,7 +27,7 @@ final class KubernetesRenewals: @unchecked Sendable {
     done = loop.makePromise()
   }
 
-  /// Renews leases so many times, on all connections at once.
+  /// Performs `count` renewals in total, on all connections concurrently.
   static func run(
     _ count: Int, _ connections: [KubernetesConnection], on loop: any EventLoop
   ) async throws {
@@ -65,7 +65,7 @@ final class KubernetesRenewals: @unchecked Sendable {
     guard let place = node.lease.firstRange(of: name)?.upperBound else {
       return done.fail(BenchError("a lease has no time"))
     }
-    // The six digits of a second, behind `2026-01-01T00:00:00.`
+    // Replace the six fractional digits after `2026-01-01T00:00:00.`
     let digits = Bytes(String(100_000 + left % 900_000).utf8)
     node.lease.replaceSubrange(place + 20..<place + 26, with: digits)
     let body = String(decoding: node.lease, as: UTF8.self)

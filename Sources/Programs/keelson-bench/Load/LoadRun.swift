@@ -4,10 +4,9 @@ internal import Primitives
 
 /// How a load sends its requests.
 enum Pace: Sendable, Hashable, CustomStringConvertible {
-  /// Each answer sends the client's next request.
+  /// Closed loop: each response triggers the client's next request.
   case closed
-  /// So many requests a second, whatever the answers do; their latency counts from when they were
-  /// due.
+  /// Open loop: requests are sent at a fixed rate, and latency counts from when each was due.
   case open(perSecond: Int)
 
   var description: String {
@@ -18,19 +17,18 @@ enum Pace: Sendable, Hashable, CustomStringConvertible {
   }
 }
 
-/// A load on one server: connections, and clients on them that each have one call in flight.
+/// A load on one server: clients that share connections, each with one call in flight.
 ///
-/// All of it lives on one event loop, so that an answer costs no lock and no hop. A call that fails
-/// is not repeated: it ends its client, so that a refusing server is not hammered, and the error
-/// stays visible.
+/// Everything runs on one event loop, so a response costs no lock and no thread hop. A failed call is not retried and
+/// stops its client, so that an overloaded server is not hammered and the error stays visible.
 final class LoadRun: @unchecked Sendable {
-  /// What was answered since the last look.
+  /// The results since the last `take()`.
   struct Counts: Sendable {
     var answers = 0
-    /// Calls that were refused, or ended without an answer.
+    /// Calls that were rejected or got no response.
     var failures = 0
     var latencies = Histogram()
-    /// The answered calls that took longer than the run's `slowCall`, from when they were due to their answers.
+    /// For each successful call slower than `slowCall`, the interval from its due time to its response.
     var slow: [Range<NIODeadline>] = []
   }
 
@@ -40,9 +38,9 @@ final class LoadRun: @unchecked Sendable {
   private let pace: Pace
   private let slowCall: TimeAmount
   private let clients: Int
-  /// Where each client is a stream of its own, its method.
+  /// The streaming method, if each client uses its own stream instead of unary calls.
   private let streamMethod: String?
-  /// What each call carries; streams carry nothing.
+  /// The headers of each unary call. Streams send none.
   private let headers: Headers
   private var streams: [ClientCallbackStream] = []
   private var dueTimes: [NIODeadline]
@@ -53,17 +51,17 @@ final class LoadRun: @unchecked Sendable {
   private var inFlight = 0
   private var isRunning = false
   private var remaining = Int.max
-  // Of an open loop only.
+  // The state of an open loop.
   private var idleClients: [Int] = []
   private var startedAt = NIODeadline.uptimeNanoseconds(0)
   private var issued = 0
   private var ticker: RepeatedTask?
 
-  /// An open loop looks this often whether requests are due.
+  /// The interval at which an open loop sends due requests.
   private static let tick = TimeAmount.milliseconds(1)
 
-  /// Prepares a load; nothing is sent yet.
-  /// - Parameter slowCall: calls that take longer are noted one by one.
+  /// Prepares a load without sending anything.
+  /// - Parameter slowCall: the latency above which calls are recorded individually.
   init(
     connections: [ClientConnection], loop: any EventLoop, clients: Int, pace: Pace = .closed,
     streamMethod: String? = nil, headers: Headers = [],
@@ -80,7 +78,7 @@ final class LoadRun: @unchecked Sendable {
     dueTimes = [NIODeadline](repeating: .now(), count: clients)
   }
 
-  /// Begins, for at most so many requests.
+  /// Starts sending, up to `requests` in total.
   func start(requests: Int = .max) async throws {
     try await onLoop {
       self.isRunning = true
@@ -100,7 +98,7 @@ final class LoadRun: @unchecked Sendable {
     }
   }
 
-  /// Takes what was counted since the last look.
+  /// Returns and resets the counts.
   func take() async throws -> Counts {
     try await onLoop {
       defer { self.counts = Counts() }
@@ -108,8 +106,8 @@ final class LoadRun: @unchecked Sendable {
     }
   }
 
-  /// Lets the calls in flight be the last ones, and waits for them.
-  /// - Throws: `BenchError` if one failed, was answered wrongly, or is not answered in time.
+  /// Stops sending, and waits for the calls in flight.
+  /// - Throws: `BenchError` if a call failed, got a wrong response, or timed out.
   func stop(seconds: Double = 20) async throws {
     try await onLoop {
       self.isRunning = false
@@ -123,7 +121,7 @@ final class LoadRun: @unchecked Sendable {
     }
   }
 
-  /// Waits until all requests of `start(requests:)` have been answered.
+  /// Waits until all requests of `start(requests:)` have completed.
   func drain(seconds: Double) async throws {
     let deadline = NIODeadline.now() + .milliseconds(Int64(seconds * 1000))
     while try await onLoop({ self.inFlight }) > 0 {
@@ -133,10 +131,10 @@ final class LoadRun: @unchecked Sendable {
     try await check()
   }
 
-  /// How many writes have been answered rightly so far.
+  /// Returns the number of successful writes so far.
   func writes() async throws -> Int { try await onLoop { self.traffic.writes } }
 
-  /// Sends nothing more, whatever became of what was sent.
+  /// Stops sending, without waiting for the calls in flight.
   func abandon() async {
     try? await onLoop {
       self.isRunning = false
@@ -145,7 +143,7 @@ final class LoadRun: @unchecked Sendable {
     }
   }
 
-  /// - Throws: `BenchError` if a call failed or was answered wrongly.
+  /// - Throws: `BenchError` if a call failed or got a wrong response.
   func check() async throws {
     let (errors, wrong, first) = try await onLoop { (self.errors, self.wrong, self.firstError) }
     guard errors == 0, wrong == 0 else {

@@ -1,8 +1,7 @@
 internal import ArgumentParser
 
-/// How much is in flight: connections × calls on each, written `16x32`.
+/// The concurrency of a load: connections × calls on each, written `16x32`.
 struct LoadShape: ExpressibleByArgument, Sendable, CustomStringConvertible {
-  /// Connections.
   var connections: Int
   /// Calls in flight on each connection.
   var depth: Int

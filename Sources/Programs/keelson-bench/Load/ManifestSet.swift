@@ -1,17 +1,14 @@
 internal import Glibc
 
-/// Manifests of a cluster that is made up: YAML as people and charts write it, 1 KiB a document on average, the same in
-/// every run.
+/// Deterministic synthetic manifests: YAML as people and charts write it, averaging 1 KiB per document.
 struct ManifestSet {
-  /// How many documents.
   let count: Int
 
-  /// Documents are namespaces at first, then one definition of a kind, then all others in no order.
+  /// The documents start with the namespaces, then one CRD, then all other objects in random order.
   static let namespaces = 50
 
   init(count: Int) { self.count = max(count, Self.namespaces + 1) }
 
-  /// Hands out the documents, one after the other.
   func forEach(_ body: (String) throws -> Void) rethrows {
     var writer = ManifestWriter()
     for number in 0..<Self.namespaces { try body(writer.namespace(number)) }
@@ -19,8 +16,8 @@ struct ManifestSet {
     for number in Self.namespaces + 1..<count { try body(writer.object(number)) }
   }
 
-  /// Writes the documents to a file, parted by lines of dashes.
-  /// - Returns: how many bytes that are.
+  /// Writes the documents to a file, separated by `---`.
+  /// - Returns: the size of the file.
   func write(to path: String) throws -> Int {
     let file = unsafe open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o644)
     guard file >= 0 else { throw BenchError("cannot write \(path)") }
@@ -45,7 +42,6 @@ struct ManifestSet {
   }
 }
 
-/// Writes one document after the other.
 private struct ManifestWriter {
   private var random = KeyOrder(seed: 7)
 
@@ -92,12 +88,12 @@ private struct ManifestWriter {
 
   private mutating func pick(_ words: [String]) -> String { words[random.next(below: words.count)] }
 
-  /// So many words in a row.
+  /// Returns `count` random words.
   private mutating func text(_ count: Int) -> String {
     (0..<count).map { _ in pick(Self.words) }.joined(separator: " ")
   }
 
-  /// So many letters that look like base64.
+  /// Returns `count` random base64 characters.
   private mutating func letters(_ count: Int) -> String {
     let alphabet = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
     return String(
@@ -133,7 +129,7 @@ private struct ManifestWriter {
     }
   }
 
-  /// The beginning of a document, down to the annotations.
+  /// Returns the start of a document, through its annotations.
   private mutating func head(
     _ apiVersion: String, _ kind: String, _ number: Int, words: Int = 10
   ) -> String {
@@ -176,7 +172,7 @@ private struct ManifestWriter {
       """
   }
 
-  /// A container, in a list that is indented by so many spaces.
+  /// Returns a container as a list item, indented by `indent` spaces.
   private mutating func container(_ name: String, indent: Int) -> String {
     let lines = """
       - name: \(name)

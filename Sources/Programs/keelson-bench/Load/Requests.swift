@@ -1,8 +1,7 @@
 internal import Primitives
 
-/// The requests of the loads, encoded without message objects: a load generator must cost little.
+/// Encodes requests without message objects, to keep the load generator cheap.
 enum Requests {
-  /// A put of a key.
   static func put(_ key: Bytes, _ value: Bytes, lease: Int64 = 0) -> Bytes {
     var writer = ByteWriter(capacity: key.count + value.count + 24)
     writer.appendBytesField(1, key)
@@ -11,7 +10,7 @@ enum Requests {
     return writer.bytes
   }
 
-  /// A read of one key, or of all keys up to `end`.
+  /// Encodes a read of one key, or of all keys up to `end`.
   static func range(
     _ key: Bytes, end: Bytes = [], limit: Int64 = 0, revision: Int64 = 0,
     isSerializable: Bool = false, countOnly: Bool = false
@@ -43,7 +42,7 @@ enum Requests {
     return transaction(key, at: revision, success: (3, writer.bytes), failure: range(key))
   }
 
-  /// Puts that happen together, whatever there is.
+  /// Encodes an unconditional transaction of puts.
   static func transaction(of puts: [Bytes]) -> Bytes {
     var writer = ByteWriter()
     for put in puts { writer.appendBytesField(2, nested(2, put)) }
@@ -53,7 +52,7 @@ enum Requests {
   private static func transaction(
     _ key: Bytes, at revision: Int64, success: (kind: UInt64, body: Bytes), failure: Bytes?
   ) -> Bytes {
-    // Equal is 0 and left out; the target is MOD, and its number is present even if it is 0.
+    // The result EQUAL is 0 and so omitted. The target is MOD, whose revision must be encoded even if it is 0.
     var compare = ByteWriter()
     compare.appendVarintField(2, 2 as Int64)
     compare.appendBytesField(3, key)
@@ -72,7 +71,7 @@ enum Requests {
     return writer.bytes
   }
 
-  /// The creation of a watch on all keys from `key` up to `end`, or on one.
+  /// Encodes the creation of a watch on one key, or on all keys up to `end`.
   static func watch(_ key: Bytes, end: Bytes = []) -> Bytes {
     var writer = ByteWriter()
     writer.appendBytesField(1, key)
@@ -80,28 +79,25 @@ enum Requests {
     return nested(1, writer.bytes)
   }
 
-  /// A new lease whose identifier the server chooses.
+  /// Encodes a lease grant with a server-chosen ID.
   static func leaseGrant(seconds: Int64) -> Bytes {
     var writer = ByteWriter()
     writer.appendVarintField(1, seconds)
     return writer.bytes
   }
 
-  /// A renewal.
   static func leaseKeepAlive(_ lease: Int64) -> Bytes {
     var writer = ByteWriter()
     writer.appendVarintField(1, lease)
     return writer.bytes
   }
 
-  /// A compaction up to a revision.
   static func compact(_ revision: Int64) -> Bytes {
     var writer = ByteWriter()
     writer.appendVarintField(1, revision)
     return writer.bytes
   }
 
-  /// A deletion of all keys from `key` up to `end`.
   static func deleteRange(_ key: Bytes, end: Bytes) -> Bytes {
     var writer = ByteWriter()
     writer.appendBytesField(1, key)
@@ -117,20 +113,20 @@ enum Requests {
   }
 }
 
-/// What the loads look for in answers.
+/// Extracts fields from encoded responses.
 enum Answers {
-  /// The revision in the header, which is field 1 of every answer.
+  /// Returns the revision in the header, which is field 1 of every response.
   static func revision(_ answer: Bytes) -> Int64? {
     guard let header = field(1, of: answer, in: 0..<answer.count)?.range else { return nil }
     return field(3, of: answer, in: header)?.number
   }
 
-  /// The first number in a field of an answer.
+  /// Returns the first varint with this field number.
   static func number(_ field: UInt64, _ answer: Bytes) -> Int64? {
     self.field(field, of: answer, in: 0..<answer.count)?.number
   }
 
-  /// How often a field occurs.
+  /// Returns the number of occurrences of a field.
   static func occurrences(of wanted: UInt64, _ answer: Bytes) -> Int {
     var reader = ByteReader(answer)
     var count = 0
@@ -174,7 +170,7 @@ enum Methods {
 }
 
 extension Answers {
-  /// Whether an answer has these bytes in it somewhere.
+  /// Returns whether a response contains these bytes anywhere.
   static func contains(_ bytes: Bytes, _ answer: Bytes) -> Bool {
     guard let first = bytes.first, answer.count >= bytes.count else { return bytes.isEmpty }
     return answer.indices.dropLast(bytes.count - 1).contains { start in

@@ -1,29 +1,30 @@
 internal import Primitives
 
-/// A client with one small request after the other, each 5 to 50 ms behind the last answer. It repeats one that is refused or
-/// not answered, as clients do.
+/// A client that sends small requests sequentially, each 5 to 50 ms after the previous response. It retries failures,
+/// as real clients do.
 struct SteadyClient: Sendable {
-  /// How a client was served.
+  /// The latencies and failures that a client saw.
   struct Finding: Sendable {
-    /// How long each request took, with its repetitions.
+    /// The latency of each request, including retries.
     var waits = Histogram()
     /// Attempts that failed.
     var failures = 0
-    /// Why the last of them did.
+    /// The last error.
     var problem: String?
 
-    /// The longest wait in seconds; infinite if nothing was answered.
+    /// The highest latency in seconds; infinite if no request succeeded.
     var longest: Double { waits.count == 0 ? .infinity : waits.quantile(1) / 1e6 }
   }
 
-  /// Seconds after which a request is given up, and the client with it.
+  /// Seconds after which the client gives up a request and stops.
   private static let patience = 30.0
 
-  /// Whether there is to be another request.
+  /// Returns whether to send another request.
   let isGoingOn: @Sendable () -> Bool
 
-  /// Asks again and again.
-  /// - Parameter ask: makes an attempt at the request of a number, and throws unless it is answered as it must be.
+  /// Sends requests until stopped.
+  /// - Parameter ask: makes one attempt at the request with the given number, and throws unless the response is
+  ///   correct.
   func run(_ ask: (Int) async throws -> Void) async -> Finding {
     var finding = Finding()
     var order = KeyOrder()

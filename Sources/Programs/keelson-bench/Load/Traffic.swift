@@ -1,16 +1,16 @@
 internal import Primitives
 
-/// What a load asks, and what it accepts as an answer. Used on the load's event loop only.
+/// Generates a load's requests, and validates the responses. Confined to the load's event loop.
 protocol Traffic: AnyObject {
-  /// The next request of a client: one of the calls that are in flight at once.
+  /// Returns the next request of a client. Each client has one call in flight.
   func request(_ client: Int) -> (method: String, message: Bytes)
-  /// Whether an answer to the client's last request is right.
+  /// Returns whether the response to the client's last request is correct.
   func isRight(_ answer: Bytes, _ client: Int) -> Bool
-  /// How many right answers were to writes: by so much the store's revision has grown.
+  /// The number of successful writes, by which the store's revision must have grown.
   var writes: Int { get }
 }
 
-/// Puts of the keys of a key space, in no order.
+/// Puts of a key space's keys in random order.
 final class PutTraffic: Traffic {
   private let keys: KeySpace
   private let template: Bytes
@@ -33,7 +33,7 @@ final class PutTraffic: Traffic {
   }
 }
 
-/// Puts of each key of a key space once, from a number on; it must not be asked for more.
+/// Puts each key of a key space once, starting at a given number. The caller limits the number of requests.
 final class FillTraffic: Traffic {
   private let keys: KeySpace
   private let template: Bytes
@@ -58,9 +58,9 @@ final class FillTraffic: Traffic {
   }
 }
 
-/// Equal requests that must get equal answers, chosen from a list: reads while nobody writes.
+/// Reads chosen at random from a list, each with a fixed expected response. There must be no concurrent writes.
 final class ReadTraffic: Traffic {
-  /// A request, and what must be answered.
+  /// A request and its expected response.
   typealias Pair = (request: Bytes, answer: Bytes)
 
   private let method: String

@@ -1,25 +1,23 @@
-/// What one window of measurement saw of one server.
+/// The measurements of one server in one time window.
 struct Window: Sendable {
-  /// How long it was.
   var seconds: Double
-  /// Calls that were answered as expected.
+  /// The number of correct responses.
   var answers: Int
   /// CPU seconds of the server.
   var serverSeconds: Double
   /// CPU seconds of the load generator.
   var ownSeconds: Double
-  /// How long the calls took.
   var latencies = Histogram()
   /// The server's memory at the window's end.
   var memory = Memory()
 
-  /// The server's CPU for one call, in microseconds.
+  /// The server's CPU time per call.
   var serverMicroseconds: Double { serverSeconds / Double(answers) * 1e6 }
-  /// The load generator's CPU for one call, in microseconds.
+  /// The load generator's CPU time per call.
   var ownMicroseconds: Double { ownSeconds / Double(answers) * 1e6 }
-  /// Calls in a second.
+  /// Calls per second.
   var rate: Double { Double(answers) / seconds }
-  /// The latency that so many of the calls stayed below, in microseconds.
+  /// Returns a latency quantile, in microseconds.
   func quantile(_ share: Double) -> Double { latencies.quantile(share) }
 }
 
@@ -27,7 +25,7 @@ struct Window: Sendable {
 struct Windows: Sendable {
   var list: [Window]
 
-  /// The median over the windows of what each of them says.
+  /// Returns the median of a value over the windows.
   func median(_ value: (Window) -> Double) -> Double { list.map(value).median }
 
   var serverMicroseconds: Double { median(\.serverMicroseconds) }
@@ -36,7 +34,7 @@ struct Windows: Sendable {
 }
 
 extension Collection where Element == Double {
-  /// The middle value, or the mean of the two in the middle; not a number if there is none.
+  /// The median; NaN for an empty collection.
   var median: Double {
     let sorted = self.sorted()
     guard !sorted.isEmpty else { return .nan }
@@ -46,7 +44,7 @@ extension Collection where Element == Double {
 }
 
 extension Double {
-  /// The number with so many decimals.
+  /// Formats the number with a fixed number of decimal places.
   func rounded(to decimals: Int) -> String {
     guard isFinite else { return "–" }
     var scale = 1.0
@@ -59,6 +57,6 @@ extension Double {
       + String(repeating: "0", count: decimals - fraction.utf8.count) + fraction
   }
 
-  /// The number with about three digits that count.
+  /// The number formatted with about three significant digits.
   var brief: String { rounded(to: magnitude < 10 ? 2 : magnitude < 100 ? 1 : 0) }
 }

@@ -1,6 +1,6 @@
-/// A mark that Keelson is to reach against etcd.
+/// A performance target for Keelson, usually relative to etcd.
 struct Bar: Sendable {
-  /// Which way a figure is good.
+  /// The pass criterion.
   enum Limit: Sendable {
     /// Ours divided by theirs is at most this.
     case ratioAtMost(Double)
@@ -10,15 +10,15 @@ struct Bar: Sendable {
     case atMost(Double)
   }
 
-  /// How the workloads name it.
+  /// The ID under which workloads report their result.
   let id: String
-  /// What is compared.
+  /// The description of the metric.
   let what: String
-  /// What is demanded, in words.
+  /// The target in words.
   let demand: String
   let limit: Limit
 
-  /// Whether two figures reach it.
+  /// Returns whether the results meet the target.
   func isMet(ours: Double, theirs: Double) -> Bool {
     switch limit {
     case .ratioAtMost(let most): ours <= theirs * most
@@ -27,7 +27,7 @@ struct Bar: Sendable {
     }
   }
 
-  /// All of them, in the order of the table.
+  /// All targets, in the order of the table.
   static let all: [Bar] = [
     most("transport-1x32", "server CPU per serializable Range of a small key, 1 × 32", 6),
     most("transport-16x32", "the same, 16 × 32", 6),

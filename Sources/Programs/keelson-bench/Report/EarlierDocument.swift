@@ -1,8 +1,8 @@
-/// A document that an earlier run has written, and whose parts another run replaces one by one.
+/// The report of an earlier run, whose sections a new run replaces individually.
 struct EarlierDocument {
-  /// The part with the bars.
+  /// The title of the section with the targets.
   static let targets = "Targets"
-  /// What the part is called that stands where a group of rows could not be measured.
+  /// Returns the title of the placeholder section for a workload that could not be measured.
   static func missing(_ workload: String) -> String { "Not measured: \(workload)" }
 
   private static let heading = "\n## "
@@ -19,12 +19,11 @@ struct EarlierDocument {
     }
   }
 
-  /// The whole document.
   var markdown: String {
     preamble + parts.map { Self.heading + $0.title + $0.text }.joined()
   }
 
-  /// The rows of the table of bars, as they are.
+  /// The rows of the targets table.
   var bars: [[String]] {
     let table = parts.first { $0.title == Self.targets }?.text ?? ""
     return table.split(separator: "\n").dropFirst(2).map { line in
@@ -33,11 +32,10 @@ struct EarlierDocument {
     }
   }
 
-  /// Puts a part in the place of the one with its title, or of the notice that its group was not measured; else behind
-  /// the part that was put last.
-  /// - Parameters:
-  ///   - text: what follows the title, from the end of its line on.
-  ///   - place: where the last part was put.
+  /// Replaces the section with this title, or the workload's placeholder. Otherwise inserts the section after the last
+  /// one put.
+  /// - Parameter text: the content, starting with the newline after the title.
+  /// - Parameter place: the index of the last section put.
   mutating func put(_ title: String, _ text: String, of workload: String, behind place: inout Int?)
   {
     let missing = Self.missing(workload)

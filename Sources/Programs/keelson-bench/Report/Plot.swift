@@ -1,24 +1,22 @@
-/// A drawing of figures: lines over a scale of powers, or bars side by side. Written as SVG,
-/// without a library.
+/// A line or bar chart, rendered as SVG without a library.
 struct Plot: Sendable {
-  /// One server's figures.
+  /// One server's values.
   struct Series: Sendable {
     var name: String
     var values: [Double]
   }
 
-  /// How the figures are drawn.
   enum Shape: Sendable {
     case bars
     case lines
   }
 
-  /// The file's name, without its ending.
+  /// The file name, without its extension.
   var name: String
-  /// What it shows, with the unit.
+  /// The title, including the unit.
   var title: String
   var shape = Shape.bars
-  /// What each place on the horizontal axis stands for.
+  /// The label of each data point.
   var labels: [String]
   var series: [Series]
 
@@ -31,7 +29,6 @@ struct Plot: Sendable {
     series.flatMap(\.values).filter(\.isFinite).max() ?? 1
   }
 
-  /// The drawing.
   var svg: String { shape == .bars ? bars : lines }
 
   private func document(height: Double, _ body: [String]) -> String {

@@ -1,25 +1,25 @@
-/// What a run has found, as it is found, and how it is written down.
+/// Collects the results of a run, and renders them as Markdown.
 struct Report: Sendable {
-  /// A part of the document: some words, and tables with them.
+  /// A section of the document: prose, with an optional table and plots.
   struct Section: Sendable {
     var title: String
     var text: String
     var columns: [String] = []
     var rows: [[String]] = []
     var plots: [Plot] = []
-    /// The group of rows that it belongs to.
+    /// The workload that the section belongs to.
     fileprivate(set) var workload = ""
-    /// Whether it only says why there is nothing.
+    /// Whether the section is a placeholder for a failed workload.
     fileprivate(set) var isMissing = false
   }
 
-  /// Two figures that a bar compares.
+  /// Keelson's and the baseline's result for one target.
   struct Finding: Sendable {
     var ours: Double
     var theirs: Double
     var unit: String
 
-    /// One of them with its unit; "of 7" is said of a number of things.
+    /// Formats a result with its unit. A unit such as "of 7" marks a count, which has no decimals.
     fileprivate func text(_ figure: Double) -> String {
       "\(unit.hasPrefix("of ") ? figure.rounded(to: 0) : figure.brief) \(unit)"
     }
@@ -28,16 +28,15 @@ struct Report: Sendable {
   private(set) var sections: [Section] = []
   private(set) var findings: [String: Finding] = [:]
 
-  /// The group of rows that is being measured.
+  /// The workload that is being measured.
   var workload = ""
 
-  /// Adds a part.
   mutating func add(_ section: Section) {
     sections.append(section)
     sections[sections.count - 1].workload = workload
   }
 
-  /// Says why the present group of rows was not measured.
+  /// Adds a placeholder that explains why the current workload was not measured.
   mutating func addMissing(because reason: String) {
     add(
       Section(
@@ -46,22 +45,22 @@ struct Report: Sendable {
     sections[sections.count - 1].isMissing = true
   }
 
-  /// Notes what a bar compares.
+  /// Records the results for a target.
   mutating func note(_ bar: String, ours: Double, theirs: Double, unit: String) {
     findings[bar] = Finding(ours: ours, theirs: theirs, unit: unit)
   }
 
-  /// The bars that were measured and not reached.
+  /// The targets that were measured and missed.
   var missed: [Bar] {
     Bar.all.filter { bar in
       findings[bar.id].map { !bar.isMet(ours: $0.ours, theirs: $0.theirs) } ?? false
     }
   }
 
-  /// The table of the bars: with all of them, those that were not measured too.
+  /// The table of all targets, including unmeasured ones.
   var bars: String { bars(keeping: []) }
 
-  /// The same, where rows of an earlier table stay for what was not measured.
+  /// Renders the targets table, keeping an earlier table's rows for unmeasured targets.
   private func bars(keeping old: [[String]]) -> String {
     let oldRows = Dictionary(
       zip(Self.names(of: old.map { $0.first ?? "" }), old), uniquingKeysWith: { first, _ in first })
@@ -72,7 +71,7 @@ struct Report: Sendable {
       }
       let ratio =
         switch bar.limit {
-        // What is next to nothing cannot be measured well enough for a ratio.
+        // A result near zero is too imprecise for a ratio.
         case .ratioAtMost where found.ours * 1_000 < found.theirs || found.ours == 0: "–"
         case .ratioAtMost: "1/\((found.theirs / found.ours).rounded(to: 2))"
         case .ratioAtLeast: "\((found.ours / found.theirs).rounded(to: 2))×"
@@ -88,7 +87,7 @@ struct Report: Sendable {
       ["what", "target", "keelson", "compared with", "ratio", ""], rows, textColumns: 2)
   }
 
-  /// Names for the rows of the bars: many say "the same" of the one before.
+  /// Returns unique names for the target rows, many of which start with "the same" and refer to an earlier row.
   static func names(of texts: [String]) -> [String] {
     var first = ""
     return texts.map { text in
@@ -98,19 +97,17 @@ struct Report: Sendable {
     }
   }
 
-  /// The document.
-  /// - Parameters:
-  ///   - preamble: what stands before the bars.
-  ///   - plots: the folder in which the plots lie, as the document names it.
+  /// Renders the document.
+  /// - Parameter preamble: the text before the targets.
+  /// - Parameter folder: the plot directory, relative to the document.
   func markdown(preamble: String, plots folder: String) -> String {
     "# Benchmarks\n\n\(preamble)\n\n## \(EarlierDocument.targets)\n\n\(bars)"
       + sections.map { "\n## \($0.title)" + Self.body($0, $0.text, folder) }.joined()
   }
 
-  /// An earlier document with what was measured now in the place of the same parts.
-  /// - Parameters:
-  ///   - origin: says in each new part where it comes from.
-  ///   - plots: the folder in which the plots lie, as the document names it.
+  /// Renders an earlier document with the newly measured sections replaced.
+  /// - Parameter origin: a note about this run, added to each new section.
+  /// - Parameter folder: the plot directory, relative to the document.
   func markdown(replacingPartsOf text: String, origin: String, plots folder: String) -> String {
     var document = EarlierDocument(text)
     var place: Int?
@@ -124,7 +121,7 @@ struct Report: Sendable {
     return document.markdown
   }
 
-  /// What follows the title of a part.
+  /// Renders a section without its title.
   private static func body(_ section: Section, _ words: String, _ folder: String) -> String {
     var text = "\n\n\(words)\n"
     if !section.columns.isEmpty {

@@ -1,19 +1,19 @@
 internal import Glibc
 internal import Synchronization
 
-/// The processes that the load generator has started, so that a signal ends them too.
+/// Tracks the load generator's child processes, so that a signal kills them too.
 enum ChildProcesses {
   private static let capacity = 32
   private static let places: [ProcessPlace] = (0..<capacity).map { _ in ProcessPlace() }
 
-  /// One process, or none: a signal handler may look at it at any time.
+  /// A PID, or 0. It is atomic because a signal handler may read it at any time.
   private final class ProcessPlace: Sendable {
     let pid = Atomic<pid_t>(0)
   }
 
-  /// Ends all of them, and this process, when it is interrupted or terminated.
+  /// Installs handlers that kill all children and exit on SIGINT, SIGTERM or SIGHUP.
   static func endWithUs() {
-    // Made now, not in the handler.
+    // Force the lazy initialization now, because it is not safe in the handler.
     _ = places.count
     for number in [SIGINT, SIGTERM, SIGHUP] {
       signal(number) { number in
@@ -43,15 +43,15 @@ enum ChildProcesses {
     }
   }
 
-  /// Starts a program whose output goes to the end of a file.
+  /// Starts and tracks a program, with its output appended to a file.
   static func start(_ path: String, _ arguments: [String], log: String) throws -> pid_t {
     let pid = try spawn(path, arguments, log: log)
     add(pid)
     return pid
   }
 
-  /// The same for one that a signal does not end.
-  /// - Parameter input: what it reads; nil for nothing.
+  /// Starts a program without tracking it, so that it survives a signal.
+  /// - Parameter input: its standard input; nil for /dev/null.
   static func spawn(
     _ path: String, _ arguments: [String], input: Int32? = nil, log: String
   ) throws -> pid_t {
@@ -77,26 +77,26 @@ enum ChildProcesses {
     return pid
   }
 
-  /// Keeps this process's connections out of the programs that it starts: one that a second process
-  /// holds does not close with the first.
+  /// Marks all descriptors close-on-exec. A connection that a child inherits would stay open after this process closes
+  /// it.
   private static func keepDescriptors() {
     for descriptor in 3..<Int32(4_096) { _ = fcntl(descriptor, F_SETFD, FD_CLOEXEC) }
   }
 
-  /// What a program has used that has ended.
+  /// The exit code and resource usage of a finished program.
   struct Usage: Sendable {
     var code: Int32
     /// CPU seconds of all its threads.
     var seconds: Double
-    /// The highest that its resident memory was.
+    /// The peak resident memory.
     var peakBytes: Int
   }
 
-  /// Waits until a program has ended.
+  /// Waits for a program to exit.
   static func wait(for pid: pid_t) async throws -> Usage {
     var peakBytes = 0
     while true {
-      // The usage below would count the memory of this process too, from which the program was started.
+      // Poll the peak, because `ru_maxrss` would include the memory of this process at the spawn.
       peakBytes = max(peakBytes, Memory(pid: pid).peak)
       var status: Int32 = 0
       var usage = rusage()
@@ -119,7 +119,7 @@ enum ChildProcesses {
     return signal == 0 ? (status >> 8) & 0xff : 128 + signal
   }
 
-  /// The exit code of a process that has ended; nil while it runs.
+  /// Returns the exit code of a process; nil while it is running.
   static func ending(of pid: pid_t) -> Int32? {
     var status: Int32 = 0
     guard unsafe waitpid(pid, &status, WNOHANG) == pid else { return nil }

@@ -1,16 +1,15 @@
 internal import NIOCore
 internal import NIOSSL
 
-/// How clients of the Kubernetes API get in to a server that runs on this machine.
+/// The address and credentials for connecting to a local Kubernetes API.
 struct KubernetesDoor: Sendable {
   private let port: Int
-  /// Who they are; nil: their certificate says so.
+  /// The bearer token; nil if a client certificate is used.
   private var token: String?
   private let tls: NIOSSLContext
 
-  /// For the administrator of a member, by token.
-  /// - Parameter folder: the member's data.
-  /// - Returns: nil if the member has not yet written down how to get in.
+  /// Connects as a member's administrator, by token. Returns nil if the member has not written its kubeconfig yet.
+  /// - Parameter folder: the member's data directory.
   init?(data folder: String, port: Int) throws {
     let mark = "token: "
     let line = SystemFile.read(folder + "/kube/admin.kubeconfig").split(separator: "\n")
@@ -20,11 +19,9 @@ struct KubernetesDoor: Sendable {
     self.token = String(token)
   }
 
-  /// For who has a certificate.
-  /// - Parameters:
-  ///   - authority: the file that knows the server.
-  ///   - client: the files of the certificate and its key.
-  /// - Returns: nil if the server has not yet written down its authority.
+  /// Connects with an optional client certificate. Returns nil if the server has not written its CA file yet.
+  /// - Parameter authority: the CA file for verifying the server.
+  /// - Parameter client: the paths of the certificate and its key.
   init?(
     authority: String, client: (certificate: String, key: String)? = nil, port: Int
   ) throws {
@@ -41,7 +38,7 @@ struct KubernetesDoor: Sendable {
     self.port = port
   }
 
-  /// The same door for somebody else.
+  /// Returns a copy with another user's token.
   func with(token: String) -> KubernetesDoor {
     var door = self
     door.token = token
@@ -49,8 +46,8 @@ struct KubernetesDoor: Sendable {
   }
 
   /// Waits until the server is ready.
-  /// - Parameter door: the way in, as soon as it is known.
-  /// - Returns: the way in, and when the server was ready, in seconds of the monotonic clock.
+  /// - Parameter door: returns the connector, or nil while the credentials are not available.
+  /// - Returns: the connector, and the monotonic time in seconds at which the server was ready.
   static func whenReady(
     on loop: any EventLoop, _ door: () throws -> KubernetesDoor?
   ) async throws -> (door: KubernetesDoor, time: Double) {
@@ -58,7 +55,7 @@ struct KubernetesDoor: Sendable {
     while ProcessClock.now - begin < 60 {
       if let door = try door(), let connection = try? await door.connect(on: loop) {
         defer { connection.close() }
-        // On one connection: new ones would cost the server more than its start.
+        // Poll on one connection, because repeated handshakes would cost the server more than its startup.
         while let answer = try? await connection.ask(KubernetesRequest("GET", "/readyz")),
           ProcessClock.now - begin < 60
         {

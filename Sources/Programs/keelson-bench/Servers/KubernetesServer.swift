@@ -1,11 +1,11 @@
 internal import Glibc
 internal import NIOCore
 
-/// What serves the Kubernetes API on this machine: a member of Keelson, or a kube-apiserver with its etcd.
+/// A local Kubernetes API server: a member of Keelson, or a kube-apiserver with its etcd.
 struct KubernetesServer: Sendable {
-  /// What the tables call it.
+  /// The name in the report.
   let name: String
-  /// The processes that it consists of. Each needs the one before it.
+  /// The server's processes. Each depends on the previous one.
   let processes: [RunningServer]
   private let authority: String
   private let client: (certificate: String, key: String)
@@ -13,7 +13,7 @@ struct KubernetesServer: Sendable {
 
   /// A member that serves the API itself.
   /// - Parameters:
-  ///   - folder: with the files of a `ServerSecurity` with certificates, and `tokens` for `--token-auth-file`.
+  ///  - folder: contains the certificates of a `ServerSecurity`, and `tokens` for `--token-auth-file`.
   ///   - port: the first of three.
   init(
     member program: ServerProgram, folder: String, port: Int, group: any EventLoopGroup
@@ -34,9 +34,9 @@ struct KubernetesServer: Sendable {
     ]
   }
 
-  /// A kube-apiserver and its etcd, with the flags that kubeadm gives them, but for those about kubelets and other servers.
+  /// A kube-apiserver and its etcd with kubeadm's flags, except those for kubelets and aggregated APIs.
   /// - Parameters:
-  ///   - version: what the etcd says of itself.
+  ///  - version: the output of `etcd --version`.
   ///   - folder: with the files of `security`.
   ///   - port: the first of three.
   init(
@@ -68,13 +68,13 @@ struct KubernetesServer: Sendable {
           "--service-account-issuer=https://kubernetes.default.svc.cluster.local",
           "--service-account-key-file=\(file("server.crt"))",
           "--service-account-signing-key-file=\(file("server.key"))",
-          // An address on loopback can be no endpoint.
+          // An Endpoints object cannot have a loopback address.
           "--endpoint-reconciler-type=none",
         ]),
     ]
   }
 
-  /// What kubeadm has an etcd do besides. Since 3.6 that is no experiment any more, and 3.7 does not know the old names.
+  /// Returns kubeadm's extra etcd flags. They lost their `experimental-` prefix in 3.6, and 3.7 rejects the old names.
   /// - Parameter version: such as `etcd Version: 3.5.1`.
   static func etcdFlags(_ version: String) -> [String] {
     let numbers = (version.split(separator: " ").last ?? "").split(separator: ".")
@@ -86,8 +86,8 @@ struct KubernetesServer: Sendable {
       ] : ["--feature-gates=InitialCorruptCheck=true", "--watch-progress-notify-interval=5s"]
   }
 
-  /// Starts it, and waits until it is ready.
-  /// - Returns: the way in for an administrator with a certificate, and the seconds that it took.
+  /// Starts the server, and waits until it is ready.
+  /// - Returns: a connector with an administrator's certificate, and the startup time in seconds.
   func start(on loop: any EventLoop) async throws -> (door: KubernetesDoor, seconds: Double) {
     let begin = ProcessClock.now
     for process in processes.dropLast() { try await process.start() }
@@ -98,7 +98,7 @@ struct KubernetesServer: Sendable {
     return (ready.door, ready.time - begin)
   }
 
-  /// Ends its processes, each before the one that it needs.
+  /// Stops the processes in reverse dependency order.
   func stop(_ number: Int32 = SIGTERM) async throws {
     var problem: (any Error)?
     for process in processes.reversed() {
@@ -107,15 +107,14 @@ struct KubernetesServer: Sendable {
     if let problem { throw problem }
   }
 
-  /// CPU seconds that it has used.
+  /// Returns the total CPU time of the processes.
   func cpuSeconds() throws -> Double { try processes.reduce(0) { try $0 + $1.cpuSeconds() } }
 
-  /// Its resident memory, in mebibytes.
   var residentMebibytes: Double {
     processes.reduce(0) { $0 + Double($1.memory.resident) } / 1_048_576
   }
 
-  /// Waits until it does little more than nothing, for at most so long.
+  /// Waits up to `seconds` for the processes to become idle.
   func waitUntilIdle(seconds: Double) async throws {
     let deadline = ProcessClock.now + seconds
     for process in processes {

@@ -1,9 +1,9 @@
 internal import Glibc
 
-/// What a run must not leave on the machine, however it ends.
+/// Cleans up after a run, even if it is killed.
 enum Leftovers {
-  /// Waits for the end of its input, which comes when nobody holds the other side any more. Servers that are being ended may
-  /// still write. It does so in the background, so that no child is left to be waited for.
+  /// Waits for EOF on its input, which comes when this process exits. It retries, because dying servers may still
+  /// write. It runs in the background, so that there is no child to reap.
   private static let script = """
     exec 3<&0
     {
@@ -22,11 +22,10 @@ enum Leftovers {
     } <&3 3<&- &
     """
 
-  /// Has a shell remove things once this process has ended, also if it was killed.
-  /// - Parameters:
-  ///   - folder: is removed with all that is in it.
-  ///   - groups: folders of control groups, which may not be there.
-  /// - Returns: the descriptor that this process holds until then.
+  /// Starts a shell that cleans up after this process exits.
+  /// - Parameter folder: a directory to remove recursively.
+  /// - Parameter groups: cgroup directories to remove if they exist.
+  /// - Returns: the pipe descriptor whose closing triggers the cleanup.
   @discardableResult
   static func remove(_ folder: String, groups: [String]) throws -> Int32 {
     var ends: [Int32] = [0, 0]

@@ -1,13 +1,13 @@
 internal import Glibc
 
-/// How many syncs of its log a server has made, by how long they took: both servers' metrics say it in the same buckets.
+/// A server's WAL fsync latency histogram. Both servers export it with the same buckets.
 struct SyncCounts: Sendable {
-  /// Syncs that took at most so many seconds, for each bound; the last one is infinite.
+  /// The cumulative count for each upper bound in seconds. The last bound is infinite.
   private var buckets: [(bound: Double, count: Int)] = []
 
   private static let beginning = "etcd_disk_wal_fsync_duration_seconds_bucket{le=\""
 
-  /// Reads the text of /metrics; nil if it does not speak of syncs.
+  /// Parses the output of /metrics; nil if it has no fsync histogram.
   init?(metrics: String) {
     for line in metrics.split(separator: "\n") where line.hasPrefix(Self.beginning) {
       let words = line.dropFirst(Self.beginning.count).split(separator: "\"")
@@ -18,7 +18,7 @@ struct SyncCounts: Sendable {
     if buckets.isEmpty { return nil }
   }
 
-  /// The syncs since an earlier look, at the same server.
+  /// Returns the difference from an earlier sample of the same server.
   func since(_ earlier: SyncCounts) -> SyncCounts {
     var rest = self
     for (place, bucket) in earlier.buckets.enumerated() where place < buckets.count {
@@ -27,7 +27,6 @@ struct SyncCounts: Sendable {
     return rest
   }
 
-  /// These syncs and others.
   static func + (left: SyncCounts, right: SyncCounts) -> SyncCounts {
     var sum = left
     for (place, bucket) in right.buckets.enumerated() where place < sum.buckets.count {
@@ -36,25 +35,24 @@ struct SyncCounts: Sendable {
     return sum
   }
 
-  /// All of them.
   var count: Int { buckets.last?.count ?? 0 }
 
-  /// Those that took longer than so many seconds, which must be a bound.
+  /// Returns the number of syncs slower than `bound`, which must be a bucket boundary.
   func count(above bound: Double) -> Int {
     count - (buckets.last { $0.bound <= bound }?.count ?? 0)
   }
 
-  /// What none of them took longer than, in seconds; not a number if there are none.
+  /// The upper bound of the slowest sync's bucket, in seconds; NaN if there are no syncs.
   var longest: Double {
     count == 0 ? .nan : buckets.first { $0.count == count }?.bound ?? .nan
   }
 }
 
-/// The syncs that a server has logged because they took long. Times are seconds since 1970.
+/// The slow syncs in a server's log. Times are Unix time in seconds.
 struct SlowSyncs: Sendable {
-  /// From when to when each lasted, in order. The log has whole milliseconds, which are rounded down.
+  /// The interval of each sync, in order. The log rounds durations down to milliseconds.
   private(set) var times: [Range<Double>] = []
-  /// Others that had no line, because there were too many at the time.
+  /// The number of slow syncs whose log lines were suppressed by rate limiting.
   private(set) var untold = 0
 
   private static let message = #""msg":"a sync of the log took long""#
@@ -70,7 +68,7 @@ struct SlowSyncs: Sendable {
     }
   }
 
-  /// How many calls would have taken less than so many seconds if none of these syncs had kept them.
+  /// Returns the number of calls that would have been faster than `bound` without their overlap with these syncs.
   func count(keeping calls: [Range<Double>], above bound: Double) -> Int {
     calls.count { call in
       let kept = times.reduce(0.0) { sum, sync in
@@ -81,12 +79,12 @@ struct SlowSyncs: Sendable {
     }
   }
 
-  /// What follows the name of a field, up to the next one.
+  /// Returns the value of a JSON field in a log line.
   private static func text(_ name: String, in line: Substring) -> Substring? {
     line.firstRange(of: name).map { line[$0.upperBound...].prefix { !"\",}".contains($0) } }
   }
 
-  /// The moment that a text like `2026-01-02T15:04:05.123456Z` names.
+  /// Parses a timestamp such as `2026-01-02T15:04:05.123456Z`.
   private static func seconds(_ text: Substring) -> Double? {
     let numbers = text.split { !$0.isNumber && $0 != "." }.compactMap { Double($0) }
     guard numbers.count == 6 else { return nil }

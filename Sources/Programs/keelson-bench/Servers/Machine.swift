@@ -1,6 +1,6 @@
 internal import Glibc
 
-/// Where and of what figures were taken.
+/// The hardware and the program versions of a run.
 struct Machine: Sendable, CustomStringConvertible {
   private let processor: String
   private let processors: Int
@@ -11,7 +11,7 @@ struct Machine: Sendable, CustomStringConvertible {
   private let disk: String
   private let date: String
 
-  /// Looks at the machine, and asks the programs for their versions.
+  /// Inspects the machine, and queries the programs' versions.
   static func look(keelson: String, etcd: String, folder: String) async throws -> Machine {
     let ours = try await firstLine(of: keelson, folder)
     let theirs = try await firstLine(of: etcd, folder)
@@ -40,7 +40,7 @@ struct Machine: Sendable, CustomStringConvertible {
     date = "\(year)-\(Self.two(month))-\(Self.two(day))"
   }
 
-  /// The list in the document; the load average is the one after the run too.
+  /// The Markdown list for the report, with the load average before and after the run.
   var description: String {
     """
     - Machine: \(processors) × \(processor), \(memory), Linux \(kernel), \(disk); load average \(loadBefore) \
@@ -50,7 +50,7 @@ struct Machine: Sendable, CustomStringConvertible {
     """
   }
 
-  /// What a part of a document says that has a run of its own.
+  /// Returns the note for a section that was measured in a separate run.
   func origin(command: String) -> String {
     let place =
       disk.hasPrefix("tmpfs") ? " The servers' data was in memory, so no disk delayed them." : ""
@@ -74,8 +74,8 @@ struct Machine: Sendable, CustomStringConvertible {
     return nil
   }
 
-  /// What a program says of itself with `--version`.
-  /// - Parameter folder: where it may write that down.
+  /// Returns the first line of a program's `--version`.
+  /// - Parameter folder: the directory for a temporary output file.
   static func firstLine(of program: String, _ folder: String) async throws -> String {
     let log = "\(folder)/version"
     SystemFile.write("", to: log)

@@ -1,20 +1,19 @@
 internal import Glibc
 
-/// How much memory a server may have: by a group of processes that the kernel gives only so much (cgroups(7)), or, where none
-/// can be made, by a limit for its data (`ulimit -d`).
+/// Limits a server's memory with a cgroup (cgroups(7)), or with `ulimit -d` if no cgroup can be created.
 struct MemoryLimit: Sendable {
-  /// A version of these groups, with the names of its files.
+  /// The file names of a cgroup version.
   private struct Version {
     var name: String
     var root: String
     var limit: String
-    /// Where a line `oom_kill N` says how many processes were ended for their memory.
+    /// The file whose `oom_kill N` line counts the OOM kills.
     var events: String
     var peak: String
-    /// The limit that keeps memory from going to a swap device instead, and whether memory counts there too.
+    /// The file of the swap limit, and whether that limit includes memory.
     var swap: (file: String, countsMemory: Bool)
 
-    /// The group of this process' servers.
+    /// The cgroup for this process's servers.
     var folder: String { "\(root)/keelson-bench-\(getpid())" }
   }
 
@@ -28,13 +27,13 @@ struct MemoryLimit: Sendable {
       swap: ("memory.memsw.limit_in_bytes", true)),
   ]
 
-  /// Where the groups of this process are while there are any.
+  /// The cgroup directories that this process may create.
   static var folders: [String] { versions.map(\.folder) }
 
   private let bytes: Int
   private let group: (version: Version, folder: String)?
 
-  /// Makes a group, if this process may.
+  /// Creates a cgroup, if permitted.
   init(bytes: Int) {
     self.bytes = bytes
     group = Self.versions.compactMap { Self.makeGroup($0, bytes) }.first
@@ -46,7 +45,7 @@ struct MemoryLimit: Sendable {
     let folder = version.folder
     guard unsafe mkdir(folder, 0o755) == 0 else { return nil }
     let file = "\(folder)/\(version.limit)"
-    // Where there are groups of the first version, the folder of the second is an ordinary one.
+    // With cgroup v1, the v2 path is an ordinary directory without this file.
     if unsafe access(file, W_OK) == 0, SystemFile.write("\(bytes)", to: file) {
       let swap = version.swap
       SystemFile.write("\(swap.countsMemory ? bytes : 0)", to: "\(folder)/\(swap.file)")
@@ -56,16 +55,16 @@ struct MemoryLimit: Sendable {
     return nil
   }
 
-  /// What the limit is set by.
+  /// The mechanism that enforces the limit.
   var source: String { group?.version.name ?? "`ulimit -d`" }
 
-  /// The words in front of a program and its arguments that start it with this limit.
+  /// The command prefix that runs a program under this limit.
   var entering: [String] {
     let step = group.map { "echo $$ > \($0.folder)/cgroup.procs" } ?? "ulimit -d \(bytes >> 10)"
     return ["/bin/sh", "-c", step + " && exec \"$@\"", "sh"]
   }
 
-  /// Processes that the kernel has ended because the group had no memory left; nil without a group.
+  /// The number of OOM kills; nil without a cgroup.
   var kills: Int? {
     group.flatMap { group in
       let events = SystemFile.read("\(group.folder)/\(group.version.events)").split(separator: "\n")
@@ -73,7 +72,7 @@ struct MemoryLimit: Sendable {
     }
   }
 
-  /// The most that the group had, with what the kernel keeps of its files; nil where the kernel does not say.
+  /// The cgroup's peak memory, including the page cache; nil if unavailable.
   var peakBytes: Int? {
     group.flatMap { group in
       let text = SystemFile.read("\(group.folder)/\(group.version.peak)")
@@ -81,6 +80,6 @@ struct MemoryLimit: Sendable {
     }
   }
 
-  /// Removes the group, once no process is left in it.
+  /// Removes the cgroup, which must be empty.
   func remove() { if let group { unsafe rmdir(group.folder) } }
 }

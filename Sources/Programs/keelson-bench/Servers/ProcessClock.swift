@@ -1,7 +1,7 @@
 internal import Glibc
 internal import Primitives
 
-/// The CPU time that all threads of a process have used, ended ones included.
+/// The CPU time of all threads of a process, including those that have exited.
 ///
 /// Read from the process's CPU clock, `clock_getcpuclockid(3)`: nanoseconds, where /proc/PID/stat
 /// counts ticks of 10 ms.
@@ -13,7 +13,7 @@ struct ProcessClock: Sendable {
 
   private init(clock: clockid_t) { self.clock = clock }
 
-  /// The clock of a process; nil if there is none of that number, or it may not be read.
+  /// Returns nil if the process does not exist or its clock is not accessible.
   init?(pid: pid_t) {
     var clock = clockid_t()
     var time = timespec()
@@ -23,7 +23,7 @@ struct ProcessClock: Sendable {
     self.clock = clock
   }
 
-  /// Seconds so far; nil if the process has ended.
+  /// The CPU time so far; nil if the process has exited.
   var seconds: Double? { Self.read(clock) }
 
   /// Seconds of the monotonic clock.

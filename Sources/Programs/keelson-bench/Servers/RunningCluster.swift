@@ -5,11 +5,10 @@ internal import NIOCore
 internal import Primitives
 internal import SwiftProtobuf
 
-/// Several members of one program, each a process, that are one store.
+/// A local cluster of one server program, with one process per member.
 final class RunningCluster: MeasuredTarget, @unchecked Sendable {
-  /// What the members are.
   let program: ServerProgram
-  /// In the order of their names.
+  /// Sorted by name.
   private(set) var members: [RunningServer] = []
   private let folder: String
   private let firstPort: Int
@@ -48,7 +47,7 @@ final class RunningCluster: MeasuredTarget, @unchecked Sendable {
       ] + flags)
   }
 
-  /// Starts all members and waits until each answers.
+  /// Starts all members, and waits until each serves requests.
   func start() async throws {
     for place in members.indices {
       try SystemFile.makeFolder("\(folder)/m\(place + 1)")
@@ -57,17 +56,17 @@ final class RunningCluster: MeasuredTarget, @unchecked Sendable {
     for member in members { try await member.waitUntilServing() }
   }
 
-  /// Ends all members at once.
+  /// Kills all members.
   func stop() async {
     for member in members { try? await member.stop(SIGKILL) }
   }
 
-  // MARK: A load's view
+  // MARK: MeasuredTarget
 
   var name: String { program.name }
   var headers: Headers { [] }
 
-  /// What all members have together.
+  /// The sum over all members.
   var memory: Memory {
     members.map(\.memory).reduce(into: Memory()) { sum, memory in
       sum.resident += memory.resident
@@ -76,7 +75,7 @@ final class RunningCluster: MeasuredTarget, @unchecked Sendable {
     }
   }
 
-  /// Connections, to one member after the other.
+  /// Opens connections, round-robin over the members.
   func connect(_ count: Int) async throws -> [ClientConnection] {
     var connections: [ClientConnection] = []
     for number in 0..<count {
@@ -93,7 +92,7 @@ final class RunningCluster: MeasuredTarget, @unchecked Sendable {
 
   // MARK: Members
 
-  /// The place of the member that leads.
+  /// Returns the index of the leader.
   func leader() async throws -> Int {
     let deadline = ProcessClock.now + 30
     while ProcessClock.now < deadline {
@@ -106,7 +105,7 @@ final class RunningCluster: MeasuredTarget, @unchecked Sendable {
       }
       try await Task.sleep(for: .milliseconds(20))
     }
-    throw BenchError("\(name): nobody leads")
+    throw BenchError("\(name): there is no leader")
   }
 
   private func status(of member: RunningServer) async throws -> Etcdserverpb_StatusResponse {
@@ -121,8 +120,7 @@ final class RunningCluster: MeasuredTarget, @unchecked Sendable {
     return try Answer(serializedBytes: answer)
   }
 
-  /// Adds a member without data, and waits until it has caught up and votes.
-  /// - Returns: what it takes to remove it.
+  /// Adds a member as a learner, and waits until it is promoted.
   func join() async throws -> Newcomer {
     let added: Etcdserverpb_MemberAddResponse = try await Self.ask(
       members[0], "Cluster/MemberAdd",

@@ -1,12 +1,11 @@
-/// A program that serves the etcd API, and how it is started.
+/// A server binary for the etcd API, and its flags.
 struct ServerProgram: Sendable {
-  /// What the tables call it.
+  /// The name in the report.
   let name: String
-  /// Where it lies.
   let path: String
-  /// How clients are told apart; nil: they are not.
+  /// The TLS and authentication setup, if any.
   var security: ServerSecurity?
-  /// Flags that it has besides those of both programs.
+  /// Flags in addition to those that both programs share.
   var flags: [String] = []
 
   /// The flags of one member with its data in a folder; the same for both programs.

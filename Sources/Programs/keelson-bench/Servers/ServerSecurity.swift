@@ -4,30 +4,29 @@ internal import HTTPTransport
 internal import Primitives
 internal import SwiftProtobuf
 
-/// How the clients of a measured server are told apart.
+/// The TLS and authentication setup of a benchmarked server.
 struct ServerSecurity: Sendable {
-  /// What a client proves, and how.
   enum Kind: String, Sendable, CaseIterable {
-    /// Nothing, under TLS.
+    /// TLS without client authentication.
     case tls
-    /// A user, by certificate.
+    /// TLS with a client certificate.
     case certificate
-    /// A user, by a signed token in each call, without TLS.
+    /// A JWT in each call, without TLS.
     case jwt
   }
 
   let kind: Kind
   /// The flags of both programs.
   let flags: [String]
-  /// What clients speak.
+  /// The clients' TLS configuration.
   let tls: TLSConfiguration?
 
-  /// Makes what is needed in a folder.
+  /// Creates the keys and certificates in a directory.
   init(_ kind: Kind, folder: String) throws {
     self.kind = kind
     func path(_ name: String) -> String { "\(folder)/\(name)" }
     if kind == .jwt {
-      // An HMAC, the cheapest to check for both.
+      // HMAC is the cheapest algorithm to verify for both servers.
       guard SystemFile.write("a secret of the benchmark that is long enough", to: path("secret"))
       else { throw BenchError("cannot write to \(folder)") }
       flags = [
@@ -41,7 +40,7 @@ struct ServerSecurity: Sendable {
     let authority = try CertificateIssuer.makeAuthority(commonName: "ca", validSeconds: 172_800)
     try files.write(authority, "ca.crt", "ca.key")
     for (name, host) in [("server", "127.0.0.1"), ("root", "localhost")] {
-      // The Kubernetes API sees an administrator in root.
+      // The group system:masters makes root an administrator of the Kubernetes API.
       let description = CertificateDescription(
         commonName: name, organization: name == "root" ? "system:masters" : "",
         alternativeNames: [host], usage: [.server, .client], validSeconds: 86_400)
@@ -56,7 +55,7 @@ struct ServerSecurity: Sendable {
       privateKeyFile: isProven ? path("root.key") : nil)
   }
 
-  /// Has the server tell its users apart, with root for all calls.
+  /// Enables authentication, with root as the user of all calls.
   func prepare(_ server: RunningServer) async throws {
     if kind == .tls { return }
     func ask(_ method: String, _ request: some Message) async throws -> Bytes {

@@ -1,9 +1,9 @@
 internal import FoundationEssentials
 internal import Glibc
 
-/// Small files of /proc and /sys, and folders.
+/// Reads and writes small files, such as those in /proc and /sys, and manages directories.
 enum SystemFile {
-  /// The text of a file; empty if it can't be read.
+  /// Returns a file's contents; empty if it cannot be read.
   static func read(_ path: String) -> String {
     let file = unsafe open(path, O_RDONLY | O_CLOEXEC)
     guard file >= 0 else { return "" }
@@ -19,7 +19,7 @@ enum SystemFile {
     }
   }
 
-  /// Replaces a file's text; says whether that worked.
+  /// Replaces a file's contents, and returns whether that succeeded.
   @discardableResult
   static func write(_ text: String, to path: String) -> Bool {
     let file = unsafe open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o644)
@@ -37,24 +37,23 @@ enum SystemFile {
     return true
   }
 
-  /// Makes a folder; its parent must exist.
+  /// Creates a directory, whose parent must exist.
   static func makeFolder(_ path: String) throws {
     guard unsafe mkdir(path, 0o755) == 0 || errno == EEXIST else {
       throw BenchError("cannot make the folder \(path): \(unsafe String(cString: strerror(errno)))")
     }
   }
 
-  /// Removes a folder with all that is in it.
+  /// Removes a directory recursively.
   static func removeFolder(_ path: String) { try? FileManager.default.removeItem(atPath: path) }
 }
 
 /// A process's memory, in bytes.
 struct Memory: Sendable {
-  /// What lies in RAM.
   var resident = 0
-  /// The part of that which is no file's.
+  /// The part of `resident` that is not file-backed.
   var anonymous = 0
-  /// The highest that `resident` was.
+  /// The peak of `resident`.
   var peak = 0
 
   init() {}
@@ -74,14 +73,14 @@ struct Memory: Sendable {
   }
 }
 
-/// The device below a folder.
+/// The block device that holds a directory.
 struct BlockDevice: Sendable {
   private let path: String
 
-  /// Bytes of a sector in /sys/block/*/stat, whatever the device's own are.
+  /// The sector size in /sys/block/*/stat, regardless of the device's own.
   private static let sectorBytes = 512
 
-  /// Finds it; nil where the folder lies on no device, as in memory.
+  /// Returns nil if the directory is not on a block device, as with tmpfs.
   init?(below folder: String) {
     var status = stat()
     guard unsafe stat(folder, &status) == 0 else { return nil }
@@ -92,8 +91,7 @@ struct BlockDevice: Sendable {
     if SystemFile.read(path).isEmpty { return nil }
   }
 
-  /// Bytes that were written to it since the system started, after what waits in memory was written
-  /// too.
+  /// Flushes the page cache, and returns the bytes written to the device since boot.
   func writtenBytes() -> Int {
     sync()
     let words = SystemFile.read(path).split(separator: " ")

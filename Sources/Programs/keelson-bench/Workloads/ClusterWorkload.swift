@@ -51,7 +51,7 @@ struct ClusterWorkload: Workload {
   }
 }
 
-/// Reads whose answers name the member that gave them: each client has those of its connection's.
+/// Reads against a cluster. Response headers name the member, so each client expects those of its connection's member.
 private final class ClusterReadTraffic: Traffic {
   private let parts: [ReadTraffic]
   private let connections: Int
@@ -76,7 +76,7 @@ private final class ClusterReadTraffic: Traffic {
 }
 
 extension Bench {
-  /// Starts three members of each program with empty folders, and ends and removes them afterwards.
+  /// Starts three members of each program with empty data directories, and kills and removes them after `body`.
   func withClusters<Result>(
     _ programs: [ServerProgram]? = nil, _ body: ([RunningCluster]) async throws -> Result
   ) async throws -> Result {

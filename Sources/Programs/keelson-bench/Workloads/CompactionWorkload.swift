@@ -1,8 +1,7 @@
 internal import HTTPTransport
 internal import Primitives
 
-/// What clients feel of maintenance: puts at a fixed rate while history is compacted, or a snapshot
-/// is saved.
+/// Measures the latency of puts at a fixed rate during a compaction or a snapshot.
 struct CompactionWorkload: Workload {
   let id = "compaction"
 
@@ -14,7 +13,7 @@ struct CompactionWorkload: Workload {
     case snapshot
   }
 
-  /// One server's part: its windows by kind.
+  /// One server's load, and its windows by kind.
   private final class Part {
     let server: RunningServer
     let run: LoadRun
@@ -85,7 +84,7 @@ struct CompactionWorkload: Workload {
     )
   }
 
-  /// Replaces keys until there are so many versions more.
+  /// Overwrites keys to create `count` more revisions.
   private func makeHistory(
     _ bench: Bench, _ server: RunningServer, _ keys: KeySpace, _ count: Int
   ) async throws {
@@ -98,7 +97,7 @@ struct CompactionWorkload: Workload {
     try await server.waitUntilIdle(seconds: bench.isQuick ? 1 : 5)
   }
 
-  /// Reads snapshots, one after the other, and throws them away.
+  /// Streams and discards snapshots until the deadline.
   private static func saveSnapshots(_ server: RunningServer, until deadline: Double) async throws {
     let connection = try await server.connect()
     while ProcessClock.now < deadline {

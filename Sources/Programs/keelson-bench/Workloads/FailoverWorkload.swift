@@ -4,13 +4,13 @@ internal import NIOCore
 internal import Primitives
 internal import Synchronization
 
-/// A leader that is killed under load, again and again: how long nobody can write.
+/// Repeatedly kills the leader under load, and measures how long writes are unavailable.
 struct FailoverWorkload: Sendable {
   private static let clients = 30
 
   func run(_ bench: Bench) async throws {
     let kills = bench.isQuick ? 2 : 50
-    // What etcd does is told for comparison; no bar asks for it.
+    // etcd is only measured for comparison, so fewer kills suffice.
     let counts = [kills, bench.isQuick ? 1 : 15]
     var section = Report.Section(
       title: "Failover",
@@ -66,7 +66,7 @@ struct FailoverWorkload: Sendable {
     return times
   }
 
-  /// A client: puts, one after the other, at the next member when one fails it.
+  /// Runs a client that puts sequentially, and fails over to the next member on an error.
   private static func write(
     _ cluster: RunningCluster, _ keys: KeySpace, _ number: Int, _ writes: FirstWrite
   ) async {
@@ -94,7 +94,7 @@ struct FailoverWorkload: Sendable {
   }
 }
 
-/// When the first write that began after a moment succeeded.
+/// Records when the first write that started after `begin()` succeeded.
 private final class FirstWrite: Sendable {
   private struct State {
     var since = 0.0
@@ -110,7 +110,7 @@ private final class FirstWrite: Sendable {
     }
   }
 
-  /// Waits for it; seconds since `begin()`.
+  /// Waits for the first write, and returns the seconds since `begin()`.
   func first(seconds: Double) async throws -> Double {
     let deadline = ProcessClock.now + seconds
     while ProcessClock.now < deadline {
@@ -118,6 +118,6 @@ private final class FirstWrite: Sendable {
       if let end = state.end { return end - state.since }
       try await Task.sleep(for: .milliseconds(5))
     }
-    throw BenchError("nobody can write \(Int(seconds)) s after the leader was killed")
+    throw BenchError("no write succeeds \(Int(seconds)) s after the leader was killed")
   }
 }

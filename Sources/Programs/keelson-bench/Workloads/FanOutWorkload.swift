@@ -2,7 +2,7 @@ internal import HTTPTransport
 internal import NIOCore
 internal import Primitives
 
-/// One put, and 1,000 watchers that are all told of it.
+/// Measures the fan-out of one put to 1,000 watchers.
 struct FanOutWorkload: Workload {
   let id = "watch"
 
@@ -65,7 +65,7 @@ struct FanOutWorkload: Workload {
     }
   }
 
-  /// What became of some puts.
+  /// The latencies and CPU times of a series of puts.
   struct Result: Sendable {
     /// From the sending of each put to its arrival at each watch.
     var latencies = Histogram()
@@ -73,11 +73,10 @@ struct FanOutWorkload: Workload {
     var ownSeconds = 0.0
   }
 
-  /// Puts one key of a key space after the other, each when all watches of them have been told of the last one.
-  /// - Parameters:
-  ///   - connections: those of the watches, on `loop`; they are closed.
-  ///   - isGoingOn: whether there is to be a put of a number, from -10 on; those below 0 do not count. Asked when all
-  ///     watches are there and have the last event.
+  /// Puts keys sequentially, each after all watches have received the previous event.
+  /// - Parameter connections: the watches' connections on `loop`, which are closed afterwards.
+  /// - Parameter isGoingOn: returns whether to send the put with this number. Numbers start at -10, and negative ones
+  ///   are warm-up. It is called when all watches are established and caught up.
   static func deliver(
     _ server: RunningServer, _ keys: KeySpace, to watchers: Int,
     on connections: [ClientConnection], _ loop: any EventLoop, while isGoingOn: (Int) -> Bool

@@ -34,8 +34,8 @@ struct GetWorkload: Workload {
     bench.report.add(section)
   }
 
-  /// Reads of up to a thousand keys, each with the answer that it must get: read once, and held to
-  /// what was put.
+  /// Returns reads of up to 1,000 keys. Each expected response is read once, and checked against the value that was
+  /// put.
   static func traffic(
     _ server: RunningServer, _ keys: KeySpace, isSerializable: Bool, clients: Int
   ) async throws -> ReadTraffic {
@@ -58,10 +58,10 @@ struct GetWorkload: Workload {
     let request = Requests.range(key, isSerializable: isSerializable)
     let answer = try await connection.unary(
       Methods.range, headers: server.headers, message: request)
-    // A RangeResponse with one record of this key and value, and nothing else behind it but the count.
+    // The RangeResponse must have a count of 1, and contain this key and value.
     guard Answers.number(4, answer) == 1, Answers.contains(keys.value, answer),
       Answers.contains(key, answer)
-    else { throw BenchError("\(server.name) does not give back what was put") }
+    else { throw BenchError("\(server.name) does not return what was put") }
     return (request, answer)
   }
 }

@@ -4,19 +4,19 @@ internal import NIOPosix
 internal import Primitives
 internal import Synchronization
 
-/// What it costs to tell very many watches of one key, and how long those wait meanwhile who want something else.
+/// Measures the cost of an event with very many watches on one key, and the latency of other clients meanwhile.
 extension GrowthWorkload {
-  /// Adds a table with that.
+  /// Runs the measurement, and adds its table to the report.
   func tellMany(_ bench: Bench) async {
     let puts = bench.isQuick ? 20 : 30
     var section = Report.Section(
       title: "One key with very many watches",
       text: """
-        All watches want the same key. Each has its own stream, on one of ten connections. The \
+        All watches are on the same key. Each has its own stream, on one of ten connections. The \
         key, with a value of 100 bytes, is put \(puts) times, always 20 ms after all watches have \
         got the last event. Meanwhile a second client puts another key, which only its own watch \
-        wants. A third client makes serializable gets, which wait only for the server's event \
-        loop. All times are from sending the request to the arrival of the event or answer.
+        matches. A third client makes serializable gets, which wait only for the server's event \
+        loop. All times are from sending the request to the arrival of the event or response.
         """,
       columns: [
         "watches", "server", "CPU µs per event", "event p50 ms", "last event ms",
@@ -32,13 +32,13 @@ extension GrowthWorkload {
     bench.report.add(section)
   }
 
-  /// The thread of the clients beside the watches, so that the events of all the watches do not delay what they are told. It
-  /// is never shut down: a connection uses it once more when it is released.
+  /// A separate thread for the other clients, so that the watches' events do not delay their responses. It is never
+  /// shut down, because a connection uses it once more when it is released.
   private static let bystanders = MultiThreadedEventLoopGroup(numberOfThreads: 1)
 
-  /// When the clients beside the watches are to ask.
+  /// Tells the other clients when to start and stop.
   private final class Progress: Sendable {
-    /// Whether all watches are there. To make and to end them keeps a server busy as well, which does not count.
+    /// Whether all watches are established. The cost of creating and cancelling them is not measured.
     let hasBegun = Atomic<Bool>(false)
     let isOver = Atomic<Bool>(false)
 
@@ -49,7 +49,7 @@ extension GrowthWorkload {
     }
   }
 
-  /// The cells of a row from the third on.
+  /// Returns the cells of a row from the third on.
   private func tell(
     _ bench: Bench, _ server: RunningServer, watches: Int, puts: Int
   ) async throws -> [String] {

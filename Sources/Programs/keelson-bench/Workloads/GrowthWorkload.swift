@@ -1,12 +1,11 @@
-internal import HTTPTransport
 internal import Glibc
+internal import HTTPTransport
 internal import Primitives
 
-/// What ten and a hundred times as much costs: neither time nor memory for each key, lease or watch may grow with their
-/// number.
+/// Checks scalability: the time and memory per key, lease or watch must not grow with their number.
 struct GrowthWorkload: Workload {
   let id = "growth"
-  /// Ten million keys take long.
+  /// Not run by default, because loading ten million keys is slow.
   let isUsual = false
 
   enum Subject: String, CaseIterable {
@@ -20,7 +19,7 @@ struct GrowthWorkload: Workload {
       }
     }
 
-    /// What is asked of a server that has them.
+    /// The request that is measured after loading.
     var request: String {
       switch self {
       case .keys: "a get"
@@ -38,7 +37,7 @@ struct GrowthWorkload: Workload {
         one of ten connections. The CPU time is that of the server until it is idle again, divided \
         by the number of keys, leases or watches; the memory is how much its resident memory has \
         grown, divided by the same number. Requests come from 10 × 10 clients. The restart follows \
-        a SIGTERM, and ends with the first answer.
+        a SIGTERM, and ends with the first response.
         """,
       columns: [
         "", "", "server", "CPU µs to make one", "bytes of memory for one", "request afterwards",
@@ -57,7 +56,7 @@ struct GrowthWorkload: Workload {
     if bench.wants("\(id)-events") { await tellMany(bench) }
   }
 
-  /// Adds a row with what is found at a new server, or why nothing is: what was found before stays.
+  /// Adds a row that is measured on a new server. A failure is reported in the row, so earlier rows are kept.
   func add(
     _ head: [String], _ program: ServerProgram, to section: inout Report.Section, _ bench: Bench,
     _ measure: (RunningServer) async throws -> [String]
@@ -74,7 +73,7 @@ struct GrowthWorkload: Workload {
     section.rows.append(row)
   }
 
-  /// The cells of a row from the fourth on.
+  /// Returns the cells of a row from the fourth on.
   private func measure(
     _ bench: Bench, _ server: RunningServer, _ subject: Subject, _ count: Int
   ) async throws -> [String] {
@@ -116,7 +115,7 @@ struct GrowthWorkload: Workload {
     ]
   }
 
-  /// What a server does later for the same requests belongs to their cost.
+  /// Waits until the server is idle, because deferred work counts towards the requests' cost.
   private func expectIdle(_ server: RunningServer) async throws {
     let seconds = 180.0
     guard try await server.waitUntilIdle(seconds: seconds) else {

@@ -1,6 +1,6 @@
 internal import NIOCore
 
-/// What heavy clients ask of the Kubernetes API.
+/// The heavy requests to the Kubernetes API.
 extension HeavyClients {
   private static let maps = KubernetesObjects.namespace + "/configmaps"
   private static let mapCount = 1_000
@@ -11,7 +11,7 @@ extension HeavyClients {
     )
   }
 
-  /// Creates what the lists have, and what the patches change.
+  /// Creates the objects that are listed and patched.
   func prepareObjects() async throws {
     let connection = try await door.connect(on: loop)
     defer { connection.close() }
@@ -42,7 +42,7 @@ extension HeavyClients {
       try await hold(request, [KubernetesRequest](repeating: watch, count: 50))
     case .objectWatch: try await watchObjects(round)
     case .object, .longObject, .openObject:
-      // Spaces count for the body, and not for the object.
+      // Padding with spaces enlarges the body, but not the object.
       let data = #"{"data":{"a":"\#(String(repeating: "y", count: 900_000))"}"#
       let bodyBytes = 3 * 1_048_576 + (request == .longObject ? 1 : 0)
       let rest = String(repeating: " ", count: bodyBytes - data.utf8.count - 1) + "}"
@@ -73,7 +73,7 @@ extension HeavyClients {
     }
   }
 
-  /// Sends each request on a connection of its own, and takes note of what comes of it.
+  /// Sends each request on its own connection, and records the outcome.
   private func askAll(
     _ request: HeavyRequest, _ messages: [KubernetesRequest], _ door: KubernetesDoor? = nil
   ) async {
@@ -106,19 +106,19 @@ extension HeavyClients {
     }
   }
 
-  /// Whether connections are being closed from this side. Used on the event loop.
+  /// Whether the client is closing the connections. Confined to the event loop.
   private final class HeldConnections: @unchecked Sendable {
     var isOver = false
   }
 
-  /// Sends each request on a connection of its own, and goes no further for a while.
+  /// Sends each request on its own connection, and then stalls for a while.
   private func hold(
     _ request: HeavyRequest, _ messages: [KubernetesRequest], readsAnswers: Bool = false
   ) async throws {
     let connections = try await door.connect(messages.count, on: loop)
     defer { for connection in connections { connection.close() } }
     if !readsAnswers {
-      // A connection on which nothing is read before the handshake of TLS has ended never sends its request.
+      // Complete the TLS handshake first: a connection that stops reading before that never sends its request.
       for connection in connections {
         _ = try await connection.ask(KubernetesRequest("GET", "/readyz"))
       }
@@ -143,7 +143,7 @@ extension HeavyClients {
     let followers = try await KubernetesFollowers.start(Array(connections.dropFirst()), on: loop)
     try await followers.tell(of: 5, from: round * 5, by: writer)
     counts.noteAnswer(.objectWatch)
-    // New watches are told of all that there are.
+    // Delete the Secrets, because a new watch gets an event for each existing one.
     _ = try await writer.ask(KubernetesRequest("DELETE", KubernetesObjects.namespace + "/secrets"))
   }
 }

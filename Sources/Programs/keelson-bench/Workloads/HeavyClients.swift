@@ -2,19 +2,19 @@ internal import HTTPTransport
 internal import NIOCore
 internal import Primitives
 
-/// Clients that ask too much of one member, all at the same time.
+/// Clients that overload one member with all kinds of heavy requests at once.
 struct HeavyClients: Sendable {
   let server: RunningServer
   let door: KubernetesDoor
-  /// The one loop of all connections.
+  /// The event loop of all connections.
   let loop: any EventLoop
   /// The data that the member holds.
   let keys: KeySpace
   let counts = HeavyRequestCounts()
 
-  /// Requests that are not answered in this time are given up.
+  /// The request timeout, in seconds.
   static let patience: Int64 = 60
-  /// How long a client holds what it does not read, end or use.
+  /// How long a stalling client keeps its connections open.
   static let idleTime = Duration.seconds(10)
   /// Keys that are created and deleted again and again.
   private static let changing = KeySpace("changing", count: 20_000, valueBytes: 1_024)
@@ -101,7 +101,7 @@ struct HeavyClients: Sendable {
     }
   }
 
-  /// Asks once, and takes note of what comes of it.
+  /// Makes one call, and records the outcome.
   @discardableResult
   private func ask(
     _ request: HeavyRequest, _ connection: ClientConnection, _ method: String, _ message: Bytes,
@@ -119,7 +119,7 @@ struct HeavyClients: Sendable {
     }
   }
 
-  /// Does something many times, eight at once, on four connections.
+  /// Runs `body` `count` times, eight at a time on four connections.
   private func each(
     _ count: Int, _ body: @escaping @Sendable (Int, ClientConnection) async -> Void
   ) async throws {
@@ -145,7 +145,7 @@ struct HeavyClients: Sendable {
     }
   }
 
-  /// Begins calls that it does not end.
+  /// Starts calls and leaves them unfinished.
   private func hold(
     _ request: HeavyRequest, _ method: String, _ message: Bytes, on connectionCount: Int,
     streams: Int, readsAnswers: Bool = false
@@ -206,14 +206,14 @@ struct HeavyClients: Sendable {
     try await each(2_000) { _, connection in
       let answer = await ask(
         .lease, connection, Methods.leaseGrant, Requests.leaseGrant(seconds: 600))
-      // A renewal and a revocation name the lease alike.
+      // LeaseRevoke and LeaseKeepAlive requests have the same encoding.
       if let lease = answer.flatMap({ Answers.number(2, $0) }) {
         await ask(.lease, connection, Methods.leaseRevoke, Requests.leaseKeepAlive(lease))
       }
     }
   }
 
-  /// More than a member sends at the same time.
+  /// Reads more snapshots concurrently than a member allows.
   private func readSnapshots() async throws {
     try await each(6) { _, connection in
       do throws(CallStatus) {

@@ -1,6 +1,6 @@
 internal import Synchronization
 
-/// What clients do that ask too much of a member.
+/// The kinds of requests that overload a member.
 enum HeavyRequest: String, Sendable, CaseIterable {
   case list = "a list of all keys"
   case unreadList = "a list of all keys that is not read"
@@ -28,27 +28,26 @@ enum HeavyRequest: String, Sendable, CaseIterable {
   case token = "a wrong token of 30 KB"
 }
 
-/// What became of heavy requests, by their kinds. Any thread.
+/// Thread-safe counts of the outcomes of heavy requests, by kind.
 final class HeavyRequestCounts: Sendable {
   private struct Counts {
     var answers = 0
-    /// By the answers' status, or in words.
+    /// Counts by response status or error description.
     var refusals: [String: Int] = [:]
   }
 
   private let counts = Mutex<[HeavyRequest: Counts]>([:])
 
-  /// Takes note of an answer.
   func noteAnswer(_ request: HeavyRequest) {
     counts.withLock { $0[request, default: Counts()].answers += 1 }
   }
 
-  /// Takes note of a request that was not served.
+  /// Records a request that was not served.
   func note(_ request: HeavyRequest, refused reason: String) {
     counts.withLock { $0[request, default: Counts()].refusals[reason, default: 0] += 1 }
   }
 
-  /// The row of a kind: how many were answered, and how many were not, by the reasons.
+  /// Returns a kind's table row: the number of responses, and the rejections by reason.
   func row(_ request: HeavyRequest) -> [String] {
     let counts = counts.withLock { $0[request] } ?? Counts()
     let refusals = counts.refusals.sorted { ($1.value, $0.key) < ($0.value, $1.key) }

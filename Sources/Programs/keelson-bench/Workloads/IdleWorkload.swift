@@ -1,4 +1,4 @@
-/// What servers use that have nothing to do.
+/// Measures the CPU usage of idle servers.
 struct IdleWorkload: Workload {
   let id = "idle"
 

@@ -34,7 +34,7 @@ struct ImportWorkload: Workload {
     let (some, _) = try file(bench, few)
     var rows: [Row] = []
     for program in bench.programs {
-      // What stays when a run is long, and how it goes with more or fewer objects at a time: ours alone.
+      // Only Keelson is also measured with fewer objects, for memory growth, and at other concurrencies.
       let isOurs = program.name == bench.programs.first?.name
       let shapes = isOurs ? [(some, few, 16), (many, count, 16)] : [(many, count, 16)]
       for (path, count, concurrency) in shapes
@@ -50,7 +50,7 @@ struct ImportWorkload: Workload {
     add(rows, to: bench, average: average)
   }
 
-  /// Writes the manifests, and tells how long they are on average.
+  /// Writes the manifests, and returns their path and average size.
   private func file(_ bench: Bench, _ count: Int) throws -> (path: String, average: Int) {
     let path = "\(bench.folder)/manifests-\(count).yaml"
     return (path, try ManifestSet(count: count).write(to: path) / count)
@@ -82,7 +82,7 @@ struct ImportWorkload: Workload {
       guard usage.code == 0, let last = lines.last, last == summary else {
         throw BenchError("keelsonctl apply: \(lines.suffix(3).joined(separator: "; "))")
       }
-      // What the server does from behind counts too.
+      // Include the server's background work.
       try await server.waitUntilIdle(seconds: bench.isQuick ? 2 : 20)
       let finding = Finding(
         seconds: seconds, clientSeconds: usage.seconds,

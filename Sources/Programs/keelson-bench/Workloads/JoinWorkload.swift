@@ -1,7 +1,7 @@
 internal import HTTPTransport
 internal import Primitives
 
-/// What clients feel of a member that joins a cluster with much data.
+/// Measures client latency while a member joins a cluster with much data.
 struct JoinWorkload: Sendable {
   private static let rate = 2_000
 
@@ -32,7 +32,7 @@ struct JoinWorkload: Sendable {
     }
   }
 
-  /// A window from a member's addition until it votes.
+  /// Measures one window, from a member's addition until its promotion.
   private func join(_ bench: Bench, _ run: LoadRun, _ cluster: RunningCluster) async throws
     -> Window
   {
@@ -64,7 +64,7 @@ struct JoinWorkload: Sendable {
       text: """
         A fourth, empty member joins three members with \(keys.count) keys of 1 KiB, while \
         \(Self.rate) puts a second are sent to these three. A window begins when the new member is \
-        added as a learner, and ends when it has its vote. There are quiet windows in between. The \
+        added as a learner, and ends when it is promoted. There are quiet windows in between. The \
         CPU time is that of the three old members.
         """,
       columns: [

@@ -1,14 +1,15 @@
-/// How the document tells of it.
+/// The workload's sections of the report.
 extension KubernetesWorkload {
-  /// What kube-apiserver 1.36.2 with etcd 3.7.1 used on another machine with 2 cores: for runs where there is none.
+  /// Reference results of kube-apiserver 1.36.2 with etcd 3.7.1 on another 2-core machine, for runs without a
+  /// kube-apiserver.
   private enum Elsewhere {
     static let memory = [315.0, 505, 724]
     static let readySeconds = 3.9
-    /// What a linearizable get of 1 KiB at 10 × 10 cost etcd there, in microseconds.
+    /// etcd's CPU time on that machine for a linearizable get of 1 KiB at 10 × 10, in microseconds.
     static let etcdGet = 63.0
   }
 
-  /// The rows about requests: the bars' names, what the table calls them, and the microseconds that they took elsewhere.
+  /// The request rows: the target's ID, the title, and the reference result in microseconds.
   private static let requests: [(id: String, title: String, elsewhere: Double)] = [
     ("kube-get", "get a pod, 16 connections", 750),
     ("kube-create-pod", "create a pod, 8 connections", 2_480),
@@ -26,8 +27,8 @@ extension KubernetesWorkload {
     ("kube-memory-lists", "after the lists"),
   ]
 
-  /// Tells what both servers used.
-  /// - Parameter version: what the kube-apiserver says of itself.
+  /// Reports the results of both servers.
+  /// - Parameter version: the output of `kube-apiserver --version`.
   func report(_ bench: Bench, _ ours: Findings, against theirs: Findings, version: String) {
     var section = Report.Section(
       title: Self.title,
@@ -56,8 +57,8 @@ extension KubernetesWorkload {
     bench.report.add(section)
   }
 
-  /// Tells what a member used, beside figures from elsewhere.
-  /// - Parameter etcdGet: what `Elsewhere.etcdGet` is here.
+  /// Reports a member's results next to the scaled reference results.
+  /// - Parameter etcdGet: this machine's counterpart of `Elsewhere.etcdGet`.
   func report(_ bench: Bench, _ found: Findings, etcdGet: Double) {
     let scale = etcdGet / Elsewhere.etcdGet
     var section = Report.Section(
@@ -91,14 +92,14 @@ extension KubernetesWorkload {
     bench.report.add(section)
   }
 
-  /// Tells what roles cost a member.
+  /// Reports the cost of RBAC.
   func report(_ bench: Bench, _ roles: RoleCost) {
     bench.report.add(
       Report.Section(
         title: "Roles of the Kubernetes API",
         text: """
-          One member of Keelson has \(Self.roleCount) roles and \(Self.bindingCount) bindings. An administrator may do \
-          everything, so the member looks at no role.
+          One member of Keelson has \(Self.roleCount) roles and \(Self.bindingCount) bindings. An \
+          administrator bypasses RBAC, so the member evaluates no role.
           """,
         columns: ["", "keelson"],
         rows: [

@@ -2,29 +2,29 @@ internal import HTTPTransport
 internal import NIOCore
 internal import Primitives
 
-/// What it costs that roles decide: the same request of an administrator, whom nobody asks, and of a user with roles among
-/// very many.
+/// Measures the cost of RBAC with very many roles: the same request by an administrator, who bypasses RBAC, and by a
+/// regular user.
 extension KubernetesWorkload {
   static let roleCount = 5_000
   static let bindingCount = 20_000
   private static let namespaces = 500
   private static let users = 2_000
-  /// How many are put at a time.
+  /// The number of concurrent puts.
   private static let writers = 32
-  /// How often the two take turns: their difference is smaller than that of two moments of a machine.
+  /// The two users alternate this often, because their difference is smaller than the machine's noise.
   private static let turns = 4
   private static let group = "rbac.authorization.k8s.io"
 
-  /// What `--token-auth-file` names: the two, by tokens of one kind.
+  /// The contents of `--token-auth-file`. Both users have the same kind of token.
   static let tokens = "token-of-boss,boss,1,system:masters\ntoken-of-ann,ann,2,\n"
 
-  /// Microseconds of a member's CPU to get a pod where there are very many roles.
+  /// A member's CPU time to get a pod, in microseconds.
   struct RoleCost {
     var administrator = 0.0
     var user = 0.0
   }
 
-  /// Finds out what roles cost a member that runs.
+  /// Measures the cost of RBAC on a running member.
   func roleCost(_ bench: Bench, _ target: Target) async throws -> RoleCost {
     try await store(in: target.server.processes[0])
     try await target.server.waitUntilIdle(seconds: 30)
@@ -41,7 +41,7 @@ extension KubernetesWorkload {
     return RoleCost(administrator: administrator.microseconds, user: user.microseconds)
   }
 
-  /// Puts the roles and bindings there as etcd's clients do, which takes seconds and not minutes.
+  /// Stores the roles and bindings through the etcd API, which takes seconds instead of minutes.
   private func store(in server: RunningServer) async throws {
     let connection = try await server.connect()
     try await withThrowingTaskGroup(of: Void.self) { group in
@@ -82,7 +82,7 @@ extension KubernetesWorkload {
 
   private static func binding(_ number: Int) -> (key: String, value: String) {
     let (namespace, name) = (namespace(number), "b\(number)")
-    // The first one is ann's, who may get pods in the namespace of the load.
+    // The first binding lets ann get pods in the load's namespace.
     let user = number == 0 ? "ann" : "user\(number % users)"
     return (
       "/registry/rolebindings/\(namespace)/\(name)",
@@ -96,7 +96,7 @@ extension KubernetesWorkload {
     number % namespaces == 0 ? "load" : "n\(number % namespaces)"
   }
 
-  /// The beginning of an object.
+  /// Returns an object's JSON up to its metadata, without the closing brace.
   private static func object(_ kind: String, _ name: String, in namespace: String) -> String {
     #"{"apiVersion":"\#(group)/v1","kind":"\#(kind)","metadata":{"name":"\#(name)","namespace":"\#(namespace)"}"#
   }

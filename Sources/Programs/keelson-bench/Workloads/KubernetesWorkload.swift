@@ -1,18 +1,18 @@
 internal import Glibc
 internal import NIOCore
 
-/// The Kubernetes API of a member that is alone, and of a kube-apiserver with its etcd: requests, lists, watches, memory, and
-/// how soon they are ready.
+/// Compares the Kubernetes API of a single member with a kube-apiserver and its etcd: requests, lists, watches, memory
+/// and startup time.
 struct KubernetesWorkload: Workload {
   let id = "kubernetes"
 
   private static let watchers = 300
-  /// How often the servers take turns in a row.
+  /// The number of alternating rounds per row.
   private static let rounds = 2
 
-  /// What one server was found to use.
+  /// The results of one server.
   struct Findings {
-    /// Microseconds of CPU for a request, by the bars' names.
+    /// The CPU time per request, by target ID.
     var microseconds: [String: Double] = [:]
     /// Mebibytes when idle, with 5,000 pods, and after the lists.
     var memory: [Double] = []
@@ -20,14 +20,14 @@ struct KubernetesWorkload: Workload {
     var readySeconds = 0.0
   }
 
-  /// A server that runs, and how it is reached.
+  /// A running server and its connector.
   struct Target {
     let server: KubernetesServer
     var door: KubernetesDoor
   }
 
   func run(_ bench: Bench) async throws {
-    // Where there is no kube-apiserver, its figures are scaled by what etcd costs here.
+    // Without a kube-apiserver, its reference results are scaled by etcd's cost on this machine.
     let etcdGet = bench.apiServer == nil ? try await etcdGet(bench) : 0
     let folder = try bench.nextFolder()
     defer { SystemFile.removeFolder(folder) }
@@ -98,7 +98,7 @@ struct KubernetesWorkload: Workload {
         found[place].memory.append(target.server.residentMebibytes)
       }
     }
-    /// Has all servers take turns with one load.
+    /// Runs one load on each server in alternating rounds.
     func compare(
       _ id: String, rounds: Int = Self.rounds,
       _ cost: (Target, _ round: Int) async throws -> Cost
@@ -145,20 +145,20 @@ struct KubernetesWorkload: Workload {
       (targets[place].door, found[place].readySeconds) =
         try await target.server.start(on: bench.loop)
     }
-    // The rest is about the member alone.
+    // The remaining measurements only concern Keelson.
     for target in targets.dropFirst() { try await target.server.stop(SIGKILL) }
     return (found, try await roleCost(bench, targets[0]))
   }
 
-  /// Bytes that a pod has at least, in any form.
+  /// A lower bound on the size of a pod in any encoding.
   private static let leastPodBytes = 300
 
-  /// What is read, with the number of pods in an answer; nil for all.
+  /// A read request, with the number of pods in its response; nil for all.
   private typealias Read = (
     id: String, query: String, pods: Int?, connections: Int, accept: String
   )
 
-  /// Complete lists are those with which client libraries begin: from any version, so from the server's cache.
+  /// Full lists use resourceVersion=0, as informers do, so they are served from the server's cache.
   private static let reads: [Read] = {
     let (json, protobuf) = ("application/json", "application/vnd.kubernetes.protobuf")
     return [
@@ -168,12 +168,12 @@ struct KubernetesWorkload: Workload {
     ]
   }()
 
-  /// CPU that a server used, and for how many requests or events.
+  /// A server's CPU time, and the number of requests or events that it covers.
   struct Cost {
     var seconds = 0.0
     var count = 0
 
-    /// Microseconds for one.
+    /// The CPU time per request or event.
     var microseconds: Double { seconds / Double(count) * 1e6 }
 
     static func += (sum: inout Cost, more: Cost) {
@@ -182,10 +182,9 @@ struct KubernetesWorkload: Workload {
     }
   }
 
-  /// What a server uses for requests that are sent for some time.
-  /// - Parameters:
-  ///   - leastBytes: what an answer has at least.
-  ///   - request: what is asked, by its number.
+  /// Measures a server's CPU time under a load of fixed duration.
+  /// - Parameter leastBytes: the minimum size of a response.
+  /// - Parameter request: returns the request with the given number.
   func cost(
     _ bench: Bench, _ target: Target, connections count: Int, status: Int = 200,
     leastBytes: Int = 0,
@@ -199,19 +198,19 @@ struct KubernetesWorkload: Workload {
       return request(number - 1)
     }
     load.start()
-    // Lists take long, and there should be some of them.
+    // Double the usual durations, so that several slow lists complete.
     try await Task.sleep(for: .seconds(2 * bench.warmup))
     let before = (try await load.count(), try target.server.cpuSeconds())
     try await Task.sleep(for: .seconds(2 * bench.seconds))
     let cost = Cost(
       seconds: try target.server.cpuSeconds() - before.1, count: try await load.count() - before.0)
     try await load.stop()
-    guard cost.count > 0 else { throw BenchError("\(target.server.name) has answered nothing") }
+    guard cost.count > 0 else { throw BenchError("\(target.server.name) has sent no response") }
     return cost
   }
 
-  /// What a server uses to create objects, by 8 clients.
-  /// - Parameter request: the creation of one, by its number.
+  /// Measures a server's CPU time for creating objects with 8 clients.
+  /// - Parameter request: returns the request that creates the object with the given number.
   private func cost(
     of numbers: Range<Int>, _ bench: Bench, _ target: Target,
     _ request: @escaping (Int) -> KubernetesRequest
@@ -228,7 +227,7 @@ struct KubernetesWorkload: Workload {
     return Cost(seconds: try target.server.cpuSeconds() - before, count: numbers.count)
   }
 
-  /// What a server uses for an event of a watch, with its share of the object's creation.
+  /// Measures a server's CPU time per watch event, including its share of the object's creation.
   private func eventCost(_ bench: Bench, _ target: Target) async throws -> Cost {
     let writer = try await target.door.connect(on: bench.loop)
     let watches = try await target.door.connect(Self.watchers, on: bench.loop)

@@ -1,4 +1,4 @@
-/// What one client that waits for each put sees: many short windows in turn, compared pair by pair.
+/// Measures the put latency of one sequential client, in many short alternating windows that are compared pairwise.
 struct LatencyWorkload: Workload {
   let id = "latency"
 

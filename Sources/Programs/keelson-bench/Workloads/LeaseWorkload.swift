@@ -10,14 +10,14 @@ struct LeaseWorkload: Workload {
       title: "Leases",
       text: """
         Clients grant leases of ten minutes, and renew leases. Each stream renews one lease, and \
-        waits for the answer before the next renewal.
+        waits for the response before the next renewal.
         """
     )
     let grants = [(1, 1), (10, 10)].map { connections, depth in
       LoadRow(
         "lease-grant-\(connections)x\(depth)", "grant", connections, depth, keys: 0, valueBytes: 0)
     }
-    // Nodes renew at a fixed rate, each on a connection of its own; the closed loop shows the most.
+    // Nodes renew at a fixed rate, each on its own connection. The closed loop shows the maximum throughput.
     let loads: [(Int, Int, Pace, bar: String?)] = [
       (1, 1, .closed, nil), (100, 1, .open(perSecond: 1_000), "lease-cpu-open"),
       (10, 10, .closed, "lease-cpu"),
@@ -39,7 +39,7 @@ struct LeaseWorkload: Workload {
   }
 }
 
-/// Grants whose identifiers the server chooses.
+/// Lease grants with server-chosen IDs.
 final class GrantTraffic: Traffic {
   private let grant = Requests.leaseGrant(seconds: 600)
   let writes = 0
@@ -83,6 +83,6 @@ final class RenewalTraffic: Traffic {
     (Methods.leaseKeepAlive, renewals[client])
   }
 
-  /// A lease that is gone is answered without a lifetime.
+  /// The response for an expired lease has no TTL.
   func isRight(_ answer: Bytes, _ client: Int) -> Bool { Answers.number(3, answer) == 600 }
 }

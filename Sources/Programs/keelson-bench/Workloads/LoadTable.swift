@@ -1,20 +1,19 @@
-/// One load in a table: what it is called, how it is driven, and which bars look at it.
+/// One row of a load table: its name, its load parameters, and the targets that it reports to.
 struct LoadRow: Sendable {
-  /// How `--only` names it.
+  /// The ID for `--only`.
   var id: String
-  /// What the table calls it.
   var title: String
   var shape: LoadShape
   var pace = Pace.closed
   var keys: Int
   var valueBytes: Int
   var streamMethod: String?
-  /// The bar for the server's CPU, and the one for the throughput.
+  /// The IDs of the targets for the server's CPU time and for throughput.
   var cpuBar: String?
   var rateBar: String?
-  /// The bar for the 99th percentile: the median of the ratios of neighbouring windows.
+  /// The ID of the p99 target, which uses the median ratio of adjacent windows.
   var tailBar: String?
-  /// Windows for each server; nil: as many as usual.
+  /// The number of windows per server; nil for the default.
   var windows: Int?
 
   init(
@@ -35,7 +34,7 @@ struct LoadRow: Sendable {
 }
 
 extension Bench {
-  /// What all tables of loads say in their columns.
+  /// The columns of every load table.
   static let columns = [
     "load", "connections × streams", "loop", "keys", "value", "keelson: CPU µs", "etcd: CPU µs",
     "etcd / keelson", "keelson: per second", "etcd: per second",
@@ -44,9 +43,9 @@ extension Bench {
     "load generator's CPU µs, keelson", "load generator's CPU µs, etcd",
   ]
 
-  /// Measures the rows of a table that were asked for, one after the other, on the same servers.
+  /// Measures the selected rows in order, on the same servers.
   ///
-  /// A row that fails says why in its place, and the next one goes on.
+  /// A failed row shows its error, and the next row still runs.
   func measure<Target: MeasuredTarget>(
     _ rows: [LoadRow], _ servers: [Target], into section: inout Report.Section,
     _ traffic: (LoadRow, Target) async throws -> any Traffic

@@ -3,8 +3,7 @@ internal import NIOCore
 internal import Primitives
 internal import Synchronization
 
-/// A cluster's everyday load: nodes renew their leases, pods change, controllers read and list, 50
-/// watches follow.
+/// A typical Kubernetes load: node Lease renewals, pod updates, gets and lists, with 50 watches.
 struct MixedWorkload: Workload {
   let id = "mixed"
 
@@ -46,7 +45,7 @@ struct MixedWorkload: Workload {
   }
 }
 
-/// Watches that count what they are told.
+/// Watches that count their events.
 final class Followers: @unchecked Sendable {
   private var connections: [ClientConnection] = []
   private var streams: [ClientCallbackStream] = []
@@ -55,7 +54,7 @@ final class Followers: @unchecked Sendable {
 
   private init(_ name: String) { self.name = name }
 
-  /// Opens so many watches on a prefix, spread over connections, each on a stream of its own.
+  /// Opens `count` watches on a prefix, spread over new connections, each on its own stream.
   static func start(
     _ server: RunningServer, prefix: Bytes, count: Int, on connections: Int,
     onEvents: @escaping @Sendable (Int) -> Void = { _ in }
@@ -65,7 +64,7 @@ final class Followers: @unchecked Sendable {
       onEvents: onEvents)
   }
 
-  /// The same on connections that are there, which are closed with the watches.
+  /// Opens the watches on existing connections, which `end()` closes.
   static func start(
     _ connections: [ClientConnection], of name: String, prefix: Bytes, count: Int,
     onEvents: @escaping @Sendable (Int) -> Void = { _ in }
@@ -92,7 +91,7 @@ final class Followers: @unchecked Sendable {
     return followers
   }
 
-  /// Waits until so many events have come, over all watches.
+  /// Waits until the watches have received exactly `events` events in total.
   func wait(events: Int) async throws {
     try await wait("events, \(events) expected,") { $0.events >= events }
     let seen = counters.withLock { $0.events }
@@ -114,7 +113,7 @@ final class Followers: @unchecked Sendable {
     }
   }
 
-  /// Ends all watches.
+  /// Cancels all watches, and closes their connections.
   func end() async {
     for stream in streams { stream.cancel() }
     for connection in connections { await connection.close() }

@@ -1,14 +1,14 @@
 internal import NIOCore
 
-/// The latencies of one server while one thing went on, and what its disk did meanwhile.
+/// One server's latencies and fsyncs during one kind of large request.
 struct NeighbourFinding: Sendable, CustomStringConvertible {
-  /// What became of the server when the others were done.
+  /// The server's condition after the large request.
   enum Sequel: Sendable {
-    /// It answered a put and a get, after so many seconds.
+    /// The server served a put and a get after this many seconds.
     case answered(seconds: Double)
-    /// It did not, and was started anew with its data.
+    /// The server did not respond, and was restarted with its data.
     case restarted
-    /// It did not come back.
+    /// The restart failed.
     case gone
   }
 
@@ -16,34 +16,33 @@ struct NeighbourFinding: Sendable, CustomStringConvertible {
   var seconds = Double.nan
   var gets = Histogram()
   var puts = Histogram()
-  /// What went wrong, if something did.
   var problem: String?
   var sequel = Sequel.gone
-  /// The syncs of the server's log; nil if it did not tell.
+  /// The server's fsync histogram, if available.
   var syncs: SyncCounts?
-  /// The gets and puts that took longer than `slowCall`, in seconds since 1970.
+  /// The intervals of the gets and puts slower than `slowCall`, in Unix time.
   private(set) var slow: [Range<Double>] = []
-  /// How many of them waited for syncs of the log, without which they would have been quicker; nil if that is not known.
+  /// How many of the slow calls were only slow because of fsyncs; nil if unknown.
   private(set) var held: Int?
   /// Whether there were slow syncs that the server has not logged.
   private(set) var hasUntold = false
 
-  /// Seconds from which on a get or put is looked into.
+  /// The threshold for a slow get or put, in seconds.
   static let slowCall = 0.025
-  /// What Keelson is told, so that its log says when slow syncs were.
+  /// The flags that make Keelson log slow syncs.
   static let flags = ["--warning-unary-request-duration", "10ms"]
 
   init(neighbour: NeighboursWorkload.Neighbour) { self.neighbour = neighbour }
 
-  /// The higher p99 of gets and puts in milliseconds; infinite if nothing was answered.
+  /// The higher p99 of gets and puts in milliseconds; infinite without responses.
   var worst: Double { max(Self.p99(gets), Self.p99(puts)) }
 
-  /// The p99 in milliseconds; infinite if nothing was answered.
+  /// Returns the p99 in milliseconds; infinite without responses.
   static func p99(_ latencies: Histogram) -> Double {
     latencies.count == 0 ? .infinity : latencies.quantile(0.99) / 1_000
   }
 
-  /// Takes note of slow calls that have ended just now, or a moment ago.
+  /// Records recent slow calls, converting their times to the wall clock.
   mutating func note(slow calls: [Range<NIODeadline>]) {
     let (now, wallTime) = (NIODeadline.now(), ProcessClock.wallTime)
     func time(_ moment: NIODeadline) -> Double {
@@ -52,7 +51,7 @@ struct NeighbourFinding: Sendable, CustomStringConvertible {
     slow += calls.map { time($0.lowerBound)..<time($0.upperBound) }
   }
 
-  /// Finds out which of the slow calls the disk held up.
+  /// Attributes slow calls to slow syncs.
   mutating func explain(by syncs: SlowSyncs) {
     held = syncs.count(keeping: slow, above: Self.slowCall)
     hasUntold = syncs.untold > 0

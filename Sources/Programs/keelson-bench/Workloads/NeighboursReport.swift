@@ -1,4 +1,4 @@
-/// The tables of what others feel of a large request.
+/// The report on how a large request delays other clients.
 struct NeighboursReport {
   /// All runs of a server.
   struct Server {
@@ -6,7 +6,7 @@ struct NeighboursReport {
     /// The runs for each kind of large request.
     var kinds: [[NeighbourFinding]]
 
-    /// For each kind, the run with the median p99; of two, the one with the higher.
+    /// For each kind, the run with the median p99, or the worse of two runs.
     var medians: [NeighbourFinding] {
       kinds.map { runs in runs.sorted { $0.worst < $1.worst }[runs.count / 2] }
     }
@@ -15,10 +15,10 @@ struct NeighboursReport {
   /// Keelson first.
   var servers: [Server]
 
-  /// Seconds that a slow sync takes at least: a bound that both servers have.
+  /// The threshold for a slow sync in seconds, which is a bucket boundary of both servers.
   private static let slowSync = 0.016
 
-  /// Notes what the bars compare.
+  /// Records the results for the targets.
   func note(in report: inout Report) {
     let all = servers.map { $0.medians.filter { $0.neighbour != .quiet } }
     let worst = all.map { $0.map(\.worst).max() ?? .nan }
@@ -30,7 +30,7 @@ struct NeighboursReport {
       "neighbours-behind", ours: Double(behind), theirs: .nan, unit: "of \(all[0].count)")
   }
 
-  /// The latencies.
+  /// Returns the latency section.
   func latencies(_ amounts: NeighboursWorkload.Amounts) -> Report.Section {
     let runs = servers.first?.kinds.first?.count ?? 0
     return Report.Section(
@@ -41,7 +41,8 @@ struct NeighboursReport {
 
         - `nobody`: nothing.
         - `list`: it lists \(amounts.keys) keys of 1 KiB in pages of 100,000.
-        - `silent`: it opens 50 connections, asks ten times for 20 MB on each, and reads no answer.
+        - `silent`: it opens 50 connections, requests 20 MB ten times on each, and reads no \
+        response.
         - `snapshot`: it reads a snapshot.
         - `connect`: it opens \(amounts.connections) connections, and closes them.
         - `delete`: it deletes the \(amounts.keys) keys with one request.
@@ -53,8 +54,8 @@ struct NeighboursReport {
 
         After each of these things, the benchmark sends a put and a get. The last column says how \
         long the server took to answer them. A server that does not answer within \
-        \(Int(NeighboursWorkload.patience)) s is started anew with the same data. The next thing begins when \
-        the server is idle, or after ten seconds.
+        \(Int(NeighboursWorkload.patience)) s is restarted with the same data. The next thing \
+        begins when the server is idle, or after ten seconds.
 
         \(Self.method(runs: runs))
         """,
@@ -101,7 +102,7 @@ struct NeighboursReport {
     milliseconds == .infinity ? "never" : milliseconds.brief
   }
 
-  /// What the disk did meanwhile; nil if it was never slow.
+  /// The section on fsyncs; nil if none was slow.
   var disk: Report.Section? {
     let syncs = servers.flatMap(\.kinds).joined().compactMap(\.syncs)
     if syncs.allSatisfy({ $0.count(above: Self.slowSync) == 0 }) { return nil }

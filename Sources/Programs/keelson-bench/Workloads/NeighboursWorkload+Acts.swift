@@ -2,12 +2,12 @@ internal import HTTPTransport
 internal import NIOCore
 internal import Primitives
 
-/// What the others do, and what they need for it.
+/// The large requests, and the data that they need.
 extension NeighboursWorkload {
-  /// How long somebody's large request may take.
+  /// The timeout of a large request.
   private static let longest = TimeAmount.minutes(3)
 
-  /// Has somebody else do something.
+  /// Performs one kind of large request.
   static func act(
     _ neighbour: Neighbour, on connection: ClientConnection, to server: RunningServer,
     in group: any EventLoopGroup, _ keys: KeySpace, _ lease: Int64, _ amounts: Amounts
@@ -42,13 +42,13 @@ extension NeighboursWorkload {
       _ = try await connection.unary(
         Methods.compact, message: Requests.compact(revision), deadline: end)
     case .revoke:
-      // A renewal and a revocation name the lease alike.
+      // LeaseRevoke and LeaseKeepAlive requests have the same encoding.
       _ = try await connection.unary(
         Methods.leaseRevoke, message: Requests.leaseKeepAlive(lease), deadline: end)
     }
   }
 
-  /// Asks for much on many connections, and takes nothing of it for two seconds.
+  /// Requests large ranges on many connections, and reads nothing for two seconds.
   private static func neverRead(
     _ server: RunningServer, _ group: any EventLoopGroup, _ keys: KeySpace
   ) async throws {
@@ -71,18 +71,18 @@ extension NeighboursWorkload {
     for connection in connections { await connection.close() }
   }
 
-  /// Puts all keys of a key space, many at once.
+  /// Puts all keys of a key space, in batches.
   static func fill(_ bench: Bench, _ server: RunningServer, _ keys: KeySpace) async throws {
     try await put(bench, server, BatchTraffic(keys), count: keys.count)
   }
 
-  /// A lease with so many keys.
+  /// Grants a lease and attaches `count` keys to it.
   static func lease(
     _ bench: Bench, _ server: RunningServer, _ count: Int
   ) async throws -> Int64 {
     let answer = try await server.ask(Methods.leaseGrant, Requests.leaseGrant(seconds: 36_000))
     guard let lease = Answers.number(2, answer) else { throw BenchError("no lease is granted") }
-    // etcd goes through all keys of the lease before each single put.
+    // Batch the puts, because etcd iterates over all keys of the lease before each single put.
     let keys = KeySpace("leased", count: count, valueBytes: 10)
     try await put(bench, server, BatchTraffic(keys, lease: lease), count: count)
     return lease

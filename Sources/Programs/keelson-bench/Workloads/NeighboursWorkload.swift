@@ -3,14 +3,14 @@ internal import HTTPTransport
 internal import NIOCore
 internal import NIOPosix
 
-/// What one client feels of another's large request: a small get and a small put each 5 ms, while somebody else lists,
+/// Measures the noisy neighbour effect: the latency of a small get and put every 5 ms, while another client lists,
 /// deletes, revokes, compacts, connects, or never reads.
 struct NeighboursWorkload: Workload {
   let id = "neighbours"
 
   private static let rate = 200
 
-  /// What the others do, in this order: keys that are listed first are deleted later.
+  /// The large requests, in execution order: the keys are listed before they are deleted.
   enum Neighbour: String, Sendable, CaseIterable {
     case quiet = "nobody"
     case list
@@ -22,16 +22,16 @@ struct NeighboursWorkload: Workload {
     case revoke
   }
 
-  /// How much of everything there is.
+  /// The sizes of the workload.
   struct Amounts {
     var keys: Int
     var leased: Int
     var connections: Int
   }
 
-  /// How long a server may take until it answers again.
+  /// Seconds that a server may take to respond again.
   static let patience = 10.0
-  /// Runs of each server, and seconds that all of them may take: otherwise there are fewer.
+  /// The maximum number of runs per server, and the time budget for all runs.
   private static let runsMax = 3
   private static let secondsMax = 570.0
 
@@ -40,7 +40,7 @@ struct NeighboursWorkload: Workload {
       bench.isQuick
       ? Amounts(keys: 10_000, leased: 2_000, connections: 200)
       : Amounts(keys: 1_000_000, leased: 300_000, connections: 10_000)
-    // Its own thread, so that what it reads does not delay the one that measures.
+    // The large requests get their own thread, so that reading their responses does not delay the measuring client.
     let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
     var runs = [[[NeighbourFinding]]](repeating: [], count: bench.programs.count)
     let begin = ProcessClock.now
@@ -99,7 +99,7 @@ struct NeighboursWorkload: Workload {
     return findings
   }
 
-  /// Measures gets and puts for as long as something else goes on, and for two seconds at least.
+  /// Measures gets and puts while `act` runs, and for at least two seconds.
   private func measure(
     _ finding: inout NeighbourFinding, _ bench: Bench, _ server: RunningServer,
     beside act: @escaping @Sendable () async throws -> Void
@@ -135,7 +135,7 @@ struct NeighboursWorkload: Workload {
         }
       }
     } catch { finding.problem = "\(error)" }
-    // What is still not answered ends with its connection, and is counted then.
+    // Closing the connections fails the outstanding calls, which are then counted.
     for connection in connections { await connection.close() }
     for (place, run) in runs.enumerated() {
       guard let counts = try? await run.take() else { continue }
@@ -149,7 +149,7 @@ struct NeighboursWorkload: Workload {
     }
   }
 
-  /// Waits until a server answers a put and a get, and is idle; starts it anew if it does not answer.
+  /// Waits until a server serves a put and a get and is idle. Restarts it if it does not respond.
   private static func sequel(
     of server: RunningServer, _ bench: Bench
   ) async -> NeighbourFinding.Sequel {

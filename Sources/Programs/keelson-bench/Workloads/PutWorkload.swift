@@ -1,4 +1,4 @@
-/// Puts of keys in no order, for several numbers of clients and sizes of values.
+/// Puts of random keys, for several numbers of clients and value sizes.
 struct PutWorkload: Workload {
   let id = "put"
 

@@ -48,7 +48,7 @@ struct RangeWorkload: Workload {
     bench.report.add(section)
   }
 
-  /// How one list went.
+  /// The measurements of one list.
   private struct Listing: Sendable {
     var seconds: Double
     var serverSeconds: Double
@@ -79,7 +79,7 @@ struct RangeWorkload: Workload {
       text: """
         Each request is one linearizable Range of all keys of 1 KiB, on its own connection. The \
         memory is how much the server's resident memory grows during the request. RangeStream is a \
-        call of etcd 3.7, which sends the answer in parts.
+        call of etcd 3.7, which sends the response in chunks.
         """,
       columns: ["", "time ms", "server CPU ms", "memory added MiB"])
     for name in servers.map(\.name) + ["RangeStream"] {

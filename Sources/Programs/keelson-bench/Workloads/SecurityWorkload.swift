@@ -1,4 +1,4 @@
-/// Puts and gets under TLS, and of users that prove who they are.
+/// Puts and gets with TLS and with authentication.
 struct SecurityWorkload: Workload {
   let id = "security"
 

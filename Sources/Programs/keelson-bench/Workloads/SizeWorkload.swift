@@ -1,14 +1,13 @@
 internal import Glibc
 internal import Primitives
 
-/// How the figures grow with the number of keys: CPU, latency, memory, what reaches the device, and
-/// restarts.
+/// Measures CPU time, latency, memory, disk writes and restart time for different numbers of keys.
 ///
-/// One server runs at a time, so that the device's counter is its own.
+/// Only one server runs at a time, so that the device's write counter reflects that server alone.
 struct SizeWorkload: Workload {
   let id = "size"
 
-  /// What was found of one server with one number of keys.
+  /// The results of one server with one number of keys.
   private struct Finding: Sendable {
     var keys = 0
     var deviceBytes = Double.nan
@@ -74,7 +73,7 @@ struct SizeWorkload: Workload {
         times[signal, default: []].append(try await server.start())
         try await server.expectAll(keys)
         guard signal == SIGTERM else { continue }
-        // A server may serve before all that it keeps in memory is there.
+        // A server may start serving before it has loaded everything into memory.
         try await server.waitUntilIdle(seconds: bench.isQuick ? 2 : 20)
         finding.restarted = server.memory
       }
@@ -116,9 +115,9 @@ struct SizeWorkload: Workload {
         server is idle. They are divided by the number of puts. Then linearizable gets and puts \
         are measured at 10 × 10.
 
-        A restart is measured from the start of the program to its first answer to a read, \
-        with all keys. The table has the median of several rounds. The memory after a restart is that of \
-        the idle server.
+        A restart is measured from the start of the program to its first response to a read, with \
+        all keys. The table has the median of several rounds. The memory after a restart is that \
+        of the idle server.
         """,
       columns: [
         "keys", "", "bytes written to disk per put", "resident (anonymous) MiB, loaded",

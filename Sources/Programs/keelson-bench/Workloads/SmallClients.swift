@@ -3,7 +3,7 @@ internal import NIOCore
 internal import Primitives
 internal import Synchronization
 
-/// Clients with small gets and puts of both APIs, which must be served whatever others do.
+/// Clients with small reads and writes on both APIs, which must be served under any load.
 struct SmallClients: Sendable {
   let endpoint: Endpoint
   let door: KubernetesDoor
@@ -11,21 +11,21 @@ struct SmallClients: Sendable {
   let client: SteadyClient
   private let acknowledged = LastValues()
 
-  /// The last value of each key whose put was answered.
+  /// The last acknowledged value of each key.
   private final class LastValues: Sendable {
     let byKey = Mutex<[Int: Bytes]>([:])
   }
 
   private static let keys = KeySpace("small", count: 100, valueBytes: 100)
   private static let map = KubernetesObjects.namespace + "/configmaps/small"
-  /// Seconds that an attempt may take.
+  /// The timeout of one attempt, in seconds.
   private static let patience: Int64 = 5
 
   init(endpoint: Endpoint, door: KubernetesDoor, loop: any EventLoop, client: SteadyClient) {
     (self.endpoint, self.door, self.loop, self.client) = (endpoint, door, loop, client)
   }
 
-  /// Makes what is read.
+  /// Creates the key and the ConfigMap that are read.
   func prepare() async throws {
     let connection = try await ClientConnection.connect(to: endpoint, group: loop)
     _ = try await connection.unary(Methods.put, message: Self.keys.putTemplate)
@@ -37,7 +37,7 @@ struct SmallClients: Sendable {
     objects.close()
   }
 
-  /// Has all of them ask, until they are told to stop.
+  /// Runs all clients until they are stopped.
   func run() async -> [(title: String, finding: SteadyClient.Finding)] {
     async let gets = get()
     async let puts = put()
@@ -66,14 +66,14 @@ struct SmallClients: Sendable {
     return await client.run { number in
       let key = number % Self.keys.count
       let value = Bytes("value \(number).".utf8)
-      // Nobody knows whether a put counts that is given up.
+      // The key's value is unknown if this put fails.
       acknowledged.byKey.withLock { $0[key] = nil }
       _ = try await ask(&connection, Methods.put, Requests.put(Self.keys.key(key), value))
       acknowledged.byKey.withLock { $0[key] = value }
     }
   }
 
-  /// Asks on a connection, which is made anew after a failure.
+  /// Makes a call, reconnecting after a failure.
   private func ask(
     _ connection: inout ClientConnection?, _ method: String, _ message: Bytes
   ) async throws -> Bytes {
@@ -90,7 +90,7 @@ struct SmallClients: Sendable {
     return answer
   }
 
-  /// The same for the Kubernetes API.
+  /// Runs a client of the Kubernetes API, reconnecting after a failure.
   private func ask(_ request: (Int) -> KubernetesRequest) async -> SteadyClient.Finding {
     var connection: KubernetesConnection?
     return await client.run { number in
@@ -102,13 +102,13 @@ struct SmallClients: Sendable {
       end.cancel()
       guard answer.status == 200 else {
         present.close()
-        throw BenchError("the answer is \(answer.status)")
+        throw BenchError("the status is \(answer.status)")
       }
       connection = present
     }
   }
 
-  /// Holds the member to the puts that it has acknowledged.
+  /// Checks that no acknowledged put was lost.
   func expectLastValues() async throws {
     let connection = try await ClientConnection.connect(to: endpoint, group: loop)
     for (key, value) in acknowledged.byKey.withLock({ $0 }) {

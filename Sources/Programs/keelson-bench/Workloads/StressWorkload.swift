@@ -5,11 +5,11 @@ internal import NIOPosix
 internal import Primitives
 internal import Synchronization
 
-/// Whether a member with little memory goes on serving small requests while others ask too much of it, do not read what they
-/// asked for, or do not end what they began.
+/// Checks that a member with little memory keeps serving small requests while other clients overload it, do not read
+/// their responses, or never finish their requests.
 struct StressWorkload: Workload {
   let id = "stress"
-  /// It takes as long as it takes to see whether memory keeps growing.
+  /// Not run by default, because it must run long enough to reveal memory growth.
   let isUsual = false
 
   private static let memoryBytes = 512 << 20
@@ -42,7 +42,7 @@ struct StressWorkload: Workload {
       let (door, _) = try await KubernetesDoor.whenReady(on: bench.loop) {
         try KubernetesDoor(data: folder + "/data", port: port + 2)
       }
-      // Half of the memory is for values, and this is more.
+      // The data exceeds the value budget, which is half of the memory.
       let keys = KeySpace("large", count: bench.isQuick ? 70_000 : 120_000, valueBytes: 4_096)
       try await NeighboursWorkload.fill(bench, server, keys)
       let heavy = HeavyClients(server: server, door: door, loop: bench.loop, keys: keys)
@@ -56,7 +56,7 @@ struct StressWorkload: Workload {
       bench.say(server.log.split(separator: "\n").suffix(5).joined(separator: "\n"))
       try? await server.stop(SIGKILL)
       throw BenchError(
-        "\(ending)\(limit.kills ?? 0) processes were ended for their memory: \(error)")
+        "\(ending)\(limit.kills ?? 0) processes were OOM-killed: \(error)")
     }
   }
 
@@ -64,14 +64,14 @@ struct StressWorkload: Workload {
 
   private struct Finding: Sendable {
     var seconds = 0.0
-    /// By what was asked.
+    /// The results of each small client.
     var small: [(title: String, finding: SteadyClient.Finding)] = []
-    /// The highest that the member's own memory was, and what it was when all were gone, in bytes.
+    /// The member's anonymous memory at its peak, and after all clients have disconnected.
     var peakBytes = 0
     var restBytes = 0
   }
 
-  /// Whether the small clients are to go on.
+  /// Tells the small clients when to stop.
   private final class Progress: Sendable {
     let isOver = Atomic<Bool>(false)
   }
@@ -79,7 +79,7 @@ struct StressWorkload: Workload {
   private func press(
     _ bench: Bench, _ server: RunningServer, _ heavy: HeavyClients
   ) async throws -> Finding {
-    // Their own thread, so that what the others read does not delay them.
+    // The small clients get their own thread, so that the heavy clients' reads do not delay them.
     let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
     let progress = Progress()
     let clients = SmallClients(
@@ -114,7 +114,7 @@ struct StressWorkload: Workload {
     return finding
   }
 
-  // MARK: Telling
+  // MARK: Reporting
 
   private func report(
     _ bench: Bench, _ keys: KeySpace, _ heavy: HeavyRequestCounts, _ finding: Finding,
@@ -126,12 +126,12 @@ struct StressWorkload: Workload {
     var section = Report.Section(
       title: "A member with 512 MiB under heavy and hostile clients",
       text: """
-        One member may use 512 MiB of memory (\(limit.source)). It has \(keys.count) keys of 4 KiB, \
-        and 1,000 ConfigMaps of 100 KB. For \(finding.seconds.rounded(to: 0)) s, other clients make \
-        the requests listed in the next part, all kinds at the same time. Meanwhile, small clients make \
-        the requests in the table below, and pause for 5 to 50 ms after each answer. A request that fails is \
-        repeated, and its time includes all attempts. Keelson's client and `etcdctl` repeat \
-        requests for \(Int(Self.retrySeconds)) s by default.
+        One member may use 512 MiB of memory (\(limit.source)). It has \(keys.count) keys of 4 \
+        KiB, and 1,000 ConfigMaps of 100 KB. For \(finding.seconds.rounded(to: 0)) s, other \
+        clients make the requests listed in the next part, all kinds at the same time. Meanwhile, \
+        small clients make the requests in the table below, and pause for 5 to 50 ms after each \
+        response. A request that fails is repeated, and its time includes all attempts. Keelson's \
+        client and `etcdctl` repeat requests for \(Int(Self.retrySeconds)) s by default.
 
         The member was not restarted, and the kernel's OOM killer ended \(limit.kills.map { "\($0)" } ?? "no") \
         processes. The member's own memory was at most \
@@ -150,7 +150,7 @@ struct StressWorkload: Workload {
       Report.Section(
         title: "What the other clients asked for",
         text: """
-          Some clients do not read their answers, or never end their requests. They close the \
+          Some clients do not read their responses, or never finish their requests. They close the \
           connection after 10 s. A request that the member has not refused by then counts as \
           answered.
           """,
@@ -162,7 +162,7 @@ struct StressWorkload: Workload {
       bench.failure = "stress: a small request took \(longest.brief) s"
     }
     if let kills = limit.kills, kills > 0 {
-      bench.failure = "stress: the kernel has ended \(kills) processes for their memory"
+      bench.failure = "stress: the kernel has OOM-killed \(kills) processes"
     }
   }
 }

@@ -37,9 +37,9 @@ struct TransactionWorkload: Workload {
   }
 }
 
-/// Writes of objects, each client with keys of its own, so that no two get into each other's way.
+/// Writes of objects. Each client has its own keys, so transactions never conflict.
 final class ObjectTraffic: Traffic {
-  /// What is done with a key, one after the other.
+  /// The sequence of operations on each key.
   enum Steps: Sendable, Hashable {
     /// Each key is created.
     case create
@@ -52,7 +52,7 @@ final class ObjectTraffic: Traffic {
   private struct Client {
     var key: Bytes = []
     var place = 0
-    /// The revisions of the client's keys; 0: not there.
+    /// The mod revisions of the client's keys; 0 if a key does not exist.
     var revisions: [Int64]
     var isDeletion = false
   }

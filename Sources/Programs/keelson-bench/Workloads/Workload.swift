@@ -1,11 +1,10 @@
-/// A part of the benchmark: it measures both servers and adds to the report.
+/// A part of the benchmark, which measures the servers and adds to the report.
 protocol Workload: Sendable {
-  /// How `--only` names it; rows within begin with it.
+  /// The ID for `--only`, and the prefix of its rows' IDs.
   var id: String { get }
-  /// Whether a run measures it that names no groups.
+  /// Whether the workload runs without `--only`.
   var isUsual: Bool { get }
-  /// Measures.
-  /// - Throws: if nothing can be said; the report notes why.
+  /// - Throws: if there are no results. The report then shows the error.
   func run(_ bench: Bench) async throws
 }
 
