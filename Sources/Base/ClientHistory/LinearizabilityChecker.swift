@@ -12,31 +12,31 @@ public struct LinearizabilityChecker: Sendable {
     /// The changes of each revision, if known. With it, every response is checked exactly.
     public var history: RevisionHistory?
     /// Whether keys may disappear through lease expiry.
-    public var keysVanish: Bool
+    public var keysCanExpire: Bool
 
-    public init(history: RevisionHistory? = nil, keysVanish: Bool = false) {
+    public init(history: RevisionHistory? = nil, keysCanExpire: Bool = false) {
       self.history = history
-      self.keysVanish = keysVanish
+      self.keysCanExpire = keysCanExpire
     }
   }
 
-  private let surroundings: BackgroundWrites
+  private let background: BackgroundWrites
   private var versions: [Bytes: [(revision: Revision, value: Bytes?)]] = [:]
   /// The puts with an unknown outcome, by value.
   private var openWrites: [Bytes: Int] = [:]
   private var openDeletions: Set<Bytes> = []
   private var violations: [Violation] = []
 
-  private init(_ surroundings: BackgroundWrites) { self.surroundings = surroundings }
+  private init(_ background: BackgroundWrites) { self.background = background }
 
   /// Checks operations, given in any order, and returns the first few violations.
   public static func check(
-    _ operations: [ClientOperation], in surroundings: BackgroundWrites = BackgroundWrites()
+    _ operations: [ClientOperation], in background: BackgroundWrites = BackgroundWrites()
   ) -> [Violation] {
-    var checker = LinearizabilityChecker(surroundings)
+    var checker = LinearizabilityChecker(background)
     checker.collect(operations)
     checker.checkTime(operations)
-    for operation in operations { checker.checkAnswer(operation) }
+    for operation in operations { checker.checkResponse(operation) }
     return checker.violations
   }
 
@@ -48,7 +48,7 @@ public struct LinearizabilityChecker: Sendable {
 
   private mutating func collect(_ operations: [ClientOperation]) {
     var writers: [Revision: Bytes] = [:]
-    for (place, operation) in operations.enumerated() {
+    for (index, operation) in operations.enumerated() {
       guard case .write(let key, let value, _) = operation.action else { continue }
       switch operation.outcome {
       case .written(let revision):
@@ -57,7 +57,7 @@ public struct LinearizabilityChecker: Sendable {
           fail(.linearizability, "two writes were acknowledged at revision \(revision)")
         }
       case .unknown:
-        if let value { openWrites[value] = place } else { openDeletions.insert(key) }
+        if let value { openWrites[value] = index } else { openDeletions.insert(key) }
       default: break
       }
     }
@@ -89,8 +89,8 @@ public struct LinearizabilityChecker: Sendable {
       .sorted { operations[$0].end < operations[$1].end }
     var newest = Revision.zero
     var ended = 0
-    for place in byBegin {
-      let operation = operations[place]
+    for index in byBegin {
+      let operation = operations[index]
       while ended < byEnd.count, operations[byEnd[ended]].end < operation.begin {
         newest = max(newest, operations[byEnd[ended]].revision ?? .zero)
         ended += 1
@@ -99,7 +99,7 @@ public struct LinearizabilityChecker: Sendable {
       let makesRevision = operation.isWritten || operation.revision == nil
       if makesRevision ? revision <= newest : revision < newest {
         fail(
-          .linearizability, "an answer at \(revision), \(newest) was known before it was asked for")
+          .linearizability, "a response at \(revision), but \(newest) was known earlier")
       }
     }
   }
@@ -113,7 +113,7 @@ public struct LinearizabilityChecker: Sendable {
 
   // MARK: Responses
 
-  private mutating func checkAnswer(_ operation: ClientOperation) {
+  private mutating func checkResponse(_ operation: ClientOperation) {
     switch (operation.action, operation.outcome) {
     case (.read(let key), .read(let version, let revision)):
       checkRead(key, version, at: revision)
@@ -121,13 +121,13 @@ public struct LinearizabilityChecker: Sendable {
       checkWrite(key, value, at: revision)
       if let guarded { checkGuard(key, guarded, at: revision) }
     case (.write(let key, _, let guarded?), .unchanged(let revision)):
-      guard let history = surroundings.history, revision <= history.last else { return }
+      guard let history = background.history, revision <= history.last else { return }
       if history.version(of: key, at: revision)?.modified ?? .zero == guarded {
         fail(.linearizability, "a guard that held at \(revision) was refused")
       }
     case (.write(_, let value?, _), .refused):
-      if let revision = surroundings.history?.revision(thatWrote: value) {
-        fail(.linearizability, "a refused write was carried out at \(revision)")
+      if let revision = background.history?.revision(thatWrote: value) {
+        fail(.linearizability, "a refused write was applied at \(revision)")
       }
     default: break
     }
@@ -139,7 +139,7 @@ public struct LinearizabilityChecker: Sendable {
     if let version, version.modified > revision {
       return fail(.linearizability, "a read at \(revision) saw a write of \(version.modified)")
     }
-    if let history = surroundings.history, revision > history.base, revision <= history.last {
+    if let history = background.history, revision > history.base, revision <= history.last {
       if history.version(of: key, at: revision) != version {
         fail(.linearizability, "a read at \(revision) is not what the history has there")
       }
@@ -153,19 +153,19 @@ public struct LinearizabilityChecker: Sendable {
       } else if known.revision == version.modified, known.value != version.value {
         fail(.linearizability, "a read at \(revision) saw another value of \(known.revision)")
       } else if known.revision < version.modified {
-        fail(.linearizability, "a read at \(revision) saw what nobody wrote")
+        fail(.linearizability, "a read at \(revision) saw an unwritten value")
       }
     case (let known?, nil):
-      if known.value != nil, !mayVanish(key) {
+      if known.value != nil, !canDisappear(key) {
         fail(.linearizability, "a read at \(revision) missed the write of \(known.revision)")
       }
-    case (nil, .some): fail(.linearizability, "a read at \(revision) saw what nobody wrote")
+    case (nil, .some): fail(.linearizability, "a read at \(revision) saw an unwritten value")
     case (nil, nil): break
     }
   }
 
   private mutating func checkWrite(_ key: Bytes, _ value: Bytes?, at revision: Revision) {
-    guard let history = surroundings.history, revision > history.base else { return }
+    guard let history = background.history, revision > history.base else { return }
     guard let changes = history.changes(revision) else {
       return fail(
         .durability,
@@ -178,7 +178,7 @@ public struct LinearizabilityChecker: Sendable {
 
   private mutating func checkGuard(_ key: Bytes, _ guarded: Revision, at revision: Revision) {
     let before = Revision(revision.rawValue - 1)
-    if let history = surroundings.history, before > history.base, before <= history.last {
+    if let history = background.history, before > history.base, before <= history.last {
       if history.version(of: key, at: before)?.modified ?? .zero != guarded {
         fail(.linearizability, "a guard let a write through at \(revision) that it forbids")
       }
@@ -187,7 +187,7 @@ public struct LinearizabilityChecker: Sendable {
     guard let known = lastKnown(key, through: before) else { return }
     let isAllowed =
       guarded == .zero
-      ? known.value == nil || mayVanish(key) : known.revision <= guarded
+      ? known.value == nil || canDisappear(key) : known.revision <= guarded
     if !isAllowed {
       fail(.linearizability, "the write at \(revision) overwrote that of \(known.revision) unseen")
     }
@@ -199,7 +199,7 @@ public struct LinearizabilityChecker: Sendable {
     versions[key]?.last { $0.revision <= revision }
   }
 
-  private func mayVanish(_ key: Bytes) -> Bool {
-    surroundings.keysVanish || openDeletions.contains(key)
+  private func canDisappear(_ key: Bytes) -> Bool {
+    background.keysCanExpire || openDeletions.contains(key)
   }
 }

@@ -45,8 +45,8 @@ public struct RevisionHistory: Sendable {
 
   /// Returns the changes of a revision in order, or nil if it is unknown.
   public func changes(_ revision: Revision) -> [Change]? {
-    let place = Int(clamping: revision.rawValue - base.rawValue - 1)
-    return revisions.indices.contains(place) ? revisions[place] : nil
+    let index = Int(clamping: revision.rawValue - base.rawValue - 1)
+    return revisions.indices.contains(index) ? revisions[index] : nil
   }
 
   /// Adds the changes that `source` reports for a revision, and returns a violation if they are inconsistent. Revisions
@@ -69,7 +69,7 @@ public struct RevisionHistory: Sendable {
       if let earlier = writers.updateValue(revision, forKey: value) {
         return Violation(
           .stateMachines,
-          "\(source()) carried out one write twice, at \(earlier) and at \(revision)")
+          "\(source()) applied one write twice, at \(earlier) and at \(revision)")
       }
     }
     return nil

@@ -6,7 +6,7 @@ public import Environment
 public struct EventQueue<Payload> {
   private var heap = EventHeap()
   private var payloads: [Payload?] = []
-  private var freePlaces: [Int32] = []
+  private var freeSlots: [Int32] = []
 
   public init() {}
 
@@ -17,47 +17,47 @@ public struct EventQueue<Payload> {
 
   /// Schedules an event.
   public mutating func plan(_ payload: Payload, at time: MonotonicTime) {
-    let place: Int32
-    if let free = freePlaces.popLast() {
-      place = free
-      payloads[Int(place)] = payload
+    let slot: Int32
+    if let free = freeSlots.popLast() {
+      slot = free
+      payloads[Int(slot)] = payload
     } else {
-      place = Int32(payloads.count)
+      slot = Int32(payloads.count)
       payloads.append(payload)
     }
-    heap.insert(time, place: place)
+    heap.insert(time, slot: slot)
   }
 
   /// Removes and returns the next event and its time, or nil if the queue is empty.
   public mutating func next() -> (time: MonotonicTime, payload: Payload)? {
     guard let first = heap.removeFirst() else { return nil }
-    freePlaces.append(first.place)
-    guard let payload = payloads[Int(first.place)].take() else { return nil }
+    freeSlots.append(first.slot)
+    guard let payload = payloads[Int(first.slot)].take() else { return nil }
     return (first.time, payload)
   }
 }
 
 /// A binary min-heap of event times and payload slots.
 struct EventHeap {
-  struct Planned {
+  struct Entry {
     var time: MonotonicTime
     /// The insertion sequence number, which breaks ties.
     var order: UInt64
-    var place: Int32
+    var slot: Int32
 
-    func isBefore(_ other: Planned) -> Bool {
+    func isBefore(_ other: Entry) -> Bool {
       time != other.time ? time < other.time : order < other.order
     }
   }
 
-  private var heap: [Planned] = []
+  private var heap: [Entry] = []
   private var nextOrder: UInt64 = 0
 
   var count: Int { heap.count }
-  var first: Planned? { heap.first }
+  var first: Entry? { heap.first }
 
-  mutating func insert(_ time: MonotonicTime, place: Int32) {
-    let new = Planned(time: time, order: nextOrder, place: place)
+  mutating func insert(_ time: MonotonicTime, slot: Int32) {
+    let new = Entry(time: time, order: nextOrder, slot: slot)
     nextOrder += 1
     heap.append(new)
     var child = heap.count - 1
@@ -70,7 +70,7 @@ struct EventHeap {
     heap[child] = new
   }
 
-  mutating func removeFirst() -> Planned? {
+  mutating func removeFirst() -> Entry? {
     guard let first = heap.first, let last = heap.popLast() else { return nil }
     if heap.isEmpty { return first }
     var parent = 0

@@ -45,19 +45,19 @@ struct SimulatedInode {
   /// Simulates a power loss, in which each sector of each unsynced write independently survives or is lost.
   mutating func crash(sectorBytes: Int, chance: (UInt64) -> UInt64) {
     // Some crashes lose all, some keep all, most tear.
-    let mood = chance(4)
+    let mode = chance(4)
     for change in changes {
       switch change {
       case .size:
         // Size changes are file system metadata: each survives whole or is lost.
-        if mood == 0 || (mood > 1 && chance(2) == 0) { continue }
+        if mode == 0 || (mode > 1 && chance(2) == 0) { continue }
         Self.apply(change, to: &durable)
       case .bytes(let offset, let bytes):
         var start = 0
         while start < bytes.count {
           let boundary = ((offset + start) / sectorBytes + 1) * sectorBytes - offset
           let end = min(bytes.count, boundary)
-          let survives = mood == 1 || (mood > 1 && chance(2) == 1)
+          let survives = mode == 1 || (mode > 1 && chance(2) == 1)
           if survives {
             Self.apply(
               .bytes(offset: offset + start, Array(bytes[start..<end])), to: &durable)

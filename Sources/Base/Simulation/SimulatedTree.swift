@@ -88,14 +88,14 @@ struct SimulatedTree {
   mutating func synchronize(_ directory: Int) {
     var concerned = [directory]
     var written = Set<Int>()
-    for place in changes.indices.reversed() {
-      let touched = changes[place].entries.map(\.directory)
+    for index in changes.indices.reversed() {
+      let touched = changes[index].entries.map(\.directory)
       guard touched.contains(where: concerned.contains) else { continue }
       concerned += touched
-      written.insert(place)
+      written.insert(index)
     }
-    for place in changes.indices where written.contains(place) {
-      Self.apply(changes[place], to: &durable)
+    for index in changes.indices where written.contains(index) {
+      Self.apply(changes[index], to: &durable)
     }
     changes = changes.indices.filter { !written.contains($0) }.map { changes[$0] }
   }

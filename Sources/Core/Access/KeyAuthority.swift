@@ -52,23 +52,23 @@ public protocol KeyAuthoritySource: Sendable {
 extension KeyRange {
   /// Splits this range into the part inside another range and the parts outside it. An inverted range is treated as its
   /// first key.
-  package func divided(by place: KeyRange) -> (inside: KeyRange?, outside: [KeyRange]) {
+  package func divided(by other: KeyRange) -> (inside: KeyRange?, outside: [KeyRange]) {
     if isSingleKey || !isOpen && !isOrdered(key, before: end) {
-      return place.contains(key) ? (self, []) : (nil, [self])
+      return other.contains(key) ? (self, []) : (nil, [self])
     }
-    let (last, placeLast) = (isOpen ? nil : end, place.upperBound)
-    let isBefore = last.map { !isOrdered(place.key, before: $0) } ?? false
-    let isBehind = placeLast.map { !isOrdered(key, before: $0) } ?? false
+    let (last, otherLast) = (isOpen ? nil : end, other.upperBound)
+    let isBefore = last.map { !isOrdered(other.key, before: $0) } ?? false
+    let isBehind = otherLast.map { !isOrdered(key, before: $0) } ?? false
     if isBefore || isBehind { return (nil, [self]) }
     var inside = self
     var outside: [KeyRange] = []
-    if isOrdered(key, before: place.key) {
-      outside.append(KeyRange(key, end: place.key))
-      inside.key = place.key
+    if isOrdered(key, before: other.key) {
+      outside.append(KeyRange(key, end: other.key))
+      inside.key = other.key
     }
-    if let placeLast, last.map({ isOrdered(placeLast, before: $0) }) ?? true {
-      outside.append(KeyRange(placeLast, end: end))
-      inside.end = placeLast
+    if let otherLast, last.map({ isOrdered(otherLast, before: $0) }) ?? true {
+      outside.append(KeyRange(otherLast, end: end))
+      inside.end = otherLast
     }
     return (inside, outside)
   }

@@ -28,16 +28,16 @@ public struct KeySet: Hashable, Sendable {
 
   /// Cost: O(log n) comparisons.
   public func contains(_ key: Bytes) -> Bool {
-    guard let place = place(of: key) else { return false }
-    return intervals[place].end.map { isOrdered(key, before: $0) } ?? true
+    guard let index = index(of: key) else { return false }
+    return intervals[index].end.map { isOrdered(key, before: $0) } ?? true
   }
 
   /// Returns whether the whole range lies within one merged interval, regardless of which keys exist. As in etcd, an
   /// inverted range requires only its first key. Cost: O(log n) comparisons, no allocation.
   public func covers(_ range: KeyRange) -> Bool {
     if range.isSingleKey { return contains(range.key) }
-    guard contains(range.key), let place = place(of: range.key) else { return false }
-    guard let end = intervals[place].end else { return true }
+    guard contains(range.key), let index = index(of: range.key) else { return false }
+    guard let end = intervals[index].end else { return true }
     return !range.isOpen && !isOrdered(end, before: range.end)
   }
 
@@ -61,7 +61,7 @@ public struct KeySet: Hashable, Sendable {
   }
 
   /// Returns the index of the last interval that starts at or before `key`.
-  private func place(of key: Bytes) -> Int? {
+  private func index(of key: Bytes) -> Int? {
     var (low, high) = (0, intervals.count)
     while low < high {
       let middle = (low + high) / 2

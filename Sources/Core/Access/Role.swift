@@ -36,19 +36,19 @@ public struct Role: Hashable, Sendable {
 
   /// Adds a permission, replacing any existing one for exactly the same key range.
   mutating func grant(_ permission: KeyPermission) {
-    let place = permissions.firstIndex { !Self.isOrdered($0.keys, before: permission.keys) }
-    guard let place else { return permissions.append(permission) }
-    if permissions[place].keys == permission.keys {
-      permissions[place] = permission
+    let index = permissions.firstIndex { !Self.isOrdered($0.keys, before: permission.keys) }
+    guard let index else { return permissions.append(permission) }
+    if permissions[index].keys == permission.keys {
+      permissions[index] = permission
     } else {
-      permissions.insert(permission, at: place)
+      permissions.insert(permission, at: index)
     }
   }
 
   /// Removes the permission for exactly this key range. Returns false if there is none.
   mutating func revoke(_ keys: KeyRange) -> Bool {
-    guard let place = permissions.firstIndex(where: { $0.keys == keys }) else { return false }
-    permissions.remove(at: place)
+    guard let index = permissions.firstIndex(where: { $0.keys == keys }) else { return false }
+    permissions.remove(at: index)
     return true
   }
 

@@ -28,7 +28,7 @@ public struct Subject: Sendable {
   /// Whether checks can be skipped: authentication is disabled and there is no external authorizer.
   public var isUnrestricted: Bool { revision == nil && authority == nil }
 
-  public var hasAuthority: Bool { authority != nil }
+  public var hasKeyAuthorizer: Bool { authority != nil }
 
   /// Whether users or roles have changed since the caller authenticated, so that its name may refer to a former user.
   public var isOutdated: Bool {
@@ -60,7 +60,7 @@ public struct Subject: Sendable {
     }
     guard let grants else {
       // The external authorizer may accept callers that are not etcd users.
-      if demand == .login, hasAuthority || caller.decidedKeys != nil { return }
+      if demand == .login, hasKeyAuthorizer || caller.decidedKeys != nil { return }
       throw .permissionDenied
     }
     if grants.isRoot { return }

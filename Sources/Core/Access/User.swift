@@ -20,16 +20,16 @@ public struct User: Hashable, Sendable {
 
   /// Grants a role. Returns false if the user already has it.
   mutating func grant(_ role: AccessName) -> Bool {
-    let place = roles.firstIndex { !($0 < role) } ?? roles.count
-    if place < roles.count, roles[place] == role { return false }
-    roles.insert(role, at: place)
+    let index = roles.firstIndex { !($0 < role) } ?? roles.count
+    if index < roles.count, roles[index] == role { return false }
+    roles.insert(role, at: index)
     return true
   }
 
   /// Revokes a role. Returns false if the user does not have it.
   mutating func revoke(_ role: AccessName) -> Bool {
-    guard let place = roles.firstIndex(of: role) else { return false }
-    roles.remove(at: place)
+    guard let index = roles.firstIndex(of: role) else { return false }
+    roles.remove(at: index)
     return true
   }
 }

@@ -141,10 +141,10 @@ public final class MemoryEngine: Engine {
     state.withLock { $0.fault = fault }
   }
 
-  private func call<Answer: Sendable>(
-    _ call: Call, _ body: (inout State) -> Answer
-  ) throws(EngineError) -> Answer {
-    try state.withLock { (state) throws(EngineError) -> Answer in
+  private func call<Output: Sendable>(
+    _ call: Call, _ body: (inout State) -> Output
+  ) throws(EngineError) -> Output {
+    try state.withLock { (state) throws(EngineError) -> Output in
       if state.isClosed { throw .failed(detail: "the engine is closed") }
       if state.isReadOnly, call != .read { throw .failed(detail: "the engine is read-only") }
       if let error = state.fault?(call) { throw error }

@@ -53,9 +53,9 @@ final class RocksHandle: @unchecked Sendable {
   }
 
   /// Runs `body` with the open database, or throws if it is closed.
-  func use<Answer>(
-    _ body: (RocksDatabase, RocksSettings) throws(EngineError) -> Answer
-  ) throws(EngineError) -> Answer {
+  func use<Output>(
+    _ body: (RocksDatabase, RocksSettings) throws(EngineError) -> Output
+  ) throws(EngineError) -> Output {
     unsafe pthread_rwlock_rdlock(lock)
     defer { unsafe pthread_rwlock_unlock(lock) }
     guard let database = unsafe database, !isClosing else { throw RocksError.closed }

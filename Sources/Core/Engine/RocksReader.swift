@@ -36,7 +36,7 @@ struct RocksReader {
   func visit(_ table: Table, from first: Bytes, _ body: EngineVisitor) throws(EngineError) {
     let family = unsafe database.family(table)
     guard let iterator = unsafe rocksdb_create_iterator_cf(database.pointer, options, family) else {
-      throw .failed(detail: "\(unsafe directory): RocksDB made no iterator")
+      throw .failed(detail: "\(unsafe directory): RocksDB could not create an iterator")
     }
     defer { unsafe rocksdb_iter_destroy(iterator) }
     try unsafe Self.walk(iterator, from: first, directory) { key, value in
@@ -85,7 +85,9 @@ extension RocksHandle {
       // RocksDB keeps the pointer to the upper bound, so it needs stable memory until the scan ends.
       let limitCopy = UnsafeMutablePointer<CChar>.allocate(capacity: limit.count)
       defer { unsafe limitCopy.deallocate() }
-      for (place, byte) in limit.enumerated() { unsafe limitCopy[place] = CChar(bitPattern: byte) }
+      for (offset, byte) in limit.enumerated() {
+        unsafe limitCopy[offset] = CChar(bitPattern: byte)
+      }
       unsafe rocksdb_readoptions_set_iterate_upper_bound(options, limitCopy, limit.count)
       try unsafe RocksReader(database, options, directory).visit(table, from: first) { key, value in
         wasClosed = isClosing
@@ -105,9 +107,9 @@ func prefixed(_ table: Table, _ key: Bytes, _ scratch: inout Bytes) -> Bytes {
 }
 
 /// Passes bytes as C characters.
-func withCharacters<Answer>(
-  _ bytes: Bytes, _ body: (UnsafePointer<CChar>?, Int) -> Answer
-) -> Answer {
+func withCharacters<Output>(
+  _ bytes: Bytes, _ body: (UnsafePointer<CChar>?, Int) -> Output
+) -> Output {
   unsafe bytes.withUnsafeBytes { raw in
     unsafe body(raw.baseAddress?.assumingMemoryBound(to: CChar.self), raw.count)
   }

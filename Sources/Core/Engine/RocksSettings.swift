@@ -61,7 +61,7 @@ final class RocksSettings: @unchecked Sendable {
   ) throws(EngineError) -> OpaquePointer {
     guard let base = unsafe rocksdb_options_create(),
       let options = unsafe rocksdb_options_create()
-    else { throw .failed(detail: "RocksDB gave no options") }
+    else { throw .failed(detail: "RocksDB could not create options") }
     defer { unsafe rocksdb_options_destroy(base) }
     // These options can be set only from a string. The first leaves it to the caller when to flush. The second makes
     // RocksDB wait for each `bytes_per_sync` on a slow disk, so that the log's fsync finds no long I/O queue.

@@ -57,7 +57,7 @@ final class PinnedState: @unchecked Sendable {
   private let options: OpaquePointer
   private let records: OpaquePointer
   private let state: OpaquePointer
-  private let turn = Mutex<Void>(())
+  private let lock = Mutex<Void>(())
 
   /// Pins the current state. The column families are consistent only if no write runs during this call.
   init(_ database: RocksDatabase, _ directory: String) throws(EngineError) {
@@ -71,7 +71,7 @@ final class PinnedState: @unchecked Sendable {
     let state = unsafe rocksdb_create_iterator_cf(
       database.pointer, options, database.family(.meta))
     guard let records = unsafe records, let state = unsafe state else {
-      throw .failed(detail: "\(directory): RocksDB made no iterator")
+      throw .failed(detail: "\(directory): RocksDB could not create an iterator")
     }
     unsafe self.options = options
     unsafe self.records = records
@@ -89,7 +89,7 @@ final class PinnedState: @unchecked Sendable {
   func visit(
     _ table: Table, from first: Bytes, to limit: Bytes, _ directory: String, _ body: EngineVisitor
   ) throws(EngineError) {
-    try turn.withLock { (_) throws(EngineError) in
+    try lock.withLock { (_) throws(EngineError) in
       let iterator = unsafe table == .records ? records : state
       try unsafe RocksReader.walk(iterator, from: first, directory) { key, value in
         unsafe limit.withUnsafeBytes { unsafe compare(key, $0) < 0 } && body(key, value)

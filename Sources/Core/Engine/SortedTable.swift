@@ -40,10 +40,10 @@ struct SortedTable: Sendable {
       let current = chunks[chunk]
       while slot < current.keys.count {
         if let to, !isOrdered(current.keys[slot], before: to) { return }
-        let goesOn = unsafe current.keys[slot].withUnsafeBytes { key in
+        let shouldContinue = unsafe current.keys[slot].withUnsafeBytes { key in
           unsafe current.values[slot].withUnsafeBytes { unsafe body(key, $0) }
         }
-        if !goesOn { return }
+        if !shouldContinue { return }
         slot += 1
       }
       chunk += 1

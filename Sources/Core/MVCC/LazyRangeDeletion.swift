@@ -12,13 +12,13 @@ final class LazyRangeDeletion: @unchecked Sendable {
   struct Part {
     let keys: KeyIndex.DeletedKeys
     /// The sub-revision of the first key's tombstone.
-    let firstPlace: Int64
+    let firstSubRevision: Int64
     /// The events, from when the tombstones are created until they are enqueued. Otherwise nil.
     var changes: [WatchEvent]?
   }
 
   /// The gaps reserved for this deletion in the compaction queues.
-  struct Places {
+  struct Gaps {
     let superseded: PlaceholderQueue<StoreState.Superseded>.Gap
     let tombstones: PlaceholderQueue<Record>.Gap
   }
@@ -27,11 +27,11 @@ final class LazyRangeDeletion: @unchecked Sendable {
   let revision: Revision
   /// The ID by which index leaves refer to this deletion.
   let number: UInt32
-  let places: Places
+  let gaps: Gaps
   /// The key index of the revoked lease, if any. Freeing it is slow, so it is deferred until this object is released.
   let leased: LeaseTable.Index?
   /// The gap reserved in the recent changes, set when the transaction commits.
-  fileprivate(set) var recentPlace: RecentRecords.Gap?
+  fileprivate(set) var recentGap: RecentRecords.Gap?
   fileprivate(set) var parts: [Part]
   /// The first part that is not yet enqueued.
   fileprivate(set) var next = 0
@@ -43,17 +43,17 @@ final class LazyRangeDeletion: @unchecked Sendable {
   fileprivate(set) var isComplete = false
 
   fileprivate init(
-    of keys: [KeyIndex.DeletedKeys], at revision: Revision, number: UInt32, from place: Int64,
-    _ places: Places, leased: LeaseTable.Index?
+    of keys: [KeyIndex.DeletedKeys], at revision: Revision, number: UInt32, from position: Int64,
+    _ gaps: Gaps, leased: LeaseTable.Index?
   ) {
     self.revision = revision
     self.number = number
-    self.places = places
+    self.gaps = gaps
     self.leased = leased
-    var next = place
+    var next = position
     parts = keys.map { keys in
       defer { next += Int64(keys.slots.nonzeroBitCount) }
-      return Part(keys: keys, firstPlace: next)
+      return Part(keys: keys, firstSubRevision: next)
     }
   }
 }
@@ -80,11 +80,11 @@ extension StoreState {
     if keys.isEmpty { return 0 }
     let deletion = LazyRangeDeletion(
       of: keys, at: revision.next, number: nextDeletion, from: changeCount,
-      LazyRangeDeletion.Places(superseded: superseded.openGap(), tombstones: tombstones.openGap()),
+      LazyRangeDeletion.Gaps(superseded: superseded.openGap(), tombstones: tombstones.openGap()),
       leased: leased)
     nextDeletion &+= 1
     deletions.append(deletion)
-    begun.append((events.count, deletion))
+    started.append((events.count, deletion))
     let count = keys.reduce(0) { $0 + $1.slots.nonzeroBitCount }
     changeCount += Int64(count)
     deletes += Int64(count)
@@ -93,16 +93,16 @@ extension StoreState {
   }
 
   /// Appends the committing transaction's events to the recent changes, reserving gaps for its pending tombstones.
-  mutating func placeDeletions(in recent: RecentRecords) {
+  mutating func reserveDeletionGaps(in recent: RecentRecords) {
     var start = 0
-    for (place, deletion) in begun {
-      recent.append(events[start..<place])
-      deletion.recentPlace = recent.openGap(at: revision)
+    for (position, deletion) in started {
+      recent.append(events[start..<position])
+      deletion.recentGap = recent.openGap(at: revision)
       open.deletions.append(deletion)
-      start = place
+      start = position
     }
     recent.append(events[start...])
-    begun.removeAll()
+    started.removeAll()
   }
 
   // MARK: Writing tombstones
@@ -116,7 +116,7 @@ extension StoreState {
   private func deletion(_ deletionPart: KeyIndex.Node.DeletionPart) -> LazyRangeDeletion {
     guard let deletion = deletions.first(where: { $0.number == deletionPart.number }) else {
       fatalError(
-        "invariant violated: a leaf owes tombstones to deletion \(deletionPart.number), which is over"
+        "invariant violated: a leaf refers to the finished deletion \(deletionPart.number)"
       )
     }
     return deletion
@@ -132,7 +132,7 @@ extension StoreState {
       if (keys.slots >> UInt64(slot)) & 1 == 1 { return deletion.revision <= pin }
       next = keys.earlier
     }
-    fatalError("invariant violated: no deletion owes the tombstone of a deleted version")
+    fatalError("invariant violated: a deleted version belongs to no pending deletion")
   }
 
   /// Creates all pending tombstones of a leaf.
@@ -148,7 +148,7 @@ extension StoreState {
   private mutating func writeTombstones(of deletion: LazyRangeDeletion, part: Int) {
     let leaf = deletion.parts[part].keys.leaf
     var slots = deletion.parts[part].keys.slots
-    var place = deletion.parts[part].firstPlace
+    var position = deletion.parts[part].firstSubRevision
     var changes: [WatchEvent] = []
     changes.reserveCapacity(slots.nonzeroBitCount)
     while slots != 0 {
@@ -158,21 +158,21 @@ extension StoreState {
       let history = previous.previous ?? KeyHistory()
       history.append(KeyHistory.Version(previous))
       let record = Record.makeTombstone(
-        of: previous, at: SubRevision(main: deletion.revision, sub: place), previous: history)
+        of: previous, at: SubRevision(main: deletion.revision, sub: position), previous: history)
       leaf.write(record, at: slot)
       newest.replace(previous, by: record)
       if leases.contains(previous.lease) { leases.detach(previous.key, from: previous.lease) }
       logicalBytes += StoreLayout.byteCount(record.revision, stored: record.byteCount)
       changes.append(WatchEvent(record: record, previous: previous))
-      place += 1
+      position += 1
     }
     deletion.parts[part].changes = changes
   }
 
   /// Creates and enqueues about `count` tombstones of the oldest pending deletion. Returns whether more work may
   /// remain.
-  mutating func fileTombstones(_ count: Int, in recent: RecentRecords) -> Bool {
-    guard let deletion = deletions.first, let recentPlace = deletion.recentPlace else {
+  mutating func enqueueTombstones(_ count: Int, in recent: RecentRecords) -> Bool {
+    guard let deletion = deletions.first, let recentGap = deletion.recentGap else {
       return false
     }
     var left = count
@@ -182,15 +182,15 @@ extension StoreState {
         writeTombstones(of: deletion.parts[part].keys.leaf)
       }
       let changes = deletion.parts[part].changes.take() ?? []
-      file(changes, of: deletion)
-      recent.append(changes, in: recentPlace)
+      enqueue(changes, of: deletion)
+      recent.append(changes, in: recentGap)
       deletion.next += 1
       left -= changes.count
     }
     if deletion.next == deletion.parts.count {
-      superseded.close(deletion.places.superseded)
-      tombstones.close(deletion.places.tombstones)
-      recent.close(recentPlace, at: deletion.revision)
+      superseded.close(deletion.gaps.superseded)
+      tombstones.close(deletion.gaps.tombstones)
+      recent.close(recentGap, at: deletion.revision)
       deletion.parts = []
       deletion.isComplete = true
       deletions.removeFirst()
@@ -198,13 +198,13 @@ extension StoreState {
     return !deletions.isEmpty
   }
 
-  private mutating func file(_ changes: [WatchEvent], of deletion: LazyRangeDeletion) {
+  private mutating func enqueue(_ changes: [WatchEvent], of deletion: LazyRangeDeletion) {
     var bytes = 0
     for change in changes {
       guard let history = change.record.previous else { continue }
       let version = Superseded(by: deletion.revision.rawValue, history: history)
-      superseded.append(version, in: deletion.places.superseded)
-      tombstones.append(change.record, in: deletion.places.tombstones)
+      superseded.append(version, in: deletion.gaps.superseded)
+      tombstones.append(change.record, in: deletion.gaps.tombstones)
       deletion.records.append(change.record)
       bytes += change.record.byteCount
     }

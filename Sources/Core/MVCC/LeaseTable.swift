@@ -53,15 +53,15 @@ struct LeaseTable: Sendable {
   /// - Parameter isNew: whether the key was not attached to this lease before.
   /// - Returns: all keys of the lease if it has grown large enough to need an index.
   mutating func attach(_ record: Record, isNew: Bool) -> Set<Bytes>? {
-    guard let place = entries.index(forKey: record.lease) else { return nil }
-    switch entries.values[place].keys {
+    guard let position = entries.index(forKey: record.lease) else { return nil }
+    switch entries.values[position].keys {
     case .many(let index): index.records.insert(record)
     case .few(var keys):
       if !isNew { return nil }
       // Drop the table's reference, so that the set is mutated in place.
-      entries.values[place].keys = .few([])
+      entries.values[position].keys = .few([])
       keys.insert(record.key)
-      entries.values[place].keys = .few(keys)
+      entries.values[position].keys = .few(keys)
       if keys.count > indexedBeyond { return keys }
     }
     return nil
@@ -70,13 +70,13 @@ struct LeaseTable: Sendable {
   mutating func setIndex(_ index: Index, of id: LeaseID) { entries[id]?.keys = .many(index) }
 
   mutating func detach(_ key: Bytes, from id: LeaseID) {
-    guard id != .none, let place = entries.index(forKey: id) else { return }
-    switch entries.values[place].keys {
+    guard id != .none, let position = entries.index(forKey: id) else { return }
+    switch entries.values[position].keys {
     case .many(let index): index.records.remove(key)
     case .few(var keys):
-      entries.values[place].keys = .few([])
+      entries.values[position].keys = .few([])
       keys.remove(key)
-      entries.values[place].keys = .few(keys)
+      entries.values[position].keys = .few(keys)
     }
   }
 

@@ -104,7 +104,7 @@ public enum StateLoss: Hashable, Sendable, CustomStringConvertible {
       "its log, which ends with \(last), lacks entry \(entry), which it has acknowledged: this is an older copy of its"
         + " data"
     case .superseded:
-      "the cluster has gone on with another data directory of this member: this one is an older copy"
+      "the cluster now uses another data directory of this member: this one is an older copy"
     }
   }
 }

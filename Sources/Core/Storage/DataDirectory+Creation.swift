@@ -38,7 +38,7 @@ extension DataDirectory {
 
   /// Initializes the directory to join a cluster to which this member has been added.
   public func join(_ cluster: ClusterState, as member: MemberID) throws(StorageError) {
-    let instance = drawInstance()
+    let instance = makeRandomInstance()
     try create(Identity(cluster: cluster.cluster, member: member), instance: instance) { engine in
       var batch = EngineBatch()
       ClusterTable.bootstrap(joining: cluster, as: instance, into: &batch)

@@ -10,7 +10,7 @@ public import ReplicaCore
 /// until a snapshot is installed, because it may be the last copy.
 extension DataDirectory {
   private static let clusterName = "cluster"
-  private static let anewName = "anew"
+  private static let reinitializationName = "anew"
   static let damagedName = "damaged"
   /// The maximum size of the member list file that is read.
   private static let clusterBytes = 1 << 20
@@ -45,14 +45,14 @@ extension DataDirectory {
 
   /// Marks the directory to be reinitialized at the next start.
   public func noteReinitialization(_ cluster: ClusterState) throws(StorageError) {
-    try write(cluster, to: Self.anewName)
+    try write(cluster, to: Self.reinitializationName)
   }
 
   /// Performs a pending reinitialization, if there is one.
   func resumeReinitialization() throws(StorageError) {
     let cluster: ClusterState
     do throws(FileError) {
-      guard let noted = try read(Self.anewName) else { return }
+      guard let noted = try read(Self.reinitializationName) else { return }
       cluster = noted
     } catch {
       throw .file(reason: "\(error)")
@@ -61,12 +61,12 @@ extension DataDirectory {
     let name = try engines.freshName()
     do throws(FileError) {
       try removeObsolete()
-      try layAside(last)
+      try moveAside(last)
     } catch {
       throw .file(reason: "\(error)")
     }
     try createLog(in: logPath, after: .zero, term: .zero)
-    let instance = drawInstance()
+    let instance = makeRandomInstance()
     do throws(EngineError) {
       let engine = try engineStore.create(engines.path(name))
       defer { engine.close() }
@@ -80,7 +80,7 @@ extension DataDirectory {
     try engines.makeCurrent(name)
     do throws(FileError) {
       try files.replace(memberPath, Self.instanceName, with: Self.text(of: instance))
-      try files.remove(memberPath + "/" + Self.anewName)
+      try files.remove(memberPath + "/" + Self.reinitializationName)
       try files.synchronizeDirectory(memberPath)
     } catch {
       throw .file(reason: "\(error)")
@@ -91,7 +91,7 @@ extension DataDirectory {
   ///
   /// Once an engine is there, the move is complete. Any files in the usual locations were then created later, by an
   /// interrupted reinitialization or a member that never received a snapshot, and contain no data.
-  private func layAside(_ current: String) throws(FileError) {
+  private func moveAside(_ current: String) throws(FileError) {
     let aside = damagedPath + "/engine"
     let isDone = try files.exists(aside)
     try files.createDirectory(damagedPath)

@@ -18,7 +18,7 @@ extension DataDirectory {
       // During a repair, the member list describes the data that was moved aside.
       let isRepairing = try files.exists(damagedPath)
       let isCurrent = recorded != .unknown && !isRepairing
-      let instance = (isCurrent ? recorded : nil) ?? drawInstance()
+      let instance = (isCurrent ? recorded : nil) ?? makeRandomInstance()
       try files.replace(memberPath, Self.instanceName, with: Self.text(of: instance))
       return instance
     } catch {
@@ -40,7 +40,7 @@ extension DataDirectory {
     return MemberInstance(rawValue: number)
   }
 
-  func drawInstance() -> MemberInstance {
+  func makeRandomInstance() -> MemberInstance {
     MemberInstance(rawValue: max(1, entropy.next()))
   }
 

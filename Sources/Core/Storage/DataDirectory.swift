@@ -66,7 +66,7 @@ public struct DataDirectory: Sendable {
   private var newMemberPath: String { path + "/member.new" }
 
   /// Returns the log configuration with a fresh random salt.
-  func drawLayout() -> LogConfiguration {
+  func makeSaltedLayout() -> LogConfiguration {
     var layout = layout
     layout.salt = entropy.next()
     return layout
@@ -92,7 +92,7 @@ public struct DataDirectory: Sendable {
       bytes = try files.open(version, .read).read(4_096, at: 0)
     } catch {
       // A `member` directory without a version file may be etcd's, and must not be treated as empty.
-      if case .notFound = error { throw stranger }
+      if case .notFound = error { throw missingVersionError }
       throw .file(reason: "\(error)")
     }
     let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\n")
@@ -110,7 +110,7 @@ public struct DataDirectory: Sendable {
   }
 
   /// The error for a `member` without a version file.
-  private var stranger: StorageError {
+  private var missingVersionError: StorageError {
     let content = (try? files.list(memberPath)) ?? []
     if content.contains("snap") { return .ofEtcd(directory: path) }
     guard content.contains(Self.instanceName) else { return .notEmpty(directory: memberPath) }
@@ -137,7 +137,7 @@ public struct DataDirectory: Sendable {
       in: separateLog ?? newMemberPath + "/log", after: begin.appliedIndex, term: begin.term)
     do throws(FileError) {
       try files.replace(
-        newMemberPath, Self.instanceName, with: Self.text(of: instance ?? drawInstance()))
+        newMemberPath, Self.instanceName, with: Self.text(of: instance ?? makeRandomInstance()))
       let file = try files.open(newMemberPath + "/version", .create)
       try file.write(Bytes(identity().text.utf8), at: 0)
       try file.synchronizeData()
@@ -221,7 +221,7 @@ public struct DataDirectory: Sendable {
     do throws(LogError) {
       _ = try WriteAheadLog.create(
         directory: directory, fileSystem: files,
-        configuration: drawLayout(), startingAfter: index, term: term,
+        configuration: makeSaltedLayout(), startingAfter: index, term: term,
         hardState: HardState(term: term, votedFor: .none, commit: index))
     } catch {
       throw StorageError(error, directory: path)

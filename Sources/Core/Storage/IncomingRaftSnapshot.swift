@@ -20,7 +20,7 @@ public final class IncomingRaftSnapshot: Sendable {
 
   private struct State {
     var builder: RaftSnapshotBuilder?
-    var isWhole = false
+    var isReceived = false
   }
 
   public let sender: MemberID
@@ -51,7 +51,7 @@ public final class IncomingRaftSnapshot: Sendable {
 
   /// The engine, or nil until the snapshot is complete.
   public var engine: (any Engine)? {
-    state.withLock { $0.isWhole ? $0.builder?.engine : nil }
+    state.withLock { $0.isReceived ? $0.builder?.engine : nil }
   }
 
   public func append(_ chunk: RaftSnapshotChunk) throws(Refusal) {
@@ -66,13 +66,13 @@ public final class IncomingRaftSnapshot: Sendable {
     try state.withLock { (state) throws(Refusal) in
       guard let builder = state.builder else { throw .abandoned }
       guard builder.isComplete else { throw .incomplete }
-      state.isWhole = true
+      state.isReceived = true
     }
   }
 
   /// Discards an incomplete snapshot. A complete one now belongs to the member, and is kept.
   public func abandon() {
-    if !state.withLock({ $0.isWhole }) { discard() }
+    if !state.withLock({ $0.isReceived }) { discard() }
   }
 
   /// Discards the snapshot, even if it is complete.

@@ -287,7 +287,7 @@ public struct StorageOpener {
 
   private func beginReadingLog() -> any PendingLogRead {
     let path = directory.logPath
-    let layout = directory.drawLayout()
+    let layout = directory.makeSaltedLayout()
     return readLog { [logFiles] () throws(LogError) in
       try ScannedLog(directory: path, fileSystem: logFiles, configuration: layout)
     }

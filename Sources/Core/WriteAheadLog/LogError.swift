@@ -35,7 +35,7 @@ extension LogError: CustomStringConvertible {
     case .noSpace(let error), .file(let error):
       "the log: \(error)"
     case .failed(let earlier):
-      "the log takes nothing more after a failure, start the member again; the failure: \(earlier)"
+      "the log is unusable after a failure, start the member again; the failure: \(earlier)"
     case .dropped(let index, let firstKept):
       "entry \(index) is no longer in the log, which begins at \(firstKept); use a snapshot"
     case .notEmpty(let directory):

@@ -20,17 +20,17 @@ struct Segment {
     self.capacity = capacity
   }
 
-  static let nameEnding = ".wal"
-  static let spareEnding = ".spare"
-  static let newEnding = ".new"
+  static let nameSuffix = ".wal"
+  static let spareSuffix = ".spare"
+  static let newSuffix = ".new"
 
   /// The name of a segment's file.
-  static func name(_ sequence: UInt64) -> String { hexadecimal(sequence) + nameEnding }
+  static func name(_ sequence: UInt64) -> String { hexadecimal(sequence) + nameSuffix }
 
   /// The sequence number in a segment's name, or nil for any other file.
   static func sequence(ofName name: String) -> UInt64? {
-    guard name.hasSuffix(nameEnding) else { return nil }
-    let digits = name.dropLast(nameEnding.count)
+    guard name.hasSuffix(nameSuffix) else { return nil }
+    let digits = name.dropLast(nameSuffix.count)
     guard digits.utf8.count == 16, let number = UInt64(digits, radix: 16) else { return nil }
     return self.name(number) == name ? number : nil
   }
@@ -69,12 +69,12 @@ struct SegmentDirectory {
   }
 
   /// Deletes incomplete files, and collects the reusable ones.
-  mutating func tidy() throws(FileError) {
+  mutating func cleanUp() throws(FileError) {
     spares = []
     for name in try fileSystem.list(path) {
-      if name.hasSuffix(".tmp") || name.hasSuffix(Segment.newEnding) {
+      if name.hasSuffix(".tmp") || name.hasSuffix(Segment.newSuffix) {
         try fileSystem.remove(pathOf(name))
-      } else if name.hasSuffix(Segment.spareEnding) || name == SegmentPreallocation.readyName {
+      } else if name.hasSuffix(Segment.spareSuffix) || name == SegmentPreallocation.readyName {
         let fits = try fileSystem.size(of: pathOf(name)) == Int64(configuration.segmentBytes)
         if fits,
           spares.count < configuration.spareSegments || name == SegmentPreallocation.readyName
@@ -115,7 +115,7 @@ struct SegmentDirectory {
       header.isRecycled = spare != SegmentPreallocation.readyName
       file = try fileSystem.open(source, .readWrite)
     } else {
-      source = pathOf(hexadecimal(header.sequence) + Segment.newEnding)
+      source = pathOf(hexadecimal(header.sequence) + Segment.newSuffix)
       file = try fileSystem.open(source, .create)
       do {
         try file.preallocate(Int64(capacity))
@@ -146,7 +146,7 @@ struct SegmentDirectory {
   mutating func retire(_ sequence: UInt64, capacity: Int) throws(FileError) {
     let name = Segment.name(sequence)
     if capacity == configuration.segmentBytes, spares.count < configuration.spareSegments {
-      let spare = hexadecimal(sequence) + Segment.spareEnding
+      let spare = hexadecimal(sequence) + Segment.spareSuffix
       try fileSystem.rename(pathOf(name), to: pathOf(spare))
       // The rename must be durable before the file is overwritten.
       try fileSystem.synchronizeDirectory(path)

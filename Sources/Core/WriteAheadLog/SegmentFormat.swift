@@ -72,7 +72,7 @@ struct SegmentHeader: Hashable {
     var reader = ByteReader(bytes)
     do {
       let magic = try reader.readLittleEndian(as: UInt64.self)
-      guard magic == Self.magic else { return .damaged("it does not begin as a log segment does") }
+      guard magic == Self.magic else { return .damaged("it does not start with a segment header") }
       var tail = ByteReader(bytes, in: checksumOffset..<byteCount)
       let checksum = try tail.readLittleEndian(as: UInt32.self)
       let mark = try tail.readLittleEndian(as: UInt32.self)

@@ -18,10 +18,10 @@ extension File {
       return try read(count, at: offset)
     } catch {
       // An error that does not recur is not data loss.
-      guard error.isLostContent, let place = firstUnreadable(count, at: offset) else {
+      guard error.isLostContent, let position = firstUnreadable(count, at: offset) else {
         throw .file(error)
       }
-      throw .damaged(file: path, offset: place, reason: "the disk does not return it: \(error)")
+      throw .damaged(file: path, offset: position, reason: "the disk cannot read it: \(error)")
     }
   }
 
@@ -42,16 +42,16 @@ extension File {
 
   /// Returns the offset of the first unreadable block.
   private func firstUnreadable(_ count: Int, at offset: Int64) -> Int64? {
-    var place = offset
+    var position = offset
     let end = offset + Int64(count)
     // Start with large reads, because each attempt at a bad sector can take seconds.
     var step = 1 << 20
-    while place < end {
-      if let bytes = try? read(min(step, Int(end - place)), at: place) {
+    while position < end {
+      if let bytes = try? read(min(step, Int(end - position)), at: position) {
         if bytes.isEmpty { return nil }
-        place += Int64(bytes.count)
+        position += Int64(bytes.count)
       } else if step == FileAccess.directBlockBytes {
-        return place
+        return position
       } else {
         step /= 16
       }

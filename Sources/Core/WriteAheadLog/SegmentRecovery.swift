@@ -87,7 +87,7 @@ struct SegmentRecovery {
       // The next segment's header is checked against where this segment ends.
       if next != nil { break }
       guard unfinished == nil else {
-        throw damage(file.path, scan.end, "a record is not whole, but a later segment was begun")
+        throw damage(file.path, scan.end, "a record is incomplete, but a later segment exists")
       }
       tornTail = TornTail(
         file: file.path, offset: Int64(scan.end), bytes: Int64(until - scan.end))

@@ -48,8 +48,8 @@ struct SyncMark: Hashable, Sendable {
     segments.contains { segment in
       let header = segment.header
       guard header.salt != 0, header.sequence <= sequence else { return false }
-      let place = sequence - header.sequence
-      return place < UInt64(salts.count) && salts[Int(place)] == header.salt
+      let index = sequence - header.sequence
+      return index < UInt64(salts.count) && salts[Int(index)] == header.salt
     }
   }
 

@@ -9,12 +9,12 @@ final class SyncMarkFile: Sendable {
     var file: (any File)?
     var last: SyncMark?
     /// The slot of the last mark, 0 or 1.
-    var place = 0
+    var slot = 0
   }
 
   /// Earlier releases ignore a file with this name.
   static let name = "sync.mark"
-  private static let placeBytes = 4_096
+  private static let slotBytes = 4_096
 
   private let directory: String
   private let fileSystem: any FileSystem
@@ -31,12 +31,12 @@ final class SyncMarkFile: Sendable {
     do throws(FileError) {
       let file = try log.fileSystem.open(log.pathOf(Self.name), .readWrite)
       found.file = file
-      for place in 0..<2 {
-        let offset = Int64(place * Self.placeBytes)
+      for slot in 0..<2 {
+        let offset = Int64(slot * Self.slotBytes)
         guard let mark = SyncMark(try file.readMark(at: offset)) else { continue }
         if let last = found.last, last.number > mark.number { continue }
         found.last = mark
-        found.place = place
+        found.slot = slot
       }
     } catch {
       guard case .notFound = error else { throw error }
@@ -59,15 +59,15 @@ final class SyncMarkFile: Sendable {
   func write(_ mark: SyncMark) throws(FileError) {
     try state.withLock { state throws(FileError) in
       if let last = state.last, last.number >= mark.number { return }
-      let place = 1 - state.place
+      let slot = 1 - state.slot
       let file: any File
       if let open = state.file { file = open } else { file = try make() }
-      try file.write(mark.encoded(), at: Int64(place * Self.placeBytes))
+      try file.write(mark.encoded(), at: Int64(slot * Self.slotBytes))
       try file.synchronizeData()
       if state.file == nil { try fileSystem.synchronizeDirectory(directory) }
       state.file = file
       state.last = mark
-      state.place = place
+      state.slot = slot
     }
   }
 
@@ -76,7 +76,7 @@ final class SyncMarkFile: Sendable {
     // An earlier attempt may have left the file behind on a full disk.
     if try fileSystem.exists(path) { try fileSystem.remove(path) }
     let file = try fileSystem.open(path, .create)
-    try file.write(Bytes(repeating: 0, count: 2 * Self.placeBytes), at: 0)
+    try file.write(Bytes(repeating: 0, count: 2 * Self.slotBytes), at: 0)
     return file
   }
 }

@@ -29,7 +29,7 @@ extension WriteAheadLog {
       let recovery = reading.recovery
       try recovery.checkReaches(durableMark)
       try recovery.repair()
-      try directory.tidy()
+      try directory.cleanUp()
       if recovery.segments.isEmpty {
         let log = try begin(
           directory, reading.markFile, after: .zero, term: .zero, hardState: HardState())
@@ -57,7 +57,7 @@ extension WriteAheadLog {
       var directory = try SegmentDirectory(
         path: path, fileSystem: fileSystem, configuration: configuration)
       if try directory.sequences().isEmpty {
-        try directory.tidy()
+        try directory.cleanUp()
         // Any existing marks belong to a deleted log.
         try SyncMarkFile.remove(from: directory)
         return try begin(

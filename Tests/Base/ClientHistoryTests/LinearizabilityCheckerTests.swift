@@ -126,7 +126,7 @@ struct LinearizabilityCheckerTests {
   func vanishing() {
     let lines = ["1-2 a=x@2", "3-4 a:-@3", "5-6 a=y/0@4"]
     #expect(check(lines) != [])
-    #expect(check(lines, in: .init(keysVanish: true)) == [])
+    #expect(check(lines, in: .init(keysCanExpire: true)) == [])
   }
 
   @Test("the same revision must be the same everywhere, and a value be written once")

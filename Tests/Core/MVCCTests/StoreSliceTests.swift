@@ -87,12 +87,12 @@ struct StoreSliceTests {
 
   @Test("let go of older values in portions, also of long ones, and wait where they have to")
   func portions() throws {
-    let (asked, mayGoOn) = (Counter(), Counter())
+    let (asked, shouldContinue) = (Counter(), Counter())
     var configuration = StoreConfiguration()
     configuration.recentRecordBytes = 1
     configuration.mayReleaseMore = { _ in
       asked.value.withLock { $0 += 1 }
-      return mayGoOn.value.withLock { $0 > 0 }
+      return shouldContinue.value.withLock { $0 > 0 }
     }
     let step = try SteppedStore(configuration)
     let value = String(repeating: "v", count: 1 << 20)
@@ -103,7 +103,7 @@ struct StoreSliceTests {
       #expect((67...69).contains(step.store.recent.replacedBytes >> 20))
     }
     asked.value.withLock { $0 = 0 }
-    mayGoOn.value.withLock { $0 = 1 }
+    shouldContinue.value.withLock { $0 = 1 }
     step.store.releaseValues()
     #expect(step.store.recent.replacedBytes == 0)
     #expect(asked.value.withLock { $0 } == 3)

@@ -203,7 +203,7 @@ struct ValuesOnDiskTests {
   // MARK: Memory
 
   @Test("are refused before they take more memory than answers may have, until others are gone")
-  func answerMemory() throws {
+  func responseMemory() throws {
     // There is no room for values that would be shared.
     let cold = try ColdStore(keys: 300, valueBytes: 100_000) {
       ($0.memoryBytes, $0.answerMemoryBytes) = (0, 5_000_000)

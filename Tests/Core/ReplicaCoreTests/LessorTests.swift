@@ -174,7 +174,7 @@ struct LessorTests {
       clock.remove(LeaseID(lease))
     }
     #expect(clock.count == 0)
-    #expect(clock.queuedPlaces < 3_000)
+    #expect(clock.queuedEntries < 3_000)
   }
 
   @Test("takes a lease of any length")

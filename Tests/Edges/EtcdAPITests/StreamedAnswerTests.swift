@@ -104,7 +104,7 @@ struct StreamedAnswerTests {
     func make() -> StreamedAnswer {
       var n = SplitMix64(seed: 1)
       var result = range(&n)
-      result.memory = MemoryShare(of: AnswerMemory(limit: .max))
+      result.memory = MemoryShare(of: ResponseMemory(limit: .max))
       memory = result.memory
       let inner = TransactionResult(succeeded: true, steps: [.range(result)], revision: .zero)
       let outer = TransactionResult(succeeded: true, steps: [.transaction(inner)], revision: .zero)

@@ -13,7 +13,7 @@ extension KeyIndex {
     private var blockNodes = 0
     private var blockNodesUsed = 0
     /// The head of the intrusive free list.
-    private var returned: UnsafeMutableRawPointer? = nil
+    private var freeList: UnsafeMutableRawPointer? = nil
     private(set) var nodesInUse = 0
     /// The total size of all blocks.
     private(set) var byteCount = 0
@@ -25,10 +25,10 @@ extension KeyIndex {
     }
 
     /// Allocates uninitialized memory for one node, aligned to a cache line.
-    mutating func take() -> UnsafeMutableRawPointer {
+    mutating func allocate() -> UnsafeMutableRawPointer {
       nodesInUse += 1
-      if let node = unsafe returned {
-        unsafe returned = node.load(as: UnsafeMutableRawPointer?.self)
+      if let node = unsafe freeList {
+        unsafe freeList = node.load(as: UnsafeMutableRawPointer?.self)
         return unsafe node
       }
       if blockNodesUsed == blockNodes {
@@ -42,10 +42,10 @@ extension KeyIndex {
     }
 
     /// Adds a node's memory to the free list.
-    mutating func give(_ node: UnsafeMutableRawPointer) {
+    mutating func free(_ node: UnsafeMutableRawPointer) {
       nodesInUse -= 1
-      unsafe node.storeBytes(of: returned, as: UnsafeMutableRawPointer?.self)
-      unsafe returned = node
+      unsafe node.storeBytes(of: freeList, as: UnsafeMutableRawPointer?.self)
+      unsafe freeList = node
     }
   }
 

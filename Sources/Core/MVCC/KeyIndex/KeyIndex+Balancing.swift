@@ -39,7 +39,7 @@ extension KeyIndex {
     isLive: Bool, at slot: Int
   ) {
     let fences = fences(level: height)
-    let right = unsafe Node.makeLeaf(in: leaves.take())
+    let right = unsafe Node.makeLeaf(in: leaves.allocate())
     right.next = leaf.next
     right.previous = leaf
     leaf.next?.previous = right
@@ -76,7 +76,7 @@ extension KeyIndex {
       let fences = fences(level: above)
       var content = InnerContent(of: step.node)
       content.insert(separator, child: right, live: live, at: step.child)
-      right = unsafe Node.makeInner(in: inners.take())
+      right = unsafe Node.makeInner(in: inners.allocate())
       let isLast = step.child == step.node.count
       let leftChildren = isLast ? content.children.count * 3 / 4 : content.children.count / 2
       separator = content.move(to: step.node, right, leftChildren: leftChildren)
@@ -88,7 +88,7 @@ extension KeyIndex {
 
   private mutating func growRoot(_ right: Node, behind separator: Separator) {
     invariant(height < KeyIndex.heightMax, "the key index is \(height) levels high")
-    let top = unsafe Node.makeInner(in: inners.take())
+    let top = unsafe Node.makeInner(in: inners.allocate())
     let live = right.totalLive
     unsafe top.children[0] = root
     unsafe top.counts[0] = UInt32(liveCount - live)
@@ -114,7 +114,7 @@ extension KeyIndex {
       let old = root
       root = unsafe old.children[0]
       height -= 1
-      unsafe inners.give(old.base)
+      unsafe inners.free(old.base)
     }
   }
 
@@ -134,12 +134,12 @@ extension KeyIndex {
       _ = parent.removeSeparator(at: slot)
       if let content {
         content.move(to: left)
-        unsafe inners.give(right.base)
+        unsafe inners.free(right.base)
       } else {
         Node.partition(left, right, leftCount: total)
         left.next = right.next
         right.next?.previous = left
-        unsafe leaves.give(right.base)
+        unsafe leaves.free(right.base)
         free(between)
       }
       left.refit(low: low, high: high, keepingHeads: false)

@@ -17,7 +17,7 @@ extension KeyIndex {
     var nodes: [Node] = []
     /// The separators between `nodes`.
     var separators: [Separator] = []
-    unsafe leaves.give(root.base)
+    unsafe leaves.free(root.base)
     for share in parts.flatMap({ part in KeyIndex.shares(of: part.count).map { part[$0] } }) {
       let leaf = loadLeaf(share)
       if let last = nodes.last {
@@ -40,7 +40,7 @@ extension KeyIndex {
       var between: [Separator] = []
       for range in KeyIndex.shares(of: nodes.count) {
         if range.lowerBound > 0 { between.append(separators[range.lowerBound - 1]) }
-        let parent = unsafe Node.makeInner(in: inners.take())
+        let parent = unsafe Node.makeInner(in: inners.allocate())
         InnerContent(
           separators: Array(separators[range.lowerBound..<range.upperBound - 1]),
           children: Array(nodes[range])
@@ -62,7 +62,7 @@ extension KeyIndex {
   }
 
   private mutating func loadLeaf(_ records: ArraySlice<Record>) -> Node {
-    let leaf = unsafe Node.makeLeaf(in: leaves.take())
+    let leaf = unsafe Node.makeLeaf(in: leaves.allocate())
     for (slot, record) in records.enumerated() {
       unsafe record.withKey { key in
         if slot > 0 { unsafe KeyIndex.checkOrder(leaf.key(at: slot - 1), key) }

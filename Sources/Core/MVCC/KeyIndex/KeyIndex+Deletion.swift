@@ -63,16 +63,16 @@ extension KeyIndex {
     var slots: UInt64 = 0
     var next: Node? = keys.firstLeaf
     while let part = next {
-      for place in 0..<part.count {
-        let record = unsafe part.records[place].toOpaque()
+      for position in 0..<part.count {
+        let record = unsafe part.records[position].toOpaque()
         while slot < leaf.count, unsafe leaf.records[slot].toOpaque() != record { slot += 1 }
         if slot == leaf.count {
-          leave(leaf, slots, &found, deletion)
+          markDeleted(leaf, slots, &found, deletion)
           slots = 0
-          leaf = unsafe notedLeaf(of: part.key(at: place))
-          slot = unsafe leaf.search(part.key(at: place)).slot
-          let isHere = unsafe slot < leaf.count && leaf.records[slot].toOpaque() == record
-          invariant(isHere, "an index of keys holds another version than the newest")
+          leaf = unsafe leafRecordingPath(of: part.key(at: position))
+          slot = unsafe leaf.search(part.key(at: position)).slot
+          let isPresent = unsafe slot < leaf.count && leaf.records[slot].toOpaque() == record
+          invariant(isPresent, "an index of keys holds another version than the newest")
         }
         // An earlier deletion may already have deleted the key.
         if leaf.isLive(slot) { slots |= 1 << UInt64(slot) }
@@ -80,12 +80,12 @@ extension KeyIndex {
       }
       next = part.next
     }
-    leave(leaf, slots, &found, deletion)
+    markDeleted(leaf, slots, &found, deletion)
     return found
   }
 
   /// Deletes the given slots of the leaf at the end of the recorded path.
-  private mutating func leave(
+  private mutating func markDeleted(
     _ leaf: Node, _ slots: UInt64, _ found: inout [DeletedKeys], _ deletion: UInt32
   ) {
     if slots == 0 { return }

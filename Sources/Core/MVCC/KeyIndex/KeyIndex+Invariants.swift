@@ -37,9 +37,9 @@ extension KeyIndex {
       return node.totalLive
     }
     walk.inners += 1
-    let least = level == 0 ? 2 : Node.childrenMin
+    let minimum = level == 0 ? 2 : Node.childrenMin
     invariant(
-      (least...Node.childrenMax).contains(node.count + 1), "\(node.count + 1) children")
+      (minimum...Node.childrenMax).contains(node.count + 1), "\(node.count + 1) children")
     var total = 0
     for child in 0...node.count {
       let low = child > 0 ? unsafe node.separators[child - 1] : fences.low

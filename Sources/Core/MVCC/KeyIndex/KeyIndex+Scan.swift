@@ -2,10 +2,10 @@ import Primitives
 
 extension KeyIndex {
   /// A slot of a leaf, or the end of the leaf.
-  private typealias Place = (leaf: Node, slot: Int)
+  private typealias Position = (leaf: Node, slot: Int)
 
   /// Returns the position of `key`, or its insertion point.
-  private func place(of key: Bytes) -> Place {
+  private func position(of key: Bytes) -> Position {
     unsafe key.withUnsafeBytes {
       let leaf = unsafe leaf(of: $0)
       return unsafe (leaf, leaf.search($0).slot)
@@ -18,7 +18,7 @@ extension KeyIndex {
     return node
   }
 
-  private var end: Place {
+  private var end: Position {
     var node = root
     for _ in 0..<height { unsafe node = node.children[node.count] }
     return (node, node.count)
@@ -37,16 +37,17 @@ extension KeyIndex {
   /// Like `forEach`, but only for live records. The cost does not depend on the number of deleted keys between them.
   func forEachLive(from: Bytes, to: Bytes?, _ body: (Record) -> Bool) {
     if let to, !isOrdered(from, before: to) { return }
-    var (leaf, slot) = place(of: from)
-    let last = to.map { place(of: $0) } ?? end
+    var (leaf, slot) = position(of: from)
+    let last = to.map { position(of: $0) } ?? end
     while true {
       let stop = leaf == last.leaf ? last.slot : leaf.count
       var slots = leaf.live & Node.bits(below: stop) & ~Node.bits(below: slot)
       while slots != 0 {
-        let goesOn = unsafe leaf.records[slots.trailingZeroBitCount]._withUnsafeGuaranteedRef {
-          body(Record(storage: $0))
-        }
-        if !goesOn { return }
+        let shouldContinue = unsafe leaf.records[slots.trailingZeroBitCount]
+          ._withUnsafeGuaranteedRef {
+            body(Record(storage: $0))
+          }
+        if !shouldContinue { return }
         slots &= slots - 1
       }
       guard leaf != last.leaf, let next = leaf.next else { return }
@@ -56,7 +57,7 @@ extension KeyIndex {
       let passed = liveCount(before: unsafe Bytes(next.key(at: 0)))
       guard let key = key(atLiveOffset: passed), to.map({ isOrdered(key, before: $0) }) ?? true
       else { return }
-      (leaf, slot) = place(of: key)
+      (leaf, slot) = position(of: key)
     }
   }
 
@@ -72,16 +73,16 @@ extension KeyIndex {
   /// Like `forEach`, but in descending order, from the last key before `to` down to `from`.
   func forEachDescending(from: Bytes, to: Bytes?, _ body: (Record) -> Bool) {
     if let to, !isOrdered(from, before: to) { return }
-    let first = place(of: from)
-    var (leaf, slot) = to.map { place(of: $0) } ?? end
+    let first = position(of: from)
+    var (leaf, slot) = to.map { position(of: $0) } ?? end
     while true {
-      let least = leaf == first.leaf ? first.slot : 0
-      while slot > least {
+      let minimum = leaf == first.leaf ? first.slot : 0
+      while slot > minimum {
         slot -= 1
-        let goesOn = unsafe leaf.records[slot]._withUnsafeGuaranteedRef {
+        let shouldContinue = unsafe leaf.records[slot]._withUnsafeGuaranteedRef {
           body(Record(storage: $0))
         }
-        if !goesOn { return }
+        if !shouldContinue { return }
       }
       guard leaf != first.leaf, let previous = leaf.previous else { return }
       leaf = previous
@@ -113,8 +114,8 @@ extension KeyIndex {
   @inline(__always)
   private func walk(from: Bytes, to: Bytes?, _ body: (Node, Int) -> Bool) {
     if let to, !isOrdered(from, before: to) { return }
-    var (leaf, slot) = place(of: from)
-    let last = to.map { place(of: $0) } ?? end
+    var (leaf, slot) = position(of: from)
+    let last = to.map { position(of: $0) } ?? end
     while true {
       let stop = leaf == last.leaf ? last.slot : leaf.count
       while slot < stop {
@@ -134,8 +135,8 @@ extension KeyIndex {
     if keys.isSingleKey {
       return unsafe keys.key.withUnsafeBytes { key in
         let leaf = unsafe leaf(of: key)
-        let place = unsafe leaf.search(key)
-        return place.found && leaf.isLive(place.slot) ? 1 : 0
+        let position = unsafe leaf.search(key)
+        return position.found && leaf.isLive(position.slot) ? 1 : 0
       }
     }
     let before = liveCount(before: keys.key)

@@ -33,9 +33,9 @@ extension KeyIndex.Node {
 
   /// Returns the length of the common prefix of two keys.
   static func shared(_ left: UnsafeRawBufferPointer, _ right: UnsafeRawBufferPointer) -> Int {
-    let most = min(left.count, right.count)
+    let maximum = min(left.count, right.count)
     var position = 0
-    while position + 8 <= most {
+    while position + 8 <= maximum {
       let leftWord = unsafe left.loadUnaligned(fromByteOffset: position, as: UInt64.self)
       let rightWord = unsafe right.loadUnaligned(fromByteOffset: position, as: UInt64.self)
       if leftWord != rightWord {
@@ -43,7 +43,7 @@ extension KeyIndex.Node {
       }
       position += 8
     }
-    while position < most, unsafe left[position] == right[position] { position += 1 }
+    while position < maximum, unsafe left[position] == right[position] { position += 1 }
     return position
   }
 
@@ -126,8 +126,8 @@ extension KeyIndex.Node {
   /// Returns the index of the child of an inner node that covers `key`.
   @inline(__always)
   func child(for key: UnsafeRawBufferPointer) -> Int {
-    let place = unsafe search(key, columns: KeyIndex.Node.innerColumns)
-    return place.found ? place.slot + 1 : place.slot
+    let position = unsafe search(key, columns: KeyIndex.Node.innerColumns)
+    return position.found ? position.slot + 1 : position.slot
   }
 
   // MARK: Prefixes

@@ -5,12 +5,12 @@ extension KeyIndex {
   /// A record that was in the index, and its replacement: the same version with or without the value.
   typealias Exchange = (old: Record, new: Record)
 
-  /// Evicts values of at least `least` bytes, starting at `key`, from the records that the predicate accepts. Stops
+  /// Evicts values of at least `minimum` bytes, starting at `key`, from the records that the predicate accepts. Stops
   /// after examining about `limit` records. Returns the key to resume from, or nil at the end.
   ///
   /// Cost: O(1) for each leaf without evictable values.
   mutating func evictValues(
-    from key: Bytes, atMost limit: Int, least: Int, mayGo: (Record) -> Bool,
+    from key: Bytes, atMost limit: Int, minimum: Int, canEvict: (Record) -> Bool,
     into exchanges: inout [Exchange]
   ) -> Bytes? {
     var next: Node? = unsafe key.withUnsafeBytes { unsafe leaf(of: $0) }
@@ -22,18 +22,18 @@ extension KeyIndex {
       // Skip leaves with pending tombstones: the tombstone writer reads their records directly.
       guard leaf.hasValues, leaf.deleted == 0 else { continue }
       left -= leaf.count
-      var staysFull = false
+      var hasRemainingValues = false
       for slot in 0..<leaf.count where leaf.isLive(slot) {
         let record = leaf.record(at: slot)
-        guard let bare = record.withoutValue(from: least) else { continue }
-        guard mayGo(record) else {
-          staysFull = true
+        guard let bare = record.withoutValue(from: minimum) else { continue }
+        guard canEvict(record) else {
+          hasRemainingValues = true
           continue
         }
         exchanges.append((record, bare))
         exchange(leaf, slot, bare)
       }
-      leaf.hasValues = staysFull
+      leaf.hasValues = hasRemainingValues
     }
     return nil
   }
@@ -43,9 +43,9 @@ extension KeyIndex {
   mutating func takeValue(of record: Record) -> Exchange? {
     unsafe record.withKey { key in
       let leaf = unsafe leaf(of: key)
-      let place = unsafe leaf.search(key)
-      guard place.found, leaf.isLive(place.slot) else { return nil }
-      let old = leaf.record(at: place.slot)
+      let position = unsafe leaf.search(key)
+      guard position.found, leaf.isLive(position.slot) else { return nil }
+      let old = leaf.record(at: position.slot)
       guard old.lacksValue, old.revision == record.revision else { return nil }
       var whole = record
       if record.previous !== old.previous {
@@ -53,7 +53,7 @@ extension KeyIndex {
         guard record.previous == nil, let history = old.previous else { return nil }
         whole = record.following(history)
       }
-      exchange(leaf, place.slot, whole)
+      exchange(leaf, position.slot, whole)
       leaf.hasValues = true
       return (old, whole)
     }

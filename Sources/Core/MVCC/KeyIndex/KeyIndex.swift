@@ -36,7 +36,7 @@ struct KeyIndex: ~Copyable {
   let path: UnsafeMutablePointer<Step>
 
   init() {
-    root = unsafe Node.makeLeaf(in: leaves.take())
+    root = unsafe Node.makeLeaf(in: leaves.allocate())
     unsafe path = .allocate(capacity: KeyIndex.heightMax)
   }
 
@@ -69,15 +69,15 @@ struct KeyIndex: ~Copyable {
 
   func newest(_ key: UnsafeRawBufferPointer) -> Record? {
     let leaf = unsafe leaf(of: key)
-    let place = unsafe leaf.search(key)
-    return place.found ? leaf.record(at: place.slot) : nil
+    let position = unsafe leaf.search(key)
+    return position.found ? leaf.record(at: position.slot) : nil
   }
 
   /// The newest record of `key` if it is live.
   func live(_ key: UnsafeRawBufferPointer) -> Record? {
     let leaf = unsafe leaf(of: key)
-    let place = unsafe leaf.search(key)
-    return place.found && leaf.isLive(place.slot) ? leaf.record(at: place.slot) : nil
+    let position = unsafe leaf.search(key)
+    return position.found && leaf.isLive(position.slot) ? leaf.record(at: position.slot) : nil
   }
 
   /// The only leaf that may hold `key`.
@@ -92,7 +92,7 @@ struct KeyIndex: ~Copyable {
 
   /// Like `leaf(of:)`, but also records the path to the leaf.
   @inline(__always)
-  func notedLeaf(of key: UnsafeRawBufferPointer) -> Node {
+  func leafRecordingPath(of key: UnsafeRawBufferPointer) -> Node {
     var node = root
     for level in 0..<height {
       let child = unsafe node.child(for: key)
@@ -111,28 +111,28 @@ struct KeyIndex: ~Copyable {
   }
 
   private mutating func insert(_ record: Record, key: UnsafeRawBufferPointer) -> Record? {
-    let leaf = unsafe notedLeaf(of: key)
-    let place = unsafe leaf.search(key)
+    let leaf = unsafe leafRecordingPath(of: key)
+    let position = unsafe leaf.search(key)
     let isLive = !record.isTombstone
     let reference = unsafe Unmanaged.passRetained(record.storage)
-    if place.found {
-      let old = unsafe leaf.records[place.slot]
-      unsafe leaf.records[place.slot] = reference
+    if position.found {
+      let old = unsafe leaf.records[position.slot]
+      unsafe leaf.records[position.slot] = reference
       leaf.hasValues = true
-      if leaf.isLive(place.slot) != isLive {
-        leaf.setLive(isLive, at: place.slot)
+      if leaf.isLive(position.slot) != isLive {
+        leaf.setLive(isLive, at: position.slot)
         adjustLiveCounts(by: isLive ? 1 : -1)
       }
       return Record(storage: unsafe old.takeRetainedValue())
     }
-    invariant(leaf.deleted == 0, "a key moves in a leaf that owes tombstones")
+    invariant(leaf.deleted == 0, "a key moves in a leaf with pending tombstones")
     keyCount += 1
     if isLive { adjustLiveCounts(by: 1) }
     if leaf.count < Node.leafSlots {
       unsafe leaf.fitPrefix(to: key)
-      unsafe leaf.insert(reference, key: key, isLive: isLive, at: place.slot)
+      unsafe leaf.insert(reference, key: key, isLive: isLive, at: position.slot)
     } else {
-      unsafe splitLeaf(leaf, adding: reference, key: key, isLive: isLive, at: place.slot)
+      unsafe splitLeaf(leaf, adding: reference, key: key, isLive: isLive, at: position.slot)
     }
     return nil
   }
@@ -145,13 +145,13 @@ struct KeyIndex: ~Copyable {
 
   @discardableResult
   mutating func remove(_ key: UnsafeRawBufferPointer) -> Record? {
-    let leaf = unsafe notedLeaf(of: key)
-    let place = unsafe leaf.search(key)
-    guard place.found else { return nil }
-    invariant(leaf.deleted == 0, "a key moves in a leaf that owes tombstones")
+    let leaf = unsafe leafRecordingPath(of: key)
+    let position = unsafe leaf.search(key)
+    guard position.found else { return nil }
+    invariant(leaf.deleted == 0, "a key moves in a leaf with pending tombstones")
     keyCount -= 1
-    if leaf.isLive(place.slot) { adjustLiveCounts(by: -1) }
-    let old = unsafe leaf.removeRecord(at: place.slot)
+    if leaf.isLive(position.slot) { adjustLiveCounts(by: -1) }
+    let old = unsafe leaf.removeRecord(at: position.slot)
     if height > 0, leaf.count < Node.leafSlotsMin { refill(level: height) }
     return Record(storage: unsafe old.takeRetainedValue())
   }

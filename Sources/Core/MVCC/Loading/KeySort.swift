@@ -36,13 +36,13 @@ struct KeySort {
     swap(&taken, &records)
     unsafe taken.withUnsafeMutableBufferPointer { records in
       for start in items.indices {
-        var place = start
+        var index = start
         while true {
-          let source = Int(items[place].position)
-          items[place].position = Int32(place)
+          let source = Int(items[index].position)
+          items[index].position = Int32(index)
           if source == start { break }
-          unsafe records.swapAt(place, source)
-          place = source
+          unsafe records.swapAt(index, source)
+          index = source
         }
       }
     }
@@ -50,8 +50,8 @@ struct KeySort {
   }
 
   private static func isSorted(_ records: [Record]) -> Bool {
-    for place in records.indices.dropFirst()
-    where !isOrdered(records[place - 1], before: records[place]) { return false }
+    for index in records.indices.dropFirst()
+    where !isOrdered(records[index - 1], before: records[index]) { return false }
     return true
   }
 
@@ -70,25 +70,25 @@ struct KeySort {
     // Skip the prefix that the whole group shares without sorting.
     var depth = depth
     var isUniform = true
-    var goesOn = true
+    var hasMoreBytes = true
     repeat {
       isUniform = true
-      goesOn = false
-      for place in range {
-        let (head, isLonger) = head(of: items[place], at: depth)
-        items[place].head = head
+      hasMoreBytes = false
+      for index in range {
+        let (head, isLonger) = head(of: items[index], at: depth)
+        items[index].head = head
         isUniform = isUniform && head == items[range.lowerBound].head
-        goesOn = goesOn || isLonger
+        hasMoreBytes = hasMoreBytes || isLonger
       }
       depth += 8
-    } while isUniform && goesOn && range.count > Self.smallGroup
+    } while isUniform && hasMoreBytes && range.count > Self.smallGroup
     if range.count <= Self.smallGroup { return sortByKeys(range) }
     items[range].sort { $0.head < $1.head }
     var start = range.lowerBound
     while start < range.upperBound {
       var end = start + 1
       while end < range.upperBound, items[end].head == items[start].head { end += 1 }
-      if goesOn, end - start > Self.smallGroup {
+      if hasMoreBytes, end - start > Self.smallGroup {
         pending.append((start..<end, depth))
       } else if end - start > 1 {
         sortByKeys(start..<end)

@@ -25,15 +25,15 @@ final class LoadedChunks: Sendable {
   }
 
   /// The minimum number of revisions that makes a chunk worth a thread.
-  private static let leastRevisions: Int64 = 8_192
-  private static let mostChunks: Int64 = 2_048
+  private static let minRevisions: Int64 = 8_192
+  private static let maxChunks: Int64 = 2_048
   /// The maximum number of keys sampled to choose the partitions.
-  private static let mostSamples = 256
+  private static let maxSamples = 256
   /// The number of key partitions if there are several chunks. More partitions than CPUs balance the load.
-  private static let mostParts = 8
+  private static let maxParts = 8
 
   private let engine: any Engine
-  private let leastLeft: Int
+  private let minEvictedBytes: Int
   /// The first key of each chunk.
   private let starts: [Bytes]
   private let atOnce: Int
@@ -49,19 +49,19 @@ final class LoadedChunks: Sendable {
   /// Divides the records of an engine whose newest revision is `last`. Cost: one seek per chunk.
   ///
   /// - Parameters:
-  ///   - leastLeft: the minimum size of a value that is left in the engine.
+  ///   - minEvictedBytes: the minimum size of a value that is left in the engine.
   ///   - atOnce: the number of chunks per wave.
   init(
-    _ engine: any Engine, through last: Revision, leavingValuesFrom leastLeft: Int,
+    _ engine: any Engine, through last: Revision, leavingValuesFrom minEvictedBytes: Int,
     atOnce: Int
   ) throws(EngineError) {
     self.atOnce = max(1, atOnce)
     self.engine = engine
-    self.leastLeft = leastLeft
+    self.minEvictedBytes = minEvictedBytes
     starts =
       try [[]]
       + OccupiedRevisions(engine, through: last).boundaries(
-        maxParts: Self.mostChunks, minRevisions: Self.leastRevisions)
+        maxParts: Self.maxChunks, minRevisions: Self.minRevisions)
     count = starts.count
     results = Mutex(Array(repeating: nil, count: count))
     pivots = try Self.pivots(engine, starts: starts)
@@ -75,7 +75,7 @@ final class LoadedChunks: Sendable {
     let chunks = starts.count
     if chunks == 1 { return [] }
     var keys: [Bytes] = []
-    for number in stride(from: 0, to: chunks, by: (chunks - 1) / mostSamples + 1) {
+    for number in stride(from: 0, to: chunks, by: (chunks - 1) / maxSamples + 1) {
       try unsafe engine.visit(.records, from: starts[number], to: nil) { key, value in
         // A record that fails to decode is reported when its chunk is decoded.
         if let record = try? unsafe StoreLayout.decodeRecord(key: key, value: value) {
@@ -86,8 +86,8 @@ final class LoadedChunks: Sendable {
     }
     keys.sort { isOrdered($0, before: $1) }
     var pivots: [Bytes] = []
-    for part in 1..<mostParts where keys.count >= mostParts {
-      let key = keys[keys.count * part / mostParts]
+    for part in 1..<maxParts where keys.count >= maxParts {
+      let key = keys[keys.count * part / maxParts]
       if pivots.last != key { pivots.append(key) }
     }
     return pivots
@@ -147,7 +147,7 @@ final class LoadedChunks: Sendable {
     try unsafe engine.visit(.records, from: starts[number], to: to) { key, value in
       do throws(EngineError) {
         let record = try unsafe StoreLayout.decodeRecord(
-          key: key, value: value, leavingValuesFrom: leastLeft)
+          key: key, value: value, leavingValuesFrom: minEvictedBytes)
         let revision = record.revision
         if let last = chunk.last, revision <= last { throw Self.disorder(revision, after: last) }
         if chunk.first == nil { chunk.first = revision }

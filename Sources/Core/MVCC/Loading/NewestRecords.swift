@@ -5,9 +5,9 @@ struct NewestRecords {
   private var records: [Record] = []
   private var hashes: [UInt32] = []
   /// For each bucket, an index into `records`, or -1.
-  private var places: [Int32]
+  private var buckets: [Int32]
 
-  init() { places = [Int32](repeating: -1, count: 1 << 10) }
+  init() { buckets = [Int32](repeating: -1, count: 1 << 10) }
 
   var count: Int { records.count }
 
@@ -27,28 +27,28 @@ struct NewestRecords {
 
   /// Returns the slot of the record's key. If the key is new, inserts the record.
   mutating func slot(of record: Record, keyHash hash: UInt32) -> (slot: Int, isNew: Bool) {
-    var place = Int(hash) & (places.count - 1)
-    while places[place] >= 0 {
-      let slot = Int(places[place])
+    var bucket = Int(hash) & (buckets.count - 1)
+    while buckets[bucket] >= 0 {
+      let slot = Int(buckets[bucket])
       if hashes[slot] == hash, Self.haveSameKey(record, records[slot]) {
         return (slot, false)
       }
-      place = (place + 1) & (places.count - 1)
+      bucket = (bucket + 1) & (buckets.count - 1)
     }
-    places[place] = Int32(records.count)
+    buckets[bucket] = Int32(records.count)
     records.append(record)
     hashes.append(hash)
-    if records.count * 2 > places.count { grow() }
+    if records.count * 2 > buckets.count { grow() }
     return (records.count - 1, true)
   }
 
   private mutating func grow() {
     invariant(records.count < Int(Int32.max) / 2, "\(records.count) keys are too many")
-    places = [Int32](repeating: -1, count: places.count * 4)
+    buckets = [Int32](repeating: -1, count: buckets.count * 4)
     for (slot, hash) in hashes.enumerated() {
-      var place = Int(hash) & (places.count - 1)
-      while places[place] >= 0 { place = (place + 1) & (places.count - 1) }
-      places[place] = Int32(slot)
+      var bucket = Int(hash) & (buckets.count - 1)
+      while buckets[bucket] >= 0 { bucket = (bucket + 1) & (buckets.count - 1) }
+      buckets[bucket] = Int32(slot)
     }
   }
 

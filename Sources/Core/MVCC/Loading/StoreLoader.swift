@@ -23,10 +23,10 @@ struct StoreLoader: ~Copyable {
   /// Loads the state from the engine.
   ///
   /// - Parameters:
-  ///   - leastLeft: the minimum size of a value that is left in the engine.
+  ///   - minEvictedBytes: the minimum size of a value that is left in the engine.
   ///   - chunksAtOnce: see `StoreConfiguration`.
   mutating func load(
-    _ engine: any Engine, _ concurrently: ConcurrentLoop, leavingValuesFrom leastLeft: Int,
+    _ engine: any Engine, _ concurrently: ConcurrentLoop, leavingValuesFrom minEvictedBytes: Int,
     chunksAtOnce: Int
   ) throws(StoreError) {
     do throws(EngineError) {
@@ -37,7 +37,7 @@ struct StoreLoader: ~Copyable {
       state.fedIndex = meta.appliedIndex
       state.revision = meta.revision
       state.publishedRevision = meta.revision
-      state.fedRevision = meta.revision
+      state.engineRevision = meta.revision
       state.floor = meta.floor
       state.sealedFloor = meta.floor
       // Loading drops everything below the compaction floor, even if compaction had not finished.
@@ -46,7 +46,7 @@ struct StoreLoader: ~Copyable {
         intervalBytes: intervalBytes, parts: try engine.parts(of: .records))
       try loadLeases(engine)
       let chunks = try LoadedChunks(
-        engine, through: state.revision, leavingValuesFrom: leastLeft, atOnce: chunksAtOnce)
+        engine, through: state.revision, leavingValuesFrom: minEvictedBytes, atOnce: chunksAtOnce)
       try load(chunks, concurrently)
     } catch {
       throw StoreError(error)
@@ -124,16 +124,16 @@ extension Engine {
 private func merge<Element, Order: Comparable>(
   _ lists: [[Element]], by order: (Element) -> Order, _ body: (Element) -> Void
 ) {
-  var places = [Int](repeating: 0, count: lists.count)
+  var cursors = [Int](repeating: 0, count: lists.count)
   while true {
     var first: (list: Int, order: Order)?
-    for (list, place) in places.enumerated() where place < lists[list].count {
-      let next = order(lists[list][place])
+    for (list, cursor) in cursors.enumerated() where cursor < lists[list].count {
+      let next = order(lists[list][cursor])
       if first.map({ next < $0.order }) ?? true { first = (list, next) }
     }
     guard let first else { return }
-    body(lists[first.list][places[first.list]])
-    places[first.list] += 1
+    body(lists[first.list][cursors[first.list]])
+    cursors[first.list] += 1
   }
 }
 
@@ -184,10 +184,10 @@ private struct LoadedVersions: Sendable {
   init(floor: Int64) { self.floor = floor }
 
   mutating func add(_ shares: consuming [LoadedChunks.Share]) {
-    for place in shares.indices {
+    for cursor in shares.indices {
       // Release each chunk's records before processing the next chunk.
-      let share = shares[place]
-      shares[place] = LoadedChunks.Share()
+      let share = shares[cursor]
+      shares[cursor] = LoadedChunks.Share()
       for (position, record) in share.records.enumerated() {
         add(record, keyHash: share.keyHashes[position])
       }

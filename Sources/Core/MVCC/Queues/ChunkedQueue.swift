@@ -19,9 +19,9 @@ struct ChunkedQueue<Element: Sendable>: Sendable {
   /// The element at `position`, counted from the oldest.
   subscript(position: Int) -> Element {
     invariant(position >= 0 && position < count, "position \(position) of \(count)")
-    let place = head + position
-    guard let element = chunks[place / Self.chunkLength][place % Self.chunkLength] else {
-      fatalError("an empty place inside a queue")
+    let index = head + position
+    guard let element = chunks[index / Self.chunkLength][index % Self.chunkLength] else {
+      fatalError("an empty slot inside a queue")
     }
     return element
   }

@@ -39,10 +39,10 @@ struct PlaceholderQueue<Element: Sendable>: Sendable {
 
   /// Removes the oldest element, skipping empty gaps.
   mutating func removeFirst() {
-    guard let place = segments.firstIndex(where: { !$0.elements.isEmpty }) else {
+    guard let index = segments.firstIndex(where: { !$0.elements.isEmpty }) else {
       fatalError("an element of an empty queue")
     }
-    segments[place].elements.removeFirst()
+    segments[index].elements.removeFirst()
     count -= 1
     if segments.count > 1 { dropEmptySegments() }
   }
@@ -64,9 +64,9 @@ struct PlaceholderQueue<Element: Sendable>: Sendable {
 
   /// Appends an element inside a gap.
   mutating func append(_ element: Element, in gap: Gap) {
-    let place = gap.number - firstNumber
-    invariant(segments[place].isGap, "an element for a gap that was closed")
-    segments[place].elements.append(element)
+    let index = gap.number - firstNumber
+    invariant(segments[index].isGap, "an element for a gap that was closed")
+    segments[index].elements.append(element)
     count += 1
   }
 
@@ -93,15 +93,15 @@ struct PlaceholderQueue<Element: Sendable>: Sendable {
   /// Cost of the search: O(log n), plus one step per later segment. It starts at the end, because most callers want
   /// recent elements.
   func forEach(notBefore isBefore: (Element) -> Bool, _ body: (Element) -> Bool) {
-    var place = segments.count - 1
-    while place > 0, segments[place].elements.first.map({ !isBefore($0) }) ?? true { place -= 1 }
-    var position = segments[place].elements.partition(isBefore)
-    while place < segments.count {
-      while position < segments[place].elements.count {
-        if !body(segments[place].elements[position]) { return }
+    var index = segments.count - 1
+    while index > 0, segments[index].elements.first.map({ !isBefore($0) }) ?? true { index -= 1 }
+    var position = segments[index].elements.partition(isBefore)
+    while index < segments.count {
+      while position < segments[index].elements.count {
+        if !body(segments[index].elements[position]) { return }
         position += 1
       }
-      place += 1
+      index += 1
       position = 0
     }
   }

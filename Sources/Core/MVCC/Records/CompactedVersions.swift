@@ -99,23 +99,23 @@ struct CompactedVersions: Sendable {
 
   /// Adds a version that has just been dropped. Cost: O(log n) in intervals.
   mutating func append(_ version: KeyHistory.Version) {
-    insert(version, at: place(of: version.main), since: time)
+    insert(version, at: index(of: version.main), since: time)
   }
 
-  private mutating func insert(_ version: KeyHistory.Version, at place: Int, since time: Int) {
+  private mutating func insert(_ version: KeyHistory.Version, at index: Int, since time: Int) {
     let bytes = version.storedBytes
     if version.isTombstone {
-      intervals[place].append(Tombstone(version: version, time: time))
+      intervals[index].append(Tombstone(version: version, time: time))
     } else {
-      intervals[place].versions.append(version)
-      intervals[place].versionBytes += bytes
-      intervals[place].since = min(intervals[place].since, time)
+      intervals[index].versions.append(version)
+      intervals[index].versionBytes += bytes
+      intervals[index].since = min(intervals[index].since, time)
     }
     count += 1
     byteCount += bytes
   }
 
-  private func place(of revision: Int64) -> Int {
+  private func index(of revision: Int64) -> Int {
     var low = 1
     var high = intervals.count
     while low < high {
@@ -140,13 +140,13 @@ struct CompactedVersions: Sendable {
 
   /// Merges small adjacent intervals, so that their files are combined at the next rewrite.
   private mutating func joinSmallIntervals() {
-    var place = 0
+    var index = 0
     // The last interval is still being written.
-    while place + 2 < intervals.count {
-      if intervals[place].bytes + intervals[place + 1].bytes > 2 * intervalBytes {
-        place += 1
+    while index + 2 < intervals.count {
+      if intervals[index].bytes + intervals[index + 1].bytes > 2 * intervalBytes {
+        index += 1
       } else {
-        intervals[place].take(intervals.remove(at: place + 1))
+        intervals[index].take(intervals.remove(at: index + 1))
       }
     }
   }
@@ -154,48 +154,48 @@ struct CompactedVersions: Sendable {
   // MARK: Choosing what to purge
 
   /// Takes the share that reclaims the most space per rewritten byte.
-  mutating func takeWorst() -> Share? {
+  mutating func takeMostWorthwhile() -> Share? {
     var oldest: Int?
-    var worst = (place: 0, worth: 0.0)
+    var worst = (index: 0, worth: 0.0)
     var blocked = Int.max
-    for (place, interval) in intervals.enumerated() {
+    for (index, interval) in intervals.enumerated() {
       var bytes = interval.versionBytes
       if let last = interval.tombstones.last, last.time < blocked {
         bytes += interval.tombstoneBytes
       }
       blocked = min(blocked, interval.since)
       if bytes == 0 { continue }
-      oldest = oldest ?? place
+      oldest = oldest ?? index
       // The constant term accounts for the fixed cost of creating files for a few deletions.
       let worth = Double(bytes) / Double(interval.bytes + intervalBytes / 2 + 1)
-      if worth > worst.worth { worst = (place, worth) }
+      if worth > worst.worth { worst = (index, worth) }
     }
     guard let oldest else { return nil }
     // If no interval is worthwhile, tombstones are blocked by a few older versions, so purge the oldest interval.
-    let share = take(worst.worth < 0.125 ? oldest : worst.place)
+    let share = take(worst.worth < 0.125 ? oldest : worst.index)
     return share.count == 0 ? take(oldest) : share
   }
 
   /// Takes the pending versions of the first interval that extends beyond `revision`.
   mutating func takeNext(after revision: Int64) -> Share? {
-    for place in intervals.indices {
-      if end(of: place) <= revision || intervals[place].isEmpty { continue }
-      let share = take(place)
+    for index in intervals.indices {
+      if end(of: index) <= revision || intervals[index].isEmpty { continue }
+      let share = take(index)
       if share.count > 0 { return share }
     }
     return nil
   }
 
-  private func end(of place: Int) -> Int64 {
-    place + 1 < intervals.count ? intervals[place + 1].first : .max
+  private func end(of index: Int) -> Int64 {
+    index + 1 < intervals.count ? intervals[index + 1].first : .max
   }
 
   /// Takes the versions of one interval that may be purged. The store lock is held, so tombstones are examined
   /// individually only if some, but not all, are blocked.
-  private mutating func take(_ place: Int) -> Share {
-    let blocked = intervals[..<place].reduce(Int.max) { min($0, $1.since) }
-    var interval = Interval(first: intervals[place].first)
-    swap(&interval, &intervals[place])
+  private mutating func take(_ index: Int) -> Share {
+    let blocked = intervals[..<index].reduce(Int.max) { min($0, $1.since) }
+    var interval = Interval(first: intervals[index].first)
+    swap(&interval, &intervals[index])
     var rest = Interval(first: interval.first)
     var tombstones = interval.tombstones
     if interval.tombstoneTimes.first >= blocked {
@@ -209,9 +209,9 @@ struct CompactedVersions: Sendable {
     }
     let bytes = interval.versionBytes + interval.tombstoneBytes - rest.tombstoneBytes
     rest.bytes = max(0, interval.bytes - bytes)
-    intervals[place] = rest
+    intervals[index] = rest
     let share = Share(
-      first: interval.first, end: end(of: place), since: interval.since, byteCount: bytes,
+      first: interval.first, end: end(of: index), since: interval.since, byteCount: bytes,
       versions: interval.versions, tombstones: tombstones)
     count -= share.count
     byteCount -= bytes
@@ -222,17 +222,17 @@ struct CompactedVersions: Sendable {
 
   /// Restores a share after the engine failed to purge it, even if part of it was purged.
   mutating func putBack(_ share: Share) {
-    let place = place(of: share.first)
-    share.forEach { insert($0, at: place, since: $0.isTombstone ? time : share.since) }
-    intervals[place].bytes += share.byteCount
+    let index = index(of: share.first)
+    share.forEach { insert($0, at: index, since: $0.isTombstone ? time : share.since) }
+    intervals[index].bytes += share.byteCount
   }
 
   /// Traps unless the intervals are sorted and the counters match them.
   func checkInvariants() {
     var counted: (versions: Int, bytes: Int64) = (0, 0)
-    for (place, interval) in intervals.enumerated() {
+    for (index, interval) in intervals.enumerated() {
       invariant(
-        place == 0 || intervals[place - 1].first < interval.first,
+        index == 0 || intervals[index - 1].first < interval.first,
         "an interval begins at \(interval.first), behind the next one")
       counted.versions += interval.versions.count + interval.tombstones.count
       counted.bytes += interval.versionBytes + interval.tombstoneBytes

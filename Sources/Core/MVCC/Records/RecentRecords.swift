@@ -17,7 +17,7 @@ final class RecentRecords: Sendable {
     /// No change at or after this revision has been evicted.
     var completeFrom: Revision
     /// The engine has everything up to this revision.
-    var fed: Revision
+    var engineRevision: Revision
     /// Watches, if there are any, have been notified of everything up to this revision.
     var published = Revision(.max)
 
@@ -43,7 +43,7 @@ final class RecentRecords: Sendable {
 
   private let state: Mutex<State>
   private let maxBytes: Int
-  /// The bytes of replaced versions evicted since `mayGoOn` was last called.
+  /// The bytes of replaced versions evicted since `shouldContinue` was last called.
   private let released = Atomic<Int>(0)
   private let pause: @Sendable () -> Void
 
@@ -52,7 +52,7 @@ final class RecentRecords: Sendable {
   init(after revision: Revision, maxBytes: Int, pause: @escaping @Sendable () -> Void = {}) {
     self.maxBytes = maxBytes
     self.pause = pause
-    state = Mutex(State(completeFrom: revision.next, fed: revision))
+    state = Mutex(State(completeFrom: revision.next, engineRevision: revision))
   }
 
   /// The approximate memory usage.
@@ -97,8 +97,8 @@ final class RecentRecords: Sendable {
   func close(_ gap: Gap, at revision: Revision) {
     state.withLock { state in
       state.events.close(gap)
-      if let place = state.incomplete.firstIndex(of: revision) {
-        state.incomplete.remove(at: place)
+      if let index = state.incomplete.firstIndex(of: revision) {
+        state.incomplete.remove(at: index)
       }
     }
   }
@@ -106,23 +106,23 @@ final class RecentRecords: Sendable {
   /// Discards all changes. The store continues after `revision`, which the engine has.
   func restart(after revision: Revision) {
     state.withLock {
-      $0 = State(completeFrom: revision.next, fed: revision, published: $0.published)
+      $0 = State(completeFrom: revision.next, engineRevision: revision, published: $0.published)
     }
   }
 
   /// Sends watches that need earlier revisions to the store's history, which knows the compaction floor.
   func markIncomplete(before revision: Revision) { state.withLock { $0.completeFrom = revision } }
 
-  /// Records that the engine has `revision`, and evicts events beyond the size limit. `mayGoOn` is called, with no lock
+  /// Records that the engine has `revision`, and evicts events beyond the size limit. `shouldContinue` is called, with no lock
   /// held, after every 32 MiB of replaced versions. If it returns false, eviction stops until the next call.
-  func setWritten(_ revision: Revision, mayGoOn: () -> Bool) {
-    state.withLock { $0.fed = max($0.fed, revision) }
+  func setWritten(_ revision: Revision, shouldContinue: () -> Bool) {
+    state.withLock { $0.engineRevision = max($0.engineRevision, revision) }
     // Evicted events are freed outside the lock.
     var gone: [WatchEvent] = []
     var isDone = false
     while !isDone {
       if released.load(ordering: .relaxed) >= Self.releasedAtOnce {
-        if !mayGoOn() { return }
+        if !shouldContinue() { return }
         released.store(0, ordering: .relaxed)
       }
       isDone = state.withLockForSlice(pause: pause) { state in
@@ -150,7 +150,7 @@ final class RecentRecords: Sendable {
   ) -> Bool {
     var (left, bytesLeft) = (bound, bytes)
     while state.byteCount > maxBytes, let oldest = state.events.first,
-      oldest.revision.main <= min(state.fed, state.published)
+      oldest.revision.main <= min(state.engineRevision, state.published)
     {
       if left == 0 || bytesLeft <= 0 { return false }
       left -= 1
@@ -183,7 +183,7 @@ final class RecentRecords: Sendable {
   }
 
   /// The number of unwanted events to skip linearly before falling back to a binary search.
-  private static let passedBy = 8
+  private static let maxSkipped = 8
 
   /// Appends the events for a prefix of `positions`. They are usually adjacent, so one search finds many.
   private static func take(
@@ -201,7 +201,7 @@ final class RecentRecords: Sendable {
         return next < positions.endIndex
       }
       passed += 1
-      return event.revision < positions[next] && passed <= passedBy
+      return event.revision < positions[next] && passed <= maxSkipped
     }
   }
 
@@ -242,7 +242,7 @@ final class RecentRecords: Sendable {
     while let position = next {
       next = nil
       // Callers that set `longest` are event loops or hold a watch's lock, so they must not pause.
-      let isHere = state.withLockForSlice(mayPause: longest == .max, pause: pause) { state in
+      let isPresent = state.withLockForSlice(canPause: longest == .max, pause: pause) { state in
         guard position.main >= state.completeFrom, state.isComplete(through: through) else {
           return false
         }
@@ -266,7 +266,7 @@ final class RecentRecords: Sendable {
         }
         return slice.events.count <= longest
       }
-      if !isHere { return nil }
+      if !isPresent { return nil }
     }
     return slice
   }
@@ -280,7 +280,7 @@ final class RecentRecords: Sendable {
     // Work in slices, so that the writer is never blocked for long.
     while let from = next {
       next = nil
-      let isHere = state.withLockForSlice(pause: pause) { state in
+      let isPresent = state.withLockForSlice(pause: pause) { state in
         guard from >= state.completeFrom, state.isComplete(through: through) else { return false }
         var last = from
         var visited = 0
@@ -299,7 +299,7 @@ final class RecentRecords: Sendable {
         left -= visited
         return left >= 0
       }
-      if !isHere { return nil }
+      if !isPresent { return nil }
     }
     return delta
   }

@@ -58,15 +58,15 @@ public struct Record: @unchecked Sendable {
       lacksValue: false)
     let buffer = Storage.create(minimumCapacity: byteCount) { _ in header }
     unsafe buffer.withUnsafeMutablePointerToElements { elements in
-      var place = unsafe FieldWriter(elements)
-      place.append(1, key)
-      place.append(2, createRevision.rawValue)
-      place.append(3, revision.main.rawValue)
-      place.append(4, version)
-      place.append(5, value)
-      place.append(6, lease.rawValue)
+      var cursor = unsafe FieldWriter(elements)
+      cursor.append(1, key)
+      cursor.append(2, createRevision.rawValue)
+      cursor.append(3, revision.main.rawValue)
+      cursor.append(4, version)
+      cursor.append(5, value)
+      cursor.append(6, lease.rawValue)
       invariant(
-        unsafe place.next == elements + byteCount, "a record is not as long as was computed")
+        unsafe cursor.next == elements + byteCount, "a record is not as long as was computed")
     }
     return Record(storage: unsafe unsafeDowncast(buffer, to: Storage.self))
   }
@@ -125,9 +125,9 @@ public struct Record: @unchecked Sendable {
 
   /// Decodes a record from borrowed memory. Cost: one allocation and one copy.
   ///
-  /// - Parameter least: the minimum size of a value that is left in the engine instead of being copied.
+  /// - Parameter minimum: the minimum size of a value that is left in the engine instead of being copied.
   static func decode(
-    revision: SubRevision, stored: UnsafeRawBufferPointer, leavingValuesFrom least: Int = .max
+    revision: SubRevision, stored: UnsafeRawBufferPointer, leavingValuesFrom minimum: Int = .max
   ) throws(DecodingError) -> Record {
     guard stored.count <= Int(Int32.max) else { throw .malformed }
     var reader = unsafe UnownedByteReader(stored)
@@ -150,7 +150,7 @@ public struct Record: @unchecked Sendable {
     guard !key.isEmpty, isTombstone || numbers.modified == revision.main.rawValue else {
       throw .malformed
     }
-    let isLeft = value.count >= max(1, least) && key.upperBound <= value.lowerBound
+    let isLeft = value.count >= max(1, minimum) && key.upperBound <= value.lowerBound
     let header = Header(
       revision: revision, createRevision: Revision(numbers.create), version: numbers.version,
       lease: LeaseID(numbers.lease), isTombstone: isTombstone, previous: nil,
@@ -218,10 +218,10 @@ public struct Record: @unchecked Sendable {
   private static func varintLength(_ number: UInt64) -> Int { ByteWriter.varintLength(number) }
 
   @inline(__always)
-  fileprivate static func copy(_ part: Bytes, to place: UnsafeMutablePointer<UInt8>) {
+  fileprivate static func copy(_ part: Bytes, to cursor: UnsafeMutablePointer<UInt8>) {
     unsafe part.withUnsafeBufferPointer { source in
       guard let base = source.baseAddress else { return }
-      unsafe place.initialize(from: base, count: source.count)
+      unsafe cursor.initialize(from: base, count: source.count)
     }
   }
 
@@ -305,10 +305,10 @@ public struct Record: @unchecked Sendable {
     return Self.overhead + Int(stored)
   }
 
-  /// Returns a copy without the value, or nil if the value is shorter than `least` or cannot be evicted.
-  func withoutValue(from least: Int) -> Record? {
+  /// Returns a copy without the value, or nil if the value is shorter than `minimum` or cannot be evicted.
+  func withoutValue(from minimum: Int) -> Record? {
     let header = unsafe field { unsafe $0.pointee }
-    let isWorthIt = Int(header.valueCount) >= max(1, least) && !header.lacksValue
+    let isWorthIt = Int(header.valueCount) >= max(1, minimum) && !header.lacksValue
     guard isWorthIt, header.keyOffset + header.keyCount <= header.valueOffset else { return nil }
     let count = Int(header.valueOffset)
     let buffer = Storage.create(minimumCapacity: count) { _ in

@@ -29,8 +29,8 @@ public final class ChangeCounter: Sendable {
     let isFollowed = unsafe record.withKey { key in
       guard unsafe Self.begins(key, with: start) else { return false }
       let next = unsafe key.count > start.count ? key[start.count] : nil
-      for place in nextBytes.indices where nextBytes[place] == nil || nextBytes[place] == next {
-        if unsafe Self.begins(key, with: prefixes[place]) { return true }
+      for index in nextBytes.indices where nextBytes[index] == nil || nextBytes[index] == next {
+        if unsafe Self.begins(key, with: prefixes[index]) { return true }
       }
       return false
     }

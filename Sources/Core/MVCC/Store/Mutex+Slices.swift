@@ -9,13 +9,13 @@ extension Mutex where Value: ~Copyable {
   /// A released lock is handed directly to a waiter, even one that is not scheduled. Under contention that takes
   /// milliseconds, and a small request would queue behind every slice of several long reads. So a slice takes the lock
   /// only when it is free, and calls `pause` between attempts.
-  /// - Parameter mayPause: false to block on the lock immediately, for callers that others are waiting for.
-  func withLockForSlice<Answer, Failure: Error>(
-    mayPause: Bool = true, pause: () -> Void,
-    _ body: (inout sending Value) throws(Failure) -> sending Answer
-  ) throws(Failure) -> sending Answer {
-    for _ in 0..<(mayPause ? Self.attempts : 0) {
-      if let answer = try withLockIfAvailable(body) { return answer }
+  /// - Parameter canPause: false to block on the lock immediately, for callers that others are waiting for.
+  func withLockForSlice<Output, Failure: Error>(
+    canPause: Bool = true, pause: () -> Void,
+    _ body: (inout sending Value) throws(Failure) -> sending Output
+  ) throws(Failure) -> sending Output {
+    for _ in 0..<(canPause ? Self.attempts : 0) {
+      if let result = try withLockIfAvailable(body) { return result }
       pause()
     }
     return try withLock(body)

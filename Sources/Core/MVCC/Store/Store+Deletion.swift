@@ -14,7 +14,7 @@ extension Store {
   public func writeTombstones() -> Bool {
     state.withLockForSlice(pause: configuration.pause) { state in
       let before = state.deletions.count
-      let hasMore = state.fileTombstones(configuration.tombstoneSliceKeys, in: recent)
+      let hasMore = state.enqueueTombstones(configuration.tombstoneSliceKeys, in: recent)
       if state.deletions.count < before {
         complete.store(state.completeRevision.rawValue, ordering: .releasing)
         written.add(1, ordering: .acquiringAndReleasing)

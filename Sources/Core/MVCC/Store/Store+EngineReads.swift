@@ -75,11 +75,11 @@ private struct CommandNeeds {
   private mutating func note(_ transaction: TransactionOperation, _ state: borrowing StoreState) {
     var holds = true
     for comparison in transaction.comparisons where holds {
-      let answer = comparison.holds(in: state) { record in
+      let result = comparison.holds(in: state) { record in
         bytes < Self.comparedBytes || !record.lacksValue ? whole(record) : found[record.revision]
       }
-      guard let answer else { return }
-      holds = answer
+      guard let result else { return }
+      holds = result
     }
     for step in holds ? transaction.success : transaction.failure {
       switch step {

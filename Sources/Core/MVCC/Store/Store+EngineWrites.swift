@@ -19,23 +19,23 @@ extension Store {
   /// Stops at the first batch with a pending lazy deletion. Do not call this on the writer thread. If the engine fails,
   /// the unwritten batches stay queued for the next call.
   public func writeToEngine() throws(StoreError) {
-    try feeding.withLock { (_) throws(StoreError) in try feed() }
+    try engineWriteLock.withLock { (_) throws(StoreError) in try writeQueuedBatches() }
   }
 
   /// Writes all finished batches to the engine and flushes it. The log may be truncated up to the returned index.
   public func flush() throws(StoreError) -> LogIndex {
     completeDeletions()
-    return try feeding.withLock { (_) throws(StoreError) -> LogIndex in
-      try feed()
-      try flushFed()
+    return try engineWriteLock.withLock { (_) throws(StoreError) -> LogIndex in
+      try writeQueuedBatches()
+      try flushEngine()
       return state.withLock { $0.fedIndex }
     }
   }
 
   /// Flushes the engine, so that later writes go to different files.
-  func flushFed() throws(StoreError) {
+  func flushEngine() throws(StoreError) {
     do throws(EngineError) { try engine.flush() } catch { throw StoreError(error) }
-    state.withLock { $0.dropped.endInterval(before: $0.fedRevision.next) }
+    state.withLock { $0.dropped.endInterval(before: $0.engineRevision.next) }
   }
 
   /// Returns a snapshot of the engine that includes all finished batches.
@@ -47,8 +47,8 @@ extension Store {
       // If the disk is full, the unpurged versions only make the snapshot larger.
       guard case .engineFull = error else { throw error }
     }
-    return try feeding.withLock { (_) throws(StoreError) -> StoreSnapshot in
-      try feed()
+    return try engineWriteLock.withLock { (_) throws(StoreError) -> StoreSnapshot in
+      try writeQueuedBatches()
       do throws(EngineError) {
         return try StoreSnapshot(try engine.snapshot())
       } catch {
@@ -58,7 +58,7 @@ extension Store {
   }
 
   /// Writes the queued batches to the engine. The caller must hold the engine write lock.
-  func feed() throws(StoreError) {
+  func writeQueuedBatches() throws(StoreError) {
     var batches = state.withLock { state in
       // A batch with pending tombstones must wait, and so must all later batches.
       guard let waiting = state.queue.firstIndex(where: { !$0.isComplete }) else {
@@ -76,7 +76,7 @@ extension Store {
         state.withLock { [batches] in $0.queue.insert(contentsOf: batches, at: 0) }
         throw StoreError(error)
       }
-      noteFed(batches.prefix(taken))
+      didWrite(batches.prefix(taken))
       batches.removeFirst(taken)
     }
   }
@@ -101,17 +101,17 @@ extension Store {
     try engine.apply(batch)
   }
 
-  private func noteFed(_ batches: ArraySlice<StoreState.SealedBatch>) {
+  private func didWrite(_ batches: ArraySlice<StoreState.SealedBatch>) {
     let revision = state.withLock { state in
       for batch in batches {
-        state.unwrittenBytes -= batch.fedBytes
-        state.dropped.noteWritten(Int64(batch.fedBytes))
+        state.unwrittenBytes -= batch.engineBytes
+        state.dropped.noteWritten(Int64(batch.engineBytes))
         if let applied = batch.applied {
           state.fedIndex = applied.index
-          state.fedRevision = applied.revision
+          state.engineRevision = applied.revision
         }
       }
-      return state.fedRevision
+      return state.engineRevision
     }
     recent.setWritten(revision) { configuration.mayReleaseMore(heldBytes) }
   }
@@ -133,16 +133,16 @@ extension Store {
     var taken = 0
     var room = (changes: 1, bytes: 64)
     for batch in batches {
-      if room.changes > 1, room.bytes + batch.fedBytes > configuration.engineBatchBytes { break }
+      if room.changes > 1, room.bytes + batch.engineBytes > configuration.engineBatchBytes { break }
       room.changes += batch.recordCount
-      room.bytes += batch.fedBytes + 12 * batch.recordCount
+      room.bytes += batch.engineBytes + 12 * batch.recordCount
     }
     merged.reserve(room.changes, extraBytes: room.bytes)
     for batch in batches {
-      if taken > 0, merged.byteCount + batch.fedBytes > configuration.engineBatchBytes { break }
+      if taken > 0, merged.byteCount + batch.engineBytes > configuration.engineBatchBytes { break }
       for record in batch.records { append(record, to: &merged) }
       for deletion in batch.deletions {
-        for place in 0..<deletion.records.count { append(deletion.records[place], to: &merged) }
+        for index in 0..<deletion.records.count { append(deletion.records[index], to: &merged) }
       }
       merged.append(batch.changes)
       applied = batch.applied ?? applied

@@ -9,7 +9,7 @@ extension Store {
     let target: Revision
     let present: Revision
     let floor: Int64
-    let fed: Revision
+    let engineRevision: Revision
     /// Below the compaction floor, only versions that are newest at this revision are hashed.
     var keep: Revision
   }
@@ -30,21 +30,23 @@ extension Store {
   /// Returns nil if a concurrent compaction, deletion or engine write invalidated the attempt.
   private func attemptHash(at revision: Revision) throws(StoreError) -> StoreHash? {
     completeDeletions()
-    let begun = try state.withLock { (state) throws(StoreError) -> HashPin? in
+    let started = try state.withLock { (state) throws(StoreError) -> HashPin? in
       let target = try state.pin(revision)
       if let deletion = state.deletions.first, deletion.revision <= target { return nil }
       return HashPin(
-        target: target, present: state.revision, floor: state.floor, fed: state.fedRevision,
+        target: target, present: state.revision, floor: state.floor,
+        engineRevision: state.engineRevision,
         keep: target)
     }
-    guard var pin = begun else { return nil }
-    let unfed = recent.slice(from: pin.fed.next, through: pin.target, maxEvents: .max)
-    guard let unfed else { return nil }
+    guard var pin = started else { return nil }
+    let unwritten = recent.slice(
+      from: pin.engineRevision.next, through: pin.target, maxEvents: .max)
+    guard let unwritten else { return nil }
     // If no key is live, etcd hashes what its compaction left behind.
     if try count(KeyRange([0], end: [0]), at: pin.target) == 0 { pin.keep = Revision(pin.floor) }
     var crc = CRC32C.checksum(Bytes("key".utf8))
     crc = try hashEngine(pin, crc)
-    for event in unfed.events where isCounted(event.record, pin) {
+    for event in unwritten.events where isCounted(event.record, pin) {
       Self.hash(event.record, &crc)
     }
     guard state.withLock({ $0.floor }) == pin.floor else { return nil }
@@ -56,7 +58,7 @@ extension Store {
   private func hashEngine(_ pin: HashPin, _ start: UInt32) throws(StoreError) -> UInt32 {
     var crc = start
     var failure: EngineError?
-    let end = StoreLayout.firstKey(min(pin.fed, pin.target).next)
+    let end = StoreLayout.firstKey(min(pin.engineRevision, pin.target).next)
     do throws(EngineError) {
       try unsafe engine.visit(.records, from: [], to: end) { key, value in
         do throws(EngineError) {

@@ -43,8 +43,8 @@ extension Store: WatchSource {
     // All events are in memory, so the read failed because there are too many.
     if longest < .max, from >= recent.completeFrom { return nil }
     // Read the engine's revision only now, so that it covers events that were just evicted from memory.
-    let (floor, fed) = state.withLock { ($0.floor, $0.fedRevision) }
-    let found = try readHistory(from: from, through: min(end, fed), maxEvents, longest)
+    let (floor, engineRevision) = state.withLock { ($0.floor, $0.engineRevision) }
+    let found = try readHistory(from: from, through: min(end, engineRevision), maxEvents, longest)
     guard let (records, last) = found else { return nil }
     let events = try withPrevious(records, floor: floor)
     if from.rawValue < state.withLock({ $0.floor }) { throw .compacted }
@@ -53,13 +53,13 @@ extension Store: WatchSource {
 
   /// Loads the evicted values of previous versions. A previous version that was compacted becomes nil.
   private func completePrevious(of events: inout [WatchEvent]) throws(StoreError) {
-    let places = events.indices.filter { events[$0].lacksPreviousValue }
-    if places.isEmpty { return }
-    let revisions = places.compactMap { events[$0].previous?.revision }
+    let positions = events.indices.filter { events[$0].lacksPreviousValue }
+    if positions.isEmpty { return }
+    let revisions = positions.compactMap { events[$0].previous?.revision }
     for (number, record) in try records(at: revisions).enumerated() {
-      let place = places[number]
-      if record == nil { try checkDropped(revisions[number], by: events[place].revision.main) }
-      events[place].previous = record
+      let position = positions[number]
+      if record == nil { try checkDropped(revisions[number], by: events[position].revision.main) }
+      events[position].previous = record
     }
   }
 
@@ -117,14 +117,14 @@ extension Store: WatchSource {
     while !rest.isEmpty {
       let slice = rest.prefix(configuration.rangeSliceRecords)
       rest = rest.dropFirst(slice.count)
-      let places = state.withLockForSlice(pause: configuration.pause) { state in
+      let positions = state.withLockForSlice(pause: configuration.pause) { state in
         slice.map { state.predecessor(of: $0) }
       }
-      for (record, place) in zip(slice, places) {
+      for (record, position) in zip(slice, positions) {
         var previous: Record?
-        if let place, !place.isTombstone, record.revision.main.rawValue > floor {
-          previous = try self.record(at: place.revision)
-          if previous == nil { try checkDropped(place.revision, by: record.revision.main) }
+        if let position, !position.isTombstone, record.revision.main.rawValue > floor {
+          previous = try self.record(at: position.revision)
+          if previous == nil { try checkDropped(position.revision, by: record.revision.main) }
         }
         events.append(WatchEvent(record: record, previous: previous))
       }

@@ -20,10 +20,10 @@ extension Store {
       revision = end
       pause()
     }
-    try feeding.withLock { (_) throws(StoreError) in
+    try engineWriteLock.withLock { (_) throws(StoreError) in
       let floor = state.withLock { $0.dropped.count == 0 ? $0.finishedFloor : -1 }
       if floor < 0 { return }
-      try feed()
+      try writeQueuedBatches()
       var batch = EngineBatch()
       batch.put(.meta, key: StoreLayout.finishedCompactionKey, value: StoreLayout.bigEndian(floor))
       do throws(EngineError) { try engine.apply(batch) } catch { throw StoreError(error) }
@@ -33,17 +33,17 @@ extension Store {
   /// Purges the first interval that extends beyond `revision`, or if that is nil, the most worthwhile interval if a
   /// purge is due. Returns the end of the interval, or nil if there was nothing to do.
   private func purge(after revision: Int64?) throws(StoreError) -> Int64? {
-    try feeding.withLock { (_) throws(StoreError) -> Int64? in
+    try engineWriteLock.withLock { (_) throws(StoreError) -> Int64? in
       let taken = state.withLock { (state) -> CompactedVersions.Share? in
         if let revision { return state.dropped.takeNext(after: revision) }
-        return state.holdsTooMuch(configuration) ? state.dropped.takeWorst() : nil
+        return state.isPurgeDue(configuration) ? state.dropped.takeMostWorthwhile() : nil
       }
       guard let share = taken else { return nil }
       do throws(StoreError) {
         // Write the compaction floor and the superseding versions first, so that the engine never has only the
         // deletions.
-        try feed()
-        try flushFed()
+        try writeQueuedBatches()
+        try flushEngine()
         try delete(share)
       } catch {
         state.withLock { $0.dropped.putBack(share) }
@@ -78,7 +78,7 @@ extension Store {
 
 extension StoreState {
   /// Returns whether the engine stores more compacted versions than the configuration allows.
-  fileprivate func holdsTooMuch(_ configuration: StoreConfiguration) -> Bool {
+  fileprivate func isPurgeDue(_ configuration: StoreConfiguration) -> Bool {
     dropped.byteCount > max(configuration.droppedBytes, logicalBytes / 2)
       || dropped.count > max(configuration.droppedVersions, index.liveCount)
   }

@@ -1,5 +1,5 @@
-public import Primitives
 internal import Engine
+public import Primitives
 internal import Synchronization
 
 /// Reading key ranges, at the current revision or an older one.
@@ -55,7 +55,7 @@ extension Store {
       return RangeResult(count: Int64(count ?? 0), revision: present)
     }
     if slice.next != nil || !slice.missing.isEmpty {
-      slice.memory = MemoryShare(of: answerMemory)
+      slice.memory = MemoryShare(of: responseMemory)
     }
     try resolve(&slice, at: pin, wantsValues: wantsValues)
     while let next = slice.next, slice.records.count < plan.fetchLimit {
@@ -84,7 +84,7 @@ extension Store {
       slice.missingBytes += record.byteCount
     }
     if slice.missing.isEmpty { return }
-    slice.memory = MemoryShare(of: answerMemory)
+    slice.memory = MemoryShare(of: responseMemory)
     swap(&slice.records, &result.records)
     try resolve(&slice, at: pin)
     swap(&slice.records, &result.records)

@@ -38,8 +38,8 @@ extension Store {
   private func readAtOnce(
     _ transaction: TransactionOperation
   ) throws(StoreError) -> TransactionResult? {
-    let most = configuration.rangeSliceRecords
-    if transaction.readsPast || keysRead(by: transaction, atMost: most) > most { return nil }
+    let maximum = configuration.rangeSliceRecords
+    if transaction.readsPast || keysRead(by: transaction, atMost: maximum) > maximum { return nil }
     return try state.withLock { (state) throws(StoreError) -> TransactionResult? in
       state.newest.withoutValue > 0 ? nil : try transact(transaction, &state)
     }

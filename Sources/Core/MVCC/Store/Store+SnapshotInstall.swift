@@ -21,10 +21,10 @@ extension Store {
     let revision = loader.revision
     let new = LoadedState(loader.finish())
     // Hold the engine write lock, so that one state's batches cannot reach the other state's engine.
-    feeding.withLock { _ in
+    engineWriteLock.withLock { _ in
       state.withLock { state in
-        new.takePlace(of: &state)
-        place.withLock { $0 = engine }
+        new.exchange(of: &state)
+        currentEngine.withLock { $0 = engine }
         mayLackValues.store(state.newest.withoutValue > 0, ordering: .relaxed)
         recent.restart(after: revision)
       }
@@ -42,7 +42,7 @@ private final class LoadedState: @unchecked Sendable {
 
   init(_ state: consuming StoreState) { self.state = state }
 
-  func takePlace(of other: inout StoreState) {
+  func exchange(of other: inout StoreState) {
     state.continue(after: other)
     swap(&state, &other)
   }

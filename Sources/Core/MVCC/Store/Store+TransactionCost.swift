@@ -4,21 +4,21 @@ internal import Synchronization
 /// Estimating how much a transaction reads, before it is executed.
 extension Store {
   /// Estimates how many keys a read-only transaction will visit, like `estimatedCost(of:)` for a range. Counting stops
-  /// above `most`.
-  public func estimatedCost(of transaction: TransactionOperation, atMost most: Int) -> Int {
-    let count = keysRead(by: transaction, atMost: most)
+  /// above `maximum`.
+  public func estimatedCost(of transaction: TransactionOperation, atMost maximum: Int) -> Int {
+    let count = keysRead(by: transaction, atMost: maximum)
     return hasValuesInEngine || transaction.readsPast ? max(1_001, count) : count
   }
 
   /// Estimates the maximum number of keys that a transaction visits in its comparisons, and in the ranges and `prev_kv`
-  /// deletions of its larger branch. Counting stops above `most`. Cost: O(log n) per range.
-  public func keysRead(by transaction: TransactionOperation, atMost most: Int) -> Int {
+  /// deletions of its larger branch. Counting stops above `maximum`. Cost: O(log n) per range.
+  public func keysRead(by transaction: TransactionOperation, atMost maximum: Int) -> Int {
     var count = 1
-    for comparison in transaction.comparisons where count <= most {
+    for comparison in transaction.comparisons where count <= maximum {
       count += keysRead(in: comparison.keys)
     }
-    if count > most { return count }
-    let left = most - count
+    if count > maximum { return count }
+    let left = maximum - count
     return count
       + max(
         keysRead(by: transaction.success, atMost: left),
@@ -30,14 +30,14 @@ extension Store {
     deletion.returnsPrevious ? keysRead(in: deletion.keys) : 1
   }
 
-  private func keysRead(by steps: [TransactionOperation.Step], atMost most: Int) -> Int {
+  private func keysRead(by steps: [TransactionOperation.Step], atMost maximum: Int) -> Int {
     var count = 0
-    for step in steps where count <= most {
+    for step in steps where count <= maximum {
       switch step {
       case .range(let range): count += keysRead(by: range)
       case .put: count += 1
       case .deleteRange(let deletion): count += keysRead(by: deletion)
-      case .transaction(let nested): count += keysRead(by: nested, atMost: most - count)
+      case .transaction(let nested): count += keysRead(by: nested, atMost: maximum - count)
       }
     }
     return count
@@ -66,20 +66,21 @@ extension Store {
   /// - Returns: nil if the examined slices do not decide it.
   public func hasMemory(for command: StoreCommand, mayTakeLong: Bool = true) -> Bool? {
     if !command.mayNeedEngine(hasValuesInEngine) { return true }
-    let most = min(configuration.answerMemoryBytes, ProtocolLimits.answerBytes)
+    let maximum = min(configuration.answerMemoryBytes, ProtocolLimits.answerBytes)
     var needs = MemoryNeeds(store: self, mayTakeLong: mayTakeLong)
     let bytes: Int
     switch command {
-    case .transaction(let transaction): bytes = needs.bytes(for: [.transaction(transaction)], most)
-    case .deleteRange(let deletion): bytes = needs.bytes(for: [.deleteRange(deletion)], most)
+    case .transaction(let transaction):
+      bytes = needs.bytes(for: [.transaction(transaction)], maximum)
+    case .deleteRange(let deletion): bytes = needs.bytes(for: [.deleteRange(deletion)], maximum)
     default: return true
     }
-    if bytes > most { return false }
+    if bytes > maximum { return false }
     return needs.isKnown ? true : nil
   }
 }
 
-/// Counts the bytes that commands read from the engine. Counting stops above `most`.
+/// Counts the bytes that commands read from the engine. Counting stops above `maximum`.
 private struct MemoryNeeds {
   let store: Store
   let mayTakeLong: Bool
@@ -91,10 +92,10 @@ private struct MemoryNeeds {
     self.mayTakeLong = mayTakeLong
   }
 
-  mutating func bytes(for steps: [TransactionOperation.Step], _ most: Int) -> Int {
+  mutating func bytes(for steps: [TransactionOperation.Step], _ maximum: Int) -> Int {
     var bytes = 0
-    for step in steps where isKnown && bytes <= most {
-      let left = most - bytes
+    for step in steps where isKnown && bytes <= maximum {
+      let left = maximum - bytes
       switch step {
       case .range(let range): bytes += self.bytes(for: range, left)
       case .deleteRange(let deletion):
@@ -108,7 +109,7 @@ private struct MemoryNeeds {
     return bytes
   }
 
-  private mutating func bytes(for range: RangeOperation, _ most: Int) -> Int {
+  private mutating func bytes(for range: RangeOperation, _ maximum: Int) -> Int {
     let plan = RangePlan(range)
     let isPast = range.revision > .zero
     // Current values are not read if they are not requested, or if filters and limits exclude them.
@@ -118,7 +119,7 @@ private struct MemoryNeeds {
     var bytes = 0
     var left = plan.fetchLimit
     var next: Bytes? = range.keys.key
-    while let from = next, left > 0, bytes <= most {
+    while let from = next, left > 0, bytes <= maximum {
       let slice = store.state.withLock { state in
         var slice = RangeSlice()
         state.collect(

@@ -33,10 +33,10 @@ extension Store {
         if state.newest.withoutValue == 0 { mayLackValues.store(false, ordering: .relaxed) }
         return false
       }
-      let fed = state.fedRevision
+      let engineRevision = state.engineRevision
       let next = state.index.evictValues(
-        from: state.release.next, atMost: Self.sliceRecords, least: configuration.leftValueBytes,
-        mayGo: { $0.revision.main <= fed }, into: &exchanges)
+        from: state.release.next, atMost: Self.sliceRecords, minimum: configuration.leftValueBytes,
+        canEvict: { $0.revision.main <= engineRevision }, into: &exchanges)
       if !exchanges.isEmpty { mayLackValues.store(true, ordering: .relaxed) }
       for exchange in exchanges { state.take(exchange) }
       return state.release.note(
@@ -51,11 +51,11 @@ extension Store {
   /// Call this once, on a thread that may block. Readers and the writer continue meanwhile. Cost: a scan of the
   /// records.
   /// - Throws: `corrupt` naming the record, or `engineFailed`.
-  public func loadValues(while goesOn: () -> Bool = { true }) throws(StoreError) {
-    var end = state.withLock { $0.fedRevision.rawValue } + 1
-    while end > 0, goesOn(), hasRoom {
+  public func loadValues(while shouldContinue: () -> Bool = { true }) throws(StoreError) {
+    var end = state.withLock { $0.engineRevision.rawValue } + 1
+    while end > 0, shouldContinue(), hasRoom {
       let from = max(0, end - Self.sliceRevisions)
-      try loadValues(Revision(from), Revision(end), while: goesOn)
+      try loadValues(Revision(from), Revision(end), while: shouldContinue)
       end = from
     }
     // An eviction sets the flag under the same lock, so this cannot overwrite it with a stale value.
@@ -67,7 +67,7 @@ extension Store {
   }
 
   private func loadValues(
-    _ from: Revision, _ to: Revision, while goesOn: () -> Bool
+    _ from: Revision, _ to: Revision, while shouldContinue: () -> Bool
   ) throws(StoreError) {
     var records: [Record] = []
     var failure: EngineError?
@@ -86,7 +86,7 @@ extension Store {
           keep(records)
           records.removeAll(keepingCapacity: true)
         }
-        return goesOn()
+        return shouldContinue()
       }
       if let failure { throw failure }
     } catch {
@@ -152,10 +152,10 @@ extension Store {
 
   /// Reads nearby versions in one scan. They are given as indices into `revisions`, in ascending revision order.
   private func scan(
-    _ places: ArraySlice<Int>, of revisions: [SubRevision], into found: inout [Record?]
+    _ indices: ArraySlice<Int>, of revisions: [SubRevision], into found: inout [Record?]
   ) throws(StoreError) {
-    guard let first = places.first, let last = places.last else { return }
-    var rest = places
+    guard let first = indices.first, let last = indices.last else { return }
+    var rest = indices
     var failure: EngineError?
     do throws(EngineError) {
       try unsafe engine.visit(
@@ -163,11 +163,11 @@ extension Store {
         to: StoreLayout.firstKey(revisions[last].main.next)
       ) { key, value in
         guard let revision = unsafe StoreLayout.revision(ofRecordKey: key) else { return true }
-        while let place = rest.first, revisions[place] < revision { rest.removeFirst() }
-        guard let place = rest.first else { return false }
-        if revisions[place] != revision { return true }
+        while let index = rest.first, revisions[index] < revision { rest.removeFirst() }
+        guard let index = rest.first else { return false }
+        if revisions[index] != revision { return true }
         do throws(EngineError) {
-          found[place] = try unsafe StoreLayout.decodeRecord(key: key, value: value)
+          found[index] = try unsafe StoreLayout.decodeRecord(key: key, value: value)
         } catch {
           failure = error
           return false
@@ -180,8 +180,8 @@ extension Store {
       throw StoreError(error)
     }
     // Records that are not yet in the engine are among the recent changes.
-    for place in places where found[place] == nil {
-      found[place] = try record(at: revisions[place])
+    for index in indices where found[index] == nil {
+      found[index] = try record(at: revisions[index])
     }
   }
 
@@ -207,7 +207,7 @@ extension Store {
 struct ValueEviction: Sendable {
   /// The key to resume from.
   private(set) var next: Bytes = []
-  private var isUnderWay = false
+  private var isInProgress = false
   /// Whether the current sweep has evicted anything.
   private var hasReleased = false
   /// The memory usage below which no sweep starts, because the last one found nothing to evict.
@@ -217,7 +217,7 @@ struct ValueEviction: Sendable {
   mutating func isDue(_ bytes: Int, _ budget: Int) -> Bool {
     // Records that could not be evicted may have been deleted since.
     floor = min(floor, bytes + budget / 64)
-    return isUnderWay || bytes > max(budget, floor)
+    return isInProgress || bytes > max(budget, floor)
   }
 
   /// Records a slice's result, and returns whether to continue: until there is headroom, or a whole sweep evicts
@@ -225,15 +225,15 @@ struct ValueEviction: Sendable {
   mutating func note(_ next: Bytes?, released: Int, _ bytes: Int, _ budget: Int) -> Bool {
     hasReleased = hasReleased || released > 0
     self.next = next ?? []
-    isUnderWay = bytes > budget - budget / 16
-    if next != nil { return isUnderWay }
+    isInProgress = bytes > budget - budget / 16
+    if next != nil { return isInProgress }
     if hasReleased { floor = 0 }
     if !hasReleased {
       floor = bytes + budget / 64
-      isUnderWay = false
+      isInProgress = false
     }
     hasReleased = false
-    return isUnderWay
+    return isInProgress
   }
 }
 

@@ -35,25 +35,25 @@ extension Store {
     let keys = operation.keys
     let isLong =
       !keys.isSingleKey && state.index.liveCount(in: keys) > configuration.keysDeletedAtOnce
-    var doomed: [Record] = []
+    var targets: [Record] = []
     if keys.isSingleKey {
-      if let record = state.live(keys.key) { doomed.append(record) }
+      if let record = state.live(keys.key) { targets.append(record) }
     } else if !isLong || operation.returnsPrevious {
       state.index.forEachLive(from: keys.key, to: keys.upperBound) { record in
-        doomed.append(record)
+        targets.append(record)
         return true
       }
     }
-    var count = doomed.count
+    var count = targets.count
     if isLong {
       count = state.deleteMany(keys)
     } else {
-      for record in doomed { state.delete(record) }
+      for record in targets { state.delete(record) }
     }
     let fetched = state.fetched
     return DeleteRangeResult(
       deleted: Int64(count),
-      previous: operation.returnsPrevious ? doomed.map { whole($0, fetched) } : [],
+      previous: operation.returnsPrevious ? targets.map { whole($0, fetched) } : [],
       revision: state.effectiveRevision)
   }
 

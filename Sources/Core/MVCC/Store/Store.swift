@@ -9,22 +9,22 @@ internal import Synchronization
 /// last log entry, so that log replay resumes there after a crash. Anything that the engine lacks is in memory.
 public final class Store: Sendable {
   /// Cost: takes a lock.
-  public var engine: any Engine { place.withLock { $0 } }
+  public var engine: any Engine { currentEngine.withLock { $0 } }
   public let configuration: StoreConfiguration
   public let loadStatistics: LoadStatistics
 
   let state: Mutex<StoreState>
   let recent: RecentRecords
   /// The engine write lock, which serializes writes to the engine and flushes.
-  let feeding = Mutex(())
-  let place: Mutex<any Engine>
+  let engineWriteLock = Mutex(())
+  let currentEngine: Mutex<any Engine>
   /// Whether any key's value may be evicted.
   let mayLackValues: Atomic<Bool>
   let published: Atomic<Int64>
   let complete: Atomic<Int64>
   let written = Atomic<Int64>(0)
   let rangeCount = Atomic<Int64>(0)
-  let answerMemory: AnswerMemory
+  let responseMemory: ResponseMemory
 
   /// Opens the store in an engine. An empty engine gives an empty store at revision 1.
   ///
@@ -41,9 +41,9 @@ public final class Store: Sendable {
       leavingValuesFrom: isSmall ? .max : configuration.leftValueBytes,
       chunksAtOnce: configuration.chunksAtOnce)
     loadStatistics = loader.statistics
-    place = Mutex(engine)
+    currentEngine = Mutex(engine)
     self.configuration = configuration
-    answerMemory = AnswerMemory(limit: configuration.answerMemoryBytes)
+    responseMemory = ResponseMemory(limit: configuration.answerMemoryBytes)
     let revision = loader.revision
     recent = RecentRecords(
       after: revision, maxBytes: configuration.recentRecordBytes, pause: configuration.pause)
@@ -131,7 +131,7 @@ public final class Store: Sendable {
   /// Returns whether all keys attached to a lease satisfy a predicate. The predicate may run under the store lock, and
   /// sees the keys in no particular order.
   public func everyKey(of id: LeaseID, satisfies isTrue: (Bytes) -> Bool) -> Bool {
-    let answer = state.withLock { state -> Bool? in
+    let result = state.withLock { state -> Bool? in
       // Keys with pending tombstones are still attached to their lease.
       let hasAll = state.deletions.isEmpty
       var refused: [Bytes] = []
@@ -142,7 +142,7 @@ public final class Store: Sendable {
       }
       return holds.map { $0 && refused.allSatisfy { state.live($0) == nil } }
     }
-    if let answer { return answer }
+    if let result { return result }
     var holds = true
     forEachSlice(ofKeysOf: id) {
       holds = $0.allSatisfy(isTrue)

@@ -53,14 +53,15 @@ struct StoreMeta {
 extension StoreLayout {
   /// Reads one entry of the `records` table.
   static func decodeRecord(
-    key: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer, leavingValuesFrom least: Int = .max
+    key: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer,
+    leavingValuesFrom minimum: Int = .max
   ) throws(EngineError) -> Record {
     guard let revision = unsafe revision(ofRecordKey: key) else {
       throw .corrupt(detail: "a key of \(key.count) bytes names no revision")
     }
     do throws(DecodingError) {
       return try unsafe Record.decode(
-        revision: revision, stored: value, leavingValuesFrom: least)
+        revision: revision, stored: value, leavingValuesFrom: minimum)
     } catch {
       throw .corrupt(detail: "the record of revision \(revision) is damaged")
     }

@@ -18,7 +18,7 @@ struct StoreState: ~Copyable {
     /// Whether all of the batch's tombstones have been created.
     var isComplete: Bool { deletions.allSatisfy(\.isComplete) }
     /// The total size to write to the engine, including tombstones.
-    var fedBytes: Int { deletions.reduce(byteCount) { $0 + $1.byteCount } }
+    var engineBytes: Int { deletions.reduce(byteCount) { $0 + $1.byteCount } }
     var recordCount: Int { deletions.reduce(records.count) { $0 + $1.records.count } }
   }
 
@@ -45,7 +45,7 @@ struct StoreState: ~Copyable {
   /// The revision of the last sealed batch.
   var publishedRevision = Revision(1)
   /// The revision up to which the engine has everything.
-  var fedRevision = Revision(1)
+  var engineRevision = Revision(1)
   /// The applied index that the engine has.
   var fedIndex = LogIndex.zero
   /// What was applied since the last sealed batch.
@@ -67,7 +67,7 @@ struct StoreState: ~Copyable {
   /// The events of the current transaction, excluding those of lazy range deletions.
   var events: [WatchEvent] = []
   /// The current transaction's lazy range deletions, each with the number of `events` that precede it.
-  var begun: [(place: Int, deletion: LazyRangeDeletion)] = []
+  var started: [(position: Int, deletion: LazyRangeDeletion)] = []
   /// The records prefetched from the engine for the current command.
   var fetched: FetchedRecords = [:]
   /// The number of changes in the current transaction, including lazily deleted keys.
@@ -162,7 +162,7 @@ struct StoreState: ~Copyable {
       open.byteCount += bytes
       unwrittenBytes += bytes
     }
-    if begun.isEmpty { recent.append(events[...]) } else { placeDeletions(in: recent) }
+    if started.isEmpty { recent.append(events[...]) } else { reserveDeletionGaps(in: recent) }
     events.removeAll(keepingCapacity: true)
   }
 
@@ -170,14 +170,14 @@ struct StoreState: ~Copyable {
   func checkInvariants() {
     index.checkInvariants()
     invariant(changeCount == 0, "\(changeCount) changes of a transaction that has ended")
-    invariant(deletions.isEmpty, "\(deletions.count) deletions owe tombstones")
+    invariant(deletions.isEmpty, "\(deletions.count) deletions are still pending")
     invariant(floor <= revision.rawValue, "floor \(floor) is past revision \(revision)")
     invariant(sealedFloor <= floor, "sealed floor \(sealedFloor) is past floor \(floor)")
     invariant(
       finishedFloor <= sealedFloor, "finished \(finishedFloor) is past floor \(sealedFloor)")
     invariant(
-      fedRevision <= publishedRevision && publishedRevision <= revision,
-      "fed \(fedRevision), published \(publishedRevision), applied \(revision)")
+      engineRevision <= publishedRevision && publishedRevision <= revision,
+      "fed \(engineRevision), published \(publishedRevision), applied \(revision)")
     var live = 0
     var attached = 0
     var bytes: Int64 = 0

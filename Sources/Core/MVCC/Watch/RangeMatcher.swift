@@ -7,7 +7,7 @@ internal import Primitives
 struct RangeMatcher<Element: Sendable>: Sendable {
   /// A handle for removing a registration.
   struct Token: Hashable, Sendable {
-    fileprivate var place: Int32
+    fileprivate var slot: Int32
   }
 
   /// The subscribers of one range.
@@ -15,21 +15,21 @@ struct RangeMatcher<Element: Sendable>: Sendable {
     var range: KeyRange
     var elements: [Element] = []
     /// The token of each element, parallel to `elements`.
-    var places: [Int32] = []
+    var slots: [Int32] = []
     /// The range's node in the tree, or -1 for a single key.
     var node: IntervalTree.Index = -1
   }
 
   /// The current location of a registration.
-  private struct Place: Sendable {
+  private struct Location: Sendable {
     var group: Int32
     var position: Int32
   }
 
   private var groups: [Group] = []
   private var freeGroups: [Int32] = []
-  private var places: [Place] = []
-  private var freePlaces: [Int32] = []
+  private var slots: [Location] = []
+  private var freeSlots: [Int32] = []
   private var singleKeys: [Bytes: Int32] = [:]
   private var ranges: [KeyRange: Int32] = [:]
   private var tree = IntervalTree()
@@ -41,38 +41,38 @@ struct RangeMatcher<Element: Sendable>: Sendable {
   mutating func insert(_ range: KeyRange, _ element: Element) -> Token {
     let group = groupIndex(for: range)
     let position = groups[Int(group)].elements.count
-    let entry = Place(group: group, position: Int32(position))
-    let place: Int32
-    if let free = freePlaces.popLast() {
-      place = free
-      places[Int(free)] = entry
+    let entry = Location(group: group, position: Int32(position))
+    let slot: Int32
+    if let free = freeSlots.popLast() {
+      slot = free
+      slots[Int(free)] = entry
     } else {
-      place = Int32(places.count)
-      places.append(entry)
+      slot = Int32(slots.count)
+      slots.append(entry)
     }
     groups[Int(group)].elements.append(element)
-    groups[Int(group)].places.append(place)
+    groups[Int(group)].slots.append(slot)
     count += 1
-    return Token(place: place)
+    return Token(slot: slot)
   }
 
   mutating func remove(_ token: Token) {
-    let place = places[Int(token.place)]
-    invariant(place.group >= 0, "a watch is removed twice")
-    let group = Int(place.group)
-    let position = Int(place.position)
+    let slot = slots[Int(token.slot)]
+    invariant(slot.group >= 0, "a watch is removed twice")
+    let group = Int(slot.group)
+    let position = Int(slot.position)
     let last = groups[group].elements.count - 1
     if position != last {
       groups[group].elements.swapAt(position, last)
-      groups[group].places.swapAt(position, last)
-      places[Int(groups[group].places[position])].position = Int32(position)
+      groups[group].slots.swapAt(position, last)
+      slots[Int(groups[group].slots[position])].position = Int32(position)
     }
     groups[group].elements.removeLast()
-    groups[group].places.removeLast()
-    places[Int(token.place)] = Place(group: -1, position: -1)
-    freePlaces.append(token.place)
+    groups[group].slots.removeLast()
+    slots[Int(token.slot)] = Location(group: -1, position: -1)
+    freeSlots.append(token.slot)
     count -= 1
-    if last == 0 { dissolve(place.group) }
+    if last == 0 { dissolve(slot.group) }
   }
 
   /// Calls `body` with each subscriber whose range contains `key`.

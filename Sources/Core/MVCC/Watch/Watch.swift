@@ -50,7 +50,7 @@ struct Watch: Sendable {
   /// Whether the watch is in the stream's `behind` list.
   var isListedBehind = false
   /// Whether anything was sent since the last round of progress notifications.
-  var wasTold = false
+  var hasSentEvents = false
   /// Whether the watch is in the stream's `idle` list.
   var isListedIdle = false
 

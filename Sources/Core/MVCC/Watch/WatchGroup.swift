@@ -25,7 +25,7 @@ public final class WatchGroup: @unchecked Sendable {
   let lastEvent = LastWatchEvent()
 
   /// The maximum buffer capacity that is retained for reuse.
-  private static let keptPlaces = 4_096
+  private static let retainedCapacity = 4_096
 
   /// Creates a group that serves all ready clients in one pass, without time slices.
   /// - Parameter execute: runs a closure on the thread, soon; called from any thread and without a lock held.
@@ -61,30 +61,30 @@ public final class WatchGroup: @unchecked Sendable {
     var clients = served
     served = []
     ready.withLock { swap(&$0, &clients) }
-    let count = takeTurn(clients, from: 0)
-    if count < clients.count { return leave(clients, from: count) }
-    clients.removeAll(keepingCapacity: clients.capacity <= Self.keptPlaces)
+    let count = serveTimeSlice(clients, from: 0)
+    if count < clients.count { return postpone(clients, from: count) }
+    clients.removeAll(keepingCapacity: clients.capacity <= Self.retainedCapacity)
     served = clients
   }
 
   /// Serves clients from index `first` until the time slice ends. Returns the index of the first unserved client.
-  private func takeTurn(_ clients: [Client], from first: Int) -> Int {
+  private func serveTimeSlice(_ clients: [Client], from first: Int) -> Int {
     steps = 0
-    var place = first
-    while place < clients.count, place == first || !isTurnOver(steps) {
-      clients[place].pull()
-      place += 1
+    var index = first
+    while index < clients.count, index == first || !isTurnOver(steps) {
+      clients[index].pull()
+      index += 1
     }
     // Do not retain the event: the next one may not come for a long time.
     lastEvent.forget()
-    return place
+    return index
   }
 
   /// Defers the remaining clients to later time slices. Clients woken in the meantime do not wait for them.
-  private func leave(_ clients: [Client], from first: Int) {
+  private func postpone(_ clients: [Client], from first: Int) {
     executeInTurn {
-      let place = self.takeTurn(clients, from: first)
-      if place < clients.count { self.leave(clients, from: place) }
+      let index = self.serveTimeSlice(clients, from: first)
+      if index < clients.count { self.postpone(clients, from: index) }
     }
   }
 }

@@ -11,7 +11,7 @@ public final class WatchHub: Sendable {
   struct State: Sendable {
     var matcher = RangeMatcher<WatchReference>()
     var streams: [WatchStream?] = []
-    var freePlaces: [Int] = []
+    var freeIndices: [Int] = []
     /// The streams that wait for a revision to be published before they can report progress.
     var awaitingProgress: [WatchStream] = []
     /// The next event to publish, if the last `publish` call stopped early.
@@ -68,10 +68,10 @@ public final class WatchHub: Sendable {
     in group: WatchGroup? = nil, onReady: @escaping @Sendable () -> Void
   ) -> WatchStream {
     state.withLock { state in
-      let place = state.freePlaces.popLast() ?? state.streams.count
-      if place == state.streams.count { state.streams.append(nil) }
-      let stream = WatchStream(hub: self, place: place, group: group, onReady: onReady)
-      state.streams[place] = stream
+      let hubIndex = state.freeIndices.popLast() ?? state.streams.count
+      if hubIndex == state.streams.count { state.streams.append(nil) }
+      let stream = WatchStream(hub: self, hubIndex: hubIndex, group: group, onReady: onReady)
+      state.streams[hubIndex] = stream
       return stream
     }
   }
@@ -136,11 +136,11 @@ public final class WatchHub: Sendable {
   }
 
   /// Removes a closed stream.
-  func forget(place: Int, statistics: WatchStatistics) {
+  func forget(hubIndex: Int, statistics: WatchStatistics) {
     state.withLock { state in
       state.past.add(statistics)
-      state.streams[place] = nil
-      state.freePlaces.append(place)
+      state.streams[hubIndex] = nil
+      state.freeIndices.append(hubIndex)
     }
   }
 
@@ -162,7 +162,7 @@ public final class WatchHub: Sendable {
     let last = published
     guard last < revision else { return true }
     var (position, touched) = takeUnfinished(after: last)
-    let toldBefore = touched.count
+    let previouslyTouched = touched.count
     var stepsLeft = bounds.publicationSteps
     while let next = position {
       if stepsLeft <= 0 {
@@ -202,11 +202,13 @@ public final class WatchHub: Sendable {
     }
     // Streams that already had part of the transaction are woken again once it is complete.
     var groups: [WatchGroup] = []
-    for stream in touched[(reached > last ? 0 : toldBefore)...] {
-      if let group = stream.endPublication(isOver: !isWithinTransaction) { groups.append(group) }
+    for stream in touched[(reached > last ? 0 : previouslyTouched)...] {
+      if let group = stream.endPublication(isFinished: !isWithinTransaction) {
+        groups.append(group)
+      }
     }
     for group in groups { group.wake() }
-    if reached > last { wakeThoseAwaitingProgress(reached) }
+    if reached > last { wakeStreamsAwaitingProgress(reached) }
     return position == nil
   }
 
@@ -268,7 +270,7 @@ public final class WatchHub: Sendable {
     return streams.filter { $0.fallBehind(from: from, through: revision) }
   }
 
-  private func wakeThoseAwaitingProgress(_ revision: Revision) {
+  private func wakeStreamsAwaitingProgress(_ revision: Revision) {
     let waiting = state.withLock { state in
       let waiting = state.awaitingProgress
       state.awaitingProgress = []

@@ -46,7 +46,9 @@ extension WatchSource {
   {
     let slice = try historyEvents(
       from: from, through: through, maxEvents: maxEvents, longest: .max)
-    guard let slice else { fatalError("invariant violated: history is longer than any number") }
+    guard let slice else {
+      fatalError("invariant violated: an unlimited history read returned nil")
+    }
     return slice
   }
 }

@@ -7,16 +7,16 @@ internal import Synchronization
 /// `cancel` must be sent before any later output of `next`.
 public final class WatchStream: Sendable {
   private let hub: WatchHub
-  private let place: Int
+  private let hubIndex: Int
   private let group: WatchGroup?
   private let onReady: @Sendable () -> Void
   private let state: Mutex<WatchStreamState>
 
   init(
-    hub: WatchHub, place: Int, group: WatchGroup?, onReady: @escaping @Sendable () -> Void
+    hub: WatchHub, hubIndex: Int, group: WatchGroup?, onReady: @escaping @Sendable () -> Void
   ) {
     self.hub = hub
-    self.place = place
+    self.hubIndex = hubIndex
     self.group = group
     self.onReady = onReady
     state = Mutex(WatchStreamState(bounds: hub.bounds))
@@ -140,8 +140,8 @@ public final class WatchStream: Sendable {
     for _ in 0..<hub.bounds.slicesPerRead {
       guard var plan = state.withLock({ $0.isClosed ? nil : $0.catchUp() }) else { return true }
       switch readSlice(for: &plan, longest: longest) {
-      case .isInVain: continue
-      case .isEnough: return true
+      case .noOutput: continue
+      case .done: return true
       case .isTooLong: return false
       }
     }
@@ -150,18 +150,18 @@ public final class WatchStream: Sendable {
 
   private enum SliceOutcome {
     /// The slice produced no output, so read the next one before waking the client.
-    case isInVain
-    case isEnough
+    case noOutput
+    case done
     /// The slice was not read, because a transaction in it has too many events.
     case isTooLong
   }
 
   /// Builds a response that is too large for `next` to build inline. Returns false if none is pending.
   private func makeLongResponse() -> Bool {
-    guard let begun = state.withLock({ $0.beginLongResponse() }) else { return false }
-    var events = begun.events
+    guard let started = state.withLock({ $0.beginLongResponse() }) else { return false }
+    var events = started.events
     let response = events.takeTransaction()
-    state.withLock { [events] in $0.endLongResponse(begun.handle, response, rest: events) }
+    state.withLock { [events] in $0.endLongResponse(started.handle, response, rest: events) }
     return true
   }
 
@@ -187,10 +187,10 @@ public final class WatchStream: Sendable {
     } catch .compacted {
       let floor = hub.source.compactedRevision
       change { $0.cancelCompacted(in: plan, floor: floor) }
-      return .isInVain
+      return .noOutput
     } catch {
       change { $0.cancelAll(in: plan, reason: "the history cannot be read: \(error)") }
-      return .isEnough
+      return .done
     }
     invariant(slice.through >= plan.from, "events from \(plan.from) end at \(slice.through)")
     let finds = plan.finds(slice)
@@ -203,7 +203,7 @@ public final class WatchStream: Sendable {
     return state.withLock { [rest] state in
       if isRecent { state.statistics.recentReads += 1 } else { state.statistics.historyReads += 1 }
       state.apply(slice, to: plan, finds: rest)
-      return state.ready.isEmpty && !state.behind.isEmpty ? .isInVain : .isEnough
+      return state.ready.isEmpty && !state.behind.isEmpty ? .noOutput : .done
     }
   }
 
@@ -215,7 +215,7 @@ public final class WatchStream: Sendable {
       state.isClosed = true
       return state.statistics
     }
-    if let statistics { hub.forget(place: place, statistics: statistics) }
+    if let statistics { hub.forget(hubIndex: hubIndex, statistics: statistics) }
   }
 
   // MARK: For the hub
@@ -244,9 +244,9 @@ public final class WatchStream: Sendable {
 
   /// Wakes the client to pull the queued events. Unless the publication has finished, another call follows.
   /// - Returns: the group that the hub must wake after it has processed all streams, if any.
-  func endPublication(isOver: Bool) -> WatchGroup? {
+  func endPublication(isFinished: Bool) -> WatchGroup? {
     let wakes = state.withLock { state in
-      state.isTouched = !isOver
+      state.isTouched = !isFinished
       return state.takeWake()
     }
     guard wakes else { return nil }
@@ -265,7 +265,7 @@ public final class WatchStream: Sendable {
     let (wakes, waits) = state.withLock { state -> (Bool, Bool) in
       let waits = state.requestedProgress != nil && !state.isClosed
       state.isWaitingForProgress = waits
-      return (waits && state.mayReportProgress(published) && state.takeWake(), waits)
+      return (waits && state.canReportProgress(published) && state.takeWake(), waits)
     }
     if wakes { wakeClient() }
     return waits
@@ -279,16 +279,16 @@ public final class WatchStream: Sendable {
   var statistics: WatchStatistics { state.withLock { $0.statistics } }
 
   /// Mutates the state, then unregisters removed watches from the hub outside the lock.
-  private func change<Answer: Sendable>(
-    _ body: (inout WatchStreamState) -> Answer
-  ) -> Answer {
-    let (answer, released) = state.withLock { state in
-      let answer = body(&state)
+  private func change<Output: Sendable>(
+    _ body: (inout WatchStreamState) -> Output
+  ) -> Output {
+    let (result, released) = state.withLock { state in
+      let result = body(&state)
       let released = state.released
       if !released.isEmpty { state.released = [] }
-      return (answer, released)
+      return (result, released)
     }
     if !released.isEmpty { hub.unregister(released) }
-    return answer
+    return result
   }
 }

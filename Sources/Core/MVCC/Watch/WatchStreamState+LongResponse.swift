@@ -12,10 +12,10 @@ extension WatchStreamState {
   /// Returns whether a watch's next response must be built by `readHistory`, and requests that if possible.
   mutating func leavesResponse(to handle: WatchHandle, in slot: Int) -> Bool {
     switch longResponse {
-    case .wanted(handle), .underWay(handle): return true
+    case .wanted(handle), .inProgress(handle): return true
     case .none: break
     // Only one long response is built at a time.
-    case .wanted, .underWay, .made: return beginsLong(slots[slot].fetched)
+    case .wanted, .inProgress, .made: return beginsLong(slots[slot].fetched)
     }
     guard beginsLong(slots[slot].fetched) else { return false }
     longResponse = .wanted(handle)
@@ -31,7 +31,7 @@ extension WatchStreamState {
   /// Takes the fetched events of the watch that requested a long response.
   mutating func beginLongResponse() -> (handle: WatchHandle, events: FIFOQueue<WatchEvent>)? {
     guard case .wanted(let handle) = longResponse, let slot = live(handle) else { return nil }
-    longResponse = .underWay(handle)
+    longResponse = .inProgress(handle)
     let events = slots[slot].fetched
     slots[slot].fetched = FIFOQueue()
     statistics.pendingEvents -= events.count
@@ -43,7 +43,7 @@ extension WatchStreamState {
     _ handle: WatchHandle, _ events: [WatchEvent], rest: FIFOQueue<WatchEvent>
   ) {
     // The watch may have been canceled in the meantime.
-    guard case .underWay(handle) = longResponse, let slot = live(handle), let last = events.last
+    guard case .inProgress(handle) = longResponse, let slot = live(handle), let last = events.last
     else { return }
     slots[slot].fetched = rest
     statistics.pendingEvents += events.count + rest.count
@@ -66,9 +66,9 @@ extension WatchStreamState {
   /// Discards the long response of a canceled watch.
   mutating func dropLongResponse(to handle: WatchHandle) {
     switch longResponse {
-    case .wanted(handle), .underWay(handle): longResponse = .none
+    case .wanted(handle), .inProgress(handle): longResponse = .none
     case .made(let response) where response.handle == handle: _ = takeLongResponse()
-    case .none, .wanted, .underWay, .made: break
+    case .none, .wanted, .inProgress, .made: break
     }
   }
 }

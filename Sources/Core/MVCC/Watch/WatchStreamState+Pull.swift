@@ -78,7 +78,7 @@ extension WatchStreamState {
   }
 
   private mutating func note(_ revision: Revision, sentOn slot: Int) {
-    slots[slot].wasTold = true
+    slots[slot].hasSentEvents = true
     sentThrough = max(sentThrough, revision)
   }
 
@@ -200,14 +200,14 @@ extension WatchStreamState {
       else { continue }
       return .progress(watchID: slots[slot].id, revision: published)
     }
-    guard mayReportProgress(published) else { return nil }
+    guard canReportProgress(published) else { return nil }
     requestedProgress = nil
     return .progress(watchID: -1, revision: published)
   }
 
   /// Returns whether progress was requested, and every watch has been sent everything up to `published` apart from the
   /// events in the `ready` list.
-  mutating func mayReportProgress(_ published: Revision) -> Bool {
+  mutating func canReportProgress(_ published: Revision) -> Bool {
     guard let requested = requestedProgress, requested <= published, !slotOfID.isEmpty else {
       return false
     }

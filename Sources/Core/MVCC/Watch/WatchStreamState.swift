@@ -32,7 +32,7 @@ struct WatchStreamState: Sendable {
     /// Waiting for `readHistory` to build it.
     case wanted(WatchHandle)
     /// Being built by `readHistory`.
-    case underWay(WatchHandle)
+    case inProgress(WatchHandle)
     case made(LongResponse)
   }
 
@@ -143,14 +143,14 @@ struct WatchStreamState: Sendable {
   ) -> Int64? {
     guard let slot = live(handle) else { return nil }
     let id = slots[slot].id
-    let asked = slots[slot].request.startRevision
-    let first = asked == .zero ? current.next : max(asked, Revision(1))
+    let requested = slots[slot].request.startRevision
+    let first = requested == .zero ? current.next : max(requested, Revision(1))
     slots[slot].token = token
     slots[slot].first = first
     slots[slot].next = first
     // Before the first compaction, report the floor as -1. To clients, 0 would mean that the watch was not compacted.
     let floor = compacted == .zero ? Revision(-1) : compacted
-    if asked != .zero, asked < floor {
+    if requested != .zero, requested < floor {
       cancelCompacted(slot, at: floor)
     } else if first > complete, slots[slot].target < first {
       slots[slot].phase = .synced
@@ -274,8 +274,8 @@ struct WatchStreamState: Sendable {
   /// call. Returns whether the list is non-empty.
   mutating func listIdle() -> Bool {
     for slot in slots.indices where slots[slot].isLive && slots[slot].request.progressNotify {
-      if slots[slot].wasTold {
-        slots[slot].wasTold = false
+      if slots[slot].hasSentEvents {
+        slots[slot].hasSentEvents = false
       } else if !slots[slot].isListedIdle {
         slots[slot].isListedIdle = true
         idle.append(handle(of: slot))
@@ -298,7 +298,7 @@ enum WatchCreationError: Error, Hashable, Sendable {
     case .duplicate: "mvcc: duplicate watch ID provided on the WatchStream"
     case .emptyRange: "mvcc: watcher range is empty"
     case .tooMany(let bound):
-      "the stream has \(bound) watches, which is the most it may have: open another stream"
+      "the stream has \(bound) watches, which is the limit: open another stream"
     }
   }
 }

@@ -4,44 +4,44 @@ internal import Primitives
 ///
 /// Cost: amortized O(1). Memory is kept for reuse.
 struct InFlight: Sendable {
-  private struct Portion: Sendable {
+  private struct Batch: Sendable {
     var last: LogIndex
     var bytes: Int
   }
 
-  private var portions: [Portion] = []
+  private var batches: [Batch] = []
   private var head = 0
   /// The total size of the batches.
   private(set) var bytes = 0
 
-  var count: Int { portions.count - head }
+  var count: Int { batches.count - head }
 
   /// Adds a batch that ends at `last`.
   mutating func add(through last: LogIndex, bytes: Int) {
-    portions.append(Portion(last: last, bytes: bytes))
+    batches.append(Batch(last: last, bytes: bytes))
     self.bytes += bytes
   }
 
   /// Removes the batches that end at or before `index`.
   mutating func remove(through index: LogIndex) {
-    while head < portions.count, portions[head].last <= index { removeFirst() }
+    while head < batches.count, batches[head].last <= index { removeFirst() }
   }
 
   mutating func removeFirst() {
-    guard head < portions.count else { return }
-    bytes -= portions[head].bytes
+    guard head < batches.count else { return }
+    bytes -= batches[head].bytes
     head += 1
-    if head == portions.count {
-      portions.removeAll(keepingCapacity: true)
+    if head == batches.count {
+      batches.removeAll(keepingCapacity: true)
       head = 0
-    } else if head >= 64, head * 2 >= portions.count {
-      portions.removeFirst(head)
+    } else if head >= 64, head * 2 >= batches.count {
+      batches.removeFirst(head)
       head = 0
     }
   }
 
   mutating func removeAll() {
-    portions.removeAll(keepingCapacity: true)
+    batches.removeAll(keepingCapacity: true)
     head = 0
     bytes = 0
   }

@@ -23,7 +23,7 @@ struct Progress: Sendable {
     /// Whether the member had acknowledged entries to this leader before it lost its state.
     var hasForgottenEntries = false
     /// Whether the member has since installed a snapshot, which completes the recovery.
-    var isOver = false
+    var isFinished = false
   }
 
   let member: MemberID
@@ -64,7 +64,7 @@ struct Progress: Sendable {
   var isSilent: Bool { !isActive && !wasActive }
 
   /// Starts a new quorum check interval.
-  mutating func beginLook() {
+  mutating func startQuorumCheck() {
     wasActive = isActive
     isActive = false
   }
@@ -93,11 +93,11 @@ struct Progress: Sendable {
 
   /// Records that the follower's log is durable up to `index`. Returns false if that was already known.
   mutating func accepted(_ index: LogIndex) -> Bool {
-    let isNews = index > matchIndex
+    let hasAdvanced = index > matchIndex
     matchIndex = max(matchIndex, index)
     nextIndex = max(nextIndex, index.next)
-    if isNews { hasProbe = false }
-    return isNews
+    if hasAdvanced { hasProbe = false }
+    return hasAdvanced
   }
 
   /// Handles a rejection, where `agreeing` is the last index at which the logs may match. Returns false if it is stale.
@@ -124,7 +124,7 @@ struct Progress: Sendable {
   }
 
   /// Whether the member has reported lost state, and has neither been admitted nor installed a snapshot since.
-  var isRecovering: Bool { recovery.map { !$0.isOver && !$0.isAdmitted } ?? false }
+  var isRecovering: Bool { recovery.map { !$0.isFinished && !$0.isAdmitted } ?? false }
 
   /// Returns whether this leader has admitted an instance.
   func hasAdmitted(_ instance: MemberInstance) -> Bool {
@@ -135,7 +135,7 @@ struct Progress: Sendable {
   /// has since installed a snapshot: the report is stale, and a demotion could cost the cluster its quorum.
   mutating func beginRecovery(_ instance: MemberInstance) -> Bool {
     if let recovery, recovery.instance == instance {
-      if recovery.isOver { return false }
+      if recovery.isFinished { return false }
     } else {
       recovery = Recovery(instance: instance)
     }
@@ -149,16 +149,16 @@ struct Progress: Sendable {
   /// Returns whether an acknowledgement is valid. For a recovering member, indexes before its demotion may come from
   /// the lost state, and only later ones prove that it has recovered.
   mutating func acknowledgementCounts(_ index: LogIndex) -> Bool {
-    guard let recovery, !recovery.isOver, !recovery.isAdmitted else { return true }
+    guard let recovery, !recovery.isFinished, !recovery.isAdmitted else { return true }
     guard let demotedAt = recovery.demotedAt, index >= demotedAt else { return false }
-    self.recovery?.isOver = true
+    self.recovery?.isFinished = true
     return true
   }
 
   /// Advances `nextIndex` for an acknowledgement that is not valid yet. A snapshot from an earlier leader may end
   /// before `demotedAt`, and the member then needs the entries in between, or it would never send a valid
   /// acknowledgement. Returns false if there is nothing new to send.
-  mutating func hasHeardEnd(at index: LogIndex) -> Bool {
+  mutating func advanceNextIndex(at index: LogIndex) -> Bool {
     guard state == .probe, index >= nextIndex else { return false }
     nextIndex = index.next
     hasProbe = false

@@ -17,7 +17,7 @@ struct ReadIndexQueue: Sendable {
   /// The commit index when the current round started.
   private(set) var index = LogIndex.zero
   /// Whether a round is awaiting a quorum.
-  private(set) var isUnderWay = false
+  private(set) var isInProgress = false
 
   var count: Int { waiting.count + current.count }
 
@@ -28,12 +28,12 @@ struct ReadIndexQueue: Sendable {
     swap(&waiting, &current)
     number = HeartbeatRound(rawValue: number.rawValue + 1)
     index = commit
-    isUnderWay = true
+    isInProgress = true
   }
 
   /// Finishes the current round, and returns the reads that may be served at `index`.
   mutating func confirm() -> [Reader] {
-    isUnderWay = false
+    isInProgress = false
     defer { current.removeAll(keepingCapacity: true) }
     return current
   }
@@ -54,7 +54,7 @@ struct ForwardedReads: Sendable {
   /// The ID of the current request. IDs differ across restarts.
   private(set) var context: ReadContext
   /// The reads that the current request covers.
-  private(set) var asked: [ReadID] = []
+  private(set) var requested: [ReadID] = []
   /// The reads that arrived after the current request was sent, and wait for the next one.
   private(set) var waiting: [ReadID] = []
   /// Ticks since the current request was first sent.
@@ -62,31 +62,31 @@ struct ForwardedReads: Sendable {
 
   init(first: UInt64) { context = ReadContext(rawValue: first) }
 
-  var count: Int { asked.count + waiting.count }
-  var isUnderWay: Bool { !asked.isEmpty }
+  var count: Int { requested.count + waiting.count }
+  var isInProgress: Bool { !requested.isEmpty }
 
   mutating func add(_ read: ReadID) { waiting.append(read) }
 
   /// Starts the next request for all waiting reads.
   mutating func begin() {
-    swap(&waiting, &asked)
+    swap(&waiting, &requested)
     context = ReadContext(rawValue: context.rawValue &+ 1)
     age = 0
   }
 
   /// Finishes the current request, and returns the reads that it covers.
   mutating func confirm() -> [ReadID] {
-    defer { asked.removeAll(keepingCapacity: true) }
-    return asked
+    defer { requested.removeAll(keepingCapacity: true) }
+    return requested
   }
 
   /// Removes and returns all reads.
   mutating func removeAll() -> [ReadID] {
     if count == 0 { return [] }
     defer {
-      asked.removeAll()
+      requested.removeAll()
       waiting.removeAll()
     }
-    return asked + waiting
+    return requested + waiting
   }
 }

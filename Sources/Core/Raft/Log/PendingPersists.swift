@@ -6,7 +6,7 @@ struct PendingPersists: Sendable {
     var number: PersistNumber
     /// The last entry that is durable once this effect completes.
     var through: LogIndex
-    var promises: [Message]
+    var heldMessages: [Message]
   }
 
   private var pending: [Pending] = []
@@ -15,21 +15,21 @@ struct PendingPersists: Sendable {
   var isEmpty: Bool { pending.isEmpty }
 
   /// Adds an effect and returns its number.
-  mutating func add(through: LogIndex, promises: [Message]) -> PersistNumber {
+  mutating func add(through: LogIndex, heldMessages: [Message]) -> PersistNumber {
     lastNumber = PersistNumber(rawValue: lastNumber.rawValue + 1)
-    pending.append(Pending(number: lastNumber, through: through, promises: promises))
+    pending.append(Pending(number: lastNumber, through: through, heldMessages: heldMessages))
     return lastNumber
   }
 
   /// Holds messages until the latest effect completes.
-  mutating func attach(_ promises: [Message]) {
-    pending[pending.count - 1].promises.append(contentsOf: promises)
+  mutating func attach(_ heldMessages: [Message]) {
+    pending[pending.count - 1].heldMessages.append(contentsOf: heldMessages)
   }
 
   /// Accounts for a truncation: earlier effects must not mark the replacement entries from `index` on as durable.
   mutating func truncate(from index: LogIndex) {
-    for place in pending.indices {
-      pending[place].through = min(pending[place].through, LogIndex(index.rawValue - 1))
+    for slot in pending.indices {
+      pending[slot].through = min(pending[slot].through, LogIndex(index.rawValue - 1))
     }
   }
 

@@ -74,7 +74,7 @@ struct RaftLog: Sendable {
   /// Drops the entries from `index` on, which must be uncommitted.
   mutating func truncate(from index: LogIndex) {
     invariant(
-      index > commitIndex, "entries from \(index) are to go, \(commitIndex) are committed")
+      index > commitIndex, "entries from \(index) are truncated, \(commitIndex) are committed")
     let first = windowFirst
     terms.truncate(from: index)
     if index <= first {

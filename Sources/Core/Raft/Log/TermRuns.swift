@@ -36,8 +36,8 @@ public struct TermRuns: Hashable, Sendable {
   /// Returns the term of an entry or of the base, or nil for any other index.
   public func term(at index: LogIndex) -> Term? {
     if index > lastIndex || index < base.index { return nil }
-    guard let place = place(of: index) else { return base.term }
-    return runs[place].term
+    guard let slot = slot(of: index) else { return base.term }
+    return runs[slot].term
   }
 
   /// Returns whether the log contains this entry, or has it as its base.
@@ -54,12 +54,12 @@ public struct TermRuns: Hashable, Sendable {
   /// Drops the entries up to and including `index`.
   mutating func drop(through index: LogIndex) {
     guard index > base.index, let term = term(at: index) else { return }
-    let place = place(of: index)
+    let slot = slot(of: index)
     base = EntryID(index: index, term: term)
     if index == lastIndex {
       runs.removeAll()
-    } else if let place {
-      runs.removeFirst(place)
+    } else if let slot {
+      runs.removeFirst(slot)
       runs[0].first = max(runs[0].first, index.next)
       // The run of the dropped entry may have ended with it.
       if runs.count > 1, runs[1].first == runs[0].first { runs.removeFirst() }
@@ -70,17 +70,17 @@ public struct TermRuns: Hashable, Sendable {
   /// the last point at which this log can match one that has `term` at `index`.
   func lastEntry(through index: LogIndex, ofTermAtMost term: Term) -> EntryID {
     var through = min(index, lastIndex)
-    var place = place(of: through)
-    while let run = place, run >= 0 {
+    var slot = slot(of: through)
+    while let run = slot, run >= 0 {
       if runs[run].term <= term { return EntryID(index: through, term: runs[run].term) }
       through = LogIndex(runs[run].first.rawValue - 1)
-      place = run - 1
+      slot = run - 1
     }
     return base
   }
 
   /// Returns the position of the run that contains an entry, or nil at or before the base.
-  private func place(of index: LogIndex) -> Int? {
+  private func slot(of index: LogIndex) -> Int? {
     var low = 0
     var high = runs.count
     if high > 0, runs[high - 1].first <= index { return high - 1 }

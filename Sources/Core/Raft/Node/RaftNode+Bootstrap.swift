@@ -37,7 +37,7 @@ extension RaftNode {
   }
 
   /// The instances of the followers that have responded to this leader, excluding recovering ones.
-  public var heardInstances: [(member: MemberID, instance: MemberInstance)] {
+  public var followerInstances: [(member: MemberID, instance: MemberInstance)] {
     progress.filter { $0.instance != .unknown && !$0.isRecovering }.map { ($0.member, $0.instance) }
   }
 
@@ -58,8 +58,8 @@ extension RaftNode {
       }
     case .superseded(let instance, let index):
       // The message may be stale, from before this instance was recorded.
-      let isLate = log.lastApplied >= index && configuration.counts(self.instance, of: id)
-      if instance == self.instance, recoveryStatus == .normal, !isLate {
+      let isStale = log.lastApplied >= index && configuration.counts(self.instance, of: id)
+      if instance == self.instance, recoveryStatus == .normal, !isStale {
         stopAfterStateLoss(.superseded, &effects)
       }
     case .removalNotice(let entryID): take(removalNotice: entryID, from: sender)
@@ -114,9 +114,9 @@ extension RaftNode {
   mutating func supersede(_ message: Message, _ effects: inout [Effect]) {
     guard role == .leader, log.lastApplied >= termStart else { return }
     send(.superseded(message.instance, at: log.lastApplied), to: message.from)
-    guard let place = place(of: message.from), progress[place].superseded != message.instance
+    guard let slot = slot(of: message.from), progress[slot].superseded != message.instance
     else { return }
-    progress[place].superseded = message.instance
+    progress[slot].superseded = message.instance
     effects.append(.superseded(message.from, message.instance))
   }
 

@@ -13,17 +13,17 @@ extension RaftNode {
       leaderTick(into: &effects)
     } else {
       repeatNotices()
-      followReads(into: &effects)
+      retryReads(into: &effects)
       if electionElapsed >= electionTimeout {
         electionElapsed = 0
         // A leader cannot serve until it has applied all committed entries, so a lagging member skips every other
         // election.
-        standsBack = isBehind && !standsBack
+        skipsElection = isBehind && !skipsElection
         // Even without campaigning, forget the leader, or this member would keep rejecting other candidates.
-        if !mayCampaign || standsBack {
+        if !canCampaign || skipsElection {
           becomeFollower(term: currentTerm, leader: .none, &effects)
         }
-        if !standsBack { campaign() }
+        if !skipsElection { campaign() }
       }
     }
   }
@@ -33,11 +33,13 @@ extension RaftNode {
       electionElapsed = 0
       // Abort a leadership transfer that has not finished within an election timeout.
       transferee = .none
-      let isHeard = configuration.hasQuorum { member in
+      let isQuorumActive = configuration.hasQuorum { member in
         member == id || progress.contains { $0.member == member && $0.isActive }
       }
-      guard isHeard else { return becomeFollower(term: currentTerm, leader: .none, &effects) }
-      for place in progress.indices { progress[place].beginLook() }
+      guard isQuorumActive else {
+        return becomeFollower(term: currentTerm, leader: .none, &effects)
+      }
+      for slot in progress.indices { progress[slot].startQuorumCheck() }
     }
     heartbeatElapsed += 1
     if heartbeatElapsed >= settings.heartbeatTicks {
@@ -46,20 +48,20 @@ extension RaftNode {
     }
   }
 
-  mutating func drawElectionTimeout() {
+  mutating func resetElectionTimeout() {
     electionElapsed = 0
     electionTimeout = settings.electionTicks + random.next(below: settings.electionTicks)
   }
 
   /// Whether a leader was heard from within the election timeout, so that an election would only be disruptive.
-  private var hearsLeader: Bool {
+  private var hasLiveLeader: Bool {
     leader != .none && electionElapsed < settings.electionTicks
   }
 
   // MARK: Campaigning
 
   /// Whether the member may campaign: it is a voter, and no committed membership change is waiting to be applied.
-  private var mayCampaign: Bool {
+  private var canCampaign: Bool {
     configuration.isVoter(id) && !log.hasCommittedMembership && installing == nil
       && recoveryStatus == .normal
   }
@@ -68,29 +70,29 @@ extension RaftNode {
   private var isBehind: Bool { log.lastApplied < log.handedToApply }
 
   mutating func campaign() {
-    guard role != .leader, mayCampaign else { return }
-    if isAlone { return stand(isTransfer: false) }
+    guard role != .leader, canCampaign else { return }
+    if isAlone { return becomeCandidate(isTransfer: false) }
     role = .preCandidate
     leader = .none
     votes = VoteCount()
     votes.add(id, isGranted: true)
-    drawElectionTimeout()
-    askForVotes(isPreVote: true, isTransfer: false, term: currentTerm.next)
+    resetElectionTimeout()
+    requestVotes(isPreVote: true, isTransfer: false, term: currentTerm.next)
   }
 
-  private mutating func stand(isTransfer: Bool) {
+  private mutating func becomeCandidate(isTransfer: Bool) {
     currentTerm = currentTerm.next
     role = .candidate
     leader = .none
     votedFor = id
     votes = VoteCount()
-    drawElectionTimeout()
+    resetElectionTimeout()
     // The candidate's own vote counts, and its vote requests are sent, only once the vote is durable.
-    promise(.voteResponse(VoteResponse(isGranted: true)), to: id)
-    askForVotes(isPreVote: false, isTransfer: isTransfer, term: currentTerm)
+    sendWhenDurable(.voteResponse(VoteResponse(isGranted: true)), to: id)
+    requestVotes(isPreVote: false, isTransfer: isTransfer, term: currentTerm)
   }
 
-  private mutating func askForVotes(isPreVote: Bool, isTransfer: Bool, term: Term) {
+  private mutating func requestVotes(isPreVote: Bool, isTransfer: Bool, term: Term) {
     let request = VoteRequest(
       last: log.last, isPreVote: isPreVote, isTransfer: isTransfer, committed: log.lastCommitted)
     for voter in configuration.voters where voter != id {
@@ -100,8 +102,8 @@ extension RaftNode {
 
   /// Campaigns at the leader's request, but only if this member could serve immediately.
   mutating func campaignForTransfer(of sender: MemberID) {
-    guard role == .follower, sender == leader, mayCampaign, !isBehind else { return }
-    stand(isTransfer: true)
+    guard role == .follower, sender == leader, canCampaign, !isBehind else { return }
+    becomeCandidate(isTransfer: true)
   }
 
   // MARK: Voting
@@ -114,7 +116,7 @@ extension RaftNode {
     if message.term > currentTerm {
       guard enterTerm(of: message, into: &effects) else { return }
     } else if message.term < currentTerm {
-      return answerEarlierTerm(message)
+      return respondToEarlierTerm(message)
     }
     if recoveryStatus != .normal, !has(.forgetfulVoter),
       !(has(.newDiskVoter) && recoveryStatus == .bootstrapping)
@@ -126,8 +128,8 @@ extension RaftNode {
     }
     switch message.content {
     case .voteRequest(let request): vote(on: request, from: message.from, term: message.term)
-    case .voteResponse(let answer):
-      count(answer, from: message.from, term: message.term, into: &effects)
+    case .voteResponse(let response):
+      count(response, from: message.from, term: message.term, into: &effects)
     case .append(let request):
       guard follow(message.from, &effects) else { return }
       append(request, from: message.from)
@@ -144,7 +146,7 @@ extension RaftNode {
     case .snapshot(let metadata):
       guard follow(message.from, &effects) else { return }
       take(metadata, from: message.from, into: &effects)
-    case .appendResponse(let answer): take(answer, from: message.from, into: &effects)
+    case .appendResponse(let response): take(response, from: message.from, into: &effects)
     case .heartbeatResponse(let round):
       take(round, from: message.from, message.instance, into: &effects)
     case .readRequest(let context, let confirms):
@@ -166,11 +168,11 @@ extension RaftNode {
     switch message.content {
     case .voteRequest(let request):
       // While there is a live leader, ignore disruptive candidates, such as a removed member.
-      if hearsLeader, !request.isTransfer { return false }
+      if hasLiveLeader, !request.isTransfer { return false }
       if request.isPreVote { return true }
-    case .voteResponse(let answer):
+    case .voteResponse(let response):
       // A granted pre-vote carries a term that has not started yet.
-      if answer.isPreVote, answer.isGranted { return true }
+      if response.isPreVote, response.isGranted { return true }
     case .append, .heartbeat, .snapshot, .admitted: leader = message.from
     default: break
     }
@@ -181,11 +183,11 @@ extension RaftNode {
   }
 
   /// Tells a leader or candidate of an earlier term about the current term. Other stale messages are dropped.
-  private mutating func answerEarlierTerm(_ message: Message) {
+  private mutating func respondToEarlierTerm(_ message: Message) {
     switch message.content {
     case .append, .heartbeat, .snapshot: send(.deposed, to: message.from)
     case .voteRequest(let request):
-      send(answer(to: request, isGranted: false), to: message.from)
+      send(response(to: request, isGranted: false), to: message.from)
     default: break
     }
   }
@@ -199,7 +201,7 @@ extension RaftNode {
     let committed: EntryID
     switch content {
     case .voteRequest(let request): committed = request.committed
-    case .voteResponse(let answer): committed = answer.committed
+    case .voteResponse(let response): committed = response.committed
     default: return
     }
     guard role != .leader, installing == nil, recoveryStatus == .normal else { return }
@@ -207,7 +209,7 @@ extension RaftNode {
     if log.terms.contains(committed) { log.commit(through: committed.index) }
   }
 
-  private func answer(to request: VoteRequest, isGranted: Bool) -> Message.Content {
+  private func response(to request: VoteRequest, isGranted: Bool) -> Message.Content {
     .voteResponse(
       VoteResponse(
         isGranted: isGranted, isPreVote: request.isPreVote, committed: log.lastCommitted))
@@ -218,30 +220,30 @@ extension RaftNode {
       votedFor == candidate || (votedFor == .none && leader == .none)
       || (request.isPreVote && term > currentTerm)
     let isGranted = isFree && request.last.isUpToDate(with: log.last)
-    let answer = answer(to: request, isGranted: isGranted)
+    let response = response(to: request, isGranted: isGranted)
     if request.isPreVote {
-      send(answer, to: candidate, term: isGranted ? term : currentTerm)
+      send(response, to: candidate, term: isGranted ? term : currentTerm)
       return
     }
     if isGranted {
       votedFor = candidate
       electionElapsed = 0
     }
-    promise(answer, to: candidate)
+    sendWhenDurable(response, to: candidate)
   }
 
   private mutating func count(
-    _ answer: VoteResponse, from member: MemberID, term: Term, into effects: inout [Effect]
+    _ response: VoteResponse, from member: MemberID, term: Term, into effects: inout [Effect]
   ) {
     let isAwaited =
-      answer.isPreVote
-      ? role == .preCandidate && (!answer.isGranted || term == currentTerm.next)
+      response.isPreVote
+      ? role == .preCandidate && (!response.isGranted || term == currentTerm.next)
       : role == .candidate && term == currentTerm
     guard isAwaited else { return }
-    votes.add(member, isGranted: answer.isGranted)
+    votes.add(member, isGranted: response.isGranted)
     switch votes.outcome(configuration) {
     case .open: break
-    case .won where role == .preCandidate: stand(isTransfer: false)
+    case .won where role == .preCandidate: becomeCandidate(isTransfer: false)
     case .won: becomeLeader(into: &effects)
     case .lost: becomeFollower(term: currentTerm, leader: .none, &effects)
     }
@@ -275,7 +277,7 @@ extension RaftNode {
     progress = []
     transferee = .none
     uncommitted.removeAll()
-    drawElectionTimeout()
+    resetElectionTimeout()
     refuse(rounds.removeAllLocal(), into: &effects)
     if hasChanged { refuse(forwarded.removeAll(), into: &effects) }
   }

@@ -10,17 +10,17 @@ extension RaftNode {
     // Committed entries are identical on all members, so acknowledge up to the commit index.
     if previous.index < commitIndex {
       if let index = contradiction(of: request) {
-        demands.append(.contradiction(with: leader, at: index))
+        queuedEffects.append(.contradiction(with: leader, at: index))
         return send(.contradicts(index), to: leader)
       }
-      return promise(.appendResponse(.accepted(commitIndex)), to: leader)
+      return sendWhenDurable(.appendResponse(.accepted(commitIndex)), to: leader)
     }
     guard log.terms.contains(previous) || has(.uncheckedAppend) && previous.index <= lastIndex
     else {
       let hint = log.terms.lastEntry(through: previous.index, ofTermAtMost: previous.term)
-      let answer = AppendResponse.rejected(
+      let response = AppendResponse.rejected(
         previous: previous.index, hint: hint, attempt: request.attempt)
-      return promise(.appendResponse(answer), to: leader)
+      return sendWhenDurable(.appendResponse(response), to: leader)
     }
     var known = 0
     while known < request.entries.count {
@@ -39,7 +39,7 @@ extension RaftNode {
     }
     let last = request.entries.last?.index ?? previous.index
     log.commit(through: min(request.commit, last))
-    promise(.appendResponse(.accepted(last)), to: leader)
+    sendWhenDurable(.appendResponse(.accepted(last)), to: leader)
   }
 
   /// Returns the first index at which a request conflicts with a locally committed entry.
@@ -60,15 +60,15 @@ extension RaftNode {
   ) {
     if installing != nil { return }
     if metadata.last.index <= commitIndex {
-      return promise(.appendResponse(.accepted(commitIndex)), to: leader)
+      return sendWhenDurable(.appendResponse(.accepted(commitIndex)), to: leader)
     }
     if log.terms.contains(metadata.last) {
       // The log already has all of the snapshot's entries, and applying them is faster.
       log.commit(through: metadata.last.index)
-      return promise(.appendResponse(.accepted(metadata.last.index)), to: leader)
+      return sendWhenDurable(.appendResponse(.accepted(metadata.last.index)), to: leader)
     }
     installing = metadata
-    demands.append(.install(metadata))
+    queuedEffects.append(.install(metadata))
   }
 
   mutating func installed(_ metadata: SnapshotMetadata) {
@@ -83,7 +83,7 @@ extension RaftNode {
     currentTerm = max(currentTerm, metadata.last.term)
     if votedFor == .none { votedFor = leader }
     if leader != .none, leader != id {
-      promise(.appendResponse(.accepted(metadata.last.index)), to: leader)
+      sendWhenDurable(.appendResponse(.accepted(metadata.last.index)), to: leader)
     }
   }
 }

@@ -48,34 +48,34 @@ extension RaftNode {
   // MARK: Sending
 
   private mutating func sendEntriesToAll(evenIfEmpty: Bool = false) {
-    for place in progress.indices { sendEntries(to: place, evenIfEmpty: evenIfEmpty) }
+    for slot in progress.indices { sendEntries(to: slot, evenIfEmpty: evenIfEmpty) }
   }
 
   /// Sends a follower as many entries as flow control allows.
-  mutating func sendEntries(to place: Int, evenIfEmpty: Bool = false) {
+  mutating func sendEntries(to slot: Int, evenIfEmpty: Bool = false) {
     var mayBeEmpty = evenIfEmpty
-    while !progress[place].isPaused(settings) {
-      guard sendOnce(to: place, evenIfEmpty: mayBeEmpty) else { return }
+    while !progress[slot].isPaused(settings) {
+      guard sendOnce(to: slot, evenIfEmpty: mayBeEmpty) else { return }
       mayBeEmpty = false
     }
   }
 
   /// Sends one message with entries; false if there is nothing to send, or entries must be loaded first.
-  private mutating func sendOnce(to place: Int, evenIfEmpty: Bool) -> Bool {
-    let next = progress[place].nextIndex
+  private mutating func sendOnce(to slot: Int, evenIfEmpty: Bool) -> Bool {
+    let next = progress[slot].nextIndex
     let before = LogIndex(next.rawValue - 1)
     guard let term = log.terms.term(at: before) else {
-      return beginSnapshot(for: place)
+      return beginSnapshot(for: slot)
     }
     let previous = EntryID(index: before, term: term)
     // A probe is sent even without entries, to find where the logs match.
-    guard next <= lastIndex || evenIfEmpty || progress[place].state == .probe else { return false }
+    guard next <= lastIndex || evenIfEmpty || progress[slot].state == .probe else { return false }
     if next <= lastIndex, next < log.windowFirst {
-      requestLoad(for: place, from: next)
+      requestLoad(for: slot, from: next)
       return false
     }
     let entries = next <= lastIndex ? batch(from: next) : []
-    send(entries, after: previous, to: place)
+    send(entries, after: previous, to: slot)
     return !entries.isEmpty
   }
 
@@ -92,26 +92,26 @@ extension RaftNode {
     return Array(rest.prefix(count))
   }
 
-  private mutating func send(_ entries: [LogEntry], after previous: EntryID, to place: Int) {
+  private mutating func send(_ entries: [LogEntry], after previous: EntryID, to slot: Int) {
     let request = AppendRequest(
-      previous: previous, entries: entries, commit: commitIndex, attempt: progress[place].attempt)
-    send(.append(request), to: progress[place].member)
+      previous: previous, entries: entries, commit: commitIndex, attempt: progress[slot].attempt)
+    send(.append(request), to: progress[slot].member)
     var bytes = 0
     for entry in entries { bytes += entry.payload.count }
-    progress[place].sent(
+    progress[slot].sent(
       through: entries.last?.index ?? previous.index, bytes: bytes, isEmpty: entries.isEmpty)
   }
 
   /// Requests entries that are only on disk, unless much is already in flight. A lagging follower must not make the
   /// leader read a whole flow-control window in one step.
-  private mutating func requestLoad(for place: Int, from next: LogIndex) {
-    if progress[place].isLoading || progress[place].inFlight.bytes >= settings.loadedBytes {
+  private mutating func requestLoad(for slot: Int, from next: LogIndex) {
+    if progress[slot].isLoading || progress[slot].inFlight.bytes >= settings.loadedBytes {
       return
     }
-    progress[place].isLoading = true
-    demands.append(
+    progress[slot].isLoading = true
+    queuedEffects.append(
       .load(
-        for: progress[place].member, from: next,
+        for: progress[slot].member, from: next,
         through: min(stableIndex, LogIndex(log.windowFirst.rawValue - 1)),
         maxBytes: min(settings.appendBytes, settings.loadBytes)))
   }
@@ -119,95 +119,95 @@ extension RaftNode {
   mutating func sendLoaded(
     _ entries: [LogEntry], to member: MemberID, into effects: inout [Effect]
   ) {
-    guard role == .leader, let place = place(of: member), progress[place].isLoading else { return }
-    progress[place].isLoading = false
+    guard role == .leader, let slot = slot(of: member), progress[slot].isLoading else { return }
+    progress[slot].isLoading = false
     // The loaded entries may be stale by now. If so, `sendEntries` requests them again.
-    if let first = entries.first, first.index == progress[place].nextIndex,
+    if let first = entries.first, first.index == progress[slot].nextIndex,
       log.terms.term(at: first.index) == first.term,
       let term = log.terms.term(at: LogIndex(first.index.rawValue - 1)),
-      !progress[place].isPaused(settings)
+      !progress[slot].isPaused(settings)
     {
       send(
-        entries, after: EntryID(index: LogIndex(first.index.rawValue - 1), term: term), to: place)
+        entries, after: EntryID(index: LogIndex(first.index.rawValue - 1), term: term), to: slot)
     }
-    sendEntries(to: place)
+    sendEntries(to: slot)
   }
 
   // MARK: Snapshots
 
   /// Starts a snapshot for a follower whose next entries were truncated, if the follower is active.
-  private mutating func beginSnapshot(for place: Int) -> Bool {
-    guard progress[place].isActive else { return false }
-    progress[place].becomeSnapshot()
-    demands.append(.sendSnapshot(to: progress[place].member))
+  private mutating func beginSnapshot(for slot: Int) -> Bool {
+    guard progress[slot].isActive else { return false }
+    progress[slot].becomeSnapshot()
+    queuedEffects.append(.sendSnapshot(to: progress[slot].member))
     return false
   }
 
   mutating func snapshotSent(
     to member: MemberID, last: LogIndex?, into effects: inout [Effect]
   ) {
-    guard role == .leader, let place = place(of: member), progress[place].state == .snapshot else {
+    guard role == .leader, let slot = slot(of: member), progress[slot].state == .snapshot else {
       return
     }
-    progress[place].becomeProbe()
+    progress[slot].becomeProbe()
     if let last {
-      progress[place].nextIndex = max(progress[place].nextIndex, min(last, lastIndex).next)
-      sendEntries(to: place)
+      progress[slot].nextIndex = max(progress[slot].nextIndex, min(last, lastIndex).next)
+      sendEntries(to: slot)
     } else {
       // The next heartbeat response starts another attempt.
-      progress[place].hasProbe = true
+      progress[slot].hasProbe = true
     }
   }
 
   mutating func unreachable(_ member: MemberID) {
-    guard role == .leader, let place = place(of: member), progress[place].state == .replicate
+    guard role == .leader, let slot = slot(of: member), progress[slot].state == .replicate
     else { return }
-    progress[place].becomeProbe()
+    progress[slot].becomeProbe()
   }
 
   // MARK: Responses
 
   mutating func take(
-    _ answer: AppendResponse, from member: MemberID, into effects: inout [Effect]
+    _ response: AppendResponse, from member: MemberID, into effects: inout [Effect]
   ) {
-    guard role == .leader, let place = place(of: member) else { return }
-    if case .accepted(let index) = answer, !progress[place].acknowledgementCounts(index) {
-      if progress[place].hasHeardEnd(at: min(index, lastIndex)) { sendEntries(to: place) }
+    guard role == .leader, let slot = slot(of: member) else { return }
+    if case .accepted(let index) = response, !progress[slot].acknowledgementCounts(index) {
+      if progress[slot].advanceNextIndex(at: min(index, lastIndex)) { sendEntries(to: slot) }
       return
     }
-    progress[place].isActive = true
-    switch answer {
+    progress[slot].isActive = true
+    switch response {
     case .accepted(let index):
       // The follower has committed entries that this leader never had.
       if index > lastIndex { return effects.append(.contradiction(with: member, at: index)) }
-      accepted(index, at: place, into: &effects)
+      accepted(index, at: slot, into: &effects)
     case .rejected(let previous, let hint, let attempt):
       // Use the terms in the hint to skip the indexes at which the logs cannot match.
       let agreeing = log.terms.lastEntry(through: hint.index, ofTermAtMost: hint.term)
-      if progress[place].rejected(previous, agreeing: agreeing.index, attempt: attempt) {
-        if progress[place].state == .replicate { progress[place].becomeProbe() }
-        sendEntries(to: place)
+      if progress[slot].rejected(previous, agreeing: agreeing.index, attempt: attempt) {
+        if progress[slot].state == .replicate { progress[slot].becomeProbe() }
+        sendEntries(to: slot)
       }
     }
   }
 
   private mutating func accepted(
-    _ index: LogIndex, at place: Int, into effects: inout [Effect]
+    _ index: LogIndex, at slot: Int, into effects: inout [Effect]
   ) {
-    let wasPaused = progress[place].isPaused(settings)
-    let isNews = progress[place].accepted(index)
-    switch progress[place].state {
-    case .probe where isNews || index.next == progress[place].nextIndex:
-      progress[place].becomeReplicate()
-    case .snapshot where index >= log.terms.base.index: progress[place].becomeReplicate()
-    case .replicate: progress[place].inFlight.remove(through: index)
+    let wasPaused = progress[slot].isPaused(settings)
+    let hasAdvanced = progress[slot].accepted(index)
+    switch progress[slot].state {
+    case .probe where hasAdvanced || index.next == progress[slot].nextIndex:
+      progress[slot].becomeReplicate()
+    case .snapshot where index >= log.terms.base.index: progress[slot].becomeReplicate()
+    case .replicate: progress[slot].inFlight.remove(through: index)
     default: break
     }
-    if isNews { advanceCommit(into: &effects) }
-    if wasPaused || progress[place].nextIndex <= lastIndex { sendEntries(to: place) }
+    if hasAdvanced { advanceCommit(into: &effects) }
+    if wasPaused || progress[slot].nextIndex <= lastIndex { sendEntries(to: slot) }
     trimWindow()
-    let member = progress[place].member
-    if member == transferee, progress[place].matchIndex == lastIndex {
+    let member = progress[slot].member
+    if member == transferee, progress[slot].matchIndex == lastIndex {
       send(.campaignNow, to: member)
     }
   }
@@ -216,28 +216,28 @@ extension RaftNode {
     _ round: HeartbeatRound, from member: MemberID, _ instance: MemberInstance,
     into effects: inout [Effect]
   ) {
-    guard role == .leader, let place = place(of: member) else { return }
-    progress[place].instance = instance
-    progress[place].isActive = true
-    progress[place].hasProbe = false
-    progress[place].round = max(progress[place].round, round)
+    guard role == .leader, let slot = slot(of: member) else { return }
+    progress[slot].instance = instance
+    progress[slot].isActive = true
+    progress[slot].hasProbe = false
+    progress[slot].round = max(progress[slot].round, round)
     // Free one slot, or a window full of lost messages would never reopen.
-    if progress[place].state == .replicate, isHeld(place) {
-      progress[place].inFlight.removeFirst()
+    if progress[slot].state == .replicate, isThrottled(slot) {
+      progress[slot].inFlight.removeFirst()
     }
-    if progress[place].matchIndex < lastIndex || progress[place].state == .probe {
-      sendEntries(to: place, evenIfEmpty: true)
+    if progress[slot].matchIndex < lastIndex || progress[slot].state == .probe {
+      sendEntries(to: slot, evenIfEmpty: true)
     }
     // The transferee may have been too far behind to campaign the last time.
-    if member == transferee, progress[place].matchIndex == lastIndex {
+    if member == transferee, progress[slot].matchIndex == lastIndex {
       send(.campaignNow, to: member)
     }
     confirm(round, into: &effects)
   }
 
   /// Returns whether flow control prevents sending a follower more entries.
-  private func isHeld(_ place: Int) -> Bool {
-    let member = progress[place]
+  private func isThrottled(_ slot: Int) -> Bool {
+    let member = progress[slot]
     return member.isPaused(settings)
       || member.nextIndex < log.windowFirst && member.inFlight.bytes >= settings.loadedBytes
   }
@@ -257,5 +257,5 @@ extension RaftNode {
     }
   }
 
-  func place(of member: MemberID) -> Int? { progress.firstIndex { $0.member == member } }
+  func slot(of member: MemberID) -> Int? { progress.firstIndex { $0.member == member } }
 }

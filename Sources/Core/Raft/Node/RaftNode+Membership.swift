@@ -21,13 +21,13 @@ extension RaftNode {
     }
     if !new.isVoter(id) {
       // The followers must learn that the change is committed before the leader steps down.
-      for place in progress.indices { sendEntries(to: place, evenIfEmpty: true) }
+      for slot in progress.indices { sendEntries(to: slot, evenIfEmpty: true) }
       sendHeartbeats()
       beginRemovalNotice()
       return becomeFollower(term: currentTerm, leader: .none, &effects)
     }
     progress.removeAll { !new.contains($0.member) }
-    for member in new.members where member != id && place(of: member) == nil {
+    for member in new.members where member != id && slot(of: member) == nil {
       progress.append(Progress(member: member, nextIndex: lastIndex.next, isActive: true))
     }
     progress.sort { $0.member < $1.member }
@@ -36,22 +36,22 @@ extension RaftNode {
     advanceCommit(into: &effects)
     // Pending reads may have a quorum too. A sole remaining member gets no responses, and would never confirm them.
     confirm(rounds.number, into: &effects)
-    for place in progress.indices { sendEntries(to: place) }
+    for slot in progress.indices { sendEntries(to: slot) }
   }
 
   mutating func transfer(to member: MemberID) {
     // A transfer to the leader itself aborts the current transfer.
     if member == id { transferee = .none }
     guard role == .leader, member != id, configuration.isVoter(member),
-      let place = place(of: member)
+      let slot = slot(of: member)
     else { return }
     transferee = member
     // The target has an election timeout to catch up.
     electionElapsed = 0
-    if progress[place].matchIndex == lastIndex {
+    if progress[slot].matchIndex == lastIndex {
       send(.campaignNow, to: member)
     } else {
-      sendEntries(to: place)
+      sendEntries(to: slot)
     }
   }
 }

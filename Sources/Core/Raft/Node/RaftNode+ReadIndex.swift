@@ -15,7 +15,7 @@ extension RaftNode {
         return refuse([read], into: &effects)
       }
       forwarded.add(read)
-      if !forwarded.isUnderWay { ask() }
+      if !forwarded.isInProgress { requestReadIndex() }
     }
   }
 
@@ -38,7 +38,7 @@ extension RaftNode {
 
   /// Starts the next round if reads are waiting, no round is in progress, and an entry of this term is committed.
   mutating func beginRound(into effects: inout [Effect]) {
-    guard role == .leader, commitIndex >= termStart, !rounds.isUnderWay, !rounds.waiting.isEmpty
+    guard role == .leader, commitIndex >= termStart, !rounds.isInProgress, !rounds.waiting.isEmpty
     else { return }
     rounds.begin(at: commitIndex)
     if isAlone || has(.unconfirmedRead) { return endRound(into: &effects) }
@@ -47,7 +47,7 @@ extension RaftNode {
 
   /// Finishes the current round if a quorum has confirmed it.
   mutating func confirm(_ round: HeartbeatRound, into effects: inout [Effect]) {
-    guard rounds.isUnderWay, round >= rounds.number else { return }
+    guard rounds.isInProgress, round >= rounds.number else { return }
     let isConfirmed = configuration.hasQuorum { member in
       member == id || progress.contains { $0.member == member && $0.round >= rounds.number }
     }
@@ -69,7 +69,7 @@ extension RaftNode {
 
   // MARK: As a follower
 
-  private mutating func ask() {
+  private mutating func requestReadIndex() {
     forwarded.begin()
     sendRequest()
   }
@@ -81,8 +81,8 @@ extension RaftNode {
   }
 
   /// Resends a ReadIndex request that may have been lost, and fails its reads after two election timeouts.
-  mutating func followReads(into effects: inout [Effect]) {
-    guard forwarded.isUnderWay else { return }
+  mutating func retryReads(into effects: inout [Effect]) {
+    guard forwarded.isInProgress else { return }
     forwarded.age += 1
     if forwarded.age >= 2 * settings.electionTicks {
       refuse(forwarded.removeAll(), into: &effects)
@@ -92,9 +92,9 @@ extension RaftNode {
   }
 
   mutating func take(_ context: ReadContext, index: LogIndex, into effects: inout [Effect]) {
-    guard role == .follower, forwarded.isUnderWay, context == forwarded.context else { return }
+    guard role == .follower, forwarded.isInProgress, context == forwarded.context else { return }
     effects.append(.serveReads(forwarded.confirm(), at: index))
-    if !forwarded.waiting.isEmpty { ask() }
+    if !forwarded.waiting.isEmpty { requestReadIndex() }
   }
 
   func refuse(_ reads: [ReadID], into effects: inout [Effect]) {

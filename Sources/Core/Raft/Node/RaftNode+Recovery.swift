@@ -25,11 +25,13 @@ extension RaftNode {
       recoveryStatus = .normal
       // An earlier instance may have voted in this term, so record a vote for the winner.
       votedFor = message.from
-    case .demoted(instance, let index): statesFrom = min(statesFrom ?? index, index)
+    case .demoted(instance, let index): minSnapshotIndex = min(minSnapshotIndex ?? index, index)
     case .snapshot(let metadata):
       guard follow(message.from, &effects) else { return }
       // Reject a snapshot from before the demotion, such as one from a deposed leader.
-      if let statesFrom, metadata.last.index >= statesFrom, !metadata.configuration.isVoter(id) {
+      if let minSnapshotIndex, metadata.last.index >= minSnapshotIndex,
+        !metadata.configuration.isVoter(id)
+      {
         take(metadata, from: message.from, into: &effects)
       } else {
         send(.lostState(instance), to: message.from)
@@ -44,16 +46,16 @@ extension RaftNode {
   mutating func take(
     _ instance: MemberInstance, from member: MemberID, into effects: inout [Effect]
   ) {
-    guard role == .leader, let place = place(of: member) else { return }
-    if progress[place].hasAdmitted(instance) {
+    guard role == .leader, let slot = slot(of: member) else { return }
+    if progress[slot].hasAdmitted(instance) {
       // The member may have restarted before it persisted anything.
-      if progress[place].matchIndex == .zero { return send(.admitted(instance), to: member) }
+      if progress[slot].matchIndex == .zero { return send(.admitted(instance), to: member) }
       // The member has acknowledged entries, so this report is stale, unless it sends nothing else any more. In that
       // case its disk was rolled back to its initial state.
-      guard progress[place].isSilent else { return }
-      progress[place].recovery = Progress.Recovery(instance: instance, hasForgottenEntries: true)
+      guard progress[slot].isSilent else { return }
+      progress[slot].recovery = Progress.Recovery(instance: instance, hasForgottenEntries: true)
     }
-    guard progress[place].beginRecovery(instance) else { return }
+    guard progress[slot].beginRecovery(instance) else { return }
     effects.append(.memberLostState(member, instance))
   }
 
@@ -79,26 +81,26 @@ extension RaftNode {
 
   /// Admits a member whose instance has been recorded as its first.
   mutating func admit(_ member: MemberID, _ instance: MemberInstance) {
-    if mayAdmitAsCandidate(member) { return send(.admitted(instance), to: member) }
-    guard role == .leader, let place = place(of: member), isRecovering(member, in: instance)
+    if canAdmitAsCandidate(member) { return send(.admitted(instance), to: member) }
+    guard role == .leader, let slot = slot(of: member), isRecovering(member, in: instance)
     else { return }
-    progress[place].recovery?.isAdmitted = true
-    progress[place].isActive = true
+    progress[slot].recovery?.isAdmitted = true
+    progress[slot].isActive = true
     send(.admitted(instance), to: member)
   }
 
   /// Sends a snapshot to a member whose demotion has been applied.
   mutating func restore(_ member: MemberID, _ instance: MemberInstance) {
-    guard role == .leader, !configuration.isVoter(member), let place = place(of: member),
+    guard role == .leader, !configuration.isVoter(member), let slot = slot(of: member),
       isRecovering(member, in: instance)
     else { return }
-    let index = progress[place].recovery?.demotedAt ?? log.lastApplied
-    progress[place].recovery?.demotedAt = index
+    let index = progress[slot].recovery?.demotedAt ?? log.lastApplied
+    progress[slot].recovery?.demotedAt = index
     send(.demoted(instance, at: index), to: member)
-    progress[place].isActive = true
-    guard progress[place].state != .snapshot else { return }
-    progress[place].becomeSnapshot()
-    demands.append(.sendSnapshot(to: member))
+    progress[slot].isActive = true
+    guard progress[slot].state != .snapshot else { return }
+    progress[slot].becomeSnapshot()
+    queuedEffects.append(.sendSnapshot(to: member))
   }
 
   // MARK: As the only other voter
@@ -109,7 +111,7 @@ extension RaftNode {
   /// Two voters commit nothing without each other, so this one has every committed entry, whatever the other has lost.
   /// That holds unless a committed membership change is unapplied here. There is none if this member wrote its last
   /// entry as leader, because it would have persisted the commit index.
-  public func mayAdmitAsCandidate(_ member: MemberID) -> Bool {
+  public func canAdmitAsCandidate(_ member: MemberID) -> Bool {
     guard role == .preCandidate || role == .candidate else { return false }
     guard configuration.voters.count == 2, member != id, configuration.isVoter(member)
     else { return false }
@@ -118,8 +120,8 @@ extension RaftNode {
 
   /// Reports the other voter as having lost state if it rejects a vote and knows of no committed entry, in any term.
   func noteVoterWithoutData(_ message: Message, into effects: inout [Effect]) {
-    guard case .voteResponse(let answer) = message.content, !answer.isGranted,
-      answer.committed == .zero, mayAdmitAsCandidate(message.from)
+    guard case .voteResponse(let response) = message.content, !response.isGranted,
+      response.committed == .zero, canAdmitAsCandidate(message.from)
     else { return }
     effects.append(.memberLostState(message.from, message.instance))
   }

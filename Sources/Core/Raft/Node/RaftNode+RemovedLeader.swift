@@ -7,7 +7,7 @@ struct RemovalNotice: Sendable {
   /// The voter with the longest log, which should lead next. Nil if the member had already stepped down.
   let successor: MemberID?
   /// The members that have acknowledged the notice.
-  var heard: [MemberID] = []
+  var acknowledgedBy: [MemberID] = []
 }
 
 /// Removing the leader from the group.
@@ -28,7 +28,7 @@ extension RaftNode {
 
   mutating func sendRemovalNotice() {
     guard let removalNotice else { return }
-    for member in configuration.voters where !removalNotice.heard.contains(member) {
+    for member in configuration.voters where !removalNotice.acknowledgedBy.contains(member) {
       send(.removalNotice(removalNotice.committed), to: member)
     }
   }
@@ -40,7 +40,7 @@ extension RaftNode {
       guard role != .leader, log.terms.contains(committed) else { return }
       log.commit(through: committed.index)
     }
-    promise(.removalNoticeAcknowledged(committed.index), to: member)
+    sendWhenDurable(.removalNoticeAcknowledged(committed.index), to: member)
   }
 
   /// Counts a rejection of this removed member as an acknowledgement: the peer has applied the removal, and will not
@@ -52,14 +52,14 @@ extension RaftNode {
 
   mutating func takeAcknowledgement(ofRemovalNotice index: LogIndex, from member: MemberID) {
     guard let removalNotice, removalNotice.committed.index == index,
-      !removalNotice.heard.contains(member)
+      !removalNotice.acknowledgedBy.contains(member)
     else {
       return
     }
-    self.removalNotice?.heard.append(member)
+    self.removalNotice?.acknowledgedBy.append(member)
     // Let the successor campaign without waiting for an election timeout.
     if member == removalNotice.successor { send(.campaignNow, to: member) }
-    if configuration.hasQuorum({ $0 == member || removalNotice.heard.contains($0) }) {
+    if configuration.hasQuorum({ $0 == member || removalNotice.acknowledgedBy.contains($0) }) {
       self.removalNotice = nil
     }
   }

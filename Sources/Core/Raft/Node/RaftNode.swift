@@ -78,7 +78,7 @@ public struct RaftNode: Sendable {
   var electionTimeout = 0
   var votes = VoteCount()
   /// Whether the member skipped the last election because it was behind with applying.
-  var standsBack = false
+  var skipsElection = false
   /// The last term that this member is known to have led.
   var lastLedTerm: Term?
 
@@ -98,17 +98,17 @@ public struct RaftNode: Sendable {
   /// The snapshot that is being installed.
   var installing: SnapshotMetadata?
   /// The lowest index of a snapshot from which this member may recover, once it has been demoted.
-  var statesFrom: LogIndex?
+  var minSnapshotIndex: LogIndex?
   var bootstrap = Bootstrap()
   var removalNotice: RemovalNotice?
   /// Whether the member has detected that it lost durable state. It then ignores all events.
   var hasLostState = false
 
-  // The output of the current step. `promises` are messages that may be sent only once the state is durable.
+  // The output of the current step. `heldMessages` are messages that may be sent only once the state is durable.
   var sends: [Message] = []
-  var promises: [Message] = []
+  var heldMessages: [Message] = []
   /// Effects other than sends and writes, such as loading entries and sending or installing snapshots.
-  var demands: [Effect] = []
+  var queuedEffects: [Effect] = []
   var truncation: LogIndex?
   private var pendingPersists = PendingPersists()
   private var persistedHardState: HardState
@@ -149,7 +149,7 @@ public struct RaftNode: Sendable {
     if votedFor == id, currentTerm == lastTerm, configuration.voters.count <= 2 {
       lastLedTerm = lastTerm
     }
-    drawElectionTimeout()
+    resetElectionTimeout()
     checkInvariants()
   }
 
@@ -190,7 +190,7 @@ public struct RaftNode: Sendable {
 
   /// Whether a heartbeat round for reads, or a follower's ReadIndex request, is in progress. New reads wait for the
   /// next.
-  public var awaitsReads: Bool { rounds.isUnderWay || forwarded.isUnderWay }
+  public var awaitsReads: Bool { rounds.isInProgress || forwarded.isInProgress }
 
   /// The index that a linearizable read must wait for. Nil unless this member is the only voter and has committed an
   /// entry of its own term.
@@ -245,7 +245,7 @@ public struct RaftNode: Sendable {
     case .campaign: campaign()
     case .message(let message): receive(message, into: &effects)
     case .propose(let entries):
-      invariant(acceptsProposals, "a proposal reached a \(role) that takes none")
+      invariant(acceptsProposals, "a proposal reached a \(role) that accepts none")
       propose(entries)
     case .persisted(let number): persisted(number, into: &effects)
     case .applied(let through):
@@ -280,7 +280,7 @@ public struct RaftNode: Sendable {
     if isNewTerm || learnsVoters || votersPersist != nil {
       // Hold all messages until the term and vote are durable. The same goes for the commit of a membership change: a
       // member that learns of its removal leaves, and could not repeat that information.
-      promises.append(contentsOf: sends)
+      heldMessages.append(contentsOf: sends)
       sends.removeAll(keepingCapacity: true)
     }
     // A leader sends its entries in parallel with writing them.
@@ -289,18 +289,18 @@ public struct RaftNode: Sendable {
       let persist = makePersist()
       if learnsVoters { votersPersist = persist.number }
       effects.append(.persist(persist))
-    } else if !promises.isEmpty {
+    } else if !heldMessages.isEmpty {
       if pendingPersists.isEmpty {
-        swap(&sends, &promises)
+        swap(&sends, &heldMessages)
         releaseSends(into: &effects)
       } else {
-        pendingPersists.attach(promises)
-        promises.removeAll(keepingCapacity: true)
+        pendingPersists.attach(heldMessages)
+        heldMessages.removeAll(keepingCapacity: true)
       }
     }
-    if !demands.isEmpty {
-      effects.append(contentsOf: demands)
-      demands.removeAll(keepingCapacity: true)
+    if !queuedEffects.isEmpty {
+      effects.append(contentsOf: queuedEffects)
+      queuedEffects.removeAll(keepingCapacity: true)
     }
     handOverCommitted(into: &effects)
   }
@@ -324,8 +324,8 @@ public struct RaftNode: Sendable {
     let entries =
       lastIndex > persistedThrough ? persistedThrough.next...lastIndex : nil
     persistedThrough = lastIndex
-    let number = pendingPersists.add(through: lastIndex, promises: promises)
-    if !promises.isEmpty { promises.removeAll() }
+    let number = pendingPersists.add(through: lastIndex, heldMessages: heldMessages)
+    if !heldMessages.isEmpty { heldMessages.removeAll() }
     defer { truncation = nil }
     return Persist(
       number: number, truncateFrom: truncation, entries: entries, hardState: changed ? state : nil)
@@ -335,7 +335,7 @@ public struct RaftNode: Sendable {
     if let votersPersist, votersPersist <= number { self.votersPersist = nil }
     while let done = pendingPersists.next(through: number) {
       log.stabilize(through: done.through)
-      for message in done.promises {
+      for message in done.heldMessages {
         if message.to == id {
           receive(message, into: &effects)
         } else {
@@ -372,8 +372,8 @@ public struct RaftNode: Sendable {
   }
 
   /// Queues a message that may be sent only once the current state is durable.
-  mutating func promise(_ content: Message.Content, to member: MemberID) {
-    promises.append(
+  mutating func sendWhenDurable(_ content: Message.Content, to member: MemberID) {
+    heldMessages.append(
       Message(from: id, to: member, term: currentTerm, content: content, instance: instance))
   }
 

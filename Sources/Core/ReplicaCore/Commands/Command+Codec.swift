@@ -102,8 +102,8 @@ extension Command {
     case .memberAttributes(let member, let name, let clientURLs, let level):
       writer.append(Kind.memberAttributes.rawValue)
       writer.appendVarint(member.rawValue)
-      writer.append(text: name)
-      writer.append(texts: clientURLs)
+      writer.append(string: name)
+      writer.append(strings: clientURLs)
       writer.appendVarint(level.rawValue)
     case .memberInstance(let member, let instance, let takesPart):
       writer.append(Kind.memberInstance.rawValue)
@@ -113,7 +113,7 @@ extension Command {
     case .memberPeerURLs(let member, let peerURLs):
       writer.append(Kind.memberPeerURLs.rawValue)
       writer.appendVarint(member.rawValue)
-      writer.append(texts: peerURLs)
+      writer.append(strings: peerURLs)
     case .access(let change):
       writer.append(Kind.access.rawValue)
       writer.append(change)
@@ -230,18 +230,19 @@ extension Command {
         try reader.readEnum(), MemberID(try reader.readVarint()), try reader.readEnum())
     case .memberAttributes:
       .memberAttributes(
-        MemberID(try reader.readVarint()), name: try reader.readText(),
-        clientURLs: try reader.readTexts(), level: FeatureLevel(rawValue: try reader.readVarint()))
+        MemberID(try reader.readVarint()), name: try reader.readString(),
+        clientURLs: try reader.readStrings(), level: FeatureLevel(rawValue: try reader.readVarint())
+      )
     case .unleveledAttributes:
       .memberAttributes(
-        MemberID(try reader.readVarint()), name: try reader.readText(),
-        clientURLs: try reader.readTexts(), level: .first)
+        MemberID(try reader.readVarint()), name: try reader.readString(),
+        clientURLs: try reader.readStrings(), level: .first)
     case .memberInstance:
       .memberInstance(
         MemberID(try reader.readVarint()), MemberInstance(rawValue: try reader.readVarint()),
         takesPart: try reader.readFlags(allowed: 1) == 1)
     case .memberPeerURLs:
-      .memberPeerURLs(MemberID(try reader.readVarint()), try reader.readTexts())
+      .memberPeerURLs(MemberID(try reader.readVarint()), try reader.readStrings())
     case .access: .access(try reader.readAccessChange())
     case .issueToken:
       .issueToken(

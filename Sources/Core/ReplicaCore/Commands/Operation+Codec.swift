@@ -12,12 +12,12 @@ extension ByteWriter {
   }
 
   /// Appends a length-prefixed UTF-8 string.
-  mutating func append(text: String) { append(counted: Bytes(text.utf8)) }
+  mutating func append(string: String) { append(counted: Bytes(string.utf8)) }
 
   /// Appends a count followed by the strings.
-  mutating func append(texts: [String]) {
-    appendVarint(UInt64(texts.count))
-    for text in texts { append(text: text) }
+  mutating func append(strings: [String]) {
+    appendVarint(UInt64(strings.count))
+    for string in strings { append(string: string) }
   }
 
   mutating func append(_ keys: KeyRange) {
@@ -113,14 +113,14 @@ extension ByteReader {
     Bytes(bytes[try readLengthDelimited()])
   }
 
-  mutating func readText() throws(DecodingError) -> String {
+  mutating func readString() throws(DecodingError) -> String {
     let range = try readLengthDelimited()
-    guard let text = String(validating: bytes[range], as: UTF8.self) else { throw .malformed }
-    return text
+    guard let string = String(validating: bytes[range], as: UTF8.self) else { throw .malformed }
+    return string
   }
 
-  mutating func readTexts() throws(DecodingError) -> [String] {
-    try readList(minimumBytes: 1) { (reader) throws(DecodingError) in try reader.readText() }
+  mutating func readStrings() throws(DecodingError) -> [String] {
+    try readList(minimumBytes: 1) { (reader) throws(DecodingError) in try reader.readString() }
   }
 
   mutating func readEnum<Value: RawRepresentable<UInt8>>() throws(DecodingError) -> Value {

@@ -43,7 +43,7 @@ extension Subject {
     try check(.keys(.write(isThere: isThere, value: value), keys))
     if put.lease != .none {
       // Only an external authorizer distinguishes deleting from writing.
-      if hasAuthority { try check(.keys(.delete, keys)) }
+      if hasKeyAuthorizer { try check(.keys(.delete, keys)) }
       try checkWrites(of: put.lease, in: store)
     }
     if put.returnsPrevious { try check(.read(keys)) }
@@ -57,9 +57,9 @@ extension Subject {
   /// Checks both branches and all nested transactions, because which branch runs would leak information about keys.
   private func check(_ transaction: TransactionOperation, in store: Store) throws(AccessError) {
     // Only an external authorizer distinguishes preconditions from reads, and creates from updates.
-    let conditions = hasAuthority ? WriteConditions(transaction) : WriteConditions()
+    let conditions = hasKeyAuthorizer ? WriteConditions(transaction) : WriteConditions()
     for comparison in transaction.comparisons {
-      let use: KeyUse = conditions.areOf(comparison) ? .condition : .read
+      let use: KeyUse = conditions.isPrecondition(comparison) ? .condition : .read
       try check(.keys(use, comparison.keys))
     }
     for step in transaction.success { try check(step, conditions, in: store) }
@@ -90,7 +90,7 @@ extension Subject {
     if let caller, !caller.user.isEmpty, store.lease(lease)?.owner == caller.user.bytes {
       return true
     }
-    if mayUseAll(.delete) { return true }
+    if canUseAll(.delete) { return true }
     return try checkKeys(of: lease, .delete, in: store, atMost: most)
   }
 
@@ -102,14 +102,14 @@ extension Subject {
   /// Throws unless the caller is authenticated and may read every key of the leases.
   public func checkReads(of leases: [LeaseID], in store: Store) throws(AccessError) {
     try check(.login)
-    if mayUseAll(.read) { return }
+    if canUseAll(.read) { return }
     for lease in leases { _ = try checkKeys(of: lease, .read, in: store, atMost: .max) }
   }
 
   /// Returns whether the caller may perform `use` on all keys, so that a lease's keys need no individual checks.
-  private func mayUseAll(_ use: KeyUse) -> Bool {
+  private func canUseAll(_ use: KeyUse) -> Bool {
     // With an external authorizer, a range does not imply its keys: `deletecollection` does not imply `delete`.
-    if hasAuthority { return false }
+    if hasKeyAuthorizer { return false }
     do throws(AccessError) {
       try check(.keys(use, .prefix([])))
       return true
@@ -163,7 +163,7 @@ private struct WriteConditions {
   }
 
   /// Returns whether a comparison only checks the revision or version of a written key. A writer learns that anyway.
-  func areOf(_ comparison: Comparison) -> Bool {
+  func isPrecondition(_ comparison: Comparison) -> Bool {
     !written.isEmpty && Self.presence(in: comparison) != nil
       && written.contains(comparison.keys.key)
   }

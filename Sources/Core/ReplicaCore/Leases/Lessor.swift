@@ -26,7 +26,7 @@ struct Lessor {
     var nextCheckpoint: MonotonicTime?
     /// The remaining TTL that a restart or a new leader may see: the last checkpoint that was proposed, until clearing
     /// it is replicated. 0 means none, so the lease would restart with its full TTL.
-    var notedRemainder: Int64
+    var checkpointedSeconds: Int64
     /// The number of in-flight proposals that clear the checkpoint, one per renewal.
     var removals = 0
     /// Whether its expiry has been proposed.
@@ -47,13 +47,13 @@ struct Lessor {
   /// The minimum pause after a full batch, which gives 10,000 checkpoints per second.
   static let checkpointPause = Duration.milliseconds(100)
   /// The maximum number of queue entries examined per call, because renewals leave stale entries.
-  private static let maxPlaces = 10_000
+  private static let maxExamined = 10_000
 
   /// Leases with a longer TTL than this are checkpointed at this interval.
   let checkpointInterval: Duration
 
   private var leases: [LeaseID: Lease] = [:]
-  private var ends = LeaseQueue()
+  private var expiries = LeaseQueue()
   private var checkpoints = LeaseQueue()
   /// The number of leases whose expiry is proposed but not yet applied.
   private var expiring = 0
@@ -64,11 +64,11 @@ struct Lessor {
   var count: Int { leases.count }
 
   /// The number of entries in both queues, including stale ones.
-  var queuedPlaces: Int { ends.count + checkpoints.count }
+  var queuedEntries: Int { expiries.count + checkpoints.count }
 
   /// When `takeDue` next has work to do, or nil if nothing is scheduled.
   var nextDeadline: MonotonicTime? {
-    let end = expiring < Self.maxExpiring ? ends.first?.time : nil
+    let end = expiring < Self.maxExpiring ? expiries.first?.time : nil
     guard let checkpoint = checkpoints.first.map({ max($0.time, nextCheckpoints) }) else {
       return end
     }
@@ -82,7 +82,7 @@ struct Lessor {
     let seconds = remainder > 0 ? min(remainder, grantedSeconds) : grantedSeconds
     var lease = Lease(
       grantedSeconds: grantedSeconds, deadline: now.later(bySeconds: seconds), nextCheckpoint: nil,
-      notedRemainder: remainder, queuedFor: now)
+      checkpointedSeconds: remainder, queuedFor: now)
     planCheckpoint(id, &lease, now: now)
     enqueue(id, &lease)
     leases[id] = lease
@@ -103,9 +103,9 @@ struct Lessor {
     if leases.removeValue(forKey: id)?.isExpiring == true { expiring -= 1 }
     // Rebuild a queue when its stale entries outnumber the valid ones.
     let most = 2 * leases.count + 1024
-    if ends.count > most {
-      ends.removeAll()
-      for (id, lease) in leases where !lease.isExpiring { ends.insert(lease.queuedFor, id) }
+    if expiries.count > most {
+      expiries.removeAll()
+      for (id, lease) in leases where !lease.isExpiring { expiries.insert(lease.queuedFor, id) }
     }
     if checkpoints.count > most {
       checkpoints.removeAll()
@@ -118,27 +118,27 @@ struct Lessor {
   /// Resets a lease to its full TTL, unless its checkpoint must be cleared first. Pass `removes` if the caller will
   /// then propose that. No new checkpoint is taken until it is applied, or a crash could undo the waiting renewal.
   mutating func renew(_ id: LeaseID, now: MonotonicTime, removes: Bool = false) -> Renewal {
-    guard let place = leases.index(forKey: id) else { return .notFound }
-    let lease = leases.values[place]
+    guard let index = leases.index(forKey: id) else { return .notFound }
+    let lease = leases.values[index]
     guard !lease.isExpiring, lease.deadline > now else { return .notFound }
-    if lease.notedRemainder > 0 {
-      if removes { leases.values[place].removals += 1 }
+    if lease.checkpointedSeconds > 0 {
+      if removes { leases.values[index].removals += 1 }
       return .checkpointed
     }
-    leases.values[place].deadline = now.later(bySeconds: lease.grantedSeconds)
+    leases.values[index].deadline = now.later(bySeconds: lease.grantedSeconds)
     return .renewed(seconds: lease.grantedSeconds)
   }
 
   /// Records that a checkpoint was replicated. A remainder of 0 clears the checkpoint.
   mutating func checkpointed(_ id: LeaseID, remainder: Int64) {
-    leases[id]?.notedRemainder = remainder
+    leases[id]?.checkpointedSeconds = remainder
     if remainder == 0 { endRemoval(id) }
   }
 
   /// Records that a proposal to clear the checkpoint was applied or rejected.
   mutating func endRemoval(_ id: LeaseID) {
-    guard let place = leases.index(forKey: id), leases.values[place].removals > 0 else { return }
-    leases.values[place].removals -= 1
+    guard let index = leases.index(forKey: id), leases.values[index].removals > 0 else { return }
+    leases.values[index].removals -= 1
   }
 
   /// Returns the granted and remaining TTL of a lease, rounded down to seconds, or nil if it does not exist.
@@ -151,8 +151,8 @@ struct Lessor {
   }
 
   /// The deadline of each lease, in no particular order.
-  var deadlines: [LeaseQueue.Place] {
-    leases.map { LeaseQueue.Place(time: $0.value.deadline, lease: $0.key) }
+  var deadlines: [LeaseQueue.Entry] {
+    leases.map { LeaseQueue.Entry(time: $0.value.deadline, lease: $0.key) }
   }
 
   /// Returns the expired leases, each only once, and the checkpoints to replicate, which are recorded as proposed.
@@ -165,12 +165,12 @@ struct Lessor {
 
   private mutating func takeExpired(now: MonotonicTime) -> [LeaseID] {
     var expired: [LeaseID] = []
-    var places = 0
-    while expiring < Self.maxExpiring, places < Self.maxPlaces, let first = ends.first,
+    var examined = 0
+    while expiring < Self.maxExpiring, examined < Self.maxExamined, let first = expiries.first,
       first.time <= now
     {
-      ends.removeFirst()
-      places += 1
+      expiries.removeFirst()
+      examined += 1
       guard var lease = leases[first.lease], lease.queuedFor == first.time, !lease.isExpiring
       else { continue }
       if lease.deadline <= now {
@@ -188,17 +188,18 @@ struct Lessor {
   private mutating func takeCheckpoints(now: MonotonicTime, notes: Bool) -> [LeaseCheckpoint] {
     var due: [LeaseCheckpoint] = []
     guard now >= nextCheckpoints else { return due }
-    var places = 0
-    while due.count < Self.checkpointBatch, places < Self.maxPlaces, let first = checkpoints.first,
+    var examined = 0
+    while due.count < Self.checkpointBatch, examined < Self.maxExamined,
+      let first = checkpoints.first,
       first.time <= now
     {
       checkpoints.removeFirst()
-      places += 1
+      examined += 1
       guard var lease = leases[first.lease], lease.nextCheckpoint == first.time else { continue }
       let remaining = lease.remainingSeconds(at: now)
       // A lease that was just renewed, or is about to be, needs no checkpoint.
       if remaining < lease.grantedSeconds, lease.removals == 0, !lease.isExpiring {
-        if notes { lease.notedRemainder = remaining }
+        if notes { lease.checkpointedSeconds = remaining }
         due.append(LeaseCheckpoint(lease: first.lease, remainingSeconds: remaining))
       }
       planCheckpoint(first.lease, &lease, now: now)
@@ -221,13 +222,13 @@ struct Lessor {
   /// shutdown.
   mutating func remainders(now: MonotonicTime) -> [LeaseCheckpoint] {
     var checkpoints: [LeaseCheckpoint] = []
-    for place in leases.indices {
-      let (id, lease) = leases[place]
+    for index in leases.indices {
+      let (id, lease) = leases[index]
       let remaining = max(1, lease.remainingSeconds(at: now))
       guard !lease.isExpiring, lease.removals == 0, remaining < lease.grantedSeconds,
-        remaining != lease.notedRemainder
+        remaining != lease.checkpointedSeconds
       else { continue }
-      leases.values[place].notedRemainder = remaining
+      leases.values[index].checkpointedSeconds = remaining
       checkpoints.append(LeaseCheckpoint(lease: id, remainingSeconds: remaining))
     }
     // The dictionary's order differs from run to run.
@@ -248,30 +249,30 @@ struct Lessor {
 
   private mutating func enqueue(_ id: LeaseID, _ lease: inout Lease) {
     lease.queuedFor = lease.deadline
-    ends.insert(lease.queuedFor, id)
+    expiries.insert(lease.queuedFor, id)
   }
 }
 
 /// A binary min-heap of leases by due time. Ties are broken by ID, so the order does not depend on insertion order.
 struct LeaseQueue {
-  struct Place {
+  struct Entry {
     var time: MonotonicTime
     var lease: LeaseID
 
-    func isBefore(_ other: Place) -> Bool {
+    func isBefore(_ other: Entry) -> Bool {
       time != other.time ? time < other.time : lease < other.lease
     }
   }
 
-  private var heap: [Place] = []
+  private var heap: [Entry] = []
 
   var count: Int { heap.count }
-  var first: Place? { heap.first }
+  var first: Entry? { heap.first }
 
   mutating func removeAll() { heap.removeAll() }
 
   mutating func insert(_ time: MonotonicTime, _ lease: LeaseID) {
-    heap.append(Place(time: time, lease: lease))
+    heap.append(Entry(time: time, lease: lease))
     var child = heap.count - 1
     while child > 0 {
       let parent = (child - 1) / 2

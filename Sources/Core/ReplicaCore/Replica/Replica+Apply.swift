@@ -17,20 +17,20 @@ extension Replica {
   /// - Returns: the last applied index.
   func apply(through: LogIndex, into effects: inout [ReplicaEffect]) -> LogIndex {
     var index = node.lastApplied.next
-    var goesOn = true
-    while index <= through, goesOn {
+    var shouldContinue = true
+    while index <= through, shouldContinue {
       let first = index
       if let head = nextPending, head.index == index {
         index = applyPending(from: index, through: through, into: &effects)
       } else {
         if isEngineBehind {
           if hasPeers { break }
-          feedEngine()
+          flushStore()
         }
         let last = nextPending.map { min(through, LogIndex($0.index.rawValue - 1)) } ?? through
         index = applyLogged(from: index, through: last, into: &effects)
         // During startup, apply everything in one step.
-        goesOn = !hasStarted
+        shouldContinue = !hasStarted
       }
       if hasFailed { break }
       finishBatch(LogIndex(index.rawValue - 1), from: first, into: &effects)
@@ -41,7 +41,7 @@ extension Replica {
   /// Resumes applying committed entries, unless the engine is too far behind.
   func applyWaiting(into effects: inout [ReplicaEffect]) {
     guard hasWaitingEntries, !awaitsEngine else { return }
-    raftEffects.append(.apply(through: handedOnIndex))
+    raftEffects.append(.apply(through: applyLimit))
     stepRaft(.applied(through: node.lastApplied), into: &effects)
   }
 
@@ -65,7 +65,7 @@ extension Replica {
 
   /// Flushes the store on this thread, for a member without peers. During startup the engine thread is not running yet.
   /// If the engine fails, that thread reports it later.
-  private func feedEngine() {
+  private func flushStore() {
     _ = try? store.flush()
     while store.evictValues() {}
   }
@@ -83,13 +83,13 @@ extension Replica {
     while index <= last, let entry = nextPending {
       invariant(entry.index == index, "entry \(entry.index) waits where \(index) is applied")
       pendingHead += 1
-      let result = carryOut(
+      let result = execute(
         entry.proposal.command, by: entry.proposal.author, at: index, term: term, into: &effects)
       if hasFailed { return index }
       if case (.store(.revokeLease(let lease)), .failure) = (entry.proposal.command, result) {
         leases.withClock { $0.reinstate(lease) }
       }
-      answer(entry, result, into: &effects)
+      respond(entry, result, into: &effects)
       index = index.next
     }
     if pendingHead == pending.count {
@@ -117,9 +117,9 @@ extension Replica {
                 + "that wrote it", into: &effects)
             return index
           }
-          let result = carryOut(
+          let result = execute(
             command, by: author, at: index, term: entry.term, into: &effects)
-          if !hasFailed { answer(entry.payload, result, into: &effects) }
+          if !hasFailed { respond(entry.payload, result, into: &effects) }
         }
         if hasFailed { return index }
         index = index.next
@@ -140,7 +140,7 @@ extension Replica {
   }
 
   /// Executes a committed command. The result depends only on the replicated state.
-  private func carryOut(
+  private func execute(
     _ command: Command, by author: CommandAuthor, at index: LogIndex, term: Term,
     into effects: inout [ReplicaEffect]
   ) -> Result<CommandResult, ProposalError> {
@@ -187,7 +187,7 @@ extension Replica {
         return .failure(.memberNotFound)
       }
       clusterChanged(into: &effects)
-      tell(.reconfigured(cluster.raftConfiguration), into: &effects)
+      stepNode(.reconfigured(cluster.raftConfiguration), into: &effects)
       // A member that waits for admission is notified in the next step.
       if isServing, !takesPart { note(member, recovering: instance) }
       return .success(.memberUpdated)
@@ -201,7 +201,7 @@ extension Replica {
     case .membership(let change):
       if let refusal = cluster.change(change) { return .failure(refusal) }
       clusterChanged(into: &effects)
-      tell(.reconfigured(cluster.raftConfiguration), into: &effects)
+      stepNode(.reconfigured(cluster.raftConfiguration), into: &effects)
       return .success(.memberUpdated)
     case .leaseExpire(let lease, let expiryTerm):
       guard expiryTerm == term else {
@@ -252,7 +252,7 @@ extension Replica {
     }
   }
 
-  private func answer(
+  private func respond(
     _ entry: Pending, _ result: Result<CommandResult, ProposalError>,
     into effects: inout [ReplicaEffect]
   ) {

@@ -95,7 +95,7 @@ extension Replica {
   }
 
   /// Responds to the client if an applied entry was forwarded by this member.
-  func answer(
+  func respond(
     _ payload: Bytes, _ result: Result<CommandResult, ProposalError>,
     into effects: inout [ReplicaEffect]
   ) {

@@ -9,11 +9,11 @@ extension Replica {
   /// Passes an event to Raft, and executes the resulting effects until there are no more.
   func stepRaft(_ event: Raft.Event, into effects: inout [ReplicaEffect]) {
     let before = (node.role, node.leader)
-    tell(event, into: &effects)
+    stepNode(event, into: &effects)
     var next = 0
     while next < raftEffects.count, !hasFailed {
       applyBeforePersisting(at: next)
-      carryOut(raftEffects[next], into: &effects)
+      execute(raftEffects[next], into: &effects)
       next += 1
     }
     raftEffects.removeAll(keepingCapacity: true)
@@ -31,47 +31,47 @@ extension Replica {
 
   /// Moves an `apply` effect ahead of a `persist`, so that clients of committed entries do not wait for an unrelated
   /// fsync.
-  private func applyBeforePersisting(at place: Int) {
+  private func applyBeforePersisting(at position: Int) {
     // A membership change must not become visible before its commit is durable.
-    guard case .persist = raftEffects[place], !node.hasUnappliedMembership else { return }
-    let apply = raftEffects[(place + 1)...].firstIndex {
+    guard case .persist = raftEffects[position], !node.hasUnappliedMembership else { return }
+    let apply = raftEffects[(position + 1)...].firstIndex {
       if case .apply = $0 { true } else { false }
     }
-    if let apply { raftEffects.insert(raftEffects.remove(at: apply), at: place) }
+    if let apply { raftEffects.insert(raftEffects.remove(at: apply), at: position) }
   }
 
   /// Passes an event to Raft, and queues its effects in `raftEffects`.
-  func tell(_ event: Raft.Event, into effects: inout [ReplicaEffect]) {
+  func stepNode(_ event: Raft.Event, into effects: inout [ReplicaEffect]) {
     let wasLeader = node.role == .leader
     node.step(event, into: &raftEffects)
     if wasLeader, node.role != .leader { endServing(into: &effects) }
   }
 
-  private func carryOut(_ effect: Raft.Effect, into effects: inout [ReplicaEffect]) {
+  private func execute(_ effect: Raft.Effect, into effects: inout [ReplicaEffect]) {
     switch effect {
     case .persist(let persist):
       if !effects.isEmpty, !mayBeRemovingItself { beforeSync?(&effects) }
-      if carryOut(persist, into: &effects) { tell(.persisted(persist.number), into: &effects) }
+      if execute(persist, into: &effects) { stepNode(.persisted(persist.number), into: &effects) }
     case .apply(let through):
       // Entries after those already waiting must wait too.
-      let mustWait = hasWaitingEntries && through > handedOnIndex
-      handedOnIndex = through
+      let mustWait = hasWaitingEntries && through > applyLimit
+      applyLimit = through
       if mustWait { return }
       let applied = apply(through: through, into: &effects)
       if hasFailed || applied == node.lastApplied { return }
-      tell(.applied(through: applied), into: &effects)
-      if wouldGiveFirstEntry { tell(.truncated(through: LogIndex(1)), into: &effects) }
+      stepNode(.applied(through: applied), into: &effects)
+      if exposesFirstEntry { stepNode(.truncated(through: LogIndex(1)), into: &effects) }
       completeReads(into: &effects)
     case .send(let messages): effects.append(.send(messages))
     case .load(let member, let from, let through, let maxBytes):
       do throws(LogError) {
         let entries = try log.entries(from: from, through: through, maxBytes: maxBytes)
-        tell(.loaded(for: member, entries), into: &effects)
+        stepNode(.loaded(for: member, entries), into: &effects)
       } catch {
         fail("\(error)", into: &effects)
       }
     case .sendSnapshot(let member):
-      statesUnderWay[member] = node.lastApplied
+      snapshotsInFlight[member] = node.lastApplied
       effects.append(.sendSnapshot(to: member))
     case .install(let metadata): installSnapshot(metadata, into: &effects)
     case .serveReads(let reads, let index):
@@ -94,9 +94,9 @@ extension Replica {
 
   /// Whether the log could still be replicated from its first entry. The cluster's initial state is in no entry, so an
   /// empty member needs a snapshot. Hiding the first entry from Raft forces that.
-  var wouldGiveFirstEntry: Bool { node.terms.base.index == .zero && node.lastApplied > .zero }
+  var exposesFirstEntry: Bool { node.terms.base.index == .zero && node.lastApplied > .zero }
 
-  private func carryOut(_ persist: Persist, into effects: inout [ReplicaEffect]) -> Bool {
+  private func execute(_ persist: Persist, into effects: inout [ReplicaEffect]) -> Bool {
     do throws(LogError) {
       if let from = persist.truncateFrom { try log.truncateSuffix(from: from) }
       if let entries = persist.entries {
@@ -179,7 +179,7 @@ extension Replica {
 
   /// Transfers leadership if this member cannot serve until its engine catches up. Members that are also behind
   /// decline, so the candidates are tried in rotation.
-  func leaveLeadership(into effects: inout [ReplicaEffect]) {
+  func transferLeadershipIfBehind(into effects: inout [ReplicaEffect]) {
     guard hasWaitingEntries, node.acceptsProposals, awaitsEngine else { return }
     let successors = node.followers.filter {
       $0.isActive && $0.matchIndex == node.lastIndex && node.configuration.isVoter($0.member)
@@ -193,7 +193,7 @@ extension Replica {
   /// Fails the pending proposals, which the next leader may still commit, and discards the lease timers.
   private func endServing(into effects: inout [ReplicaEffect]) {
     isServing = false
-    statesUnderWay = [:]
+    snapshotsInFlight = [:]
     recorded = []
     renewsAtOnce = false
     if has(.oldLeaseClock) { leases.setRenewsAtOnce(false) } else { leases.reset() }

@@ -6,13 +6,13 @@ internal import Raft
 struct PendingReads {
   /// What to do once the read index is applied.
   enum Purpose {
-    case answer(RequestID)
+    case read(RequestID)
     /// A renewal needs confirmation too: a deposed leader must not tell a client that its lease was extended.
     case renewal(RequestID, LeaseID)
 
     var request: RequestID {
       switch self {
-      case .answer(let id), .renewal(let id, _): id
+      case .read(let id), .renewal(let id, _): id
       }
     }
   }
@@ -80,7 +80,7 @@ extension Replica {
     if timeline.forkIndex != nil { return }
     for purpose in reads.takeServable(applied: node.lastApplied) {
       switch purpose {
-      case .answer(let id): effects.append(.answer(id, .success(.readable)))
+      case .read(let id): effects.append(.answer(id, .success(.readable)))
       case .renewal(let id, let lease): reads.renewals.append((id, lease))
       }
     }

@@ -13,7 +13,7 @@ public enum DamageRepair: Hashable, Sendable {
   public static func repair(for member: MemberID, in cluster: ClusterState?) -> DamageRepair {
     guard let cluster, cluster.member(member) != nil else {
       return .refuse(
-        "who belongs to the cluster cannot be read any more. If other members have a majority, remove "
+        "the member list is unreadable. If other members have a majority, remove "
           + "this one there and let it join again with an empty data directory; if not, restore from "
           + "a snapshot (keelsonctl snapshot restore)")
     }
@@ -22,11 +22,11 @@ public enum DamageRepair: Hashable, Sendable {
     if others >= voters.count / 2 + 1 { return .askOthers }
     if others == 1 {
       return .refuse(
-        "no majority is left without this member. The other one has all that was acknowledged: start that once with "
+        "no majority is left without this member. The other member has all acknowledged writes: start it once with "
           + "--force-new-cluster, and add this one again (keelsonctl member add)")
     }
     return .refuse(
-      "nobody else has what it has lost. Check the disk, then restore from a snapshot (keelsonctl snapshot restore)"
+      "no other member has the lost data. Check the disk, then restore from a snapshot (keelsonctl snapshot restore)"
     )
   }
 }
@@ -40,8 +40,8 @@ extension Replica {
 
   /// Records a member that may have lost its log. Its repair is proposed in this step or on a later tick.
   func note(_ member: MemberID, recovering instance: MemberInstance) {
-    if let place = recoveringMembers.firstIndex(where: { $0.member == member }) {
-      recoveringMembers[place].instance = instance
+    if let position = recoveringMembers.firstIndex(where: { $0.member == member }) {
+      recoveringMembers[position].instance = instance
     } else {
       recoveringMembers.append((member, instance))
     }
@@ -59,7 +59,7 @@ extension Replica {
       guard let known = cluster.member(member) else { continue }
       if known.recoveringInstance == instance {
         stepRaft(.demoted(member, instance), into: &effects)
-      } else if hasTakenPart(known) || node.hasForgottenEntries(member) {
+      } else if hasParticipated(known) || node.hasForgottenEntries(member) {
         proposeRepair(.demote(member, instance), into: &effects)
       } else if known.instance == instance || isOnlyOther(known) {
         stepRaft(.admitted(member, instance), into: &effects)
@@ -78,8 +78,8 @@ extension Replica {
 
   /// Admits the second of two voters if it has never participated, because no leader can be elected without it.
   private func admitSecondVoter(into effects: inout [ReplicaEffect]) {
-    for (member, instance) in recoveringMembers where node.mayAdmitAsCandidate(member) {
-      guard let known = cluster.member(member), !hasTakenPart(known) else { continue }
+    for (member, instance) in recoveringMembers where node.canAdmitAsCandidate(member) {
+      guard let known = cluster.member(member), !hasParticipated(known) else { continue }
       stepRaft(.admitted(member, instance), into: &effects)
     }
   }
@@ -95,7 +95,7 @@ extension Replica {
   }
 
   /// Returns whether a member may have voted or acknowledged entries. Below feature level `instances`, that is assumed.
-  private func hasTakenPart(_ member: ClusterMember) -> Bool {
+  private func hasParticipated(_ member: ClusterMember) -> Bool {
     cluster.level < .instances || member.takesPart || !member.clientURLs.isEmpty
   }
 
@@ -108,18 +108,18 @@ extension Replica {
   /// Records the instances of participating members: all of them after a bootstrap or an upgrade, and each new member.
   private func recordInstances(into effects: inout [ReplicaEffect]) {
     guard cluster.level >= .instances else { return }
-    let heard = [(configuration.member, configuration.instance)] + node.heardInstances
-    let news = heard.filter { member, instance in
+    let heard = [(configuration.member, configuration.instance)] + node.followerInstances
+    let updates = heard.filter { member, instance in
       guard instance != .unknown, let known = cluster.member(member) else { return false }
       return !known.takesPart && (known.instance == .unknown || known.instance == instance)
     }
-    if news.isEmpty { return }
-    record(news.map { Recording(member: $0, instance: $1, takesPart: true) }, into: &effects)
+    if updates.isEmpty { return }
+    record(updates.map { Recording(member: $0, instance: $1, takesPart: true) }, into: &effects)
   }
 
   private func record(_ wanted: [Recording], into effects: inout [ReplicaEffect]) {
-    let news = wanted.filter { !recorded.contains($0) }
-    if !news.isEmpty, propose(news.map(\.command), into: &effects) { recorded += news }
+    let updates = wanted.filter { !recorded.contains($0) }
+    if !updates.isEmpty, propose(updates.map(\.command), into: &effects) { recorded += updates }
   }
 
   private func hasCaughtUp(_ member: MemberID) -> Bool {

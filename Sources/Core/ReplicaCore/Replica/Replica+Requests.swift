@@ -57,7 +57,7 @@ extension Replica {
     var listed: [LeaseID]?
     for request in requests {
       if case .read(let id) = request {
-        confirm(.answer(id), into: &effects)
+        confirm(.read(id), into: &effects)
         continue
       }
       guard isServing, !hasTimelineProposal else {
@@ -71,7 +71,7 @@ extension Replica {
       switch request {
       case .read: break
       case .propose(let proposal)
-      where !takesCommands || !mayPropose(proposal, after: admission):
+      where !takesCommands || !canPropose(proposal, after: admission):
         effects.append(.answer(proposal.id, .failure(.tooManyRequests)))
       case .propose(let proposal):
         if let refusal = refusal(of: proposal, &admission) {
@@ -91,9 +91,9 @@ extension Replica {
           effects.append(.answer(id, .failure(.store(.leaseNotFound))))
           continue
         }
-        let answer = ReplicaAnswer.leaseTimeToLive(
+        let response = ReplicaAnswer.leaseTimeToLive(
           grantedSeconds: left.grantedSeconds, remainingSeconds: left.remainingSeconds)
-        effects.append(.answer(id, .success(answer)))
+        effects.append(.answer(id, .success(response)))
       case .leases(let id):
         let list = listed ?? leases.byDeadline
         listed = list
@@ -107,7 +107,7 @@ extension Replica {
   }
 
   /// Returns whether Raft would accept a proposal now.
-  private func mayPropose(_ proposal: Proposal, after admission: Admission) -> Bool {
+  private func canPropose(_ proposal: Proposal, after admission: Admission) -> Bool {
     guard proposal.changesMembership else { return true }
     return acceptsMembershipChange && !admission.changesMembership
   }
@@ -133,7 +133,7 @@ extension Replica {
     guard proposal.mayGrow else {
       if case .cleanup = proposal.command { return refusal(ofCleanup: proposal, &admission) }
       if exceedsLearnerLimit(proposal.command) { return .tooManyLearners }
-      return wantsTakenPeerURL(proposal.command, after: admission) ? .peerURLExists : nil
+      return hasPeerURLConflict(proposal.command, after: admission) ? .peerURLExists : nil
     }
     if alarms.noSpace { return .noSpace }
     let size = Int64(proposal.payload.count) + Self.recordOverheadBytes
@@ -159,7 +159,7 @@ extension Replica {
 
   /// Returns whether a command assigns a peer URL that another member has, or will get from a pending proposal. The
   /// receiving member has already checked this, but cannot see concurrent requests to other members.
-  private func wantsTakenPeerURL(_ command: Command, after admission: Admission) -> Bool {
+  private func hasPeerURLConflict(_ command: Command, after admission: Admission) -> Bool {
     guard let wanted = command.newPeerURLs else { return false }
     let earlier = pending[pendingHead...].map(\.proposal) + admission.origins.map(\.proposal)
     let taken =

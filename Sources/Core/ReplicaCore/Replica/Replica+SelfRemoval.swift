@@ -7,7 +7,7 @@ struct SelfRemoval: Sendable {
   /// Ticks since it applied the change that removed it.
   var ticks = 0
   /// Whether the owner has been told that the member may stop.
-  var isOver = false
+  var isFinished = false
 }
 
 /// A removed member keeps running for a while, so that if the leader fails, the others can learn from it what is
@@ -15,19 +15,21 @@ struct SelfRemoval: Sendable {
 /// removal, or until a longer timeout.
 extension Replica {
   /// The election timeouts to keep running for. An election starts within two, and its votes carry the commit index.
-  private static let lingering = 3
+  private static let lingerTimeouts = 3
   /// The election timeouts to keep running for as a removed leader whose notice is unacknowledged.
-  private static let patience = 10
+  private static let leaderLingerTimeouts = 10
 
   func depart(into effects: inout [ReplicaEffect]) {
     // A joining member has no member list yet.
-    guard !cluster.members.isEmpty, cluster.member(configuration.member) == nil, !selfRemoval.isOver
+    guard !cluster.members.isEmpty, cluster.member(configuration.member) == nil,
+      !selfRemoval.isFinished
     else { return }
     selfRemoval.ticks += 1
     let isHeard = !node.isAnnouncingRemoval || has(.hastyDeparture)
-    let timeouts = has(.hastyDeparture) ? 1 : isHeard ? Self.lingering : Self.patience
+    let timeouts =
+      has(.hastyDeparture) ? 1 : isHeard ? Self.lingerTimeouts : Self.leaderLingerTimeouts
     guard selfRemoval.ticks >= timeouts * configuration.raft.electionTicks else { return }
-    selfRemoval.isOver = true
+    selfRemoval.isFinished = true
     effects.append(.retired(isHeard: isHeard))
   }
 }

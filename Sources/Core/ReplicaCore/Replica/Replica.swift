@@ -29,7 +29,7 @@ public final class Replica {
   }
 
   /// The active alarms, cached because every command is checked against them.
-  struct StandingAlarms {
+  struct ActiveAlarms {
     let noSpace: Bool
     let corrupt: Bool
 
@@ -44,7 +44,7 @@ public final class Replica {
   public let store: Store
   /// The replicated members and alarms.
   public internal(set) var cluster: ClusterState {
-    didSet { alarms = StandingAlarms(cluster) }
+    didSet { alarms = ActiveAlarms(cluster) }
   }
   /// The replicated users and roles.
   public let access: AccessStore
@@ -68,7 +68,7 @@ public final class Replica {
   public var beforeSync: ((inout [ReplicaEffect]) -> Void)?
 
   let log: WriteAheadLog
-  private(set) var alarms: StandingAlarms
+  private(set) var alarms: ActiveAlarms
   /// Whether leases may be renewed without the replica.
   var renewsAtOnce = false
   var node: RaftNode
@@ -80,7 +80,7 @@ public final class Replica {
   /// The last entry in the log at startup. Tokens issued by entries up to it are treated as expired.
   let replayEnd: LogIndex
   /// The last entry that Raft has released for applying. Unapplied ones wait for a later step, or for the engine.
-  var handedOnIndex = LogIndex.zero
+  var applyLimit = LogIndex.zero
   /// The last target of a leadership transfer that this member started because it could not serve.
   var lastSuccessor = MemberID.none
   /// The term of the last applied entry, which is also written to the engine.
@@ -131,12 +131,12 @@ public final class Replica {
   #endif
   /// The members that are receiving a snapshot, each with an index that its snapshot covers. Later entries are kept in
   /// the log, or the receiver would immediately need another snapshot.
-  var statesUnderWay: [MemberID: LogIndex] = [:]
+  var snapshotsInFlight: [MemberID: LogIndex] = [:]
   /// Whether the startup replay has finished.
   private(set) var hasStarted = false
   private var isStopping = false
   /// The voters to which a stopping leader has not yet offered leadership.
-  private var unasked: [MemberID] = []
+  private var untriedVoters: [MemberID] = []
   private var offerTicks = 0
 
   /// Creates a replica from an open log and store. The first event must be `start`.
@@ -155,7 +155,7 @@ public final class Replica {
   public convenience init(
     following last: Replica, configuration: ReplicaConfiguration
   ) throws(ReplicaError) {
-    invariant(last.hasFailed, "a replica is replaced that goes on")
+    invariant(last.hasFailed, "a running replica is replaced")
     let engine = last.store.engine
     last.leases.reset()
     last.access.replace(with: try AccessTable.load(engine))
@@ -184,7 +184,7 @@ public final class Replica {
     self.log = log
     self.store = store
     self.cluster = cluster
-    alarms = StandingAlarms(cluster)
+    alarms = ActiveAlarms(cluster)
     self.access = access
     self.leases = leases
     let (timeline, times) = (try Timeline(engine), try RevisionTimes(engine))
@@ -245,7 +245,7 @@ public final class Replica {
   package var isAnnouncingRemoval: Bool { node.isAnnouncingRemoval }
   public var appliedIndex: LogIndex { node.lastApplied }
   /// Whether committed entries wait to be applied: for a `timer` event, or until the engine has caught up.
-  public var hasWaitingEntries: Bool { handedOnIndex > node.lastApplied }
+  public var hasWaitingEntries: Bool { applyLimit > node.lastApplied }
   /// Whether reads are linearizable without contacting other members. That requires a single voter that has finished
   /// the startup replay and applied its term's first entry.
   public var servesReadsAlone: Bool {
@@ -295,7 +295,7 @@ public final class Replica {
       advance(to: now)
       stepRaft(.applied(through: store.appliedIndex), into: &effects)
       // Others may elect this member before it applies anything more.
-      if wouldGiveFirstEntry { stepRaft(.truncated(through: LogIndex(1)), into: &effects) }
+      if exposesFirstEntry { stepRaft(.truncated(through: LogIndex(1)), into: &effects) }
       if node.configuration.voters == [configuration.member] { stepRaft(.campaign, into: &effects) }
       hasStarted = true
     case .requests(let requests, let now):
@@ -313,7 +313,7 @@ public final class Replica {
       stepRaft(.tick, into: &effects)
       expireForwarded(into: &effects)
       expireReads(into: &effects)
-      if !hasFailed { leaveLeadership(into: &effects) }
+      if !hasFailed { transferLeadershipIfBehind(into: &effects) }
       if !hasFailed { offerToNext(into: &effects) }
       if !hasFailed { repairMembers(into: &effects) }
       if !hasFailed { depart(into: &effects) }
@@ -326,14 +326,14 @@ public final class Replica {
       // Do not make a joining member wait for the next tick.
       if !hasFailed, !recoveringMembers.isEmpty { repairMembers(into: &effects) }
     case .snapshotSent(let member, let last):
-      statesUnderWay[member] = last
+      snapshotsInFlight[member] = last
       stepRaft(.snapshotSent(to: member, last: last), into: &effects)
     case .forwardRefused(let refusals): refuse(refusals, into: &effects)
     case .unreachable(let member): stepRaft(.unreachable(member), into: &effects)
     case .removalKnown(let member): stepRaft(.removalKnown(by: member), into: &effects)
     case .transferLeadership(let member):
       if isStopping {
-        unasked = node.configuration.voters.filter { $0 != member }
+        untriedVoters = node.configuration.voters.filter { $0 != member }
         offerTicks = 0
       }
       stepRaft(.transfer(to: member), into: &effects)
@@ -357,15 +357,15 @@ public final class Replica {
   /// On a stopping leader, offers leadership to the next voter if the last one has not taken over, for example because
   /// it lags.
   private func offerToNext(into effects: inout [ReplicaEffect]) {
-    guard !unasked.isEmpty, node.role == .leader else { return }
+    guard !untriedVoters.isEmpty, node.role == .leader else { return }
     offerTicks += 1
     // Wait first: two simultaneous candidates may split the vote.
     if offerTicks < max(2, configuration.raft.electionTicks / 3) { return }
     let last = node.lastIndex
     let ready = node.followers.filter { $0.matchIndex == last }.map(\.member)
-    guard let place = unasked.firstIndex(where: { ready.contains($0) }) else { return }
+    guard let position = untriedVoters.firstIndex(where: { ready.contains($0) }) else { return }
     offerTicks = 0
-    let next = unasked.remove(at: place)
+    let next = untriedVoters.remove(at: position)
     stepRaft(.transfer(to: next), into: &effects)
   }
 
@@ -391,7 +391,7 @@ public final class Replica {
     let lagging = max(counted, min(through, tooOld).rawValue)
     let needed =
       node.role == .leader ? max(lagging, node.firstNeededIndex.rawValue - 1) : lagging
-    let held = heldForStates(behind: LogIndex(lagging))
+    let held = heldForSnapshots(behind: LogIndex(lagging))
     let aged = hasPeers ? log.lastIndex(beforeNewest: configuration.catchUpBytes) : through
     do throws(LogError) {
       try log.truncatePrefix(through: min(through, held, aged, LogIndex(needed)))
@@ -403,19 +403,19 @@ public final class Replica {
 
   /// Returns the last entry that may be truncated without affecting followers that are catching up after a snapshot.
   /// Entries after `kept` stay anyway. Followers that are inactive or too far behind are not waited for.
-  private func heldForStates(behind kept: LogIndex) -> LogIndex {
+  private func heldForSnapshots(behind kept: LogIndex) -> LogIndex {
     var held = LogIndex(UInt64.max)
-    if statesUnderWay.isEmpty { return held }
+    if snapshotsInFlight.isEmpty { return held }
     let oldest = log.lastIndex(beforeNewest: configuration.bytesHeldForState)
     for follower in node.followers {
-      guard let state = statesUnderWay[follower.member] else { continue }
+      guard let state = snapshotsInFlight[follower.member] else { continue }
       let reached = max(state, follower.matchIndex)
       let isNear =
         reached >= oldest && kept.rawValue <= reached.rawValue + ReplicaLimits.entriesHeldForState
       if follower.isActive, isNear, reached < kept {
         held = min(held, reached)
       } else if !follower.isActive || !isNear || follower.matchIndex >= kept {
-        statesUnderWay[follower.member] = nil
+        snapshotsInFlight[follower.member] = nil
       }
     }
     return held

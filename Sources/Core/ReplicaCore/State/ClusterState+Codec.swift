@@ -66,9 +66,9 @@ extension ByteWriter {
     if let instance = member.recoveringInstance { appendVarint(instance.rawValue) }
     if member.level != .unknown { appendVarint(member.level.rawValue) }
     if member.instance != .unknown { appendVarint(member.instance.rawValue) }
-    append(text: member.name)
-    append(texts: member.peerURLs)
-    append(texts: member.clientURLs)
+    append(string: member.name)
+    append(strings: member.peerURLs)
+    append(strings: member.clientURLs)
   }
 }
 
@@ -80,7 +80,7 @@ extension ByteReader {
     let level = flags & 8 != 0 ? FeatureLevel(rawValue: try readVarint()) : .unknown
     let instance = flags & 16 != 0 ? MemberInstance(rawValue: try readVarint()) : .unknown
     var member = ClusterMember(
-      id: id, name: try readText(), peerURLs: try readTexts(), clientURLs: try readTexts(),
+      id: id, name: try readString(), peerURLs: try readStrings(), clientURLs: try readStrings(),
       isLearner: flags & 1 != 0)
     member.gainsVote = flags & 2 != 0
     member.recoveringInstance = recoveringInstance

@@ -64,7 +64,7 @@ public struct ClusterState: Hashable, Sendable {
   /// The state without instances, safe to expose to clients. Members use instances to prove their membership.
   public var withoutInstances: ClusterState {
     var state = self
-    for place in state.members.indices { state.members[place].instance = .unknown }
+    for position in state.members.indices { state.members[position].instance = .unknown }
     return state
   }
 
@@ -86,8 +86,8 @@ public struct ClusterState: Hashable, Sendable {
 
   /// Clears an alarm and returns it. Returns nothing if it was not active.
   mutating func deactivate(_ alarm: Alarm) -> [Alarm] {
-    guard let place = alarms.firstIndex(of: alarm) else { return [] }
-    alarms.remove(at: place)
+    guard let position = alarms.firstIndex(of: alarm) else { return [] }
+    alarms.remove(at: position)
     return [alarm]
   }
 
@@ -95,10 +95,10 @@ public struct ClusterState: Hashable, Sendable {
   mutating func setAttributes(
     _ id: MemberID, name: String, clientURLs: [String], level: FeatureLevel
   ) -> Bool {
-    guard let place = members.firstIndex(where: { $0.id == id }) else { return false }
-    members[place].name = name
-    members[place].clientURLs = clientURLs
-    members[place].level = level
+    guard let position = members.firstIndex(where: { $0.id == id }) else { return false }
+    members[position].name = name
+    members[position].clientURLs = clientURLs
+    members[position].level = level
     raiseLevel()
     return true
   }
@@ -107,9 +107,9 @@ public struct ClusterState: Hashable, Sendable {
   mutating func setInstance(
     _ id: MemberID, _ instance: MemberInstance, takesPart: Bool
   ) -> Bool {
-    guard let place = members.firstIndex(where: { $0.id == id }) else { return false }
-    members[place].instance = instance
-    members[place].takesPart = members[place].takesPart || takesPart
+    guard let position = members.firstIndex(where: { $0.id == id }) else { return false }
+    members[position].instance = instance
+    members[position].takesPart = members[position].takesPart || takesPart
     return true
   }
 
@@ -128,26 +128,32 @@ public struct ClusterState: Hashable, Sendable {
       if removed.contains(member.id) { return .invalidMembership }
       members = (members + [member]).sorted { $0.id < $1.id }
     case .remove(let id):
-      guard let place = members.firstIndex(where: { $0.id == id }) else { return .memberNotFound }
-      if !members[place].isLearner, voters.count == 1 { return .invalidMembership }
-      members.remove(at: place)
+      guard let position = members.firstIndex(where: { $0.id == id }) else {
+        return .memberNotFound
+      }
+      if !members[position].isLearner, voters.count == 1 { return .invalidMembership }
+      members.remove(at: position)
       noteRemoved([id])
       raiseLevel()
     case .promote(let id):
-      guard let place = members.firstIndex(where: { $0.id == id }) else { return .memberNotFound }
-      if !members[place].isLearner { return .invalidMembership }
-      members[place].isLearner = false
-      members[place].recoveringInstance = nil
-      members[place].gainsVote = false
+      guard let position = members.firstIndex(where: { $0.id == id }) else {
+        return .memberNotFound
+      }
+      if !members[position].isLearner { return .invalidMembership }
+      members[position].isLearner = false
+      members[position].recoveringInstance = nil
+      members[position].gainsVote = false
     case .demote(let id, let instance):
-      guard let place = members.firstIndex(where: { $0.id == id }) else { return .memberNotFound }
+      guard let position = members.firstIndex(where: { $0.id == id }) else {
+        return .memberNotFound
+      }
       if voters == [id] { return .invalidMembership }
-      members[place].gainsVote = members[place].gainsVote || !members[place].isLearner
-      members[place].isLearner = true
-      members[place].recoveringInstance = instance
+      members[position].gainsVote = members[position].gainsVote || !members[position].isLearner
+      members[position].isLearner = true
+      members[position].recoveringInstance = instance
       if level >= .instances {
-        members[place].instance = instance
-        members[place].takesPart = true
+        members[position].instance = instance
+        members[position].takesPart = true
       }
     }
     return nil
@@ -162,8 +168,8 @@ public struct ClusterState: Hashable, Sendable {
 
   /// Sets a member's peer URLs. Returns false if the member does not exist.
   mutating func setPeerURLs(_ id: MemberID, _ peerURLs: [String]) -> Bool {
-    guard let place = members.firstIndex(where: { $0.id == id }) else { return false }
-    members[place].peerURLs = peerURLs
+    guard let position = members.firstIndex(where: { $0.id == id }) else { return false }
+    members[position].peerURLs = peerURLs
     return true
   }
 }

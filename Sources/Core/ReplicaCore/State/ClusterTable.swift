@@ -11,9 +11,9 @@ public enum ClusterTable {
   /// The term of the last applied entry, as eight big-endian bytes.
   static let termKey = Bytes("replica/term".utf8)
   /// The instance of a recovering member, as eight bytes. Absent once it has installed a snapshot.
-  static let unprovenKey = Bytes("replica/life".utf8)
+  static let recoveringKey = Bytes("replica/life".utf8)
   /// Present, with an empty value, until an initial member of a multi-member cluster applies its first entry.
-  static let founderKey = Bytes("replica/founder".utf8)
+  static let initialMemberKey = Bytes("replica/founder".utf8)
 
   /// Writes the initial state of a new member's engine.
   public static func bootstrap(_ state: ClusterState, term: Term, into batch: inout EngineBatch) {
@@ -28,11 +28,13 @@ public enum ClusterTable {
   /// participate once a majority of them have found each other to be new.
   public static func bootstrap(founding state: ClusterState, into batch: inout EngineBatch) {
     bootstrap(state, term: bootstrapEntry.term, into: &batch)
-    batch.put(.meta, key: founderKey, value: [])
+    batch.put(.meta, key: initialMemberKey, value: [])
   }
 
   /// Clears the initial-member marker, once the member has applied an entry.
-  static func forgetBootstrap(_ batch: inout EngineBatch) { batch.delete(.meta, key: founderKey) }
+  static func forgetBootstrap(_ batch: inout EngineBatch) {
+    batch.delete(.meta, key: initialMemberKey)
+  }
 
   /// Writes the initial state of a member that joins a cluster or has lost its data: an empty member list, which the
   /// snapshot will replace, the members to contact until then, and the marker that it is recovering.
@@ -43,7 +45,7 @@ public enum ClusterTable {
     batch.put(.meta, key: contactsKey, value: cluster.encoded())
     var writer = ByteWriter(capacity: 8)
     writer.appendBigEndian(instance.rawValue)
-    batch.put(.meta, key: unprovenKey, value: writer.bytes)
+    batch.put(.meta, key: recoveringKey, value: writer.bytes)
   }
 
   /// Returns the members that a joining member can contact. Empty once it has installed a snapshot.
@@ -58,14 +60,14 @@ public enum ClusterTable {
 
   /// Returns whether the member may have lost state, and is waiting for a snapshot.
   static func isRecovering(_ engine: any Engine) throws(ReplicaError) -> Bool {
-    do throws(EngineError) { return try engine.value(.meta, unprovenKey) != nil } catch {
+    do throws(EngineError) { return try engine.value(.meta, recoveringKey) != nil } catch {
       throw .engine("\(error)")
     }
   }
 
   /// Returns whether the member has applied nothing since it bootstrapped a cluster with other members.
   static func isInitialMember(_ engine: any Engine) throws(ReplicaError) -> Bool {
-    do throws(EngineError) { return try engine.value(.meta, founderKey) != nil } catch {
+    do throws(EngineError) { return try engine.value(.meta, initialMemberKey) != nil } catch {
       throw .engine("\(error)")
     }
   }

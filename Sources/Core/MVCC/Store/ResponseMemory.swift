@@ -5,7 +5,7 @@ internal import Synchronization
 ///
 /// Records that are already in memory are shared by all responses. Each response has its own copy of the others, so a
 /// few slow clients listing a store that is larger than memory could exhaust it.
-final class AnswerMemory: Sendable {
+final class ResponseMemory: Sendable {
   private let limit: Int
   private let taken = Atomic<Int>(0)
 
@@ -34,10 +34,10 @@ public final class MemoryShare: Sendable {
   /// The bytes that each response may use without a reservation, so that large responses cannot starve small ones.
   private static let freeBytes = 1_048_576
 
-  private let memory: AnswerMemory
+  private let memory: ResponseMemory
   private let count = Atomic<Int>(0)
 
-  init(of memory: AnswerMemory) { self.memory = memory }
+  init(of memory: ResponseMemory) { self.memory = memory }
 
   deinit { _ = change(to: 0) }
 
@@ -50,9 +50,9 @@ public final class MemoryShare: Sendable {
     if bytes + more > ProtocolLimits.answerBytes || !change(to: bytes + more) { throw .noMemory }
   }
 
-  /// Shrinks the reservation to `most` bytes, after records were freed or became shared with the store.
-  func shrink(to most: Int) {
-    if most < bytes { _ = change(to: max(0, most)) }
+  /// Shrinks the reservation to `maximum` bytes, after records were freed or became shared with the store.
+  func shrink(to maximum: Int) {
+    if maximum < bytes { _ = change(to: max(0, maximum)) }
   }
 
   private func change(to new: Int) -> Bool {
