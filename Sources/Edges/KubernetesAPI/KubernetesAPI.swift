@@ -58,7 +58,7 @@ public struct KubernetesAPI: HTTPHandler {
 
   /// What a client is told whose object is longer than any may be: what a server needs that reads no such body.
   public static var longBodyAnswer: (contentType: String, body: Bytes) {
-    let form = AnswerForm(.json)
+    let form = ResponseFormat(.json)
     return (
       form.contentType, APIError.tooLarge(bytesMax: KubernetesLimits.objectBodyBytes).answer(form)
     )
@@ -75,13 +75,13 @@ public struct KubernetesAPI: HTTPHandler {
   ///   - log: hears of what fails.
   ///   - onReady: called once, when everything is there that every cluster has, another member sees to that, or nobody will.
   public func startControllers(
-    _ selection: ControllerSelection, rootCertificates: Bytes, authorityKey: Bytes = [],
+    _ selection: ControllerSelection, rootCertificates: Bytes, caKey: Bytes = [],
     proxyCertificates: Bytes = [], log: @escaping @Sendable (MemberNotice) -> Void,
     onReady: @escaping @Sendable () -> Void
   ) throws(MemberError) {
     var cluster = ClusterDescription()
     cluster.rootCertificates = String(decoding: rootCertificates, as: UTF8.self)
-    cluster.authorityKey = String(decoding: authorityKey, as: UTF8.self)
+    cluster.caKey = String(decoding: caKey, as: UTF8.self)
     cluster.proxyCertificates = String(decoding: proxyCertificates, as: UTF8.self)
     cluster.serviceAddress = ServiceIndex.ownAddress
     if let server = ServerAddress(context.serverAddress) {
@@ -141,7 +141,7 @@ final class KubernetesContext: Sendable {
   let roles: StoredRoles?
   /// What kubelets may see besides; nil if roles decide nothing.
   let nodes: StoredNodes?
-  let authority: any AccessAuthority
+  let authority: any Authorizer
   let kinds: ServedKinds
   /// What there is.
   let discovery: DocumentCache
@@ -172,7 +172,7 @@ final class KubernetesContext: Sendable {
   let readWebhooks: WebhookClient
   /// Pieces of answers that wait for a webhook to convert the rest.
   let keptPieces = ByteBudget(limit: PieceSize.allKeptBytes)
-  let objects = KnownObjects()
+  let objects = ObjectCache()
   let serverAddress: String
   let controllers = Mutex(ControllerState.idle)
   /// For changes of services, which may take something.
@@ -206,9 +206,9 @@ final class KubernetesContext: Sendable {
     self.roles = roles
     nodes = roles.map { _ in StoredNodes(member.store, member.watches) }
     if let roles, let nodes {
-      authority = NodeAuthority(roles, nodes)
+      authority = NodeAuthorizer(roles, nodes)
     } else {
-      authority = RoleIndex()
+      authority = RBACIndex()
     }
     self.serverAddress = serverAddress
     kinds = ServedKinds(member.store)

@@ -27,10 +27,10 @@ public struct WritePlan: Sendable {
   /// Records of others that the plan goes by. The change may only happen while they are the same, and changes some of
   /// them with the object.
   public var related: [RelatedRecord] = []
-  /// Webhooks that have to be asked before there is a plan. Their answers go to `ObjectWrite.note`, and then the plan is to
+  /// Webhooks that have to be asked before there is a plan. Their answers go to `WriteRequest.note`, and then the plan is to
   /// be made again.
   public private(set) var calls: [WebhookCall] = []
-  /// Objects that have to be converted before there is a plan. What comes of it goes to `ObjectWrite.note`, too.
+  /// Objects that have to be converted before there is a plan. What comes of it goes to `WriteRequest.note`, too.
   public private(set) var conversion: ConversionCall?
   /// How the object lies in the store then, or would if this were no dry run, where a webhook converts it on its way there.
   public var stored: Bytes?
@@ -56,7 +56,7 @@ public struct WritePlan: Sendable {
     warnings: [String] = []
   ) {
     self.init(change, answer: object, status: status, warnings: warnings)
-    openForm = target.answerForm
+    openForm = target.responseSchema
   }
 
   /// Has webhooks asked first.
@@ -96,7 +96,7 @@ public struct WritePlan: Sendable {
   }
 
   /// What the object takes if it is a service.
-  var claims: ServiceClaims { ServiceClaims(object) }
+  var claims: ServiceAllocations { ServiceAllocations(object) }
 
   /// The annotations of the object that is answered; nil if it has none.
   public var annotations: Value? { object[path: "metadata", "annotations"] }

@@ -24,11 +24,11 @@ struct CertificateSigner: ObjectController {
 
   init(_ cluster: ClusterDescription) {
     authority =
-      cluster.authorityKey.isEmpty
+      cluster.caKey.isEmpty
       ? nil
       : CertifiedKey(
         certificate: Bytes(cluster.rootCertificates.utf8),
-        privateKey: Bytes(cluster.authorityKey.utf8))
+        privateKey: Bytes(cluster.caKey.utf8))
   }
 
   func follows(_ type: ResourceType) -> Bool {
@@ -48,9 +48,9 @@ struct CertificateSigner: ObjectController {
     else { return }
     let wanted = SigningRequest(object)
     guard let signer = wanted.signer, wanted.isToBeSigned else { return }
-    func fail(_ complaint: String) {
+    func fail(_ errorMessage: String) {
       var conditions = StatusConditions(of: object, time: pass.time)
-      conditions.set("Failed", true, "SignerValidationFailure", complaint)
+      conditions.set("Failed", true, "SignerValidationFailure", errorMessage)
       pass.replace("status", type, conditions.applied(to: object))
     }
     let request: CertificateRequest
@@ -58,7 +58,9 @@ struct CertificateSigner: ObjectController {
       return fail(error.description)
     }
     let usages = object.list("spec", "usages").compactMap(\.text)
-    if let complaint = signer.complaint(about: request, usages: usages) { return fail(complaint) }
+    if let errorMessage = signer.errorMessage(about: request, usages: usages) {
+      return fail(errorMessage)
+    }
     let revocations = try view.record(StoredRevocations.key).flatMap {
       StoredRevocations($0.value)
     }
@@ -68,9 +70,9 @@ struct CertificateSigner: ObjectController {
       let seconds = object.number("spec", "expirationSeconds", or: Self.usualSeconds)
       let certificate = try CertificateIssuer.issue(
         request, for: signer.usage,
-        keyUsages: KnownSigner.keyUsages.filter { usages.contains($0.key) }.map(\.value),
+        keyUsages: BuiltInSigner.keyUsages.filter { usages.contains($0.key) }.map(\.value),
         validSeconds: min(max(seconds, Self.leastSeconds), Self.usualSeconds), beginning: begin,
-        at: pass.moment.seconds, by: authority)
+        at: pass.stamp.seconds, by: authority)
       let status = (object["status"] ?? .emptyObject)
         .with("certificate", .string(Base64.encoded(certificate)))
       pass.replace("status", type, object.with("status", status))

@@ -3,7 +3,7 @@ public struct ClusterDescription: Hashable, Sendable {
   /// The certificates by which clients know the API's servers, in PEM; empty: none are published.
   public var rootCertificates = ""
   /// The private key of the first of them, in PEM; empty: no certificates are signed.
-  public var authorityKey = ""
+  public var caKey = ""
   /// The certificates by which other programs know servers that send them the requests of users, in PEM; empty: none are
   /// published.
   public var proxyCertificates = ""

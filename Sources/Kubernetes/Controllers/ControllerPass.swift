@@ -10,7 +10,7 @@ internal import Serialization
 /// What a controller decides in one call, within bounds.
 struct ControllerPass: ReadBudget {
   /// When it happens.
-  let moment: Moment
+  let stamp: RequestStamp
   /// The kinds that are known.
   let kinds: ResourceTable
   /// The program in whose name it writes, as managed fields have it.
@@ -18,7 +18,7 @@ struct ControllerPass: ReadBudget {
   /// Which objects have been heard of, so that others do not exist.
   let scan: StoreScan
   /// What is to be written.
-  private(set) var writes: [(type: ResourceType, write: ObjectWrite)] = []
+  private(set) var writes: [(type: ResourceType, write: WriteRequest)] = []
   /// Further objects that have to be looked at.
   private(set) var others: [Bytes] = []
   private var recordsLeft = Self.recordsMax
@@ -31,15 +31,15 @@ struct ControllerPass: ReadBudget {
   /// Writes that are decided in one call, more or less.
   static let writesMax = 250
 
-  init(_ moment: Moment, _ kinds: ResourceTable, _ program: String, _ scan: StoreScan) {
-    self.moment = moment
+  init(_ stamp: RequestStamp, _ kinds: ResourceTable, _ program: String, _ scan: StoreScan) {
+    self.stamp = stamp
     self.kinds = kinds
     self.program = program
     self.scan = scan
   }
 
   /// The time, as objects write it.
-  var time: Value { .string(Timestamp.text(moment.seconds)) }
+  var time: Value { .string(Timestamp.text(stamp.seconds)) }
 
   // MARK: Bounds
 
@@ -134,7 +134,7 @@ struct ControllerPass: ReadBudget {
   }
 
   private mutating func add(
-    _ verb: ObjectWrite.Verb, _ type: ResourceType, _ identity: (namespace: String?, name: String),
+    _ verb: WriteRequest.Verb, _ type: ResourceType, _ identity: (namespace: String?, name: String),
     _ part: String? = nil, body: Value? = nil, patch: ObjectPatch? = nil,
     options: WriteOptions = WriteOptions()
   ) {
@@ -145,9 +145,9 @@ struct ControllerPass: ReadBudget {
   }
 
   private func write(
-    _ verb: ObjectWrite.Verb, _ type: ResourceType, _ identity: (namespace: String?, name: String),
+    _ verb: WriteRequest.Verb, _ type: ResourceType, _ identity: (namespace: String?, name: String),
     _ part: String? = nil, body: Value? = nil, patch: ObjectPatch? = nil, options: WriteOptions
-  ) throws(APIError) -> ObjectWrite {
+  ) throws(APIError) -> WriteRequest {
     var options = options
     let isServer = program == Self.server
     options.userAgent = program
@@ -155,10 +155,10 @@ struct ControllerPass: ReadBudget {
       isServer
       ? .administrator("system:apiserver")
       : UserInfo("system:kube-controller-manager", groups: [])
-    var write = try ObjectWrite(
+    var write = try WriteRequest(
       verb, type: type, version: type.versions[0], namespace: identity.namespace,
       name: identity.name, subresource: part, body: body, patch: patch, options: options,
-      kinds: kinds, at: moment.numbered(writes.count))
+      kinds: kinds, at: stamp.numbered(writes.count))
     write.isInternal = isServer && verb == .delete
     write.isByController = true
     write.keepsVersion = true

@@ -78,9 +78,9 @@ struct DefaultRoles: ObjectController {
       if !missing.isEmpty { change["subjects"] = .array(old.list("subjects") + missing) }
       return change
     }
-    let missing = AccessRule.missing(AccessRule.all(of: wanted), in: AccessRule.all(of: old))
+    let missing = PolicyRule.missing(PolicyRule.all(of: wanted), in: PolicyRule.all(of: old))
     if !missing.isEmpty {
-      change["rules"] = .array(old.list("rules") + AccessRule.compact(missing).map(\.value))
+      change["rules"] = .array(old.list("rules") + PolicyRule.compact(missing).map(\.value))
     }
     let selectors = old.list("aggregationRule", "clusterRoleSelectors")
     let lacking = wanted.list("aggregationRule", "clusterRoleSelectors")

@@ -11,7 +11,7 @@ struct DependentIndex: Sendable {
     /// Which of the objects there it is.
     var uid: String
     /// Whether the owner, if it is deleted in the foreground, waits for the object.
-    var isWaitedFor: Bool
+    var blocksOwnerDeletion: Bool
   }
 
   /// The objects that name one owner.
@@ -66,7 +66,7 @@ struct DependentIndex: Sendable {
       let group = groups[place].value.first(where: { $0.uid == reference.uid })
     else { return reference }
     return Reference(
-      owner: groups[place].key, uid: group.uid, isWaitedFor: reference.isWaitedFor)
+      owner: groups[place].key, uid: group.uid, blocksOwnerDeletion: reference.blocksOwnerDeletion)
   }
 
   /// - Returns: whether the owner may have waited for that.
@@ -92,8 +92,8 @@ struct DependentIndex: Sendable {
       place = (groups[reference.owner]?.count ?? 1) - 1
     }
     guard let place else { return nil }
-    groups[reference.owner]?[place].dependents[dependent] = reference.isWaitedFor
-    if reference.isWaitedFor { groups[reference.owner]?[place].awaited += 1 }
+    groups[reference.owner]?[place].dependents[dependent] = reference.blocksOwnerDeletion
+    if reference.blocksOwnerDeletion { groups[reference.owner]?[place].awaited += 1 }
     return groups[reference.owner]?[place].state
   }
 
@@ -133,7 +133,7 @@ struct DependentIndex: Sendable {
     var seen: Set<Bytes> = []
     var place = 0
     while place < ancestors.count, place < Self.ancestorsMax {
-      for reference in references(of: ancestors[place]) where reference.isWaitedFor {
+      for reference in references(of: ancestors[place]) where reference.blocksOwnerDeletion {
         if reference.owner == object { return true }
         if seen.insert(reference.owner).inserted { ancestors.append(reference.owner) }
       }

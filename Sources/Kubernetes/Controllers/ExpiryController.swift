@@ -35,8 +35,8 @@ extension ExpiryController {
     guard let record = try view.record(key), let object = StoredValue(record.value).object,
       object[path: "metadata", "deletionTimestamp"] == nil, let end = Self.end(of: object)
     else { return }
-    if end > pass.moment.seconds {
-      pass.lookAgain(after: end - pass.moment.seconds)
+    if end > pass.stamp.seconds {
+      pass.lookAgain(after: end - pass.stamp.seconds)
     } else {
       pass.delete(record, Self.type, Self.policy)
     }
@@ -81,7 +81,7 @@ struct FinishedJobExpiry: ExpiryController {
   static let policy = WriteOptions.PropagationPolicy.foreground
 
   static func end(of job: Value) -> Int64? {
-    guard let lifetime = job[path: "spec", "ttlSecondsAfterFinished"]?.wholeNumber else {
+    guard let lifetime = job[path: "spec", "ttlSecondsAfterFinished"]?.integerValue else {
       return nil
     }
     let end = job.list("status", "conditions").first {

@@ -69,7 +69,7 @@ struct GarbageCollector: ObjectController {
       if type.isNamespaced, namespace == nil { return nil }
       return DependentIndex.Reference(
         owner: type.key(namespace: namespace, name: owner.name), uid: owner.uid,
-        isWaitedFor: owner.isWaitedFor)
+        blocksOwnerDeletion: owner.blocksOwnerDeletion)
     }
   }
 

@@ -9,7 +9,7 @@ public import Serialization
 /// Whoever writes without a server counts on them, so that there can be pods in a store that nobody serves.
 public enum ImpliedObjects {
   /// Adds what is not there to the records that a request needs. Nobody has written it, so that its revision is zero.
-  /// - Parameter needs: as `ObjectWrite.needs` has them.
+  /// - Parameter needs: as `WriteRequest.needs` has them.
   public static func add(to records: inout [Bytes: StoredRecord], for needs: [Bytes]) {
     for need in needs {
       let isPrefix = need.last == UInt8(ascii: "/")

@@ -44,7 +44,7 @@ public struct ObjectControllers: Sendable {
   ) {
     let all: [any ObjectController] = [
       SystemObjects(cluster), DefaultRoles(), RoleAggregation(), NamespaceController(),
-      DefinitionController(), ServiceAccountController(), RootCertificatePublisher(cluster),
+      CRDController(), ServiceAccountController(), RootCertificatePublisher(cluster),
       GarbageCollector(), EventExpiry(), FinishedJobExpiry(), ClaimProtection(), VolumeProtection(),
       CertificateSigner(cluster), SigningRequestExpiry(), StoredTokenController(cluster, signer),
       QuotaController(),
@@ -86,12 +86,13 @@ public struct ObjectControllers: Sendable {
   /// - Parameter changed: the keys of the objects that were created, changed or deleted since the last call, by the last
   ///   step's writes as well; in the first call since the controllers were made. Keys of anything else are passed over, and
   ///   those may be left out of which `concerns` says so.
-  /// - Parameter moment: the time, and random bits that are others in each call.
+  /// - Parameter stamp: the time, and random bits that are others in each call.
   /// - Parameter busy: the names of controllers whose last writes are not done yet: they hear of changes, and decide nothing
   ///   before they are called without that.
   /// - Throws: what the view throws. Afterwards new controllers have to be made.
   public mutating func reconcile(
-    _ view: some StoreView, changed: [Bytes], at moment: Moment, passingOver busy: Set<String> = []
+    _ view: some StoreView, changed: [Bytes], at stamp: RequestStamp,
+    passingOver busy: Set<String> = []
   ) throws(StoreFailure) -> ControllerStep {
     let kinds = view.kinds
     learn(kinds)
@@ -99,14 +100,14 @@ public struct ObjectControllers: Sendable {
       guard let place = place(of: key), !place.followers.isEmpty else { continue }
       let object = ObservedObject(
         type: place.type, key: key, record: try view.record(key), kinds: kinds,
-        changeSeconds: moment.seconds)
+        changeSeconds: stamp.seconds)
       tell(object, place.followers)
     }
     formerFollowers = followers
     try goOn(in: view)
     var step = ControllerStep()
     for index in entries.indices where busy.isEmpty || !busy.contains(entries[index].name) {
-      try run(index, view, moment.numbered(index), &step)
+      try run(index, view, stamp.numbered(index), &step)
     }
     if !scan.isComplete { step.pauseSeconds = 0 }
     return step
@@ -139,16 +140,16 @@ public struct ObjectControllers: Sendable {
   }
 
   private mutating func run(
-    _ index: Int, _ view: some StoreView, _ moment: Moment, _ step: inout ControllerStep
+    _ index: Int, _ view: some StoreView, _ stamp: RequestStamp, _ step: inout ControllerStep
   ) throws(StoreFailure) {
     // After most changes most controllers have nothing to do.
     if entries[index].queue.isIdle { return }
     let kind = type(of: entries[index].controller)
     var pass = ControllerPass(
-      moment, view.kinds, kind.isPartOfServer ? ControllerPass.server : "kube-controller-manager",
+      stamp, view.kinds, kind.isPartOfServer ? ControllerPass.server : "kube-controller-manager",
       scan)
     var finished: [(key: Bytes, isWritten: Bool, pause: Int64?)] = []
-    while pass.room > 0, let key = entries[index].queue.next(at: moment.seconds) {
+    while pass.room > 0, let key = entries[index].queue.next(at: stamp.seconds) {
       let count = pass.writes.count
       pass.spend(1)
       try entries[index].controller.reconcile(key, in: view, &pass)
@@ -158,12 +159,12 @@ public struct ObjectControllers: Sendable {
     // Not before the end: what is looked at again waits for the writes.
     for item in finished {
       entries[index].queue.finish(
-        item.key, isWritten: item.isWritten, pause: item.pause, at: moment.seconds)
+        item.key, isWritten: item.isWritten, pause: item.pause, at: stamp.seconds)
     }
     step.writes += pass.writes.map {
       ControllerWrite(controller: entries[index].name, type: $0.type, write: $0.write)
     }
-    var pause = entries[index].queue.nextSeconds.map { max(0, $0 - moment.seconds) }
+    var pause = entries[index].queue.nextSeconds.map { max(0, $0 - stamp.seconds) }
     if !entries[index].queue.isEmpty { pause = 0 }
     if let pause { step.pauseSeconds = min(step.pauseSeconds ?? pause, pause) }
   }
@@ -186,5 +187,5 @@ public struct ControllerWrite: Sendable {
   /// The kind of the object.
   public var type: ResourceType
   /// What is to be written.
-  public var write: ObjectWrite
+  public var write: WriteRequest
 }

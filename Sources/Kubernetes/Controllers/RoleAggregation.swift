@@ -42,7 +42,7 @@ struct RoleAggregation: ObjectController {
     else { return }
     // Else rules would go away, and come back a moment later.
     guard pass.scan.hasSeen(Self.type) else { return pass.lookAgain(after: 0) }
-    var rules: [AccessRule] = []
+    var rules: [PolicyRule] = []
     for selector in role.list("aggregationRule", "clusterRoleSelectors") {
       let others = labels.filter { $0.key != key && ObjectRules.selects(selector, $0.value) }.keys
       for other in others.sorted(by: { isOrdered($0, before: $1) }) {
@@ -50,10 +50,10 @@ struct RoleAggregation: ObjectController {
         guard let found = try view.record(other).flatMap({ StoredValue($0.value).object }) else {
           continue
         }
-        for rule in AccessRule.all(of: found) where !rules.contains(rule) { rules.append(rule) }
+        for rule in PolicyRule.all(of: found) where !rules.contains(rule) { rules.append(rule) }
       }
     }
-    if rules == AccessRule.all(of: role) { return }
+    if rules == PolicyRule.all(of: role) { return }
     pass.patch(record, Self.type, .object(["rules": .array(rules.map(\.value))]))
   }
 }

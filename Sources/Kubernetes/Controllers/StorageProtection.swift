@@ -73,7 +73,7 @@ struct ClaimProtection: ObjectController {
     // A pod may wait for the claims that were made for it alone.
     let isStopped =
       pod[path: "metadata", "deletionTimestamp"] != nil
-      && pod[path: "metadata", "deletionGracePeriodSeconds"]?.wholeNumber == 0
+      && pod[path: "metadata", "deletionGracePeriodSeconds"]?.integerValue == 0
     var keys: [Bytes] = []
     for volume in pod.list("spec", "volumes") {
       var name = volume.text("persistentVolumeClaim", "claimName")

@@ -11,7 +11,7 @@ extension NamespaceQuotas {
   /// Takes what a write needs from the quotas' records; nil if something has to be counted first.
   /// - Parameter records: of all quotas in the namespace, in the order of their keys.
   /// - Parameter areCounted: as below.
-  public init?(_ records: [StoredRecord], for write: ObjectWrite, areCounted: Bool) {
+  public init?(_ records: [StoredRecord], for write: WriteRequest, areCounted: Bool) {
     if write.quotaCounter != nil { return nil }
     let type = write.type
     let quotas = records.compactMap(Quota.init)
@@ -27,7 +27,7 @@ extension NamespaceQuotas {
   /// - Parameter areCounted: whether a controller keeps count of what is used. A quota that it has not come to yet then holds
   ///   nevertheless: what is used is counted here. Without one, quotas hold as far as somebody has counted.
   public init(
-    for write: ObjectWrite, in view: some StoreView, areCounted: Bool, at moment: Moment
+    for write: WriteRequest, in view: some StoreView, areCounted: Bool, at stamp: RequestStamp
   ) throws(StoreFailure) {
     let namespace = write.namespace ?? ""
     if let counter = write.quotaCounter {
@@ -36,7 +36,7 @@ extension NamespaceQuotas {
         self.init([])
         return
       }
-      let used = try counter.used(by: quota, in: namespace, of: view, at: moment)
+      let used = try counter.used(by: quota, in: namespace, of: view, at: stamp)
       // Amounts may be written in several ways.
       if !quota.isCounted || used != quota.used { quota.note(used: used) }
       self.init([], counted: quota.noted.withMetadata { $0["resourceVersion"] = nil })
@@ -54,7 +54,7 @@ extension NamespaceQuotas {
       if !quota.isCounted(for: write.type),
         try QuotaCount.size(of: quota, in: namespace, of: view) <= Self.countedMax
       {
-        quota.note(used: try counter.used(by: quota, in: namespace, of: view, at: moment))
+        quota.note(used: try counter.used(by: quota, in: namespace, of: view, at: stamp))
       }
       quotas.append(quota)
     }

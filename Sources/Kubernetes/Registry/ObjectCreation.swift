@@ -34,7 +34,7 @@ struct ObjectCreation: Sendable {
     }
     if errors.isEmpty { errors = SigningRequestRules.errors(in: object, target.kind) }
     if !errors.isEmpty { throw target.invalid(errors, object) }
-    let shown = admission.isExamined(.create) ? target.answered(object) : nil
+    let shown = admission.needsSlowAdmission(.create) ? target.answered(object) : nil
     let warnings =
       proposed.warnings + ObjectWarnings.texts(for: object, replacing: nil, target.type)
       + (try admission.validated(object))
@@ -72,12 +72,12 @@ struct ObjectCreation: Sendable {
         ("deletionTimestamp", nil), ("generation", type.countsGenerations ? 1 : nil),
         ("name", target.name.isEmpty ? nil : .string(target.name)),
         ("namespace", target.namespace.map(Value.string)), ("resourceVersion", nil),
-        ("selfLink", nil), ("uid", .string(target.moment.uniqueIdentifier)))
+        ("selfLink", nil), ("uid", .string(target.stamp.uniqueIdentifier)))
     }
     if target.kind == "/Namespace" { object = ServerFields.labelled(namespace: object) }
     if let schema = target.schema { object = ObjectDefaults.filled(object, schema) }
     var fields: Bytes?
-    if !admission.isExamined(.create), let created = target.created(object, proposed) {
+    if !admission.needsSlowAdmission(.create), let created = target.created(object, proposed) {
       (object, fields) = (created.object, created.fields)
     } else {
       object = try target.owned(object, proposed, replacing: nil)
@@ -99,7 +99,7 @@ struct ObjectCreation: Sendable {
   /// The object as policies and webhooks make it, who do not see what only the server says.
   /// - Parameter isNamed: whether the request names it.
   private func changed(_ object: Value, isNamed: Bool) throws(APIError) -> Value {
-    if !admission.isExamined(.create) { return object }
+    if !admission.needsSlowAdmission(.create) { return object }
     let metadata = object["metadata"]
     let hidden = Self.ownFields + (isNamed ? [] : ["name"])
     func visible(_ object: Value) -> Value {

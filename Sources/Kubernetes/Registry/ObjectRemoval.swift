@@ -27,7 +27,7 @@ public struct ObjectRemoval: Sendable {
     if target.kind == "/Namespace" { return try planNamespace(object, current) }
     if target.kind == "apiextensions.k8s.io/CustomResourceDefinition" {
       // An invalid CRD has no objects, and validation would refuse the update that removes a finalizer.
-      if StoredDefinitions.problem(with: object, at: current.key) != nil {
+      if StoredCRDs.problem(with: object, at: current.key) != nil {
         return removed(object, .delete)
       }
       if object[path: "metadata", "deletionTimestamp"] == nil {
@@ -91,7 +91,7 @@ public struct ObjectRemoval: Sendable {
   private func removed(_ object: Value, _ change: WritePlan.Change) -> WritePlan {
     let carriedOut = target.options.isDryRun ? .none : change
     var plan: WritePlan
-    if UpdatePolicy.answersObject(target.type) {
+    if UpdatePolicy.returnsDeletedObject(target.type) {
       plan = WritePlan(carriedOut, answer: target.answered(object))
     } else {
       var details = APIError.Details(target.type, name: target.name)
@@ -130,7 +130,7 @@ public struct ObjectRemoval: Sendable {
     object.withMetadata { metadata in
       if metadata["deletionTimestamp"] == nil {
         metadata["deletionTimestamp"] = target.time
-        if let generation = metadata["generation"]?.wholeNumber {
+        if let generation = metadata["generation"]?.integerValue {
           metadata["generation"] = .integer(generation &+ 1)
         }
       }
@@ -140,7 +140,7 @@ public struct ObjectRemoval: Sendable {
 
   /// The time in some seconds, or the last one that objects can name if it would be later.
   private func time(after seconds: Int64) -> Value {
-    let now = target.moment.seconds
+    let now = target.stamp.seconds
     return .string(Timestamp.text(now + min(seconds, ProtobufTimestamp.range.upperBound - now)))
   }
 
@@ -170,7 +170,7 @@ public struct ObjectRemoval: Sendable {
     return pod.withMetadata { metadata in
       metadata["deletionTimestamp"] = time(after: grace)
       metadata["deletionGracePeriodSeconds"] = .integer(grace)
-      if let generation = metadata["generation"]?.wholeNumber {
+      if let generation = metadata["generation"]?.integerValue {
         metadata["generation"] = .integer(generation &+ 1)
       }
     }

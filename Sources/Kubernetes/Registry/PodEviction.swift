@@ -74,7 +74,7 @@ struct PodEviction: Sendable {
     }
     var place = WriteTarget(
       type: Self.budgetType, version: Self.budgetType.versions[0], namespace: target.namespace,
-      name: "", kinds: target.kinds, options: target.options, moment: target.moment)
+      name: "", kinds: target.kinds, options: target.options, stamp: target.stamp)
     let budget = try place.read(record)
     place.name = budget.text("metadata", "name")
     let conditions = pod.list("status", "conditions")

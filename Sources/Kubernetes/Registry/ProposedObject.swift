@@ -60,10 +60,10 @@ struct ProposedObject: Sendable {
     }
     let named = GroupVersionKind(
       apiVersion: patched.text("apiVersion"), kind: patched.text("kind"))
-    if let complaint = ObjectBody.complaint(about: named, as: kind, target.kinds) {
-      throw refusal(complaint)
+    if let errorMessage = ObjectBody.errorMessage(about: named, as: kind, target.kinds) {
+      throw refusal(errorMessage)
     }
-    var complaints = patch.complaints
+    var errorMessages = patch.errorMessages
     if let plain = patched.read(plainly: schema) {
       object = plain
     } else {
@@ -80,15 +80,15 @@ struct ProposedObject: Sendable {
       } catch {
         throw refusal(error.message)
       }
-      complaints += reader.strictComplaints
+      errorMessages += reader.strictMessages
     }
     if object["apiVersion"]?.text != kind.apiVersion {
       object = object.with("apiVersion", .string(kind.apiVersion))
     }
     switch target.options.fieldValidation {
-    case .strict where !complaints.isEmpty:
-      throw refusal("strict decoding error: " + complaints.joined(separator: ", "))
-    case .warn: warnings = complaints
+    case .strict where !errorMessages.isEmpty:
+      throw refusal("strict decoding error: " + errorMessages.joined(separator: ", "))
+    case .warn: warnings = errorMessages
     case .strict, .ignore: break
     }
     dropRepeatedOwners(after: " after mutating admission happens")
@@ -128,7 +128,7 @@ struct ProposedObject: Sendable {
     var applied = try FieldOwnership.applied(
       configuration, to: old, manager: options.manager, force: options.isForced ?? false,
       subresource: subresource ?? "", apiVersion: target.apiVersion,
-      time: Timestamp.text(target.moment.seconds), schema: target.schema,
+      time: Timestamp.text(target.stamp.seconds), schema: target.schema,
       versions: FieldVersions(target, subresource))
     if let schema = target.schema {
       var reader = FieldReader(.maps)
@@ -140,11 +140,11 @@ struct ProposedObject: Sendable {
     }
     self.applied = applied
     object = paths.map { Scale.of(applied, $0) } ?? applied
-    if patch.complaints.isEmpty { return }
-    let complaint = "error strict decoding YAML: " + patch.complaints.joined(separator: ", ")
+    if patch.errorMessages.isEmpty { return }
+    let errorMessage = "error strict decoding YAML: " + patch.errorMessages.joined(separator: ", ")
     switch options.fieldValidation {
-    case .strict: throw .badRequest(complaint)
-    case .warn: warnings = [complaint]
+    case .strict: throw .badRequest(errorMessage)
+    case .warn: warnings = [errorMessage]
     case .ignore: break
     }
   }

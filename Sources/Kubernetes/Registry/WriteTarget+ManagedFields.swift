@@ -26,7 +26,7 @@ extension WriteTarget {
     }
     return FieldOwnership.recorded(
       object, replacing: old, manager: options.manager, subresource: subresource ?? "",
-      apiVersion: apiVersion, time: Timestamp.text(moment.seconds), schema: schema,
+      apiVersion: apiVersion, time: Timestamp.text(stamp.seconds), schema: schema,
       areFilled: true, elsewhere: elsewhere)
   }
 
@@ -38,12 +38,12 @@ extension WriteTarget {
       // Else it turns out only when the object is written in which form that is.
       type.isStoredAsProtobuf, apiVersion == type.storageVersion,
       object["apiVersion"]?.text == apiVersion, let schema, schema.kind?.apiVersion == apiVersion,
-      schema.hasMessage, let place = schema.kubernetesPlace, UnwrittenFields.areUsual(schema),
+      schema.hasMessage, let place = schema.builtInIndex, UnwrittenFields.areUsual(schema),
       let fields = CreatorFields.text(of: object, place, besides: FieldOwnership.nothing(schema))
     else { return nil }
     let entry = ManagedFields.Entry(
       manager: .init(options.manager, applies: false, apiVersion: apiVersion, subresource: ""),
-      apiVersion: apiVersion, time: Timestamp.text(moment.seconds), fields: FieldSet())
+      apiVersion: apiVersion, time: Timestamp.text(stamp.seconds), fields: FieldSet())
     return (object.withMetadata { $0["managedFields"] = .array([entry.value]) }, fields)
   }
 }

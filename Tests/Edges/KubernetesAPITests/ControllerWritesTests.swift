@@ -10,12 +10,12 @@ import Testing
 @Suite("Writes of controllers")
 struct ControllerWritesTests {
   private static func write(
-    _ controller: String, _ verb: ObjectWrite.Verb, _ name: String
+    _ controller: String, _ verb: WriteRequest.Verb, _ name: String
   ) throws -> ControllerWrite {
     let type = try #require(ResourceTable.kubernetes.type(named: "configmaps"))
     return ControllerWrite(
       controller: controller, type: type,
-      write: try ObjectWrite(
+      write: try WriteRequest(
         verb, type: type, version: "v1", namespace: "a", name: name,
         body: verb == .create ? .emptyObject.withMetadata { $0["name"] = .string(name) } : nil,
         kinds: .kubernetes, at: .now))

@@ -139,7 +139,7 @@ final class CupWebhook: HTTPHandler {
     converted["apiVersion"] = .string(version)
     let spec = cup["spec"]
     let amount =
-      spec?["amount"]?.wholeNumber
+      spec?["amount"]?.integerValue
       ?? spec?["size"]?.text?.split(separator: " ").first.flatMap { Int64($0) }
     if let amount {
       converted["spec"] =

@@ -33,7 +33,9 @@ struct ServiceAddressTests {
     #expect(statuses.count { $0 == 201 } == 30 && statuses.count { $0 == 409 } == 30)
     let found = try server.member.store.range(
       RangeOperation(.prefix(Bytes("/registry/services/specs/".utf8))))
-    let services = found.records.compactMap { StoredValue($0.value).object.map(ServiceClaims.init) }
+    let services = found.records.compactMap {
+      StoredValue($0.value).object.map(ServiceAllocations.init)
+    }
     #expect(services.count == 33)
     #expect(services.reduce(into: Set<String>()) { $0.formUnion($1.addresses) }.count == 33)
     #expect(services.reduce(into: Set<Int64>()) { $0.formUnion($1.ports) }.count == 30)
@@ -59,7 +61,7 @@ struct ServiceAddressTests {
       #expect(statuses == Array(repeating: status, count: 150))
     }
     let left = try server.member.store.range(
-      RangeOperation(.prefix(ServiceNetwork.addressPrefix)))
+      RangeOperation(.prefix(ServiceAllocator.addressPrefix)))
     #expect(left.count == 0)
     await server.stop()
   }

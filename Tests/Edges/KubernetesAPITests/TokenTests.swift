@@ -172,7 +172,7 @@ struct TokenTests {
 
   @Test("are signed by keys that etcd's clients need root for, as for the authority's")
   func secrecy() {
-    #expect(RootKeys.secrets == [StoredAuthority.key, StoredTokenKeys.key])
+    #expect(RootKeys.secrets == [StoredCA.key, StoredTokenKeys.key])
     #expect(RootKeys.all.contains(StoredTokenKeys.key))
   }
 

@@ -30,10 +30,10 @@ struct WebhookClientTests {
     try #require(answer.head.contains(" 201 "), "\(answer.text)")
     let type = ResourceType.known("validatingwebhookconfigurations")
     let found = try server.member.store.range(RangeOperation(.prefix(type.prefix())))
-    var write = try ObjectWrite(
+    var write = try WriteRequest(
       .create, type: .namespaces, version: "v1", namespace: nil, name: "",
       body: .object(["metadata": .object(["name": "n"])]), kinds: .kubernetes,
-      at: Moment(seconds: 1_800_000_000, random: 1))
+      at: RequestStamp(seconds: 1_800_000_000, random: 1))
     write.policies = AdmissionPolicies().updated(found.records.map(StoredRecord.init))
     return try #require(try write.plan(nil).calls.first)
   }

@@ -31,7 +31,7 @@ struct DocumentTests {
     #expect(node["list"]?.elements?[1]["name"]?.position == Position(line: 4, column: 11))
     let second = try documents("---\n# one\nä: {b: c}\n")[0]
     #expect(second["ä"]?["b"]?.position == Position(line: 3, column: 8))
-    #expect(complaint("{\"ä\": \"öö\" 1}") == "1:12: expected ',' or '}', found '1'")
+    #expect(errorMessage("{\"ä\": \"öö\" 1}") == "1:12: expected ',' or '}', found '1'")
     let third = try documents("{\n  \"a\": {\"b\": 1}\n}")[0]
     #expect(third["a"]?["b"]?.position == Position(line: 2, column: 14))
   }
@@ -45,7 +45,8 @@ struct DocumentTests {
     #expect(
       try json("a: &a {x: 1}\nb: &b {x: 2, z: 2}\nc: {<<: [*a, *b]}\n")
         == "{\"a\":{\"x\":1},\"b\":{\"x\":2,\"z\":2},\"c\":{\"x\":1,\"z\":2}}")
-    #expect(complaint("d: {<<: 1}") == "1:9: only a map, or a list of maps, can be merged with <<")
+    #expect(
+      errorMessage("d: {<<: 1}") == "1:9: only a map, or a list of maps, can be merged with <<")
   }
 
   @Test(
@@ -74,7 +75,7 @@ struct DocumentTests {
       ("{\"a\": 1e999}", "1:12: the number is too large"),
     ])
   func refused(text: String, message: String) {
-    #expect(complaint(text) == message)
+    #expect(errorMessage(text) == message)
   }
 
   @Test("bytes that are no text are refused")
@@ -105,17 +106,17 @@ struct DocumentTests {
       bomb +=
         "a\(level): &a\(level) [\(Array(repeating: alias, count: 10).joined(separator: ", "))]\n"
     }
-    #expect(complaint(bomb)?.contains("aliases repeat more than 100000 parts") == true)
+    #expect(errorMessage(bomb)?.contains("aliases repeat more than 100000 parts") == true)
     let text =
       "a: &a \(String(repeating: "x", count: 100_000))\nb: ["
       + String(repeating: "*a, ", count: 1000) + "]"
-    #expect(complaint(text)?.contains("8388608 bytes") == true)
+    #expect(errorMessage(text)?.contains("8388608 bytes") == true)
     var merges = "m0: &m0 {a: 1, b: 2, c: 3, d: 4}\n"
     for level in 1...60 {
       merges +=
         "m\(level): &m\(level) {<<: [*m\(level - 1), *m\(level - 1)], x\(level): *m\(level - 1)}\n"
     }
-    #expect(complaint(merges)?.contains("aliases repeat more") == true)
+    #expect(errorMessage(merges)?.contains("aliases repeat more") == true)
   }
 
   @Test("a document beyond a limit is refused")
@@ -125,18 +126,18 @@ struct DocumentTests {
     limits.nodes = 1000
     limits.depth = 50
     let deep = String(repeating: "[", count: 60)
-    #expect(complaint(deep, limits: limits) == "1:51: maps and lists lie deeper than 50 levels")
-    #expect(complaint("{\"a\":" + deep, limits: limits)?.contains("deeper than 50") == true)
+    #expect(errorMessage(deep, limits: limits) == "1:51: maps and lists lie deeper than 50 levels")
+    #expect(errorMessage("{\"a\":" + deep, limits: limits)?.contains("deeper than 50") == true)
     #expect(
-      complaint(String(repeating: "- ", count: 60), limits: limits)?.contains("deeper") == true)
+      errorMessage(String(repeating: "- ", count: 60), limits: limits)?.contains("deeper") == true)
     #expect(
-      complaint(String(repeating: "- a\n", count: 2000), limits: limits)
+      errorMessage(String(repeating: "- a\n", count: 2000), limits: limits)
         == "1000:3: the document has more than 1000 parts")
     #expect(
-      complaint("a: " + String(repeating: "x", count: 1_000_000), limits: limits)?
+      errorMessage("a: " + String(repeating: "x", count: 1_000_000), limits: limits)?
         .contains("longer than 100000 bytes") == true)
     #expect(
-      complaint("{\"a\": \"" + String(repeating: "x", count: 1_000_000), limits: limits)?
+      errorMessage("{\"a\": \"" + String(repeating: "x", count: 1_000_000), limits: limits)?
         .contains("longer than 100000 bytes") == true)
   }
 
@@ -158,9 +159,9 @@ struct DocumentTests {
   func depth() {
     for (opening, count) in [("{a: ", 50_000), ("[", 500_000), ("{\"a\":", 50_000), ("? ", 50_000)]
     {
-      let found = complaint(String(repeating: opening, count: count))
+      let found = errorMessage(String(repeating: opening, count: count))
       #expect(found?.hasSuffix("deeper than 100 levels") == true, "\(opening): \(found ?? "")")
     }
-    #expect(complaint("[" + String(repeating: "a, ", count: 100_000) + "]") == nil)
+    #expect(errorMessage("[" + String(repeating: "a, ", count: 100_000) + "]") == nil)
   }
 }

@@ -132,7 +132,7 @@ struct ListTests {
     #expect(try parts(block).first?.node["a"]?.text?.utf8.count == 8_000_000)
     var limits = DocumentLimits()
     limits.bytes = 1 << 20
-    #expect(complaint(text, limits: limits)?.contains("longer than 1048576 bytes") == true)
+    #expect(errorMessage(text, limits: limits)?.contains("longer than 1048576 bytes") == true)
   }
 
   @Test("a first look finds what mentions a word, in short documents and in long ones")

@@ -58,10 +58,10 @@ struct ObjectGenerator {
     case .time:
       return .string(Timestamp.text(Int64.random(in: 1...253_402_300_799, using: &random)))
     case .microTime:
-      let moment = ProtobufTimestamp(
+      let stamp = ProtobufTimestamp(
         seconds: Int64.random(in: -62_135_596_799...253_402_300_799, using: &random),
         nanoseconds: Int32.random(in: 0..<1_000_000, using: &random) * 1000)
-      return .string(moment.microText)
+      return .string(stamp.microText)
     case .any: return anything(depth)
     case .structure(let structure):
       return depth > 14 ? nil : object(structure, depth: depth)

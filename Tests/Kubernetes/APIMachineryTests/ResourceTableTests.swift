@@ -78,7 +78,7 @@ struct ResourceTableTests {
     #expect(table.type(named: ".") == nil)
     #expect(table.type(apiVersion: "apps/v1beta1", kind: "Deployment") == nil)
     #expect(table.type(apiVersion: "apps/v1", kind: "deployment") == nil)
-    #expect(table.complaint(word: "deploymnets").contains("did you mean deployments?"))
+    #expect(table.errorMessage(word: "deploymnets").contains("did you mean deployments?"))
   }
 
   @Test("keys that are no objects of a kind are left out")

@@ -19,7 +19,7 @@ func json(_ text: String) throws -> String {
 }
 
 /// Why a text cannot be read; nil if it can.
-func complaint(_ text: String, limits: DocumentLimits = DocumentLimits()) -> String? {
+func errorMessage(_ text: String, limits: DocumentLimits = DocumentLimits()) -> String? {
   do {
     _ = try documents(text, limits: limits)
     return nil

@@ -21,7 +21,7 @@ indirect enum ModelTerm {
   var source: String {
     switch self {
     case .int(let number): number < 0 ? "(\(number))" : "\(number)"
-    case .bool(let truth): "\(truth)"
+    case .bool(let boolValue): "\(boolValue)"
     case .text(let text): "'\(text)'"
     case .list(let elements): "[\(elements.map(\.source).joined(separator: ", "))]"
     case .variable(let name): name
@@ -50,7 +50,7 @@ indirect enum ModelTerm {
     var described: String {
       switch self {
       case .int(let number): "\(number)"
-      case .bool(let truth): "\(truth)"
+      case .bool(let boolValue): "\(boolValue)"
       case .text(let text): "'\(text)'"
       case .list(let elements): "[\(elements.map(\.described).joined(separator: ", "))]"
       }
@@ -61,7 +61,7 @@ indirect enum ModelTerm {
   func value(_ variables: [String: Value] = [:]) -> Value? {
     switch self {
     case .int(let number): return .int(number)
-    case .bool(let truth): return .bool(truth)
+    case .bool(let boolValue): return .bool(boolValue)
     case .text(let text): return .text(text)
     case .variable(let name): return variables[name]
     case .list(let elements): return Self.all(elements.map { $0.value(variables) }).map(Value.list)
@@ -79,11 +79,11 @@ indirect enum ModelTerm {
     case .or(let left, let right):
       return Self.decide([left.value(variables), right.value(variables)], by: true)
     case .not(let term):
-      guard case .bool(let truth)? = term.value(variables) else { return nil }
-      return .bool(!truth)
+      guard case .bool(let boolValue)? = term.value(variables) else { return nil }
+      return .bool(!boolValue)
     case .choice(let condition, let first, let second):
-      guard case .bool(let truth)? = condition.value(variables) else { return nil }
-      return (truth ? first : second).value(variables)
+      guard case .bool(let boolValue)? = condition.value(variables) else { return nil }
+      return (boolValue ? first : second).value(variables)
     case .size(let term):
       switch term.value(variables) {
       case .text(let text)?: return .int(Int64(text.unicodeScalars.count))
@@ -120,9 +120,9 @@ indirect enum ModelTerm {
   }
 
   /// The deciding value if it is there, else an error if there is one.
-  private static func decide(_ values: [Value?], by truth: Bool) -> Value? {
-    if values.contains(.bool(truth)) { return .bool(truth) }
-    return values.contains(nil) ? nil : .bool(!truth)
+  private static func decide(_ values: [Value?], by boolValue: Bool) -> Value? {
+    if values.contains(.bool(boolValue)) { return .bool(boolValue) }
+    return values.contains(nil) ? nil : .bool(!boolValue)
   }
 
   private static func macro(_ name: String, _ list: [Value], _ results: [Value?]) -> Value? {

@@ -14,7 +14,7 @@ enum TestData: DataNode, ExpressibleByDictionaryLiteral, ExpressibleByArrayLiter
   case map([(name: String, value: TestData)])
 
   init(nilLiteral: ()) { self = .none }
-  init(booleanLiteral truth: Bool) { self = .bool(truth) }
+  init(booleanLiteral boolValue: Bool) { self = .bool(boolValue) }
   init(integerLiteral number: Int64) { self = .integer(number) }
   init(floatLiteral number: Double) { self = .number(number) }
   init(stringLiteral text: String) { self = .string(text) }
@@ -26,7 +26,7 @@ enum TestData: DataNode, ExpressibleByDictionaryLiteral, ExpressibleByArrayLiter
   var form: DataForm {
     switch self {
     case .none: .null
-    case .bool(let truth): .bool(truth)
+    case .bool(let boolValue): .bool(boolValue)
     case .integer(let number): .integer(number)
     case .number(let number): .number(number)
     case .string(let text): .string(text)

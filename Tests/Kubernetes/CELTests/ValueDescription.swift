@@ -5,7 +5,7 @@ extension ExpressionValue {
   var described: String {
     switch self {
     case .null: return "null"
-    case .bool(let truth): return "\(truth)"
+    case .bool(let boolValue): return "\(boolValue)"
     case .int(let number): return "\(number)"
     case .uint(let number): return "\(number)u"
     case .double(let number): return "\(number)d"

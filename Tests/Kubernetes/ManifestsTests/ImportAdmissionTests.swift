@@ -59,9 +59,9 @@ struct ImportAdmissionTests {
         "apiVersion": "v1", "kind": "Pod", "metadata": .object(["name": "p"]),
         "spec": .object(["serviceAccountName": .string("a\(number)")]),
       ])
-      var write = try ObjectWrite(
+      var write = try WriteRequest(
         .create, type: pods, version: "v1", namespace: "n0", name: "", body: pod, kinds: table,
-        at: Moment(seconds: 0, random: 0))
+        at: RequestStamp(seconds: 0, random: 0))
       if try await terms.others(for: &write)[key] == nil { missed += 1 }
     }
     #expect(missed == 0)
@@ -159,7 +159,7 @@ struct ImportAdmissionTests {
       $0.beforePut = { state, _ in
         guard state.puts % 9 == 0, state.puts < 100 else { return }
         // Somebody else writes the record of what is taken, as it is.
-        let key = ServiceNetwork.recordKeys[0]
+        let key = ServiceAllocator.recordKeys[0]
         state.set(key, state.records[key]?.value)
       }
     }
@@ -193,7 +193,7 @@ struct ImportAdmissionTests {
         for (number, value) in taken.enumerated() {
           state.set(Bytes("/registry/services/specs/other/x\(number)".utf8), value)
         }
-        let key = ServiceNetwork.recordKeys[0]
+        let key = ServiceAllocator.recordKeys[0]
         state.set(key, state.records[key]?.value)
       }
     }

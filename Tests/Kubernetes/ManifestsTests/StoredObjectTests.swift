@@ -17,7 +17,7 @@ struct StoredObjectTests {
   private static func stored(_ type: ResourceType, version: String) throws -> Bytes {
     let target = WriteTarget(
       type: type, version: version, namespace: type.isNamespaced ? "n" : nil, name: "a",
-      kinds: .kubernetes, options: WriteOptions(), moment: Moment(seconds: 0, random: 0))
+      kinds: .kubernetes, options: WriteOptions(), stamp: RequestStamp(seconds: 0, random: 0))
     var metadata: Value.Object = [
       "name": "a", "uid": "11111111-2222-4333-8444-555555555555", "resourceVersion": "7",
       "creationTimestamp": "2023-11-14T22:13:20Z",

@@ -133,7 +133,7 @@ final class FakeStore: WritableObjectStore {
       "range": .string(range), "data": "AQ==",
     ])
     let bytes = try ObjectCodec.encode(record, as: .protobuf).bytes
-    state.withLock { $0.set(ServiceNetwork.recordKeys[0], bytes) }
+    state.withLock { $0.set(ServiceAllocator.recordKeys[0], bytes) }
   }
 
   func text(_ key: String) -> String? {

@@ -56,7 +56,7 @@ struct APIDocumentsTests {
       try Self.documents.answer(.openAPIv3Paths).contentType == "text/plain; charset=utf-8")
     // The example of FIPS 180-4.
     #expect(
-      DocumentAnswer.hash(Bytes("abc".utf8))
+      DocumentResponse.hash(Bytes("abc".utf8))
         == "BA7816BF8F01CFEA414140DE5DAE2223B00361A396177A9CB410FF61F20015AD")
   }
 

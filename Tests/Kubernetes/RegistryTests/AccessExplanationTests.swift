@@ -6,8 +6,8 @@ import Testing
 
 @Suite("Explained decisions")
 struct AccessExplanationTests {
-  private static func index() throws -> RoleIndex {
-    var index = RoleIndex()
+  private static func index() throws -> RBACIndex {
+    var index = RBACIndex()
     for text in [
       "{kind: ClusterRole, metadata: {name: reader}, rules: [{apiGroups: [''], resources: [pods], verbs: [get, list]}]}",
       "{kind: Role, metadata: {name: one, namespace: shop}, rules: [{apiGroups: [''], resources: [secrets], resourceNames: [key], verbs: [get]}]}",
@@ -21,7 +21,7 @@ struct AccessExplanationTests {
   private static func lines(_ verb: String, _ resource: String, _ groups: String...) throws
     -> [String]
   {
-    let request = AccessRequest(verb, resource, name: "x", namespace: "shop")
+    let request = AuthorizationAttributes(verb, resource, name: "x", namespace: "shop")
     let ann = UserInfo("ann", groups: groups)
     let explanation = AccessExplanation(request, by: ann, try index())
     #expect(explanation.isAllowed == (try index()).allows(request, to: ann))
@@ -35,10 +35,10 @@ struct AccessExplanationTests {
       "{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {nodeName: n1, serviceAccountName: a}}"
     )
     nodes.update(ResourceType.known("pods").key(namespace: "shop", name: "p"), pod.json)
-    let request = AccessRequest("get", "serviceaccounts", name: "a", namespace: "shop")
+    let request = AuthorizationAttributes("get", "serviceaccounts", name: "a", namespace: "shop")
     for (node, isAllowed) in [("n1", true), ("n2", false)] {
       let kubelet = UserInfo("system:node:\(node)", groups: ["system:nodes"])
-      let found = AccessExplanation(request, by: kubelet, RoleIndex(), nodes)
+      let found = AccessExplanation(request, by: kubelet, RBACIndex(), nodes)
       #expect(found.isAllowed == isAllowed)
       #expect(found.lines.count == 1)
       #expect(

@@ -261,26 +261,26 @@ struct AdmissionPolicyTests {
   @Test("expressions that cannot be evaluated are refused with the policy")
   func refusals() throws {
     var server = ObjectServer()
-    func complaint(_ spec: String) -> String {
+    func errorMessage(_ spec: String) -> String {
       let message = server.post(Self.policy(spec)).refusal?.message ?? ""
       return message.split(separator: " is invalid: ", maxSplits: 1).last.map(String.init) ?? ""
     }
     #expect(
-      complaint(#""validations": [{"expression": "request.nme == 'a'"}],"#)
+      errorMessage(#""validations": [{"expression": "request.nme == 'a'"}],"#)
         == "spec.validations[0].expression: Invalid value: \"request.nme == 'a'\": compilation "
         + "failed: ERROR: <input>:1:8: undefined field 'nme'\n | request.nme == 'a'\n | .......^")
     #expect(
-      complaint(#""validations": [{"expression": "1 + 1"}],"#).hasSuffix(
+      errorMessage(#""validations": [{"expression": "1 + 1"}],"#).hasSuffix(
         "must evaluate to bool but got int"))
     let question = "authorizer.group('').resource('pods').check('get').allowed()"
     #expect(
-      complaint("\"validations\": [{\"expression\": \"\(question)\"}],").hasSuffix(
+      errorMessage("\"validations\": [{\"expression\": \"\(question)\"}],").hasSuffix(
         "this server does not evaluate expressions that use authorizer"))
     #expect(
-      complaint(#""validations": [{"expression": "params.a == 1"}],"#).contains(
+      errorMessage(#""validations": [{"expression": "params.a == 1"}],"#).contains(
         "undeclared reference to 'params'"))
     #expect(
-      complaint(
+      errorMessage(
         #""variables": [{"name": "a-b", "expression": "1"}], "validations": [{"expression": "true"}],"#
       ).contains(
         "spec.variables[0].name: Invalid value: \"a-b\": name is not a valid CEL identifier"))

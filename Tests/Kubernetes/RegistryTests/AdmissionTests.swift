@@ -84,7 +84,7 @@ struct AdmissionTests {
   @Test("services get addresses and ports that are free, until none are left")
   func network() throws {
     var store = ObjectServer()
-    store.network = ServiceNetwork(ranges: ["10.1.2.0/29"], ports: 30_000...30_003)
+    store.network = ServiceAllocator(ranges: ["10.1.2.0/29"], ports: 30_000...30_003)
     func post(_ name: String, _ spec: String = "") throws -> ObjectServer.Outcome {
       store.post(
         json(
@@ -107,7 +107,7 @@ struct AdmissionTests {
   @Test("what is taken is kept where a kube-apiserver keeps it, too")
   func ranges() throws {
     var store = ObjectServer()
-    store.network = ServiceNetwork(ranges: ["10.1.2.0/24"])
+    store.network = ServiceAllocator(ranges: ["10.1.2.0/24"])
     func record(_ name: String) throws -> Value? {
       try store.records[Bytes("/registry/ranges/\(name)".utf8)]
         .map { try ObjectCodec.decode($0.value).value }
@@ -204,7 +204,7 @@ struct AdmissionTests {
   @Test("a port of the nodes is one service's, whichever field names it")
   func nodePorts() throws {
     var store = ObjectServer()
-    store.network = ServiceNetwork(ranges: ["10.1.2.0/24"], ports: 30_000...30_003)
+    store.network = ServiceAllocator(ranges: ["10.1.2.0/24"], ports: 30_000...30_003)
     func post(_ name: String, _ spec: String) -> ObjectServer.Outcome {
       store.post(Self.service(name, with: spec))
     }
@@ -248,7 +248,7 @@ struct AdmissionTests {
   @Test("all addresses of a range but its ends are given out, lately used ones last")
   func wholeRange() throws {
     var store = ObjectServer()
-    store.network = ServiceNetwork(ranges: ["10.1.2.0/29"])
+    store.network = ServiceAllocator(ranges: ["10.1.2.0/29"])
     func post(_ name: String, _ spec: String = "") -> ObjectServer.Outcome {
       store.post(Self.service(name, with: #"\#(spec)"ports": [{"port": 80}]"#))
     }
@@ -272,7 +272,7 @@ struct AdmissionTests {
   @Test("a service takes nobody's address by another way to say it")
   func otherWays() throws {
     var store = ObjectServer()
-    store.network = ServiceNetwork(ranges: ["fd00::/108"])
+    store.network = ServiceAllocator(ranges: ["fd00::/108"])
     func refusal(_ name: String, _ spec: String) -> String {
       store.post(Self.service(name, spec)).refusal?.message ?? ""
     }
@@ -292,7 +292,8 @@ struct AdmissionTests {
     // Linear work grows by a factor of 50, and quadratic work by 2,500.
     #expect(cost(20_000) / cost(400) < 400)
     // Such a service may be there from earlier.
-    let claims = ServiceClaims(json(#"{"spec": {"clusterIP": "None", "clusterIPs": \#(list)}}"#))
+    let claims = ServiceAllocations(
+      json(#"{"spec": {"clusterIP": "None", "clusterIPs": \#(list)}}"#))
     #expect(claims.isEmpty)
     #expect(
       refusal("four", #""ipFamilies": ["IPv4", "IPv6"], "ipFamilyPolicy": "RequireDualStack""#)
@@ -325,14 +326,14 @@ struct AdmissionTests {
 
   @Test("what a service takes is never recorded as another has recorded it")
   func distinctRecords() throws {
-    var network = ServiceNetwork(ranges: ["10.1.2.0/24"])
+    var network = ServiceAllocator(ranges: ["10.1.2.0/24"])
     for key in network.rangeKeys { network.rangeStates[key] = .changed(at: .zero) }
     let service = json(
       #"{"spec": {"clusterIP": "10.1.2.1", "clusterIPs": ["10.1.2.1"], "ports": [{"nodePort": 30080}]}}"#
     )
     let records = (1...2).flatMap {
       network.related(
-        to: service, replacing: nil, at: Moment(seconds: 1, random: UInt128($0)))
+        to: service, replacing: nil, at: RequestStamp(seconds: 1, random: UInt128($0)))
     }
     #expect(records.count == 6 && Set(records.map(\.value)).count == 6)
   }

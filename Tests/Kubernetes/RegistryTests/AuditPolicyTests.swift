@@ -89,9 +89,9 @@ struct AuditPolicyTests {
       ("{level: None, nonResourceURLs: [/a], namespaces: [a]}", "or about nonResourceURLs"),
       ("", "without rules"),
     ])
-  func mistakes(rules: String, complaint: String) throws {
+  func mistakes(rules: String, errorMessage: String) throws {
     let error = #expect(throws: SyntaxError.self) { try Self.policy(rules) }
-    #expect(error?.message.contains(complaint) ?? false, "\(error?.message ?? "")")
+    #expect(error?.message.contains(errorMessage) ?? false, "\(error?.message ?? "")")
   }
 
   @Test("is one document of its kind")

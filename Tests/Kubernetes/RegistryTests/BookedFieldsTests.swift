@@ -12,7 +12,7 @@ struct BookedFieldsTests {
   func changes(seed: UInt64) throws {
     var count = 0
     for type in Schema.types where type.hasMessage && type.field(named: "spec") != nil {
-      guard let kind = type.kind, let place = type.kubernetesPlace else { continue }
+      guard let kind = type.kind, let place = type.builtInIndex else { continue }
       var maker = ObjectMaker(state: seed << 32 | UInt64(place))
       var object = ObjectDefaults.filled(maker.object(type), type)
       var managed = ManagedFields()
@@ -24,7 +24,7 @@ struct BookedFieldsTests {
         let changes = FieldComparison(round == 1 ? .emptyObject : object, new, ValueSchema(type))
         let manager = manager(name, applies: round == 0)
         let time = "2030-01-01T00:00:0\(round)Z"
-        let booked = BookedFields(managed.value)?.noting(changes, by: manager, time: time)
+        let booked = StoredManagedFields(managed.value)?.noting(changes, by: manager, time: time)
         managed.record(changes, by: manager, apiVersion: kind.apiVersion, time: time)
         if let booked {
           count += 1

@@ -71,7 +71,7 @@ struct MemoryStore: StoreView {
   }
 
   /// Plans a write, and does it.
-  mutating func carryOut(_ write: ObjectWrite) throws(APIError) -> Value {
+  mutating func carryOut(_ write: WriteRequest) throws(APIError) -> Value {
     var others: [Bytes: StoredRecord] = [:]
     for need in write.needs {
       if need.last == UInt8(ascii: "/") {
@@ -81,11 +81,11 @@ struct MemoryStore: StoreView {
         others[need] = records[need]
       }
     }
-    let network = write.needsNetwork ? ServiceNetwork(ranges: ["10.0.0.0/16"]) : nil
+    let network = write.needsAllocator ? ServiceAllocator(ranges: ["10.0.0.0/16"]) : nil
     var write = write
     if write.quotaNamespace(isThere: records[write.key] != nil) != nil {
       write.quotas = try? NamespaceQuotas(
-        for: write, in: self, areCounted: countsQuotas, at: Moment(seconds: 0, random: 0))
+        for: write, in: self, areCounted: countsQuotas, at: RequestStamp(seconds: 0, random: 0))
     }
     let plan = try write.plan(records[write.key], others, network: network)
     for related in plan.related where plan.change != .none {
@@ -107,7 +107,7 @@ struct MemoryStore: StoreView {
     let definitions = keys.filter { $0.starts(with: prefix) }
       .compactMap { key in records[key].map { (key, StoredValue($0.value)) } }
     kinds = .kubernetes
-    for definition in StoredDefinitions.served(definitions) { kinds.define(definition) }
+    for definition in StoredCRDs.served(definitions) { kinds.define(definition) }
   }
 }
 
@@ -163,7 +163,7 @@ struct ControlledCluster {
     _ = store.takeChanges()
   }
 
-  var moment: Moment { Moment(seconds: time, random: numbers.next()) }
+  var stamp: RequestStamp { RequestStamp(seconds: time, random: numbers.next()) }
 
   /// The keys of the changes since the last call that concern a controller.
   mutating func takeChanges() -> [Bytes] { store.takeChanges(for: &controllers) }
@@ -173,7 +173,7 @@ struct ControlledCluster {
   mutating func step() throws -> Int64? {
     calls += 1
     let changed = takeChanges()
-    let step = try controllers.reconcile(store, changed: changed, at: moment)
+    let step = try controllers.reconcile(store, changed: changed, at: stamp)
     writesMax = max(writesMax, step.writes.count)
     for write in step.writes where isDone(write) {
       do throws(APIError) {
@@ -199,18 +199,18 @@ struct ControlledCluster {
   // MARK: What users do
 
   private func write(
-    _ verb: ObjectWrite.Verb, _ object: Value, patch: ObjectPatch? = nil,
+    _ verb: WriteRequest.Verb, _ object: Value, patch: ObjectPatch? = nil,
     _ options: WriteOptions = WriteOptions()
-  ) throws -> ObjectWrite {
+  ) throws -> WriteRequest {
     let apiVersion = object.text("apiVersion")
     let type = try #require(
       store.kinds.type(apiVersion: apiVersion, kind: object.text("kind")), "\(object)")
-    return try ObjectWrite(
+    return try WriteRequest(
       verb, type: type, version: String(apiVersion.split(separator: "/").last ?? ""),
       namespace: object.text("metadata", "namespace", or: "default"),
       name: verb == .create ? "" : object.text("metadata", "name"),
       body: verb == .create ? object : nil, patch: patch, options: options, kinds: store.kinds,
-      at: moment)
+      at: stamp)
   }
 
   /// Creates an object; what it belongs to is given as objects.

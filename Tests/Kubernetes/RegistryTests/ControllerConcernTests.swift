@@ -20,9 +20,9 @@ struct ControllerConcernTests {
   func plainObjects() throws {
     var cluster = try ControlledCluster()
     let definition = try cluster.store.carryOut(
-      ObjectWrite(
+      WriteRequest(
         .create, type: .known("customresourcedefinitions"), version: "v1", namespace: nil, name: "",
-        body: Samples.definition, kinds: .kubernetes, at: cluster.moment))
+        body: Samples.definition, kinds: .kubernetes, at: cluster.stamp))
     try cluster.settle()
     let pod = try cluster.create(Self.pod)
     let map = try cluster.create("{apiVersion: v1, kind: ConfigMap, metadata: {name: m}}")

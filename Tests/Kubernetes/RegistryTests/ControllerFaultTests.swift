@@ -80,7 +80,7 @@ struct ControllerFaultTests {
         let changes = cluster.store.takeChanges()
         for round in 0..<2 {
           let step = try cluster.controllers.reconcile(
-            cluster.store, changed: changes, at: cluster.moment)
+            cluster.store, changed: changes, at: cluster.stamp)
           for write in step.writes where random.toss() {
             _ = try? cluster.store.carryOut(write.write)
           }
@@ -102,7 +102,7 @@ struct ControllerFaultTests {
     func decided(passingOver busy: Set<String> = []) throws -> [String] {
       let changed = cluster.takeChanges()
       return try cluster.controllers.reconcile(
-        cluster.store, changed: changed, at: cluster.moment, passingOver: busy
+        cluster.store, changed: changed, at: cluster.stamp, passingOver: busy
       ).writes.map(\.controller)
     }
     #expect(try decided(passingOver: ["serviceaccount"]) == ["root-ca-certificate-publisher"])

@@ -111,9 +111,9 @@ extension ConversionTests {
       value: Cups.cup("v1", #"{"size": "3 ml"}"#, metadata).json, modRevision: Revision(7))
     let patch = try ObjectPatch(
       .merge, json(#"{"metadata": {"finalizers": null, "resourceVersion": "7"}}"#))
-    var write = try ObjectWrite(
+    var write = try WriteRequest(
       .patch, type: Self.type, version: "v2", namespace: "default", name: "c", patch: patch,
-      kinds: Self.kinds, at: Moment(seconds: 0, random: 1))
+      kinds: Self.kinds, at: RequestStamp(seconds: 0, random: 1))
     #expect(try write.plan(record).conversion != nil)
     write.keepsVersion = true
     let plan = try write.plan(record)

@@ -54,7 +54,7 @@ enum Cups {
   /// An answer with some objects.
   static func answer(
     _ call: ConversionCall, _ objects: [Value], _ result: String = #"{"status": "Success"}"#
-  ) -> WebhookAnswer {
+  ) -> WebhookResponse {
     let list = text(Value.array(objects).json)
     return .response(
       status: 200, isText: false,
@@ -66,7 +66,7 @@ enum Cups {
   }
 
   /// Does what it is asked for, as far as the request says it.
-  static func convert(_ call: ConversionCall) -> WebhookAnswer {
+  static func convert(_ call: ConversionCall) -> WebhookResponse {
     let request = json(text(call.body))["request"]
     let version = request?.text("desiredAPIVersion") ?? ""
     return answer(call, (request?.list("objects") ?? []).map { converted($0, to: version) })
@@ -99,7 +99,7 @@ struct ConversionTests {
   private static func call(_ objects: [Value]) throws -> ConversionCall {
     let conversion = try #require(RecordConversion(type, version: "v1", in: kinds))
     let batch = try conversion.batch(
-      objects.map(\.json), at: Moment(seconds: 0, random: 0x1234_5678 << 96))
+      objects.map(\.json), at: RequestStamp(seconds: 0, random: 0x1234_5678 << 96))
     return try #require(batch.call)
   }
 
@@ -128,9 +128,9 @@ struct ConversionTests {
   @Test("what lies there in the version that is read needs no webhook")
   func sameVersion() throws {
     let conversion = try #require(RecordConversion(Self.type, version: "v2", in: Self.kinds))
-    let moment = Moment(seconds: 0, random: 1)
+    let stamp = RequestStamp(seconds: 0, random: 1)
     let batch = try conversion.batch(
-      [Self.stored().json, Cups.cup("v1", "{}").json, Bytes("?".utf8)], at: moment)
+      [Self.stored().json, Cups.cup("v1", "{}").json, Bytes("?".utf8)], at: stamp)
     #expect(batch.call?.objects.map { $0.text("apiVersion") } == ["shop.example/v1"])
     // Older objects lack what the definition says by now.
     #expect(batch.replacements.map { $0 != nil } == [true, false, false])

@@ -12,7 +12,7 @@ struct CreatorFieldsTests {
   func kinds(seed: UInt64) throws {
     var count = 0
     for type in Schema.types where type.hasMessage && type.field(named: "metadata") != nil {
-      guard let kind = type.kind, let place = type.kubernetesPlace, UnwrittenFields.areUsual(type)
+      guard let kind = type.kind, let place = type.builtInIndex, UnwrittenFields.areUsual(type)
       else { continue }
       var maker = ObjectMaker(state: seed << 32 | UInt64(place))
       let object = ObjectDefaults.filled(maker.object(type), type)

@@ -20,13 +20,13 @@ struct DefaultRoleTests {
     #expect(cluster.names(in: "clusterroles").count == 70)
     #expect(cluster.names(in: "roles").count == 7)
     #expect(cluster.refusals == [])
-    let view = AccessRule.all(of: try Self.role(cluster, "view"))
+    let view = PolicyRule.all(of: try Self.role(cluster, "view"))
     #expect(view.contains { $0.resources.contains("pods/log") })
     #expect(!view.contains { $0.resources.contains("secrets") })
     // What may be viewed may be edited, and what may be edited administered.
     for name in ["edit", "admin"] {
-      let rules = AccessRule.all(of: try Self.role(cluster, name))
-      #expect(AccessRule.missing(view, in: rules) == [], "\(name)")
+      let rules = PolicyRule.all(of: try Self.role(cluster, name))
+      #expect(PolicyRule.missing(view, in: rules) == [], "\(name)")
     }
     var again = cluster
     again.changeLeader()
@@ -43,7 +43,7 @@ struct DefaultRoleTests {
     func step() throws -> (writes: [ControllerWrite], count: Int) {
       let changed = store.takeChanges(for: &controllers)
       let step = try controllers.reconcile(
-        store, changed: changed, at: Moment(seconds: 0, random: numbers.next()))
+        store, changed: changed, at: RequestStamp(seconds: 0, random: numbers.next()))
       let roles = step.writes.filter { $0.controller == "default-roles" && $0.type.isNamespaced }
       return (step.writes, roles.count)
     }
@@ -68,16 +68,16 @@ struct DefaultRoleTests {
     try cluster.patch(binding, #"{"subjects": [\#(bob)]}"#)
     try cluster.delete(try Self.role(cluster, "system:node"))
     try cluster.settle()
-    #expect(AccessRule.all(of: try Self.role(cluster, "system:discovery")).count == 1)
+    #expect(PolicyRule.all(of: try Self.role(cluster, "system:discovery")).count == 1)
 
     cluster.changeLeader()
     try cluster.settle()
     let healed = try Self.role(cluster, "system:discovery")
-    let rules = AccessRule.all(of: healed)
-    #expect(rules.contains(AccessRule(verbs: ["get"], nonResourceURLs: ["/metrics"])))
-    #expect(AccessRule.missing(AccessRule.all(of: discovery), in: rules) == [])
+    let rules = PolicyRule.all(of: healed)
+    #expect(rules.contains(PolicyRule(verbs: ["get"], nonResourceURLs: ["/metrics"])))
+    #expect(PolicyRule.missing(PolicyRule.all(of: discovery), in: rules) == [])
     #expect(healed[path: "metadata", "labels"] == discovery[path: "metadata", "labels"])
-    #expect(AccessRule.all(of: try Self.role(cluster, "system:basic-user")) == [])
+    #expect(PolicyRule.all(of: try Self.role(cluster, "system:basic-user")) == [])
     #expect(try cluster.get(binding)?.list("subjects").count == 2)
     _ = try Self.role(cluster, "system:node")
   }
@@ -94,7 +94,7 @@ struct DefaultRoleTests {
       """)
     try cluster.settle()
     func has(_ name: String) throws -> Bool {
-      AccessRule.all(of: try Self.role(cluster, name)).contains { $0.resources == ["gadgets"] }
+      PolicyRule.all(of: try Self.role(cluster, name)).contains { $0.resources == ["gadgets"] }
     }
     #expect(try has("view") && has("edit") && has("admin"))
     try cluster.delete(try Self.role(cluster, "gadgets"))

@@ -221,7 +221,7 @@ struct DefinitionControllerTests {
     ) throws -> Bool {
       let name = name ?? "\(plural).\(group)"
       let definition = try Self.raw(name, group: group, plural: plural, accepted: accepted)
-      return !StoredDefinitions.served([(Self.key(key ?? name), .json(definition))]).isEmpty
+      return !StoredCRDs.served([(Self.key(key ?? name), .json(definition))]).isEmpty
     }
     #expect(try isServed("shop.example", "boxes"))
     #expect(try isServed("networking.k8s.io", "boxes"))

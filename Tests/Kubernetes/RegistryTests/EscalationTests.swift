@@ -137,7 +137,7 @@ struct EscalationTests {
 
   @Test("somebody else's name is lent to those who may have it")
   func impersonation() throws {
-    var roles = RoleIndex()
+    var roles = RBACIndex()
     for text in [
       "{kind: ClusterRole, metadata: {name: any}, rules: [{apiGroups: ['', authentication.k8s.io], resources: [users, groups, uids, userextras/scope], resourceNames: [jane, team, '7', a], verbs: [impersonate]}]}",
       "{kind: ClusterRole, metadata: {name: some}, rules: [{apiGroups: [authentication.k8s.io], resources: [users], verbs: ['impersonate:user-info']}, {apiGroups: [''], resources: [pods], verbs: ['impersonate-on:user-info:list']}]}",
@@ -149,7 +149,7 @@ struct EscalationTests {
     ) -> Result<UserInfo?, APIError> {
       Result { () throws(APIError) in
         try Impersonation(headers)?.requester(
-          for: AccessRequest(verb, "pods"), from: UserInfo(sender, groups: []), roles)
+          for: AuthorizationAttributes(verb, "pods"), from: UserInfo(sender, groups: []), roles)
       }
     }
     let jane = (name: "impersonate-user", value: "jane")

@@ -313,11 +313,12 @@ struct FieldOwnershipTests {
         ".spec.parts: element 0: associative list with keys may not have non-map elements"
       ),
     ])
-  func misfits(spec: String, complaint: String) {
+  func misfits(spec: String, errorMessage: String) {
     var gadget = Story(apiVersion: "a.example/v1", kind: "Gadget")
     #expect(
       gadget.apply(#"{"spec":\#(spec)}"#, by: "one")
-        == "500 failed to create typed patch object (/a; a.example/v1, Kind=Gadget): \(complaint)")
+        == "500 failed to create typed patch object (/a; a.example/v1, Kind=Gadget): \(errorMessage)"
+    )
   }
 
   @Test("may book places in lists that no list has")

@@ -138,7 +138,7 @@ struct GarbageCollectorTests {
   func manyReferences() {
     var index = DependentIndex()
     func references(_ range: Range<Int>) -> [DependentIndex.Reference] {
-      range.map { .init(owner: Bytes("/\($0)".utf8), uid: "\($0)", isWaitedFor: true) }
+      range.map { .init(owner: Bytes("/\($0)".utf8), uid: "\($0)", blocksOwnerDeletion: true) }
     }
     #expect(index.set(references(0..<30_000), of: [1]).count == 30_000)
     #expect(index.set(references(15_000..<45_000), of: [1]).count == 15_000)

@@ -54,10 +54,10 @@ struct KnownSignerTests {
     }
   }
 
-  private static func complaint(
-    _ signer: KnownSigner, _ request: String, _ usages: [String]
+  private static func errorMessage(
+    _ signer: BuiltInSigner, _ request: String, _ usages: [String]
   ) throws -> String? {
-    signer.complaint(about: try CertificateRequest(pem: Bytes(request.utf8)), usages: usages)
+    signer.errorMessage(about: try CertificateRequest(pem: Bytes(request.utf8)), usages: usages)
   }
 
   @Test(
@@ -73,13 +73,13 @@ struct KnownSignerTests {
       (.kubeletServer, .uri, "URI subjectAltNames are not allowed"),
       (.kubeletServer, .oddHost, "\"a b\" is neither a host's name nor an address"),
       (.kubeletServer, .stranger, "subject common name does not begin with system:node:"),
-    ] as [(KnownSigner, Request, String?)])
-  func names(signer: KnownSigner, request: Request, complaint: String?) throws {
+    ] as [(BuiltInSigner, Request, String?)])
+  func names(signer: BuiltInSigner, request: Request, errorMessage: String?) throws {
     let usage = signer == .kubelet ? "client auth" : "server auth"
     for usages in [
       [usage, "digital signature"], ["key encipherment", "digital signature", usage],
     ] {
-      #expect(try Self.complaint(signer, request.pem, usages) == complaint)
+      #expect(try Self.errorMessage(signer, request.pem, usages) == errorMessage)
     }
   }
 
@@ -87,15 +87,15 @@ struct KnownSignerTests {
   func usages() throws {
     for usages in [["client auth"], ["digital signature", "client auth", "server auth"]] {
       #expect(
-        try Self.complaint(.kubelet, Request.plain.pem, usages)
+        try Self.errorMessage(.kubelet, Request.plain.pem, usages)
           == "usages did not match [client auth digital signature key encipherment]")
       #expect(
-        try Self.complaint(.kubeletServer, Request.stranger.pem, usages)
+        try Self.errorMessage(.kubeletServer, Request.stranger.pem, usages)
           == "usages did not match [digital signature key encipherment server auth]")
     }
-    for signer in [KnownSigner.kubelet, .kubeletServer] {
+    for signer in [BuiltInSigner.kubelet, .kubeletServer] {
       #expect(
-        try Self.complaint(signer, SigningRequestTests.jane, [])
+        try Self.errorMessage(signer, SigningRequestTests.jane, [])
           == "subject organization is not system:nodes")
     }
   }

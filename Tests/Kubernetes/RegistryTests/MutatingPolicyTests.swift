@@ -124,9 +124,9 @@ struct MutatingPolicyTests {
       ("[JSONPatch{op: 1}]", "expected type of field 'op' is 'string' but provided type is 'int'"),
       ("", "spec.mutations[0].applyConfiguration.expression: Required value"),
     ])
-  func refusals(_ expression: String, complaint: String) {
+  func refusals(_ expression: String, errorMessage: String) {
     var server = ObjectServer()
     let message = server.post(Self.policy([expression])).refusal?.message ?? ""
-    #expect(message.contains(complaint), "\(message)")
+    #expect(message.contains(errorMessage), "\(message)")
   }
 }

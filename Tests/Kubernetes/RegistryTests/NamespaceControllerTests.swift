@@ -51,9 +51,9 @@ struct NamespaceControllerTests {
     let namespace = try cluster.create(Self.namespace)
     try cluster.settle()
     _ = try cluster.store.carryOut(
-      ObjectWrite(
+      WriteRequest(
         .create, type: .known("customresourcedefinitions"), version: "v1", namespace: nil, name: "",
-        body: Samples.definition, kinds: .kubernetes, at: cluster.moment))
+        body: Samples.definition, kinds: .kubernetes, at: cluster.stamp))
     try cluster.create(Self.map("m"))
     try cluster.create(
       "{apiVersion: shop.example/v1, kind: Gadget, metadata: {name: g, namespace: team}}")
@@ -76,9 +76,9 @@ struct NamespaceControllerTests {
     var options = WriteOptions()
     options.gracePeriodSeconds = 0
     _ = try cluster.store.carryOut(
-      ObjectWrite(
+      WriteRequest(
         .delete, type: .known("pods"), version: "v1", namespace: "team", name: "p",
-        options: options, kinds: .kubernetes, at: cluster.moment))
+        options: options, kinds: .kubernetes, at: cluster.stamp))
     #expect(try cluster.get(pod) == nil)
     try cluster.settle(seconds: 0)
     #expect(try cluster.get(namespace) == nil)
@@ -194,7 +194,7 @@ struct NamespaceControllerTests {
     try cluster.settle()
     try cluster.delete(namespace)
     let step = try cluster.controllers.reconcile(
-      cluster.store, changed: cluster.store.takeChanges(), at: cluster.moment)
+      cluster.store, changed: cluster.store.takeChanges(), at: cluster.stamp)
     let write = try #require(step.writes.first { $0.write.name == "m" }).write
     // Meanwhile the namespace has gone and come back.
     cluster.store.put(write.key, map.withMetadata { $0["uid"] = "another" }.json)

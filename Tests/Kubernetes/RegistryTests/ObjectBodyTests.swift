@@ -52,19 +52,19 @@ struct ObjectBodyTests {
       {"metadata": {"name": "a"}, "spec": {"nodeNam": "n", "nodeName": "a", "nodeName": "b",
        "containers": [{"image": "a", "nme": 1}]}}
       """
-    let complaints = [
+    let errorMessages = [
       "unknown field \"spec.nodeNam\"", "duplicate field \"spec.nodeName\"",
       "unknown field \"spec.containers[0].nme\"",
     ]
     let body = try read(text)
-    #expect(body.warnings == complaints)
+    #expect(body.warnings == errorMessages)
     #expect(body.object[path: "spec", "nodeName"] == "b")
     #expect(body.object[path: "spec", "nodeNam"] == nil)
     #expect(try read(text, .json, as: Self.pod, .ignore).warnings.isEmpty)
     #expect(
       refusal(text, .strict)
         == "Pod in version \"v1\" cannot be handled as a Pod: strict decoding error: "
-        + complaints.joined(separator: ", "))
+        + errorMessages.joined(separator: ", "))
   }
 
   @Test(
@@ -143,9 +143,9 @@ struct ObjectBodyTests {
       ("-a", "invalid character 'a' in numeric literal"),
       ("1.a", "invalid character 'a' after decimal point in numeric literal"),
     ])
-  func syntax(text: String, complaint: String) {
-    #expect(JSONComplaint.text(Bytes(text.utf8)) == complaint)
-    #expect(refusal(text).contains(complaint))
+  func syntax(text: String, errorMessage: String) {
+    #expect(JSONErrorMessage.text(Bytes(text.utf8)) == errorMessage)
+    #expect(refusal(text).contains(errorMessage))
   }
 
   @Test("JSON that is sound has no complaint")
@@ -153,7 +153,7 @@ struct ObjectBodyTests {
     for text in [
       "{}", "[]", " {\"a\": [1, -0.5e+3, \"\\u00e4\", null, {\"b\": {}}], \"c\": true} ",
     ] {
-      #expect(JSONComplaint.text(Bytes(text.utf8)) == nil)
+      #expect(JSONErrorMessage.text(Bytes(text.utf8)) == nil)
     }
   }
 

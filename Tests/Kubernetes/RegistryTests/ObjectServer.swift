@@ -38,13 +38,13 @@ struct ObjectServer {
   var kinds = ResourceTable.kubernetes
   var requester = UserInfo()
   /// Where services get their addresses.
-  var network = ServiceNetwork(ranges: ["10.0.0.0/16"])
+  var network = ServiceAllocator(ranges: ["10.0.0.0/16"])
   /// Whose tokens there are.
   var tokens: [String: UserInfo] = [:]
   /// How tokens are made, and for whom they are.
   var tokenRules = TokenRules()
   /// Who may do what.
-  var roles = RoleIndex.usual
+  var roles = RBACIndex.usual
   /// Whether the requester is held to them in what it hands on.
   var isGuarded = false
   /// Hears what is to be noted in the audit log.
@@ -52,9 +52,9 @@ struct ObjectServer {
   /// The policies that are in force.
   var policies = AdmissionPolicies()
   /// How webhooks answer.
-  var webhook: @Sendable (WebhookCall) -> WebhookAnswer = { _ in .none("nobody is there") }
+  var webhook: @Sendable (WebhookCall) -> WebhookResponse = { _ in .none("nobody is there") }
   /// How webhooks convert objects.
-  var conversion: @Sendable (ConversionCall) -> WebhookAnswer = { _ in .none("nobody is there") }
+  var conversion: @Sendable (ConversionCall) -> WebhookResponse = { _ in .none("nobody is there") }
   /// Seconds since 1970; each request comes a second later.
   var time: Int64 = 1_767_323_045
   private let numbers = SeededNumbers(seed: 1)
@@ -123,7 +123,7 @@ struct ObjectServer {
     guard let type = path.resource.type else { return try answer(request, path, query) }
     if path.part == "token" { return try issueToken(request, path, query) }
     let version = path.resource.version
-    let verbs: [Verb: (ObjectWrite.Verb, String)] = [
+    let verbs: [Verb: (WriteRequest.Verb, String)] = [
       .create: (.create, "CreateOptions"), .update: (.update, "UpdateOptions"),
       .patch: (.patch, "PatchOptions"), .delete: (.delete, "DeleteOptions"),
     ]
@@ -149,12 +149,12 @@ struct ObjectServer {
     }
     options.requester = requester
     options.userAgent = request.userAgent
-    let write = try ObjectWrite(
+    let write = try WriteRequest(
       verb, type: type, version: version, namespace: path.namespace, name: path.name ?? "",
       subresource: path.part, body: body?.object, patch: patch, options: options, kinds: kinds,
-      at: Moment(seconds: time, random: numbers.next()))
+      at: RequestStamp(seconds: time, random: numbers.next()))
     var outcome = try carryOut(
-      write, AnswerWriter(type, version: version, form: AnswerForm(.json), now: 0))
+      write, ResponseEncoder(type, version: version, form: ResponseFormat(.json), now: 0))
     outcome.warnings = (body?.warnings ?? []) + outcome.warnings
     return outcome
   }
@@ -172,9 +172,9 @@ struct ObjectServer {
       kinds: kinds, validation: options.fieldValidation)
     let review = Review(
       path.resource, namespace: path.namespace, options: options, authority: roles,
-      at: Moment(seconds: time, random: 0))
+      at: RequestStamp(seconds: time, random: 0))
     let token = try review.token(in: body.object, tokenRules)
-    let finding = token.map { TokenFinding(tokens[$0.text], for: $0.audiences, tokenRules) }
+    let finding = token.map { TokenResult(tokens[$0.text], for: $0.audiences, tokenRules) }
     return Outcome(
       status: 201, answer: try review.answer(body.object, about: finding ?? .nobody(nil)),
       warnings: body.warnings)
@@ -191,7 +191,7 @@ struct ObjectServer {
       kinds: kinds)
     let (answer, warnings) = try TokenRequest(
       path.name ?? "", in: path.namespace ?? "", options: options, rules: tokenRules,
-      authority: roles, at: Moment(seconds: time, random: numbers.next())
+      authority: roles, at: RequestStamp(seconds: time, random: numbers.next())
     ).answer(body.object) { key throws(APIError) in
       records[key]
     } sign: { _ throws(APIError) in
@@ -201,7 +201,7 @@ struct ObjectServer {
   }
 
   private mutating func carryOut(
-    _ request: ObjectWrite, _ writer: AnswerWriter
+    _ request: WriteRequest, _ writer: ResponseEncoder
   ) throws(APIError) -> Outcome {
     var write = request
     write.policies = policies
@@ -217,12 +217,12 @@ struct ObjectServer {
     for key in network.rangeKeys {
       network.rangeStates[key] = .changed(at: records[key]?.modRevision ?? .zero)
     }
-    for (key, record) in records where key.starts(with: ServiceNetwork.addressPrefix) {
+    for (key, record) in records where key.starts(with: ServiceAllocator.addressPrefix) {
       network.note(address: record)
     }
     network.keepAddresses(at: Set(records.keys))
     // Members look at what is taken only for requests that may take something.
-    let network = write.needsNetwork ? network : nil
+    let network = write.needsAllocator ? network : nil
     var plan = try write.plan(records[write.key], others, network: network)
     while !plan.calls.isEmpty || plan.conversion != nil {
       if let call = plan.conversion {
@@ -270,7 +270,7 @@ struct ObjectServer {
         })
     }
     if object["kind"] == "Service" {
-      network.take(ServiceClaims(object))
+      network.take(ServiceAllocations(object))
     }
   }
 
@@ -295,7 +295,7 @@ struct ObjectServer {
         type: type, version: String(apiVersion.split(separator: "/").last ?? ""),
         namespace: type.isNamespaced ? object.text("metadata", "namespace") : nil,
         name: object.text("metadata", "name"), kinds: kinds, options: WriteOptions(),
-        moment: Moment(seconds: 0, random: 0))
+        stamp: RequestStamp(seconds: 0, random: 0))
     }
   }
 

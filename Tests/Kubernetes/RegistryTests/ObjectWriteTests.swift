@@ -53,18 +53,18 @@ struct ObjectWriteTests {
   func generateName() throws {
     let type = try #require(ResourceTable.kubernetes.type(named: "configmaps"))
     let body = json(#"{"metadata": {"generateName": "m-"}}"#)
-    var write = try ObjectWrite(
+    var write = try WriteRequest(
       .create, type: type, version: "v1", namespace: "default", name: "", body: body,
-      kinds: .kubernetes, at: Moment(seconds: 0, random: 1))
+      kinds: .kubernetes, at: RequestStamp(seconds: 0, random: 1))
     let first = write.key
     #expect(first.starts(with: "/registry/configmaps/default/m-".utf8))
     #expect(first.count == "/registry/configmaps/default/m-".utf8.count + 5)
-    let isRenamed = write.rename(at: Moment(seconds: 0, random: 2 << 64))
+    let isRenamed = write.rename(at: RequestStamp(seconds: 0, random: 2 << 64))
     #expect(isRenamed && write.key != first)
-    var named = try ObjectWrite(
+    var named = try WriteRequest(
       .create, type: type, version: "v1", namespace: "default", name: "", body: Self.map(),
-      kinds: .kubernetes, at: Moment(seconds: 0, random: 1))
-    let isRenamedToo = named.rename(at: Moment(seconds: 0, random: 2))
+      kinds: .kubernetes, at: RequestStamp(seconds: 0, random: 1))
+    let isRenamedToo = named.rename(at: RequestStamp(seconds: 0, random: 2))
     #expect(!isRenamedToo)
   }
 
@@ -333,10 +333,10 @@ struct ObjectWriteTests {
         GroupVersionKind(apiVersion: "v1", kind: "ConfigMap"), count: message.count, to: &value)
       value += message
       ProtobufEnvelope.appendEnd(to: &value)
-      let write = try ObjectWrite(
+      let write = try WriteRequest(
         .patch, type: type, version: "v1", namespace: "default", name: "m",
         patch: ObjectPatch(.merge, json(#"{"data": {"a": "b"}}"#)), kinds: .kubernetes,
-        at: Moment(seconds: 0, random: 0))
+        at: RequestStamp(seconds: 0, random: 0))
       let record = StoredRecord(key: write.key, value: value, modRevision: Revision(5))
       if isKnown {
         #expect(try write.plan(record).change != .none)

@@ -69,15 +69,15 @@ struct PatchedObjectTests {
   func validation() {
     var server = Self.server()
     let unknown = #"{"spec": {"replica": 3, "paused": true, "paused": true}}"#
-    let complaints = [#"duplicate field "spec.paused""#, #"unknown field "spec.replica""#]
-    #expect(Self.patch(&server, unknown).warnings == complaints)
+    let errorMessages = [#"duplicate field "spec.paused""#, #"unknown field "spec.replica""#]
+    #expect(Self.patch(&server, unknown).warnings == errorMessages)
     #expect(
       Self.patch(&server, unknown, .merge, Self.web, "?fieldValidation=Ignore").warnings == [])
     let strict = Self.patch(&server, unknown, .merge, Self.web, "?fieldValidation=Strict")
     #expect(strict.refusal?.code == 422)
     #expect(
       strict.refusal?.message.hasSuffix(
-        "strict decoding error: " + complaints.joined(separator: ", ")) == true)
+        "strict decoding error: " + errorMessages.joined(separator: ", ")) == true)
     let steps = #"[{"op": "test", "path": "/kind", "value": "Deployment", "valu": 1}]"#
     #expect(
       Self.patch(&server, steps, .json).warnings == [#"json patch unknown field "[0].valu""#])
@@ -231,7 +231,7 @@ struct PatchedObjectTests {
     #expect(scaled["spec"] == json(#"{"size": {"wanted": 6}}"#))
     let type = try #require(server.kinds.type(apiVersion: "shop.example/v1", kind: "Farm"))
     let record = try #require(server.records[type.key(namespace: "default", name: "f")])
-    let writer = AnswerWriter(type, version: "v1", form: AnswerForm(.json), now: 0)
+    let writer = ResponseEncoder(type, version: "v1", form: ResponseFormat(.json), now: 0)
     #expect(
       try json(text(writer.answer(record, part: "scale")))["spec"] == json(#"{"replicas": 6}"#))
   }

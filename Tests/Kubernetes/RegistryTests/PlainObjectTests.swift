@@ -19,7 +19,7 @@ struct PlainObjectTests {
   func kinds(seed: UInt64) throws {
     var count = 0
     for type in Schema.types {
-      guard let kind = type.kind, let place = type.kubernetesPlace else { continue }
+      guard let kind = type.kind, let place = type.builtInIndex else { continue }
       var maker = ObjectMaker(state: seed << 32 | UInt64(place))
       let text = maker.object(type).json
       guard let object = ObjectBody.plain(text, as: kind, .kubernetes) else { continue }
@@ -33,7 +33,7 @@ struct PlainObjectTests {
   func binary(seed: UInt64) throws {
     var count = 0
     for type in Schema.types where type.hasMessage {
-      guard let kind = type.kind, let place = type.kubernetesPlace else { continue }
+      guard let kind = type.kind, let place = type.builtInIndex else { continue }
       var maker = ObjectMaker(state: seed << 32 | UInt64(place))
       let filled = ObjectDefaults.filled(maker.object(type), type)
       guard let bytes = try? ObjectCodec.encode(filled, as: .protobuf).bytes,
@@ -50,7 +50,7 @@ struct PlainObjectTests {
   func patched(seed: UInt64) throws {
     var count = 0
     for type in Schema.types where type.kind != nil {
-      var maker = ObjectMaker(state: seed << 32 | UInt64(type.kubernetesPlace ?? 0))
+      var maker = ObjectMaker(state: seed << 32 | UInt64(type.builtInIndex ?? 0))
       var object = maker.object(type)
       for round in 0..<8 {
         if let plain = object.read(plainly: type) {
@@ -58,7 +58,7 @@ struct PlainObjectTests {
           var reader = FieldReader()
           let read = try? reader.read(OrderedValue(object), as: type)
           #expect(
-            read?.isIdentical(to: plain) == true && reader.strictComplaints.isEmpty,
+            read?.isIdentical(to: plain) == true && reader.strictMessages.isEmpty,
             "\(type.name), seed \(seed), round \(round)")
         }
         object = maker.changed(object)

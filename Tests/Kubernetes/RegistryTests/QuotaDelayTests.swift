@@ -18,7 +18,7 @@ struct QuotaDelayTests {
   /// Changes of objects that are there or not, and whether quotas may have a say.
   private static let changes:
     [(
-      verb: ObjectWrite.Verb, type: String, part: String?, patch: ObjectPatch.Kind?, body: String,
+      verb: WriteRequest.Verb, type: String, part: String?, patch: ObjectPatch.Kind?, body: String,
       isThere: Bool, isHeld: Bool
     )] = [
       (.create, "pods", nil, nil, "{}", false, true),
@@ -46,12 +46,12 @@ struct QuotaDelayTests {
       var options = WriteOptions()
       options.fieldManager = "m"
       let body = json(change.body)
-      let write = try ObjectWrite(
+      let write = try WriteRequest(
         change.verb, type: .known(change.type), version: "v1", namespace: "n",
         name: change.verb == .create && change.part == nil ? "" : "p", subresource: change.part,
         body: change.patch == nil ? body : nil,
         patch: try change.patch.map { try ObjectPatch($0, body) }, options: options,
-        kinds: .kubernetes, at: Moment(seconds: 0, random: 0))
+        kinds: .kubernetes, at: RequestStamp(seconds: 0, random: 0))
       let namespace = write.quotaNamespace(isThere: change.isThere)
       #expect(namespace == (change.isHeld ? "n" : nil), "\(change)")
     }
@@ -88,7 +88,7 @@ struct QuotaDelayTests {
     for _ in 0..<2 {
       let changed = cluster.takeChanges()
       let step = try cluster.controllers.reconcile(
-        cluster.store, changed: changed, at: cluster.moment)
+        cluster.store, changed: changed, at: cluster.stamp)
       #expect(!step.writes.contains { $0.controller == "resourcequota" } && step.pauseSeconds == 0)
     }
     try cluster.settle(seconds: 0)
@@ -119,11 +119,11 @@ struct QuotaDelayTests {
     var cluster = try ControlledCluster()
     try cluster.create(Self.quota)
     func quotas(_ name: String) throws -> [String] {
-      let write = try ObjectWrite(
+      let write = try WriteRequest(
         .create, type: .known(name), version: "v1", namespace: "default", name: "",
-        body: json("{}"), kinds: .kubernetes, at: cluster.moment)
+        body: json("{}"), kinds: .kubernetes, at: cluster.stamp)
       return try NamespaceQuotas(
-        for: write, in: cluster.store, areCounted: true, at: cluster.moment
+        for: write, in: cluster.store, areCounted: true, at: cluster.stamp
       ).quotas.map(\.used.text)
     }
     #expect(try quotas("configmaps") == [])

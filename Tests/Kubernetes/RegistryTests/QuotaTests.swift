@@ -155,15 +155,15 @@ struct QuotaTests {
       try yaml(Self.pod(name, "{name: c, image: i, resources: {requests: {cpu: 600m}}}"))
     }
     func write(
-      _ verb: ObjectWrite.Verb, _ object: Value, part: String? = nil, isDryRun: Bool = false
+      _ verb: WriteRequest.Verb, _ object: Value, part: String? = nil, isDryRun: Bool = false
     ) throws {
       var options = WriteOptions()
       options.isDryRun = isDryRun
       _ = try cluster.store.carryOut(
-        ObjectWrite(
+        WriteRequest(
           verb, type: .known("pods"), version: "v1", namespace: "default",
           name: part == nil ? "" : "a", subresource: part, body: object, options: options,
-          kinds: .kubernetes, at: cluster.moment))
+          kinds: .kubernetes, at: cluster.stamp))
     }
     try cluster.create(Self.quota("hard: {requests.cpu: '1'}"))
     for _ in 0..<2 { try write(.create, pod("a"), isDryRun: true) }
@@ -193,18 +193,18 @@ struct QuotaTests {
   @Test("are about the same objects as long as they are there, and about what these can use")
   func scopes() throws {
     var cluster = try ControlledCluster()
-    func complaint(_ request: () throws -> Void) -> String {
+    func errorMessage(_ request: () throws -> Void) -> String {
       do { try request() } catch { return (error as? APIError)?.message ?? "\(error)" }
       return ""
     }
     let quota = try cluster.create(
       Self.quota("hard: {pods: '1', count/pods: '1'}, scopes: [BestEffort, Terminating]"))
     try cluster.patch(quota, #"{"spec": {"scopes": ["Terminating", "BestEffort"]}}"#)
-    let change = complaint {
+    let change = errorMessage {
       try cluster.patch(quota, #"{"spec": {"scopes": ["BestEffort"]}}"#)
     }
     #expect(change.hasSuffix(#"spec.scopes: Invalid value: ["BestEffort"]: field is immutable"#))
-    let creation = complaint {
+    let creation = errorMessage {
       try cluster.create(
         Self.quota(
           """
@@ -228,9 +228,9 @@ struct QuotaTests {
     let grown = claim.with(
       "status", json(#"{"phase": "Bound", "allocatedResources": {"storage": "4Gi"}}"#))
     _ = try cluster.store.carryOut(
-      ObjectWrite(
+      WriteRequest(
         .update, type: .known("persistentvolumeclaims"), version: "v1", namespace: "default",
-        name: "c", subresource: "status", body: grown, kinds: .kubernetes, at: cluster.moment))
+        name: "c", subresource: "status", body: grown, kinds: .kubernetes, at: cluster.stamp))
     #expect(try Self.used(cluster) == "requests.storage=4Gi")
     let refusal = try Self.refusal { try cluster.create(Self.claim("d")) }
     #expect(refusal.hasSuffix("used: requests.storage=4Gi, limited: requests.storage=3Gi"))
@@ -247,9 +247,9 @@ struct QuotaTests {
     func write(status: String) throws {
       let object = try #require(try cluster.get(quota)).with("status", json(status))
       _ = try cluster.store.carryOut(
-        ObjectWrite(
+        WriteRequest(
           .update, type: .resourceQuotas, version: "v1", namespace: "default", name: "q",
-          subresource: "status", body: object, kinds: .kubernetes, at: cluster.moment))
+          subresource: "status", body: object, kinds: .kubernetes, at: cluster.stamp))
     }
     try write(status: #"{"hard": {"pods": "2"}}"#)
     let refusal = try Self.refusal { try cluster.create(Self.pod("b")) }
@@ -264,7 +264,7 @@ struct QuotaTests {
   /// What a quota says that is used.
   private static func used(_ cluster: ControlledCluster) throws -> String {
     let quota = try cluster.get("v1", "ResourceQuota", "q")
-    return ResourceAmounts(quota?[path: "status", "used"]).text
+    return ResourceList(quota?[path: "status", "used"]).text
   }
 
   @Test("say what is used, and soon what is not any more")
@@ -290,9 +290,9 @@ struct QuotaTests {
     var ended = try #require(try cluster.get(pods[1]))
     ended = ended.with("status", ended["status"]?.with("phase", "Succeeded"))
     _ = try cluster.store.carryOut(
-      ObjectWrite(
+      WriteRequest(
         .update, type: .known("pods"), version: "v1", namespace: "default", name: "b",
-        subresource: "status", body: ended, kinds: .kubernetes, at: cluster.moment))
+        subresource: "status", body: ended, kinds: .kubernetes, at: cluster.stamp))
     try cluster.settle(seconds: 1)
     #expect(try Self.used(cluster) == "count/gadgets.shop.example=0,count/pods=2,pods=1")
 
@@ -316,7 +316,7 @@ struct QuotaTests {
     try cluster.create(Self.quota("hard: {pods: '9'}"))
     let changed = cluster.takeChanges()
     let step = try cluster.controllers.reconcile(
-      cluster.store, changed: changed, at: cluster.moment)
+      cluster.store, changed: changed, at: cluster.stamp)
     try cluster.create(Self.pod("p"))
     #expect(step.writes.count == 1)
     for write in step.writes { _ = try cluster.store.carryOut(write.write) }

@@ -17,7 +17,7 @@ struct RecordedAccessTests {
   /// A cluster with the recorded roles, and those who ask.
   private struct Stage {
     var cluster: ControlledCluster
-    var index = RoleIndex()
+    var index = RBACIndex()
     var users: [String: UserInfo] = [:]
 
     init(_ lines: [Value]) throws {
@@ -38,7 +38,7 @@ struct RecordedAccessTests {
     }
 
     mutating func learn() {
-      index = RoleIndex()
+      index = RBACIndex()
       for (key, record) in cluster.store.records { index.update(key, record.value) }
     }
 
@@ -50,15 +50,15 @@ struct RecordedAccessTests {
         let type = path.resource.type
       else { throw .unknownResource }
       let verb = try path.verb(method: attempt.text("method"))
-      try index.check(AccessRequest(verb, path, QueryParameters("")), for: requester)
+      try index.check(AuthorizationAttributes(verb, path, QueryParameters("")), for: requester)
       var options = WriteOptions()
       options.requester = requester
       let body = attempt["body"] ?? .null
-      var write = try ObjectWrite(
+      var write = try WriteRequest(
         verb == .create ? .create : .patch, type: type, version: "v1", namespace: path.namespace,
         name: path.name ?? "", body: verb == .create ? body : nil,
         patch: verb == .create ? nil : ObjectPatch(.merge, body), options: options,
-        kinds: .kubernetes, at: cluster.moment)
+        kinds: .kubernetes, at: cluster.stamp)
       if !requester.isAdministrator { write.authority = index }
       var store = cluster.store
       _ = try store.carryOut(write)
@@ -78,7 +78,7 @@ struct RecordedAccessTests {
       let requester = stage.users[line.text("user")] ?? UserInfo()
       if let name = line["aggregated"]?.text {
         let role = try stage.cluster.get("rbac.authorization.k8s.io/v1", "ClusterRole", name)
-        #expect(role.map(AccessRule.all) == AccessRule.all(of: line), "\(name)")
+        #expect(role.map(PolicyRule.all) == PolicyRule.all(of: line), "\(name)")
       } else if let attempt = line["attempt"] {
         attempts += 1
         var refusal: APIError?
@@ -96,7 +96,7 @@ struct RecordedAccessTests {
 
   /// Holds the verbs of a line against what is decided, and tells how many there are.
   private static func check(
-    _ line: Value, _ requester: UserInfo, _ index: RoleIndex
+    _ line: Value, _ requester: UserInfo, _ index: RBACIndex
   ) -> Int {
     var count = 0
     for (field, isAllowed) in [("allowed", true), ("denied", false)] {
@@ -104,8 +104,8 @@ struct RecordedAccessTests {
         for verb in (verbs.elements ?? []).compactMap(\.text) {
           count += 1
           let request =
-            line["path"]?.text.map { AccessRequest(verb, path: $0) }
-            ?? AccessRequest(
+            line["path"]?.text.map { AuthorizationAttributes(verb, path: $0) }
+            ?? AuthorizationAttributes(
               verb, line.text("resource"), subresource: line.text("subresource"),
               apiGroup: line.text("group"), name: line.text("name"),
               namespace: line.text("namespace"))

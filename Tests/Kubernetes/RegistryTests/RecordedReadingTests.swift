@@ -22,7 +22,7 @@ struct ReadingServer {
   }
 
   func answer(_ exchange: RecordedExchange) throws -> Answer? {
-    var form = AnswerForm(.json)
+    var form = ResponseFormat(.json)
     do {
       let path: ObjectPath
       switch try RequestPath(exchange.path, in: table) {
@@ -39,13 +39,13 @@ struct ReadingServer {
       }
       let isWatch = exchange.query.flag("watch") == true
       let verb = try path.verb(method: exchange.method, isWatch: isWatch)
-      let target: AnswerForm.Target =
+      let target: ResponseFormat.Target =
         verb == .watch ? .watch : verb == .list ? .list : .object
-      form = try AnswerForm(
+      form = try ResponseFormat(
         accept: exchange.headers["Accept"] ?? "", exchange.query, for: target,
         isCustom: path.resource.type?.isCustom == true)
       guard let type = path.resource.type else { return nil }
-      let writer = AnswerWriter(type, version: path.resource.version, form: form, now: 0)
+      let writer = ResponseEncoder(type, version: path.resource.version, form: form, now: 0)
       // The rows do not hold the objects: RecordedTableTests looks for them elsewhere.
       if writer.table != nil, exchange.status == 200 { return nil }
       let body: Bytes
@@ -76,7 +76,7 @@ struct ReadingServer {
       return Answer(status: 200, contentType: form.contentType, body: body)
     } catch let error as APIError {
       return Answer(
-        status: error.code, contentType: AnswerForm(form.encoding).contentType,
+        status: error.code, contentType: ResponseFormat(form.encoding).contentType,
         body: error.answer(form))
     }
   }
@@ -91,7 +91,7 @@ struct ReadingServer {
     try StoredRecord(answered: object, type)
   }
 
-  private func object(_ exchange: RecordedExchange, _ writer: AnswerWriter) throws -> Bytes {
+  private func object(_ exchange: RecordedExchange, _ writer: ResponseEncoder) throws -> Bytes {
     if let text = exchange.line["text"]?.text {
       return try writer.answer(record(yaml(text), writer.type))
     }
@@ -106,7 +106,7 @@ struct ReadingServer {
   }
 
   private func list(
-    _ exchange: RecordedExchange, _ writer: AnswerWriter, _ options: ListOptions,
+    _ exchange: RecordedExchange, _ writer: ResponseEncoder, _ options: ListOptions,
     _ namespace: String?
   ) throws -> Bytes {
     var output: Bytes = []
@@ -128,15 +128,15 @@ struct ReadingServer {
       #expect(try next == ContinueToken(token))
     }
     let page = ListPage(
-      revision: revision, next: next, remaining: metadata?["remainingItemCount"]?.wholeNumber)
-    let count = try records.reduce(0) { try $0 + ListAnswer.itemByteCount(of: $1, writer) }
-    var list = ListAnswer(writer, page, itemByteCount: count, to: &output)
+      revision: revision, next: next, remaining: metadata?["remainingItemCount"]?.integerValue)
+    let count = try records.reduce(0) { try $0 + ListResponse.itemByteCount(of: $1, writer) }
+    var list = ListResponse(writer, page, itemByteCount: count, to: &output)
     try list.append(records, to: &output)
     list.end(to: &output)
     return output
   }
 
-  private func events(_ exchange: RecordedExchange, _ writer: AnswerWriter) throws -> Bytes {
+  private func events(_ exchange: RecordedExchange, _ writer: ResponseEncoder) throws -> Bytes {
     var output: Bytes = []
     for event in exchange.line["events"]?.elements ?? [] {
       let object = event["object"]?.value ?? .null

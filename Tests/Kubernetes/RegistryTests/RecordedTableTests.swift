@@ -40,7 +40,7 @@ struct RecordedTableTests {
         case .objects(let path) = try RequestPath(exchange.path, in: table),
         let type = path.resource.type
       else { continue }
-      let form = try AnswerForm(
+      let form = try ResponseFormat(
         accept: exchange.headers["Accept"] ?? "", exchange.query,
         for: path.name == nil ? .list : .object)
       var known: [(row: OrderedValue, record: StoredRecord)] = []
@@ -65,15 +65,15 @@ struct RecordedTableTests {
       let theirs = Self.text(body, rows: known.map(\.row))
       var difference: String?
       for now in times.sorted().reversed() {
-        let writer = AnswerWriter(type, version: path.resource.version, form: form, now: now)
+        let writer = ResponseEncoder(type, version: path.resource.version, form: form, now: now)
         var output: Bytes = []
         let metadata = body["metadata"]?.value
-        var list = ListAnswer(
+        var list = ListResponse(
           writer,
           ListPage(
             revision: Revision(Int64(metadata?["resourceVersion"]?.text ?? "") ?? 0),
             next: try metadata?["continue"]?.text.map { text in try ContinueToken(text) },
-            remaining: metadata?["remainingItemCount"]?.wholeNumber), to: &output)
+            remaining: metadata?["remainingItemCount"]?.integerValue), to: &output)
         try list.append(known.map(\.record), to: &output)
         list.end(to: &output)
         let ours = try Recordings.ordered(output)

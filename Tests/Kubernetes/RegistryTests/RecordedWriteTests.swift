@@ -78,7 +78,7 @@ struct RecordedWriteTests {
       server.requester = recording["user"] == "dev" ? Self.developer : Self.requester
       server.tokens = ["dev-token": Self.developer]
       if name.contains("dual-stack") {
-        server.network = ServiceNetwork(ranges: ["10.0.0.0/16", "fd00::/108"])
+        server.network = ServiceAllocator(ranges: ["10.0.0.0/16", "fd00::/108"])
       }
       // Parts of an object were written one after the other.
       if name.hasPrefix("Binding/"), let last, last.given == recording["given"] {
@@ -230,7 +230,7 @@ struct RecordedWriteTests {
       }
       isWritten = isWritten || outcome.isWritten
     }
-    if let wanted = recording["written"]?.truth, wanted != isWritten {
+    if let wanted = recording["written"]?.boolValue, wanted != isWritten {
       return "written: \(isWritten)"
     }
     let after = recording["after"] ?? recording["before"] ?? .null
@@ -279,14 +279,14 @@ struct RecordedWriteTests {
     guard case .objects(let path) = try RequestPath(exchange.path, in: kinds) else {
       return "there is no such path"
     }
-    let form = try AnswerForm(
+    let form = try ResponseFormat(
       accept: exchange.headers["Accept"] ?? "", exchange.query, for: .object,
       isCustom: path.resource.type?.isCustom == true)
     var bytes: Bytes = []
     if let refusal = outcome.refusal {
       bytes = refusal.answer(form)
     } else if let type = path.resource.type {
-      bytes = try AnswerWriter(type, version: path.resource.version, form: form, now: 0)
+      bytes = try ResponseEncoder(type, version: path.resource.version, form: form, now: 0)
         .answer(outcome.answer)
     } else {
       bytes = form.answer(outcome.answer)
@@ -309,8 +309,8 @@ struct RecordedWriteTests {
       let type = path.resource.type, let name = path.name,
       let record = server.records[type.key(namespace: path.namespace, name: name)]
     else { return "there is no such object" }
-    let writer = AnswerWriter(
-      type, version: path.resource.version, form: AnswerForm(.json), now: 0)
+    let writer = ResponseEncoder(
+      type, version: path.resource.version, form: ResponseFormat(.json), now: 0)
     let answer = try writer.answer(record, part: path.part)
     return Recordings.difference(
       String(decoding: answer.dropLast(), as: UTF8.self), exchange.body?.jsonText ?? "")

@@ -13,7 +13,7 @@ struct RequestAttributesTests {
     let parts = target.split(separator: "?", maxSplits: 1).map(String.init)
     let query = QueryParameters(parts.count > 1 ? parts[1] : "")
     let attributes = RequestAttributes(method: method, path: parts[0], query)
-    return AccessRequest(attributes).refusal(of: "ann").message
+    return AuthorizationAttributes(attributes).refusal(of: "ann").message
   }
 
   @Test("what a path means to roles does not depend on whether something is served there")
@@ -36,7 +36,8 @@ struct RequestAttributesTests {
           guard let verb = try? served.verb(method: method, isWatch: isWatch) else { continue }
           let attributes = RequestAttributes(method: method, path: path, query)
           #expect(
-            AccessRequest(attributes) == AccessRequest(verb, served, query), "\(method) \(path)")
+            AuthorizationAttributes(attributes) == AuthorizationAttributes(verb, served, query),
+            "\(method) \(path)")
           count += 1
         }
       }
@@ -89,7 +90,7 @@ struct RequestAttributesTests {
       else { continue }
       let attributes = RequestAttributes(
         method: exchange.method, path: exchange.path, exchange.query)
-      let refusal = AccessRequest(attributes).refusal(of: String(user.1)).status
+      let refusal = AuthorizationAttributes(attributes).refusal(of: String(user.1)).status
       #expect(Recordings.difference(answer, refusal) == nil, "\(exchange.target)")
       count += 1
     }

@@ -48,13 +48,13 @@ struct ReviewTests {
         group: "authorization.k8s.io", version: "v1", resource: "subjectaccessreviews", part: nil))
     let old =
       #"{"apiVersion":"authorization.k8s.io/v1beta1","spec":{"user":"ann","group":["devs"]}}"#
-    let review = try #require(FormerReview(Bytes(old.utf8), for: resource))
+    let review = try #require(LegacyReview(Bytes(old.utf8), for: resource))
     let question = json(String(decoding: review.question, as: UTF8.self))
     #expect(question.text("apiVersion") == "authorization.k8s.io/v1")
     #expect(question[path: "spec", "groups"] == .array(["devs"]))
     #expect(review.answer(question).isIdentical(to: json(old)))
     let new = old.replacing("v1beta1", with: "v1")
-    #expect(FormerReview(Bytes(new.utf8), for: resource) == nil)
+    #expect(LegacyReview(Bytes(new.utf8), for: resource) == nil)
   }
 
   @Test("a token tells whose it is")

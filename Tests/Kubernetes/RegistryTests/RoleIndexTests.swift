@@ -6,10 +6,10 @@ import Testing
 @testable import Controllers
 @testable import Documents
 
-extension RoleIndex {
+extension RBACIndex {
   /// The roles and bindings that every cluster has, but for the rules of those that take up others.
-  static let usual: RoleIndex = {
-    var index = RoleIndex()
+  static let usual: RBACIndex = {
+    var index = RBACIndex()
     // In the order in which a kube-apiserver listed what it allows.
     let first = ["system:basic-user", "cluster-admin", "system:public-info-viewer"]
     func rank(_ item: BootstrapPolicy.Item) -> Int {
@@ -37,8 +37,8 @@ struct RoleIndexTests {
     UserInfo(name, groups: groups)
   }
 
-  private static func index() throws -> RoleIndex {
-    var index = RoleIndex()
+  private static func index() throws -> RBACIndex {
+    var index = RBACIndex()
     for text in [
       "{kind: ClusterRole, metadata: {name: reader}, rules: [{apiGroups: [''], resources: [pods, pods/log], verbs: [get, list]}]}",
       "{kind: ClusterRole, metadata: {name: scaler}, rules: [{apiGroups: ['*'], resources: ['*/scale'], verbs: ['*']}]}",
@@ -102,12 +102,12 @@ struct RoleIndexTests {
     let words = line.split(separator: " ").map(String.init)
     let requester = try #require(Self.subjects[words[0]])
     let rest = words.dropFirst(2).dropLast()
-    let request: AccessRequest
+    let request: AuthorizationAttributes
     if rest[2].hasPrefix("/") {
-      request = AccessRequest(words[1], path: rest[2])
+      request = AuthorizationAttributes(words[1], path: rest[2])
     } else {
       let parts = rest[2].split(separator: "/").map(String.init)
-      request = AccessRequest(
+      request = AuthorizationAttributes(
         words[1], parts[0], subresource: parts.count > 1 ? parts[1] : "",
         name: rest.count > 2 ? rest[4] : "", namespace: rest.count > 1 ? rest[3] : "")
     }
@@ -117,7 +117,7 @@ struct RoleIndexTests {
   @Test("change with one object, and say which role is missing")
   func changes() throws {
     var index = try Self.index()
-    let request = AccessRequest("get", "pods", name: "a", namespace: "shop")
+    let request = AuthorizationAttributes("get", "pods", name: "a", namespace: "shop")
     let dev = Self.user("dev", "devs")
     #expect(
       index.reason(for: request, of: dev)
@@ -151,14 +151,14 @@ struct RoleIndexTests {
     try index.apply(
       "{kind: ClusterRoleBinding, metadata: {name: e}, roleRef: {kind: ClusterRole, name: reader}, subjects: [{kind: User, name: \"\\u00e9\"}]}"
     )
-    let request = AccessRequest("get", "pods")
+    let request = AuthorizationAttributes("get", "pods")
     #expect(index.allows(request, to: Self.user("\u{e9}")))
     #expect(!index.allows(request, to: Self.user("e\u{301}")))
   }
 
   @Test("decide correctly among thousands of roles and bindings")
   func many() throws {
-    var index = RoleIndex.usual
+    var index = RBACIndex.usual
     for number in 0..<1_000 {
       try index.apply(
         "{kind: Role, metadata: {name: r\(number), namespace: n\(number % 500)}, rules: [{apiGroups: [apps], resources: [deployments, deployments/scale], verbs: [get, list, watch]}, {apiGroups: [''], resources: [pods, services, configmaps], verbs: [get, update]}]}"
@@ -173,7 +173,7 @@ struct RoleIndexTests {
     var allowed = 0
     for number in 0..<2_000 {
       let requester = Self.user("u\(number % 1_000)", "g\(number % 50)", "others")
-      let request = AccessRequest(
+      let request = AuthorizationAttributes(
         number % 2 == 0 ? "get" : "delete", "configmaps", name: "settings",
         namespace: "n\(number % 500)")
       if index.allows(request, to: requester) { allowed += 1 }

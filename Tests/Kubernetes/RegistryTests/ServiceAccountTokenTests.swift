@@ -34,7 +34,7 @@ struct ServiceAccountTokenTests {
     var written: Bytes = []
     let order = TokenRequest(
       "robot", in: "default", options: WriteOptions(), rules: rules,
-      authority: RoleIndex(), at: Moment(seconds: 1_800_000_000, random: 7))
+      authority: RBACIndex(), at: RequestStamp(seconds: 1_800_000_000, random: 7))
     let (answer, warnings) = try order.answer(
       json(
         #"{"apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest", "spec": \#(spec)}"#)
@@ -47,11 +47,11 @@ struct ServiceAccountTokenTests {
     return (try #require(ServiceAccountClaims(written)), answer, warnings)
   }
 
-  private static func complaint(
+  private static func errorMessage(
     about claims: ServiceAccountClaims, in server: ObjectServer, at seconds: Int64 = 1_800_000_000
   ) -> String? {
     var end = Int64.max
-    return claims.complaint(
+    return claims.errorMessage(
       about: claims.needs.map { server.records[$0] }, at: seconds, end: &end)
   }
 
@@ -74,9 +74,9 @@ struct ServiceAccountTokenTests {
       ])
     #expect(claims.requester.extra.map(\.name) == ["authentication.kubernetes.io/credential-id"])
     #expect(claims.requester.extra.first?.values == ["JTI=1"])
-    #expect(claims.complaint(at: 1_800_003_600) == nil)
-    #expect(claims.complaint(at: 1_800_003_661) == "service account token has expired")
-    #expect(claims.complaint(at: 1_799_999_000) == "service account token is not valid yet")
+    #expect(claims.errorMessage(at: 1_800_003_600) == nil)
+    #expect(claims.errorMessage(at: 1_800_003_661) == "service account token has expired")
+    #expect(claims.errorMessage(at: 1_799_999_000) == "service account token is not valid yet")
     // What cannot be read binds nobody.
     let odd = text(claims.json).replacing(
       #""serviceaccount":"#, with: #""pod":{},"serviceaccount":"#)
@@ -101,11 +101,11 @@ struct ServiceAccountTokenTests {
     let secret = try Self.ask(server, #"{"boundObjectRef": {"kind": "Secret", "name": "s"}}"#)
       .claims
     for claims in [pod.claims, node, secret] {
-      #expect(Self.complaint(about: claims, in: server) == nil)
+      #expect(Self.errorMessage(about: claims, in: server) == nil)
       var other = server
       other.remove(try #require(claims.needs.last))
       #expect(
-        Self.complaint(about: claims, in: other) == "service account token has been invalidated")
+        Self.errorMessage(about: claims, in: other) == "service account token has been invalidated")
     }
     // A pod that is to go may end its work.
     let key = try #require(pod.claims.needs.last)
@@ -115,14 +115,14 @@ struct ServiceAccountTokenTests {
       $0["resourceVersion"] = "500"
     }
     try server.put(leaving)
-    #expect(Self.complaint(about: pod.claims, in: server, at: 1_800_000_090) == nil)
-    #expect(Self.complaint(about: pod.claims, in: server, at: 1_800_000_091) != nil)
+    #expect(Self.errorMessage(about: pod.claims, in: server, at: 1_800_000_090) == nil)
+    #expect(Self.errorMessage(about: pod.claims, in: server, at: 1_800_000_091) != nil)
 
     server.remove(try #require(node.needs.first))
-    #expect(Self.complaint(about: node, in: server) == #"serviceaccounts "robot" not found"#)
+    #expect(Self.errorMessage(about: node, in: server) == #"serviceaccounts "robot" not found"#)
     server.create("v1", "ServiceAccount", "robot")
     #expect(
-      Self.complaint(about: node, in: server)?.hasPrefix("service account UID") ?? false)
+      Self.errorMessage(about: node, in: server)?.hasPrefix("service account UID") ?? false)
   }
 
   @Test("that lie in a Secret count as long as it holds them")
@@ -140,13 +140,13 @@ struct ServiceAccountTokenTests {
     #expect(ServiceAccountClaims(claims.json) == claims)
     let other = text(claims.json).replacing(#"secret.name":"s""#, with: #"secret.name":"""#)
     #expect(ServiceAccountClaims(Bytes(other.utf8)) == nil)
-    #expect(claims.complaint(at: 9_000_000_000) == nil)
-    func complaint(_ token: String) -> String? {
+    #expect(claims.errorMessage(at: 9_000_000_000) == nil)
+    func errorMessage(_ token: String) -> String? {
       var end = Int64.max
-      return claims.complaint(
+      return claims.errorMessage(
         of: token, about: claims.needs.map { server.records[$0] }, at: 0, end: &end)
     }
-    #expect(complaint("t") == "service account token has been invalidated")
+    #expect(errorMessage("t") == "service account token has been invalidated")
     for (type, isGood) in [("Opaque", false), ("kubernetes.io/service-account-token", true)] {
       try server.put(
         json(
@@ -155,9 +155,9 @@ struct ServiceAccountTokenTests {
            "metadata": {"name": "s", "namespace": "default", "uid": "1",
              "annotations": {"kubernetes.io/service-account.name": "robot"}}}
           """))
-      #expect((complaint("t") == nil) == isGood)
+      #expect((errorMessage("t") == nil) == isGood)
     }
-    #expect(complaint("u") == "service account token does not match its secret")
+    #expect(errorMessage("u") == "service account token does not match its secret")
   }
 
   @Test("last as long as the rules allow, and are refused in the API's words")

@@ -33,7 +33,7 @@ struct SigningRequestTests {
     """
 
   private static func request(
-    _ text: String, usages: String = "client auth", signer: String = KnownSigner.user.rawValue,
+    _ text: String, usages: String = "client auth", signer: String = BuiltInSigner.user.rawValue,
     more: String = ""
   ) -> String {
     """
@@ -65,7 +65,7 @@ struct SigningRequestTests {
   @Test("are refused where the text is none, or would make an administrator")
   func creation() throws {
     var server = ObjectServer()
-    func refusal(_ text: String, signer: String = KnownSigner.user.rawValue) throws -> String {
+    func refusal(_ text: String, signer: String = BuiltInSigner.user.rawValue) throws -> String {
       server.post(try yaml(Self.request(text, signer: signer))).refusal?.message ?? ""
     }
     #expect(
@@ -112,7 +112,8 @@ struct SigningRequestTests {
     let request = try CertificateRequest(pem: Bytes(text.utf8))
     #expect(request.commonName == "last")
     #expect(
-      KnownSigner.user.complaint(about: request, usages: ["client auth"])?.contains("common name")
+      BuiltInSigner.user.errorMessage(about: request, usages: ["client auth"])?.contains(
+        "common name")
         == true)
     #expect(request.alternativeNames.isEmpty)
   }
@@ -121,7 +122,7 @@ struct SigningRequestTests {
   func certificates() throws {
     let made = try CertificateIssuer.makeAuthority(commonName: "ca", validSeconds: 60)
     let (certificate, key) = (text(made.certificate), text(made.privateKey))
-    for (sent, complaint) in [
+    for (sent, errorMessage) in [
       ("text\n\(certificate)text\n\(certificate)", nil),
       ("\u{feff}" + certificate, "at least one CERTIFICATE"),
       (certificate + key, "only CERTIFICATE PEM blocks"),
@@ -132,7 +133,7 @@ struct SigningRequestTests {
       _ = server.post(try yaml(Self.request(Self.jane)))
       let status = Value.object(["certificate": .string(Base64.encoded(Bytes(sent.utf8)))])
       let refusal = try Self.put("status", status, on: &server)
-      #expect(complaint.map { refusal?.contains($0) == true } ?? (refusal == nil), "\(sent)")
+      #expect(errorMessage.map { refusal?.contains($0) == true } ?? (refusal == nil), "\(sent)")
     }
   }
 
@@ -195,7 +196,7 @@ struct SigningRequestTests {
       commonName: "ca", validSeconds: 10 * 365 * 86_400)
     var description = ControlledCluster.description
     description.rootCertificates = text(authority.certificate)
-    description.authorityKey = text(authority.privateKey)
+    description.caKey = text(authority.privateKey)
     var cluster = try ControlledCluster()
     cluster.controllers = ObjectControllers(description)
     try cluster.settle()
@@ -209,10 +210,10 @@ struct SigningRequestTests {
     let now = try #require(try cluster.get(request))
     let body = now.with("status", .object(["conditions": .array([condition(type)])]))
     _ = try cluster.store.carryOut(
-      ObjectWrite(
+      WriteRequest(
         .update, type: SigningRequest.type, version: "v1", namespace: nil, name: "r",
         subresource: "approval", body: body.with("apiVersion", "certificates.k8s.io/v1"),
-        kinds: .kubernetes, at: cluster.moment))
+        kinds: .kubernetes, at: cluster.stamp))
   }
 
   @Test("are signed once somebody has approved them, for the time that they name")
@@ -241,7 +242,7 @@ struct SigningRequestTests {
   @Test("of kubelets are signed too: for clients of this API, and for servers with their hosts")
   func kubelets() throws {
     for (signer, sent, usages) in [
-      (KnownSigner.kubelet, KnownSignerTests.Request.plain, "digital signature, client auth"),
+      (BuiltInSigner.kubelet, KnownSignerTests.Request.plain, "digital signature, client auth"),
       (.kubeletServer, .hosts, "digital signature, server auth"),
     ] {
       var cluster = try Self.cluster()
@@ -262,7 +263,7 @@ struct SigningRequestTests {
       ("server auth, client auth", "invalid usage for client certificate: server auth"),
       ("digital signature", "missing required usage for client certificate: client auth"),
     ])
-  func usages(usages: String, complaint: String) throws {
+  func usages(usages: String, errorMessage: String) throws {
     var cluster = try Self.cluster()
     let request = try cluster.create(Self.request(Self.jane, usages: usages))
     try Self.decide("Approved", request, in: &cluster)
@@ -270,7 +271,7 @@ struct SigningRequestTests {
     let failed = SigningRequest(try #require(try cluster.get(request)))
     #expect(failed.certificate.isEmpty && failed.has("Approved"))
     let condition = failed.conditions.first { $0["type"] == "Failed" }
-    #expect(condition?.text("message") == complaint && condition?["lastUpdateTime"] != nil)
+    #expect(condition?.text("message") == errorMessage && condition?["lastUpdateTime"] != nil)
     try cluster.settle(seconds: 3_700)
     #expect(try cluster.get(request) == nil)
   }
@@ -294,7 +295,7 @@ struct SigningRequestTests {
   @Test("that are denied, pending or for others are not signed, and go in their time")
   func others() throws {
     for (signer, decision, seconds) in [
-      (KnownSigner.user.rawValue, "Denied", 3_600), (KnownSigner.user.rawValue, nil, 86_400),
+      (BuiltInSigner.user.rawValue, "Denied", 3_600), (BuiltInSigner.user.rawValue, nil, 86_400),
       ("example.com/s", "Approved", nil),
     ] as [(String, String?, Int64?)] {
       var cluster = try Self.cluster()

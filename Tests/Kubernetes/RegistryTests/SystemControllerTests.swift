@@ -234,9 +234,9 @@ struct SystemControllerTests {
       try yaml("{startTime: '\(time)', completionTime: '\(time)'}")
         .with("conditions", .array(conditions)))
     _ = try cluster.store.carryOut(
-      ObjectWrite(
+      WriteRequest(
         .update, type: .known("jobs"), version: "v1", namespace: "default", name: "j",
-        subresource: "status", body: done, kinds: .kubernetes, at: cluster.moment))
+        subresource: "status", body: done, kinds: .kubernetes, at: cluster.stamp))
     try cluster.settle(seconds: 90)
     #expect(try cluster.get(job) != nil)
     try cluster.settle(seconds: 20)

@@ -163,7 +163,7 @@ extension WebhookTests {
   }
 
   /// Answers that do not count, with what is said of them.
-  private static let broken: [(answer: WebhookAnswer, complaint: String)] = [
+  private static let broken: [(answer: WebhookResponse, errorMessage: String)] = [
     (
       .none("Post \"x\": context deadline exceeded"),
       "failed to call webhook: Post \"x\": context deadline exceeded"
@@ -189,7 +189,7 @@ extension WebhookTests {
 
   @Test("an answer that does not count ends the request, or lets it pass", arguments: 0..<5)
   func failures(_ index: Int) throws {
-    let (answer, complaint) = Self.broken[index]
+    let (answer, errorMessage) = Self.broken[index]
     for policy in ["Fail", "Ignore"] {
       var server = try Self.server([
         Self.configuration("w", [Self.webhook("a", "\"failurePolicy\": \"\(policy)\",")])
@@ -200,7 +200,8 @@ extension WebhookTests {
         refusal?.message
           == (policy == "Ignore"
             ? nil
-            : "Internal error occurred: failed calling webhook \"a.shop.example\": \(complaint)"))
+            : "Internal error occurred: failed calling webhook \"a.shop.example\": \(errorMessage)")
+      )
     }
   }
 
@@ -218,7 +219,7 @@ extension WebhookTests {
         "validating webhook may not return response.patch"
       ),
     ])
-  func form(_ members: String, changes: Bool, complaint: String) throws {
+  func form(_ members: String, changes: Bool, errorMessage: String) throws {
     var server = try Self.server([
       Self.configuration("w", [Self.webhook("a")], changes: changes)
     ])
@@ -233,7 +234,7 @@ extension WebhookTests {
           """.utf8))
     }
     let message = server.post(Self.map("m")).refusal?.message ?? ""
-    #expect(message.contains("received invalid webhook response: \(complaint)"), "\(message)")
+    #expect(message.contains("received invalid webhook response: \(errorMessage)"), "\(message)")
   }
 
   @Test("a patch that does not fit says where, and no webhook names an object")
@@ -276,9 +277,9 @@ extension WebhookTests {
     #expect(server.post(Self.map("m")).status == 201)
     let type = Samples.type("configmaps")
     let record = try #require(server.records[type.key(namespace: "default", name: "m")])
-    func deletion(by program: String) throws -> ObjectWrite {
+    func deletion(by program: String) throws -> WriteRequest {
       var pass = ControllerPass(
-        Moment(seconds: 1_800_000_000, random: 1), .kubernetes, program, StoreScan())
+        RequestStamp(seconds: 1_800_000_000, random: 1), .kubernetes, program, StoreScan())
       pass.delete(record, type, .background)
       return try #require(pass.writes.first?.write)
     }
@@ -297,10 +298,10 @@ extension WebhookTests {
     var server = try Self.server([Self.configuration("w", [Self.webhook("a")])])
     server.webhook = { Self.answer($0, #""allowed": true"#) }
     #expect(server.post(Self.map("m")).status == 201)
-    var write = try ObjectWrite(
+    var write = try WriteRequest(
       .patch, type: Samples.type("configmaps"), version: "v1", namespace: "default", name: "m",
       patch: ObjectPatch(.merge, json(#"{"data": {"b": "2"}}"#)), kinds: .kubernetes,
-      at: Moment(seconds: 1_800_000_000, random: 1))
+      at: RequestStamp(seconds: 1_800_000_000, random: 1))
     write.policies = server.policies
     var record = try #require(server.records[write.key])
     let calls = try write.plan(record).calls

@@ -28,7 +28,7 @@ struct WebhookTests {
 
     var lastBody: String { state.withLock { $0.bodies.last ?? "" } }
 
-    func answer(_ call: WebhookCall) -> WebhookAnswer {
+    func answer(_ call: WebhookCall) -> WebhookResponse {
       let name = String(call.webhook.name.prefix { $0 != "." })
       state.withLock { state in
         state.asked.append(name)
@@ -39,7 +39,7 @@ struct WebhookTests {
   }
 
   /// A response with the call's identity.
-  static func answer(_ call: WebhookCall, _ members: String) -> WebhookAnswer {
+  static func answer(_ call: WebhookCall, _ members: String) -> WebhookResponse {
     .response(
       status: 200, isText: false,
       body: Bytes(

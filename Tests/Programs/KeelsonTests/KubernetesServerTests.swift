@@ -1,4 +1,3 @@
-@testable import Authorization
 import Foundation
 import HTTPTransport
 import MVCC
@@ -10,6 +9,7 @@ import Synchronization
 import TestSupport
 import Testing
 
+@testable import Authorization
 @testable import keelson
 
 @Suite("The server of the Kubernetes API")
@@ -55,9 +55,9 @@ struct KubernetesServerTests {
     // What is in the way here is a full disk elsewhere.
     try FileManager.default.createDirectory(
       atPath: file + ".new", withIntermediateDirectories: false)
-    let key = StoredAuthority.key
+    let key = StoredCA.key
     let stored = try #require(member.store.get(key, in: 0..<key.count).record)
-    var authority = try #require(StoredAuthority(stored.value))
+    var authority = try #require(StoredCA(stored.value))
     authority.token = "another"
     let change = PutOperation(key: key, value: authority.encoded)
     let result = await withCheckedContinuation { continuation in

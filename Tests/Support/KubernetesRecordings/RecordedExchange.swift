@@ -33,7 +33,7 @@ package struct RecordedExchange: Sendable {
     path = parts.first ?? ""
     queryText = parts.count > 1 ? parts[1] : ""
     for member in line["headers"]?.members ?? [] { headers[member.name] = member.value.text }
-    status = Int(line["status"]?.value.wholeNumber ?? 0)
+    status = Int(line["status"]?.value.integerValue ?? 0)
   }
 
   /// All exchanges of all sessions.

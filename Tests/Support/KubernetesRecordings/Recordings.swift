@@ -78,7 +78,7 @@ package enum Recordings {
   /// The first difference; nil if there is none. A mask stands for any text or number.
   package static func difference(_ wanted: Value, _ found: Value, _ path: String = "") -> String? {
     if let text = wanted.text, masks.contains(where: text.contains) {
-      return found.text != nil || found.wholeNumber != nil ? nil : "\(path): \(found)"
+      return found.text != nil || found.integerValue != nil ? nil : "\(path): \(found)"
     }
     switch (wanted, found) {
     case (.object(let left), .object(let right)):

@@ -62,17 +62,17 @@ final class ClientIdentification: Sendable {
     of request: HTTPRequest, _ client: KnownClient, _ fields: RequestFields,
     at seconds: Int64? = nil
   ) throws(APIError) -> UserInfo? {
-    var complaint = request.peer.refusal
+    var errorMessage = request.peer.refusal
     if let user = client.user {
       guard certificates.isUpToDate else { return nil }
-      complaint = certificates.complaint(about: client, at: seconds ?? Int64(time(nil)))
-      if complaint == nil {
+      errorMessage = certificates.errorMessage(about: client, at: seconds ?? Int64(time(nil)))
+      if errorMessage == nil {
         counts.note(isKnown: true)
         return user
       }
     }
     guard let token = fields.token else {
-      if let complaint { throw refusal(of: request, certificate: complaint) }
+      if let errorMessage { throw refusal(of: request, certificate: errorMessage) }
       counts.note(isKnown: true)
       return .anonymous
     }
@@ -111,7 +111,7 @@ final class ClientIdentification: Sendable {
   }
 
   private func requester(
-    _ finding: TokenFinding, of request: HTTPRequest
+    _ finding: TokenResult, of request: HTTPRequest
   ) throws(APIError) -> UserInfo {
     switch finding {
     case .user(let requester, _):
@@ -154,11 +154,11 @@ final class ClientIdentification: Sendable {
       (user.name, user.uid, user.groups) == (sender.name, sender.uid, sender.groups)
     }
     let client = KnownClient.at(request.peer)
-    var complaint: String?
+    var errorMessage: String?
     if let user = client.user, isSender(user) {
       if isLast { try certificates.refresh() } else if !certificates.isUpToDate { return false }
-      complaint = certificates.complaint(about: client, at: Int64(time(nil)))
-      if complaint == nil { return true }
+      errorMessage = certificates.errorMessage(about: client, at: Int64(time(nil)))
+      if errorMessage == nil { return true }
     }
     var reason: String?
     if let token = client.fields(of: request.headers).token {
@@ -168,11 +168,11 @@ final class ClientIdentification: Sendable {
       case .user?: break
       case nil: return false
       }
-    } else if complaint == nil {
+    } else if errorMessage == nil {
       // Who has shown nothing is nobody, and stays that.
       return true
     }
-    if let complaint { throw refusal(of: request, certificate: complaint) }
+    if let errorMessage { throw refusal(of: request, certificate: errorMessage) }
     throw refusal(of: request, "a bearer token", reason ?? "it counts no longer")
   }
 
@@ -183,7 +183,7 @@ final class ClientIdentification: Sendable {
   /// - Parameter completion: called once, on any thread; with a failure if it cannot be found out.
   func find(
     _ token: String, for audiences: [String],
-    completion: @escaping @Sendable (Result<TokenFinding, APIError>) -> Void
+    completion: @escaping @Sendable (Result<TokenResult, APIError>) -> Void
   ) {
     if let finding = finding(of: token, for: audiences, isLast: false) {
       completion(.success(finding))
@@ -195,7 +195,7 @@ final class ClientIdentification: Sendable {
   /// Finds out whose a token is once it is known all that may decide about it.
   private func findLast(
     _ token: String, for audiences: [String],
-    completion: @escaping @Sendable (Result<TokenFinding, APIError>) -> Void
+    completion: @escaping @Sendable (Result<TokenResult, APIError>) -> Void
   ) {
     let last: @Sendable () -> Void = {
       let isTaken = self.readers.run {
@@ -215,9 +215,9 @@ final class ClientIdentification: Sendable {
   /// Whose a token is; nil if that cannot be told at once, which it always can with `isLast`.
   private func finding(
     of token: String, for audiences: [String], isLast: Bool
-  ) -> TokenFinding? {
+  ) -> TokenResult? {
     if let requester = clients.requester(withToken: token) {
-      return TokenFinding(requester, for: audiences, rules)
+      return TokenResult(requester, for: audiences, rules)
     }
     if clients.takesBootstrapTokens, let token = BootstrapToken(token) {
       return finding(of: token, for: audiences, isLast: isLast)
@@ -233,7 +233,7 @@ final class ClientIdentification: Sendable {
   /// The same for a token of which a Secret knows: it is read each time, for few requests come with one.
   private func finding(
     of token: BootstrapToken, for audiences: [String], isLast: Bool
-  ) -> TokenFinding? {
+  ) -> TokenResult? {
     let key = token.key
     let found = member.store.get(key, in: 0..<key.count).record
     var record = found.map(StoredRecord.init)
@@ -245,7 +245,7 @@ final class ClientIdentification: Sendable {
     let requester = record.flatMap { token.requester(by: $0, at: Int64(time(nil))) }
     // Another member may have made the Secret a moment ago.
     if requester == nil, !isLast { return nil }
-    return TokenFinding(requester, for: audiences, rules)
+    return TokenResult(requester, for: audiences, rules)
   }
 
   private enum Issuer {

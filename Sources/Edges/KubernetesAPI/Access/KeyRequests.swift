@@ -31,7 +31,7 @@ struct KeyRequests {
   init(_ table: ResourceTable) { self.table = table }
 
   /// All that has to be allowed.
-  func all(for use: KeyUse, of keys: KeyRange) -> [AccessRequest] {
+  func all(for use: KeyUse, of keys: KeyRange) -> [AuthorizationAttributes] {
     let place = place(of: keys)
     let isOne = !place.name.isEmpty
     switch use {
@@ -59,11 +59,11 @@ struct KeyRequests {
     }
   }
 
-  private static func request(_ verb: String, _ place: Place) -> AccessRequest {
-    guard let type = place.type else { return AccessRequest(verb, "*", apiGroup: "*") }
+  private static func request(_ verb: String, _ place: Place) -> AuthorizationAttributes {
+    guard let type = place.type else { return AuthorizationAttributes(verb, "*", apiGroup: "*") }
     // A namespace counts as lying in itself, so that a role in it may show it.
     let isNamespace = type.group.isEmpty && type.kind == "Namespace"
-    return AccessRequest(
+    return AuthorizationAttributes(
       verb, type.plural, apiGroup: type.group, name: place.name,
       namespace: isNamespace ? place.name : place.namespace)
   }
@@ -97,23 +97,25 @@ struct KeyRequests {
 
   /// What a write takes besides, where a value that comes as it is would pass the checks by which nobody gets more rights
   /// than he has.
-  private static func rights(in place: Place) -> [AccessRequest] {
+  private static func rights(in place: Place) -> [AuthorizationAttributes] {
     guard let type = place.type else { return [] }
     switch (type.group, type.plural) {
     case (accessGroup, "clusterroles"), (accessGroup, "roles"):
       return [
-        AccessRequest(
+        AuthorizationAttributes(
           "escalate", type.plural, apiGroup: accessGroup, namespace: place.namespace)
       ]
     case (accessGroup, "clusterrolebindings"), (accessGroup, "rolebindings"):
       return (type.isNamespaced ? ["clusterroles", "roles"] : ["clusterroles"]).map {
-        AccessRequest("bind", $0, apiGroup: accessGroup, namespace: place.namespace)
+        AuthorizationAttributes("bind", $0, apiGroup: accessGroup, namespace: place.namespace)
       }
     case ("certificates.k8s.io", "certificatesigningrequests"):
-      return ["approve", "sign"].map { AccessRequest($0, "signers", apiGroup: type.group) }
+      return ["approve", "sign"].map {
+        AuthorizationAttributes($0, "signers", apiGroup: type.group)
+      }
     case ("admissionregistration.k8s.io", let plural) where plural.contains("admissionpolic"):
       // Their expressions see parameters, which may be anything.
-      return [AccessRequest("get", "*", apiGroup: "*")]
+      return [AuthorizationAttributes("get", "*", apiGroup: "*")]
     default: return []
     }
   }

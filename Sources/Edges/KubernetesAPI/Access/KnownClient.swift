@@ -59,7 +59,7 @@ final class RequestFields: Sendable {
   /// Whether the request is made in another name.
   let isImpersonating: Bool
   /// The form in which objects of Kubernetes' own kinds are answered where the query says nothing; nil if there is none.
-  let objectForm: AnswerForm?
+  let objectForm: ResponseFormat?
 
   init(_ headers: Headers) {
     func text(_ name: String) -> String { headers.first(named: name) ?? "" }
@@ -68,8 +68,8 @@ final class RequestFields: Sendable {
     identifier = text(RequestIdentifier.header)
     accept = text("accept")
     userAgent = text("user-agent")
-    isImpersonating = headers.hasName(startingWith: Impersonation.headerStart)
-    objectForm = try? AnswerForm(
+    isImpersonating = headers.hasName(startingWith: Impersonation.headerPrefix)
+    objectForm = try? ResponseFormat(
       accept: accept, QueryParameters(""), userAgent: userAgent, for: .object)
   }
 

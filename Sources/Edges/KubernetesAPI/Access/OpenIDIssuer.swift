@@ -84,11 +84,11 @@ final class OpenIDIssuer: Sendable {
   /// - Parameter isLast: whether newer ones have been asked for.
   func finding(
     of text: String, for audiences: [String], _ rules: TokenRules, isLast: Bool
-  ) -> TokenFinding? {
+  ) -> TokenResult? {
     let now = clock.wallTime().seconds
     if isOld { fetch() }
     if let known = checked.finding(for: text), known.end >= now {
-      return TokenFinding(known.requester, for: audiences, rules)
+      return TokenResult(known.requester, for: audiences, rules)
     }
     guard let token = JSONWebToken(Bytes(text.utf8), bytesMax: KubernetesLimits.bearerTokenBytes)
     else {
@@ -109,7 +109,7 @@ final class OpenIDIssuer: Sendable {
       checked.note(Checked(requester: requester, end: end), for: text)
       // The key may have been taken back meanwhile.
       if state.withLock({ $0.arrival }) != arrival { checked.forgetAll() }
-      return TokenFinding(requester, for: audiences, rules)
+      return TokenResult(requester, for: audiences, rules)
     } catch {
       return .nobody(error.reason)
     }

@@ -48,7 +48,7 @@ final class ServiceAccountTokens: Sendable {
   ///   - audiences: for whom it has to be.
   ///   - isLast: whether the store is as new as it can be here, and the thread may wait for the engine: else no refusal is
   ///     sure that depends on the store.
-  func finding(of text: String, for audiences: [String], isLast: Bool) -> TokenFinding? {
+  func finding(of text: String, for audiences: [String], isLast: Bool) -> TokenResult? {
     do throws(APIError) {
       guard let keys = isLast ? try keyring.refresh() : keyring.current else { return nil }
       if var known = checked.finding(for: text), keys.contains(where: { $0.id == known.keyID }) {
@@ -75,7 +75,7 @@ final class ServiceAccountTokens: Sendable {
 
   private func finding(
     of text: String, _ known: inout Checked, for audiences: [String], isLast: Bool
-  ) throws(APIError) -> TokenFinding? {
+  ) throws(APIError) -> TokenResult? {
     let claims = known.claims
     let shared = (claims.isStored ? rules.audiences : claims.audiences).filter(audiences.contains)
     guard !shared.isEmpty else {
@@ -84,7 +84,7 @@ final class ServiceAccountTokens: Sendable {
           + Self.list(audiences))
     }
     let now = clock.wallTime().seconds
-    if let complaint = claims.complaint(at: now) { return .nobody(complaint) }
+    if let errorMessage = claims.errorMessage(at: now) { return .nobody(errorMessage) }
     let records = known.needs.map { store.get($0, in: 0..<$0.count).record }
     let revisions = records.map { $0?.revision.main ?? .zero }
     if revisions != known.revisions || now > known.end {
@@ -94,8 +94,8 @@ final class ServiceAccountTokens: Sendable {
       for (key, record) in zip(known.needs, records) {
         found.append(record?.lacksValue == true ? try read(key) : record.map(StoredRecord.init))
       }
-      if let complaint = claims.complaint(of: text, about: found, at: now, end: &known.end) {
-        return isLast ? .nobody(complaint) : nil
+      if let errorMessage = claims.errorMessage(of: text, about: found, at: now, end: &known.end) {
+        return isLast ? .nobody(errorMessage) : nil
       }
       known.revisions = found.map { $0?.modRevision ?? .zero }
       checked.note(known, for: text)

@@ -302,24 +302,24 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
 }
 
 /// The roles and bindings of the store, as requests are held to them.
-typealias StoredRoles = StoredIndex<RoleIndex>
+typealias StoredRoles = StoredIndex<RBACIndex>
 
-extension StoredRoles: AccessAuthority {
-  func allows(_ request: AccessRequest, to requester: UserInfo) -> Bool {
+extension StoredRoles: Authorizer {
+  func allows(_ request: AuthorizationAttributes, to requester: UserInfo) -> Bool {
     ask { $0.allows(request, to: requester) }
   }
 
-  func reason(for request: AccessRequest, of requester: UserInfo) -> String {
+  func reason(for request: AuthorizationAttributes, of requester: UserInfo) -> String {
     ask { $0.reason(for: request, of: requester) }
   }
 
   func rules(
     for requester: UserInfo, in namespace: String
-  ) -> (rules: [AccessRule], problem: String) {
+  ) -> (rules: [PolicyRule], problem: String) {
     ask { $0.rules(for: requester, in: namespace) }
   }
 
-  func rules(ofRole name: String, in namespace: String) -> [AccessRule]? {
+  func rules(ofRole name: String, in namespace: String) -> [PolicyRule]? {
     ask { $0.rules(ofRole: name, in: namespace) }
   }
 }

@@ -27,7 +27,7 @@ extension AuditLog: CallAudit {
       }.first
     guard let found else { return nil }
     add(found, .requestReceived, at: received)
-    return AuditedCallAnswer(found, in: self)
+    return AuditedCallResponse(found, in: self)
   }
 
   /// The method with what the request names, as if it were a URL.
@@ -43,7 +43,7 @@ extension AuditLog: CallAudit {
 /// Tells the audit log of a call's answer, and of its end when it is let go.
 ///
 /// Used on the call's event loop.
-private final class AuditedCallAnswer: AuditedAnswer, @unchecked Sendable {
+private final class AuditedCallResponse: AuditedAnswer, @unchecked Sendable {
   private let log: AuditLog
   private var record: AuditRecord
 

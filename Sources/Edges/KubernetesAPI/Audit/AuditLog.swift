@@ -85,9 +85,9 @@ public final class AuditLog: Sendable {
 
   /// The present, in microseconds since 1970.
   static var now: Int64 {
-    var moment = timespec()
-    unsafe clock_gettime(CLOCK_REALTIME, &moment)
-    return Int64(moment.tv_sec) * 1_000_000 + Int64(moment.tv_nsec) / 1_000
+    var stamp = timespec()
+    unsafe clock_gettime(CLOCK_REALTIME, &stamp)
+    return Int64(stamp.tv_sec) * 1_000_000 + Int64(stamp.tv_nsec) / 1_000
   }
 
   /// Has a stage of a request written down, if the policy wants that. Any thread.

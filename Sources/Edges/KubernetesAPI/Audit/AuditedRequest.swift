@@ -54,8 +54,8 @@ final class AuditedRequest: @unchecked Sendable {
 
   /// Takes note of a decision, and of what allows the request.
   func decide(
-    _ isAllowed: Bool, _ access: AccessRequest, for requester: UserInfo,
-    by authority: any AccessAuthority
+    _ isAllowed: Bool, _ access: AuthorizationAttributes, for requester: UserInfo,
+    by authority: any Authorizer
   ) {
     guard record != nil else { return }
     // Who is refused although roles would allow it is so for another reason, which the answer says.

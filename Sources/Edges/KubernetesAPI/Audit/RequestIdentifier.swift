@@ -21,6 +21,6 @@ enum RequestIdentifier {
   static func make() -> String {
     let number = count.add(1, ordering: .relaxed).newValue
     // An odd factor: no two numbers become the same.
-    return Moment.uniqueIdentifier(process, number &* 0x9e37_79b9_7f4a_7c15)
+    return RequestStamp.uniqueIdentifier(process, number &* 0x9e37_79b9_7f4a_7c15)
   }
 }

@@ -17,7 +17,7 @@ final class DocumentCache: Sendable {
 
   /// A document that is kept.
   struct Document: Sendable {
-    var answer: DocumentAnswer
+    var answer: DocumentResponse
     /// The body for clients that take it compressed; nil if that is not worth it.
     var compressed: Bytes?
   }

@@ -17,13 +17,13 @@ extension KubernetesCall {
 
   /// Chooses the form of an answer about objects of a kind.
   func chooseForm(
-    for target: AnswerForm.Target, isCustom: Bool = false
+    for target: ResponseFormat.Target, isCustom: Bool = false
   ) throws(APIError) {
     if target == .object, !isCustom, request.query == nil, let known = fields.objectForm {
       form = known
       return
     }
-    form = try AnswerForm(
+    form = try ResponseFormat(
       accept: fields.accept, query, userAgent: target == .watch ? "" : fields.userAgent,
       for: target, isCustom: isCustom)
   }
@@ -40,7 +40,7 @@ extension KubernetesCall {
     _ status: Int, _ body: Bytes, contentType: String? = nil, headers: Headers = [],
     warnings: [String] = []
   ) {
-    var all = answerHeaders(contentType: contentType, warnings: warnings)
+    var all = responseHeaders(contentType: contentType, warnings: warnings)
     all.append(headers)
     if body.count >= Self.compressedBytes, acceptsGzip {
       let plain = all
@@ -60,7 +60,7 @@ extension KubernetesCall {
       return unsafe body.withUnsafeBufferPointer { unsafe respond(200, Bytes($0)) }
     }
     noteAnswer(200)
-    responder.respond(status: 200, headers: answerHeaders(), lending: body)
+    responder.respond(status: 200, headers: responseHeaders(), lending: body)
   }
 
   /// What says that a body is compressed.
@@ -69,7 +69,7 @@ extension KubernetesCall {
   ]
 
   /// The header fields that every answer has.
-  func answerHeaders(contentType: String? = nil, warnings: [String] = []) -> Headers {
+  func responseHeaders(contentType: String? = nil, warnings: [String] = []) -> Headers {
     let type = contentType ?? form.contentType
     var headers = type == ObjectEncoding.json.mediaType ? Self.jsonHeaders : Self.headers(type)
     if deprecation == nil, warnings.isEmpty { return headers }

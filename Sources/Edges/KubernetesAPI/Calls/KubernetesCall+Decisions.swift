@@ -21,7 +21,7 @@ extension KubernetesCall {
   /// this one knows of everything that was acknowledged.
   /// - Parameter wanted: what the request wants; not evaluated for those who are no kubelets.
   func awaitsPods(
-    for wanted: @autoclosure () -> AccessRequest, _ kinds: ServedKinds.Version
+    for wanted: @autoclosure () -> AuthorizationAttributes, _ kinds: ServedKinds.Version
   ) -> Bool {
     guard !isUnlimited, !dependsOnPods, let nodes = context.nodes else { return false }
     if let impersonation {
@@ -30,7 +30,7 @@ extension KubernetesCall {
     } else {
       guard let node = sender.node else { return false }
       let access = wanted()
-      if !NodeAccess(access, of: node).dependsOnPods { return false }
+      if !NodeRules(access, of: node).dependsOnPods { return false }
       dependsOnPods = true
       if nodes.isUpToDate(), context.authority.allows(access, to: sender) { return false }
     }
@@ -152,7 +152,7 @@ extension KubernetesCall {
     return true
   }
 
-  func authorize(_ wanted: @autoclosure () -> AccessRequest) throws(APIError) {
+  func authorize(_ wanted: @autoclosure () -> AuthorizationAttributes) throws(APIError) {
     // Nobody asks what it is.
     if isUnlimited, audit == nil { return }
     let access = wanted()
@@ -169,7 +169,7 @@ extension KubernetesCall {
     if !isUnlimited, let access { try decide(access) }
   }
 
-  private func decide(_ access: AccessRequest) throws(APIError) {
+  private func decide(_ access: AuthorizationAttributes) throws(APIError) {
     impersonated = nil
     if isUnlimited { return }
     if let impersonation {

@@ -22,7 +22,7 @@ extension KubernetesCall {
       return respond(200, answer.body, contentType: answer.contentType, headers: headers)
     }
     headers.append(Self.compressionHeaders)
-    var all = answerHeaders(contentType: answer.contentType)
+    var all = responseHeaders(contentType: answer.contentType)
     all.append(headers)
     send(200, all, compressed)
   }

@@ -15,7 +15,7 @@ extension KubernetesCall {
   func review(_ path: ObjectPath) throws(APIError) {
     try chooseForm(for: .object)
     let options = try writeOptions(.create)
-    let former = FormerReview(request.body, for: path.resource)
+    let former = LegacyReview(request.body, for: path.resource)
     let question = try ObjectBody(
       former?.question ?? request.body, ObjectEncoding(contentType: header("content-type")),
       as: path.resource.kind,

@@ -70,7 +70,7 @@ extension KubernetesCall {
 
   private func show(_ record: StoredRecord, _ path: ObjectPath, _ type: ResourceType) {
     answering { () throws(APIError) in
-      let writer = AnswerWriter(type, version: path.resource.version, form: form)
+      let writer = ResponseEncoder(type, version: path.resource.version, form: form)
       respond(200, try writer.answer(record, part: path.part))
     }
   }

@@ -22,7 +22,7 @@ final class KubernetesCall: @unchecked Sendable {
   let responder: HTTPResponder
   let query: QueryParameters
   /// The form of the answer, once it is known.
-  var form = AnswerForm(.json) { didSet { hasForm = true } }
+  var form = ResponseFormat(.json) { didSet { hasForm = true } }
   private(set) var hasForm = false
   /// The kinds that are served, as of the request.
   private var served = ServedKinds.Version.kubernetes
@@ -46,7 +46,7 @@ final class KubernetesCall: @unchecked Sendable {
   /// Whether a token by which the sender is known may count no longer.
   var isInDoubt = false
   /// What the request was found to want.
-  var access: AccessRequest?
+  var access: AuthorizationAttributes?
   /// Whether that depends on what is on a node.
   var dependsOnPods = false
   /// Where a list may go on whose revision is gone.
@@ -112,7 +112,7 @@ final class KubernetesCall: @unchecked Sendable {
       // Others check tokens without one of their own, if roles let them.
       let isAboutIssuer = impersonation == nil && IssuerDocument(path: request.path) != nil
       guard attributes.isPublic || isAboutIssuer else {
-        throw AccessRequest(attributes).refusal(of: sender.name)
+        throw AuthorizationAttributes(attributes).refusal(of: sender.name)
       }
     }
     if HealthPages.answer(self, withParts: isUnlimited) { return }
@@ -189,18 +189,18 @@ final class KubernetesCall: @unchecked Sendable {
     case .document(let document):
       // Everybody may know which version this is, as with the pages about health.
       if document != .version || request.method != "GET" {
-        try authorize(AccessRequest(request.method.lowercased(), path: request.path))
+        try authorize(AuthorizationAttributes(request.method.lowercased(), path: request.path))
       }
       answer(document)
     case .objects(let path):
       let verb = try path.verb(method: request.method, isWatch: query.flag("watch") ?? false)
       subject = RequestSubject(verb, path)
-      if awaitsPods(for: AccessRequest(verb, path, query), kinds) { return }
-      try authorize(AccessRequest(verb, path, query))
+      if awaitsPods(for: AuthorizationAttributes(verb, path, query), kinds) { return }
+      try authorize(AuthorizationAttributes(verb, path, query))
       deprecation = path.resource.deprecation
       try answer(verb, path)
     case .other:
-      try authorize(AccessRequest(attributes))
+      try authorize(AuthorizationAttributes(attributes))
       if HealthPages.answer(self, withParts: true) { return }
       if let document = IssuerDocument(path: request.path), request.method == "GET" {
         return show(document)
@@ -214,7 +214,7 @@ final class KubernetesCall: @unchecked Sendable {
   private func path(in kinds: ResourceTable) throws(APIError) -> RequestPath {
     do throws(APIError) { return try RequestPath(request.path, in: kinds) } catch {
       // Who may see nothing is not told what there is either.
-      try authorize(AccessRequest(attributes))
+      try authorize(AuthorizationAttributes(attributes))
       throw error
     }
   }

@@ -72,7 +72,7 @@ final class ServedKinds: Sendable {
       var records = ReadRecords(Self.definitions)
       let definitions = try records.read(from: store).map { ($0.key, StoredValue($0.value)) }
       var table = ResourceTable.kubernetes
-      for definition in StoredDefinitions.served(definitions) { table.define(definition) }
+      for definition in StoredCRDs.served(definitions) { table.define(definition) }
       // Who compares the two then need not look into them.
       if table == current.table { table = current.table }
       let new = Version(table, records)

@@ -140,15 +140,15 @@ final class ControllerThread: Sendable {
     let writes = ControllerWrites { [self] write, completion in carryOut(write, completion) }
     defer { writes.stop() }
     var passedOver: Set<String> = []
-    var lookedAt = Moment.currentSeconds
+    var lookedAt = RequestStamp.currentSeconds
     var heardAt = clock.now()
     var hurryEnd = heardAt + Self.hurry
     var steps = 0
     var due = 0 as Int64?
     while goesOn, context.member.isLeader, !isPaused {
       work()
-      if Moment.currentSeconds != lookedAt {
-        lookedAt = Moment.currentSeconds
+      if RequestStamp.currentSeconds != lookedAt {
+        lookedAt = RequestStamp.currentSeconds
         if try hasChanged(others, &leases) { return }
       }
       if clock.now() >= hurryEnd {
@@ -157,7 +157,7 @@ final class ControllerThread: Sendable {
       heardAt = clock.now()
       let changed = try changes.next(for: &controllers)
       let isAnyFree = !passedOver.isSubset(of: writes.controllers)
-      if changed.isEmpty, !isAnyFree, due.map({ $0 > Moment.currentSeconds }) ?? true {
+      if changed.isEmpty, !isAnyFree, due.map({ $0 > RequestStamp.currentSeconds }) ?? true {
         if writes.controllers.isEmpty { noteReady() }
         sleep(seconds: Self.lookSeconds)
         continue
@@ -171,7 +171,7 @@ final class ControllerThread: Sendable {
       writes.add(step.writes)
       _ = wait(atMost: Self.patience) { writes.controllers.isSubset(of: passedOver) }
       if !step.writes.isEmpty || step.pauseSeconds == 0 { hurryEnd = clock.now() + Self.hurry }
-      due = step.pauseSeconds.map { $0 + Moment.currentSeconds }
+      due = step.pauseSeconds.map { $0 + RequestStamp.currentSeconds }
       if writes.controllers.isEmpty { steps += 1 }
       if steps == Self.firstSteps { noteReady() }
     }
@@ -189,7 +189,7 @@ final class ControllerThread: Sendable {
   private func look(
     at leases: inout ControlPlaneLeases
   ) throws(StoreFailure) -> OtherControlPlane {
-    try leases.look(in: try MemberStoreView(context), at: Moment.currentSeconds)
+    try leases.look(in: try MemberStoreView(context), at: RequestStamp.currentSeconds)
   }
 
   /// Whether other programs do more or less than before.

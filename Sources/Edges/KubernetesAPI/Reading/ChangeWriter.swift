@@ -7,7 +7,7 @@ internal import Serialization
 
 /// Writes changes of the store as those who watch objects want to hear of them.
 struct ChangeWriter {
-  private(set) var writer: AnswerWriter
+  private(set) var writer: ResponseEncoder
   /// Whether a change has been told: of tables only the first one says the columns.
   var hasTold = false
   /// Set if the watch starts before the oldest readable revision. It fails only if it would show a change from that
@@ -23,10 +23,10 @@ struct ChangeWriter {
 
   /// - Parameter events: changes that other watches have told.
   init(
-    _ type: ResourceType, version: String, form: AnswerForm, selector: ObjectSelector,
+    _ type: ResourceType, version: String, form: ResponseFormat, selector: ObjectSelector,
     _ events: SharedEvents
   ) {
-    writer = AnswerWriter(type, version: version, form: form)
+    writer = ResponseEncoder(type, version: version, form: form)
     self.version = version
     self.selector = selector
     self.events = events
@@ -37,7 +37,7 @@ struct ChangeWriter {
   mutating func pieces(_ changes: [WatchEvent]) throws(APIError) -> [Bytes] {
     // Tables say how old objects are.
     if writer.form.shape.isTable {
-      writer = AnswerWriter(writer.type, version: version, form: writer.form)
+      writer = ResponseEncoder(writer.type, version: version, form: writer.form)
     }
     var pieces: [Bytes] = []
     var gathered: Bytes = []
@@ -98,13 +98,13 @@ struct ChangeWriter {
 }
 
 /// The objects that there are, as a watch begins with them.
-struct InitialPieces: AnswerPieces {
+struct InitialPieces: ResponseChunks {
   var source: RecordSource
   var changes: ChangeWriter
   /// Whether the client wants to hear where they end.
   var hasEnd: Bool
 
-  mutating func appendNext(to piece: inout Bytes) throws(APIError) -> AnswerProgress {
+  mutating func appendNext(to piece: inout Bytes) throws(APIError) -> ResponseProgress {
     for _ in 0..<PieceSize.chunksPerTurn where piece.count < PieceSize.bytes {
       guard let chunk = try source.next() else { return .unconverted }
       for record in chunk.records { try changes.append(StoredRecord(record), to: &piece) }

@@ -38,31 +38,31 @@ enum ListSource: Sendable {
 }
 
 /// A list without a limit.
-struct ListPieces: AnswerPieces {
-  private let writer: AnswerWriter
+struct ListPieces: ResponseChunks {
+  private let writer: ResponseEncoder
   private let selector: ObjectSelector
   var source: RecordSource
-  private var list: ListAnswer?
+  private var list: ListResponse?
   /// What is yet to be measured, for an answer that begins with its length, and the length of what was. No webhook converts
   /// such objects.
   private var unmeasured: RecordSource?
   private var byteCount = 0
 
-  init(_ source: RecordSource, _ selector: ObjectSelector, _ writer: AnswerWriter) {
+  init(_ source: RecordSource, _ selector: ObjectSelector, _ writer: ResponseEncoder) {
     self.source = source
     self.selector = selector
     self.writer = writer
     if writer.form.encoding == .protobuf { unmeasured = source }
   }
 
-  mutating func appendNext(to piece: inout Bytes) throws(APIError) -> AnswerProgress {
+  mutating func appendNext(to piece: inout Bytes) throws(APIError) -> ResponseProgress {
     if try !measure() { return .pending }
     if list == nil, byteCount > 0 {
       piece.reserveCapacity(min(byteCount + 512, 2 * PieceSize.bytes))
     }
     var list =
       self.list
-      ?? ListAnswer(
+      ?? ListResponse(
         writer, ListPage(revision: source.revision), itemByteCount: byteCount, to: &piece)
     for _ in 0..<PieceSize.chunksPerTurn where piece.count < PieceSize.bytes {
       guard let (records, isLast) = try source.next() else {
@@ -80,7 +80,7 @@ struct ListPieces: AnswerPieces {
   }
 
   private func append(
-    _ records: [Record], to list: inout ListAnswer, _ piece: inout Bytes
+    _ records: [Record], to list: inout ListResponse, _ piece: inout Bytes
   ) throws(APIError) {
     guard selector.isEverything, writer.form.encoding == .protobuf else {
       let stored = records.map { StoredRecord($0) }
@@ -101,13 +101,13 @@ struct ListPieces: AnswerPieces {
   private func itemByteCount(of record: Record) throws(APIError) -> Int {
     if selector.isEverything {
       let count = unsafe record.withValue {
-        unsafe ListAnswer.itemByteCount(
+        unsafe ListResponse.itemByteCount(
           of: $0.assumingMemoryBound(to: UInt8.self).span, at: record.revision.main, writer)
       }
       if let count { return count }
     }
     let stored = StoredRecord(record)
-    return selector.matches(stored) ? try ListAnswer.itemByteCount(of: stored, writer) : 0
+    return selector.matches(stored) ? try ListResponse.itemByteCount(of: stored, writer) : 0
   }
 
   /// Looks through some more of the objects; whether all have been.
@@ -136,8 +136,8 @@ extension [Record] {
 }
 
 /// As many objects as were asked for, and where the list goes on: one piece, since its beginning says that.
-struct PagePieces: AnswerPieces {
-  private let writer: AnswerWriter
+struct PagePieces: ResponseChunks {
+  private let writer: ResponseEncoder
   private let options: ListOptions
   private let prefix: Bytes
   private let limit: Int
@@ -151,7 +151,7 @@ struct PagePieces: AnswerPieces {
 
   init(
     _ source: RecordSource, count: Int, _ options: ListOptions, prefix: Bytes,
-    _ writer: AnswerWriter
+    _ writer: ResponseEncoder
   ) {
     self.source = source
     self.count = count
@@ -161,7 +161,7 @@ struct PagePieces: AnswerPieces {
     limit = Int(min(options.limit, KubernetesLimits.listPageObjects))
   }
 
-  mutating func appendNext(to piece: inout Bytes) throws(APIError) -> AnswerProgress {
+  mutating func appendNext(to piece: inout Bytes) throws(APIError) -> ResponseProgress {
     for _ in 0..<PieceSize.chunksPerTurn {
       guard let chunk = try source.next(goesOn: options.start != nil) else { return .unconverted }
       for (index, record) in chunk.records.enumerated() {
@@ -195,10 +195,10 @@ struct PagePieces: AnswerPieces {
       page.remaining = remaining
     }
     var length = 0
-    for record in records { length += try ListAnswer.itemByteCount(of: record, writer) }
+    for record in records { length += try ListResponse.itemByteCount(of: record, writer) }
     var body: Bytes = []
     body.reserveCapacity(length + 3 * byteCount + 256)
-    var list = ListAnswer(writer, page, itemByteCount: length, to: &body)
+    var list = ListResponse(writer, page, itemByteCount: length, to: &body)
     try list.append(records, to: &body)
     list.end(to: &body)
     return body

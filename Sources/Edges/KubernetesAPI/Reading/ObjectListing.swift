@@ -12,7 +12,7 @@ internal import Requests
 final class ObjectListing: Sendable {
   private let call: KubernetesCall
   private let options: ListOptions
-  private let writer: AnswerWriter
+  private let writer: ResponseEncoder
   private let prefix: Bytes
   private let converter: RecordConverter?
 
@@ -24,7 +24,7 @@ final class ObjectListing: Sendable {
     let version = path.resource.version
     options = try ListOptions(call.query, type, version: version, path: path)
     try call.chooseForm(for: .list, isCustom: type.isCustom)
-    writer = AnswerWriter(type, version: version, form: call.form)
+    writer = ResponseEncoder(type, version: version, form: call.form)
     prefix = type.prefix(namespace: path.namespace)
     converter = RecordConverter(type, version: version, for: call)
     call.restart = options.start?.inNewestState

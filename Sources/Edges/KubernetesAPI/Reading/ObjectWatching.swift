@@ -130,7 +130,7 @@ final class ObjectWatching: @unchecked Sendable {
   private func follow() {
     let responder = call.responder
     if responder.isFinished || token == nil { return }
-    if !responder.hasBegun { call.begin(call.answerHeaders()) }
+    if !responder.hasBegun { call.begin(call.responseHeaders()) }
     responder.onWritable = { self.pump() }
     // The stream holds this until it is closed, as it is at every end from here on.
     let group = call.context.watchGroups[responder.loop]

@@ -22,7 +22,7 @@ enum PieceSize {
 }
 
 /// How far an answer is that is made in pieces.
-enum AnswerProgress {
+enum ResponseProgress {
   /// There is nothing to send yet: more has to be read before.
   case pending
   /// Something can be sent, and more follows.
@@ -34,16 +34,16 @@ enum AnswerProgress {
 }
 
 /// What is written down in pieces, by one thread at a time.
-protocol AnswerPieces: Sendable {
+protocol ResponseChunks: Sendable {
   /// Reads on, for a turn at most, and appends what there is to send.
-  mutating func appendNext(to piece: inout Bytes) throws(APIError) -> AnswerProgress
+  mutating func appendNext(to piece: inout Bytes) throws(APIError) -> ResponseProgress
   /// Where the objects come from.
   var source: RecordSource { get set }
   /// What tells a client that has the beginning why there is no end; nil: nothing can.
   func ending(with error: APIError) -> Bytes?
 }
 
-extension AnswerPieces {
+extension ResponseChunks {
   func ending(with error: APIError) -> Bytes? { nil }
 }
 
@@ -51,7 +51,7 @@ extension AnswerPieces {
 /// many slow clients holds a piece for each, and not what all of them asked for.
 ///
 /// What a webhook converts may turn out not to exist. So its first pieces wait for the last one, as far as there is room.
-final class PieceStream<Pieces: AnswerPieces>: @unchecked Sendable {
+final class PieceStream<Pieces: ResponseChunks>: @unchecked Sendable {
   private let call: KubernetesCall
   /// Whether others should not wait for a piece.
   private let isLong: Bool
@@ -96,7 +96,7 @@ final class PieceStream<Pieces: AnswerPieces>: @unchecked Sendable {
     var piece = unfinished
     unfinished = []
     if hasBegun { piece.reserveCapacity(2 * PieceSize.bytes) }
-    var progress = AnswerProgress.pending
+    var progress = ResponseProgress.pending
     do throws(APIError) {
       while progress == .pending {
         if call.context.streams.isClosed { throw .stopping }
@@ -173,7 +173,7 @@ final class PieceStream<Pieces: AnswerPieces>: @unchecked Sendable {
           }
         } catch { return call.refuse(error) }
       }
-      var headers = call.answerHeaders()
+      var headers = call.responseHeaders()
       if compression != nil { headers.append(KubernetesCall.compressionHeaders) }
       call.begin(headers)
     }

@@ -13,7 +13,7 @@ final class SharedEvents: Sendable {
     var apiVersion: String
     /// By which definition a webhook has converted the object; nil: none has.
     var definition: String?
-    var form: AnswerForm
+    var form: ResponseFormat
     /// Whether it says the columns of a table.
     var hasColumns: Bool
     var bytes: Bytes
@@ -37,7 +37,7 @@ final class SharedEvents: Sendable {
   /// - Parameter isFirst: whether it is the first one of its watch.
   /// - Parameter record: the object, which is asked for if nobody has written the change yet.
   func encoded(
-    _ kind: ChangeKind, _ revision: SubRevision, _ writer: AnswerWriter, isFirst: Bool,
+    _ kind: ChangeKind, _ revision: SubRevision, _ writer: ResponseEncoder, isFirst: Bool,
     _ record: () -> StoredRecord
   ) throws(APIError) -> Bytes {
     let hasColumns = isFirst && writer.form.shape.isTable

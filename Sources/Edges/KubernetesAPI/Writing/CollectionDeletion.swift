@@ -17,7 +17,7 @@ final class CollectionDeletion: @unchecked Sendable {
   private let path: ObjectPath
   private let type: ResourceType
   private let selector: ObjectSelector
-  private let writer: AnswerWriter
+  private let writer: ResponseEncoder
   private let options: WriteOptions
   private var records: [Record] = []
   /// At which they were found.
@@ -32,7 +32,7 @@ final class CollectionDeletion: @unchecked Sendable {
     let version = path.resource.version
     selector = try ListOptions(call.query, type, version: version).selector
     try call.chooseForm(for: .list, isCustom: type.isCustom)
-    writer = AnswerWriter(type, version: version, form: call.form)
+    writer = ResponseEncoder(type, version: version, form: call.form)
     options = try call.deletionOptions(call.writeOptions(.deleteCollection))
   }
 
@@ -81,7 +81,7 @@ final class CollectionDeletion: @unchecked Sendable {
     }
     next += 1
     call.answering { () throws(APIError) in
-      let write = try ObjectWrite(
+      let write = try WriteRequest(
         .delete, type: type, version: path.resource.version, namespace: object.namespace,
         name: object.name, body: nil, options: options, kinds: call.kinds, at: .now)
       ObjectTransaction(

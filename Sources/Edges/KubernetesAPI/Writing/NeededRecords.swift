@@ -32,7 +32,7 @@ final class NeededRecords: Sendable {
   /// Records of one kind that may decide about a change which is worked on where the request lives.
   private static let recordsMax = 16
   /// Answers that are kept. Beyond: all are read anew.
-  private static let answersMax = 512
+  private static let responsesMax = 512
   /// What the keys begin with whose records are kept.
   private static let prefixes = [
     "ingressclasses", "limitranges", "namespaces", "priorityclasses", "runtimeclasses",
@@ -59,7 +59,9 @@ final class NeededRecords: Sendable {
     guard let found = read(needs) else { return nil }
     if needs.allSatisfy({ need in Self.prefixes.contains { need.starts(with: $0) } }) {
       state.withLock { state in
-        if state.changes != count || state.answers.count >= Self.answersMax { state.answers = [:] }
+        if state.changes != count || state.answers.count >= Self.responsesMax {
+          state.answers = [:]
+        }
         state.changes = count
         state.answers[Needs(keys: needs)] = found
       }

@@ -34,12 +34,12 @@ final class ObjectTransaction: @unchecked Sendable {
 
   private let context: KubernetesContext
   private let type: ResourceType
-  private var write: ObjectWrite
+  private var write: WriteRequest
   private var attempts = 0
   /// Whether the request alone takes long, whatever is there.
   private let isLong: Bool
   /// Whether addresses and ports may have to be given out.
-  private let needsNetwork: Bool
+  private let needsAllocator: Bool
   private let threads: Threads
   /// Where it is noted what the change waits for; nil: nobody wants to know.
   private let times: RequestTimes?
@@ -67,14 +67,14 @@ final class ObjectTransaction: @unchecked Sendable {
   /// - Parameter isLong: whether the request says so much that it alone takes long.
   /// - Parameter completion: called once, on either kind of thread.
   init(
-    _ write: ObjectWrite, of type: ResourceType, isLong: Bool = false,
+    _ write: WriteRequest, of type: ResourceType, isLong: Bool = false,
     in context: KubernetesContext, on threads: Threads, noting times: RequestTimes? = nil,
     completion: @escaping (Outcome) -> Void
   ) {
     self.write = write
     self.write.read = { [objects = context.objects] in objects.object(of: $0) }
     self.isLong = isLong
-    needsNetwork = write.needsNetwork
+    needsAllocator = write.needsAllocator
     self.type = type
     self.context = context
     self.threads = threads
@@ -113,7 +113,7 @@ final class ObjectTransaction: @unchecked Sendable {
   }
 
   private func takeAddresses(_ current: Current) {
-    guard needsNetwork else { return attempt(current) }
+    guard needsAllocator else { return attempt(current) }
     // Two that take an address at once would have to begin anew, and again.
     awaitTurn(in: context.serviceTurns) {
       self.hasTurn = true
@@ -168,7 +168,7 @@ final class ObjectTransaction: @unchecked Sendable {
           }
         if self.write.needsKinds { self.write.kinds = try self.context.kinds.refresh() }
         let others = try self.related()
-        let network = self.needsNetwork ? try self.context.services.network() : nil
+        let network = self.needsAllocator ? try self.context.services.network() : nil
         self.change(record, others, network)
       } catch {
         self.end(.failure(.unavailable("the store cannot be read: \(error)")))
@@ -192,7 +192,7 @@ final class ObjectTransaction: @unchecked Sendable {
   private func inMemory(_ current: Current) -> (StoredRecord?, [Bytes: StoredRecord])? {
     // Each look at a part of it would copy it as a whole.
     let write = write
-    if isLong || needsNetwork || write.isExamined { return nil }
+    if isLong || needsAllocator || write.needsSlowAdmission { return nil }
     guard let others = context.needed.records(at: write.needs) else { return nil }
     switch current {
     case .unread:
@@ -240,7 +240,7 @@ final class ObjectTransaction: @unchecked Sendable {
   // MARK: What becomes of it
 
   private func change(
-    _ current: StoredRecord?, _ others: [Bytes: StoredRecord], _ network: ServiceNetwork?
+    _ current: StoredRecord?, _ others: [Bytes: StoredRecord], _ network: ServiceAllocator?
   ) {
     // What was to be changed may be gone, and comes to be anew: then quotas have a say after all.
     if current == nil, quotaNamespace == nil,
@@ -344,7 +344,7 @@ final class ObjectTransaction: @unchecked Sendable {
 
   /// Whether others have been faster often enough.
   private var hasLost: Bool {
-    if write.isCount { return attempts >= Self.countsMax }
+    if write.isQuotaRecount { return attempts >= Self.countsMax }
     // Other members may have many who use up the same quota, and tire only then.
     let isPatient = quotaNamespace != nil && ContinuousClock.now < deadline
     return attempts >= Self.attemptsMax && !isPatient
@@ -362,11 +362,11 @@ final class ObjectTransaction: @unchecked Sendable {
     }
     switch result {
     case .success(.store(.transaction(let done))) where done.succeeded:
-      if RoleIndex.follows(type) { context.roles?.noteChange(at: done.revision) }
+      if RBACIndex.follows(type) { context.roles?.noteChange(at: done.revision) }
       if NodeIndex.follows(type) { context.nodes?.noteChange(at: done.revision) }
       end(.success((plan, done.revision)))
     case .success(.store(.transaction(let done))):
-      write.timesOvertaken += 1
+      write.conflictCount += 1
       if hasLost {
         return end(
           .failure(

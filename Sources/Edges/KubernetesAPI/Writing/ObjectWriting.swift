@@ -13,7 +13,7 @@ struct ObjectWriting {
   private let call: KubernetesCall
   private let type: ResourceType
   private let version: String
-  private let write: ObjectWrite
+  private let write: WriteRequest
   private let warnings: [String]
 
   /// Reads the request's parameters and its body.
@@ -31,7 +31,7 @@ struct ObjectWriting {
     var body: Value?
     var patch: ObjectPatch?
     var warnings: [String] = []
-    let action: ObjectWrite.Verb
+    let action: WriteRequest.Verb
     switch verb {
     case .delete:
       action = .delete
@@ -51,7 +51,7 @@ struct ObjectWriting {
       call.audit?.note(written.object)
     }
     self.warnings = warnings
-    var write = try ObjectWrite(
+    var write = try WriteRequest(
       action, type: type, version: version, namespace: path.namespace, name: path.name ?? "",
       subresource: path.part, body: body, patch: patch, options: options, kinds: call.kinds,
       at: .now)
@@ -70,7 +70,7 @@ struct ObjectWriting {
       let answer: @Sendable () -> Void = {
         call.answering { () throws(APIError) in
           let (plan, revision) = try outcome.get()
-          let writer = AnswerWriter(type, version: version, form: call.form)
+          let writer = ResponseEncoder(type, version: version, form: call.form)
           let body = try writer.answer(plan, at: revision)
           call.respond(plan.status, body, warnings: warnings + plan.warnings)
         }

@@ -31,7 +31,7 @@ final class QuotaIndex: Sendable {
   /// The namespace whose quotas a change is held to; nil: there are none. Cheap enough for an event loop, and for every change
   /// if the store has no quotas.
   /// - Parameter isThere: whether there is the object already; nil: that is looked for.
-  func namespace(limiting write: @autoclosure () -> ObjectWrite, isThere: Bool?) -> String? {
+  func namespace(limiting write: @autoclosure () -> WriteRequest, isThere: Bool?) -> String? {
     // Before the quotas: one that comes meanwhile is looked for again.
     let count = changes.count
     if emptyCount.load(ordering: .relaxed) == count { return nil }
@@ -59,7 +59,7 @@ extension KubernetesContext {
   }
 
   /// The quotas that a change is held to; nil if they are many or long, in the engine, or somebody has to count first.
-  func quotasAtHand(in namespace: String, for write: ObjectWrite) -> NamespaceQuotas? {
+  func quotasAtHand(in namespace: String, for write: WriteRequest) -> NamespaceQuotas? {
     guard let records = needed.records(at: [QuotaIndex.type.prefix(namespace: namespace)]) else {
       return nil
     }
@@ -69,7 +69,7 @@ extension KubernetesContext {
   }
 
   /// The quotas that a change is held to. It may take long, and wait for the engine.
-  func quotas(for write: ObjectWrite) throws(APIError) -> NamespaceQuotas {
+  func quotas(for write: WriteRequest) throws(APIError) -> NamespaceQuotas {
     do throws(StoreFailure) {
       return try NamespaceQuotas(
         for: write, in: try MemberStoreView(self), areCounted: countsQuotas, at: .now)

@@ -13,16 +13,16 @@ internal import Synchronization
 final class ServiceIndex: Sendable {
   private struct State {
     /// What each service has, by its key.
-    var claims: [Bytes: ServiceClaims] = [:]
+    var claims: [Bytes: ServiceAllocations] = [:]
     /// Everything up to here is in `claims`, and in the network's notes of addresses.
     var revision = Revision.zero
     /// All that is taken; and what the records of the ranges hold when the last service is there that is on its way.
-    var network = ServiceNetwork(ranges: ServiceIndex.ranges)
+    var network = ServiceAllocator(ranges: ServiceIndex.ranges)
     /// What services take that are on their way, by the numbers that they were given.
-    var underWay: [Int: ServiceClaims] = [:]
+    var underWay: [Int: ServiceAllocations] = [:]
     var lastNumber = 0
     /// What services have given back, and others may have all the same.
-    var returned = ServiceClaims()
+    var returned = ServiceAllocations()
   }
 
   /// Where services get their addresses, as with kubeadm.
@@ -45,7 +45,7 @@ final class ServiceIndex: Sendable {
   init(_ store: Store) { self.store = store }
 
   /// What is taken. It may wait for the engine.
-  func network() throws(StoreError) -> ServiceNetwork {
+  func network() throws(StoreError) -> ServiceAllocator {
     try state.withLock { (state) throws(StoreError) in
       // Before the services: whoever finds these records unchanged later knows all that took something.
       var states: [Bytes: RecordState] = [:]
@@ -70,7 +70,7 @@ final class ServiceIndex: Sendable {
       guard let claims = state.network.note(plan) else { return nil }
       state.lastNumber += 1
       // What a service takes with it is not taken once it is gone.
-      state.underWay[state.lastNumber] = plan.change == .delete ? ServiceClaims() : claims
+      state.underWay[state.lastNumber] = plan.change == .delete ? ServiceAllocations() : claims
       return state.lastNumber
     }
   }
@@ -100,7 +100,7 @@ final class ServiceIndex: Sendable {
       let record = event.record
       if Self.lies(record, below: Self.prefix) {
         note(record.isTombstone ? nil : Self.claims(of: record), of: record.key, in: &state)
-      } else if Self.lies(record, below: ServiceNetwork.addressPrefix) {
+      } else if Self.lies(record, below: ServiceAllocator.addressPrefix) {
         if record.isTombstone {
           state.network.forget(addressAt: record.key)
         } else {
@@ -116,17 +116,17 @@ final class ServiceIndex: Sendable {
     unsafe record.withKey { unsafe $0.starts(with: prefix) }
   }
 
-  private static func claims(of record: Record) -> ServiceClaims {
-    StoredValue(record.value).object.map(ServiceClaims.init) ?? ServiceClaims()
+  private static func claims(of record: Record) -> ServiceAllocations {
+    StoredValue(record.value).object.map(ServiceAllocations.init) ?? ServiceAllocations()
   }
 
   /// Looks at all services and addresses for those that have changed.
   private func refresh(_ state: inout State) throws(StoreError) {
-    let addresses = try changes(below: ServiceNetwork.addressPrefix, since: state.revision)
+    let addresses = try changes(below: ServiceAllocator.addressPrefix, since: state.revision)
     for record in addresses.records { state.network.note(address: StoredRecord(record)) }
     if Int64(state.network.addressNoteCount) != addresses.count {
       state.network.keepAddresses(
-        at: try keys(below: ServiceNetwork.addressPrefix, at: addresses.revision))
+        at: try keys(below: ServiceAllocator.addressPrefix, at: addresses.revision))
     }
     let services = try changes(below: Self.prefix, since: state.revision)
     for record in services.records { note(Self.claims(of: record), of: record.key, in: &state) }
@@ -153,7 +153,7 @@ final class ServiceIndex: Sendable {
   }
 
   /// - Parameter claims: what a service has; nil: it is gone.
-  private func note(_ claims: ServiceClaims?, of key: Bytes, in state: inout State) {
+  private func note(_ claims: ServiceAllocations?, of key: Bytes, in state: inout State) {
     let former = state.claims[key]
     if former == claims { return }
     state.claims[key] = claims
@@ -167,6 +167,6 @@ final class ServiceIndex: Sendable {
     for claims in state.claims.values { state.returned.subtract(claims) }
     for claims in state.underWay.values { state.returned.subtract(claims) }
     state.network.release(state.returned)
-    state.returned = ServiceClaims()
+    state.returned = ServiceAllocations()
   }
 }

@@ -76,10 +76,10 @@ final class WebhookClient: Sendable {
   }
 
   /// - Parameter read: reads the answer to a call, which has taken some seconds.
-  private func send<Call: WebhookQuestion, Reply: Sendable>(
+  private func send<Call: WebhookRequest, Reply: Sendable>(
     _ calls: [Call], seconds: Double, holding share: ByteBudget.Share,
     completion: @escaping @Sendable (Result<[Reply], APIError>) -> Void,
-    read: @escaping @Sendable (Call, WebhookAnswer, Double) -> Reply
+    read: @escaping @Sendable (Call, WebhookResponse, Double) -> Reply
   ) throws(APIError) {
     let bodies = calls.map(\.body)
     guard share.take(bodies.reduce(0) { $0 + $1.count }), begin(calls) else {
@@ -104,7 +104,7 @@ final class WebhookClient: Sendable {
   }
 
   /// Counts calls; false if they would be too many.
-  private func begin(_ calls: [some WebhookQuestion]) -> Bool {
+  private func begin(_ calls: [some WebhookRequest]) -> Bool {
     state.withLock { state in
       var counts = state.counts
       for call in calls { counts[call.webhookIdentity, default: 0] += 1 }
@@ -119,7 +119,7 @@ final class WebhookClient: Sendable {
     }
   }
 
-  private func end(_ call: some WebhookQuestion) {
+  private func end(_ call: some WebhookRequest) {
     state.withLock { state in
       state.count -= 1
       let rest = state.counts[call.webhookIdentity, default: 1] - 1
@@ -130,8 +130,8 @@ final class WebhookClient: Sendable {
   // MARK: One call
 
   private func ask(
-    _ call: some WebhookQuestion, _ body: Bytes, seconds: Double, _ share: ByteBudget.Share,
-    completion: @escaping @Sendable (WebhookAnswer) -> Void
+    _ call: some WebhookRequest, _ body: Bytes, seconds: Double, _ share: ByteBudget.Share,
+    completion: @escaping @Sendable (WebhookResponse) -> Void
   ) {
     let address = call.address
     let path = address.path(timeoutSeconds: Int64(seconds.rounded(.up)))

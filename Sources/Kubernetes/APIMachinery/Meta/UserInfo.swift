@@ -74,13 +74,13 @@ public struct UserInfo: Sendable {
 extension UserInfo {
   /// The group of all nodes, and what the names of its members begin with.
   public static let nodes = "system:nodes"
-  public static let nodeStart = "system:node:"
+  public static let nodeUserPrefix = "system:node:"
 
   /// The node whose kubelet this is; empty if the name has none, nil if it is no kubelet.
   public var node: String? {
-    guard name.utf8.starts(with: Self.nodeStart.utf8), containsExact(groups, Self.nodes) else {
+    guard name.utf8.starts(with: Self.nodeUserPrefix.utf8), containsExact(groups, Self.nodes) else {
       return nil
     }
-    return String(decoding: name.utf8.dropFirst(Self.nodeStart.utf8.count), as: UTF8.self)
+    return String(decoding: name.utf8.dropFirst(Self.nodeUserPrefix.utf8.count), as: UTF8.self)
   }
 }

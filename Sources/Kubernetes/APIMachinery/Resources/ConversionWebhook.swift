@@ -22,6 +22,6 @@ public struct ConversionWebhook: Hashable, Sendable {
     reviewVersions = (versions?.elements ?? []).compactMap(\.text)
     let metadata = definition["metadata"]
     revision =
-      "\(metadata?["uid"]?.text ?? "")/\(metadata?["generation"]?.wholeNumber ?? 0)"
+      "\(metadata?["uid"]?.text ?? "")/\(metadata?["generation"]?.integerValue ?? 0)"
   }
 }

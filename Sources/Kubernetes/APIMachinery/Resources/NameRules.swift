@@ -1,10 +1,10 @@
 /// The syntax of namespaces' names.
 public enum NamespaceName {
   /// What is wrong with a name, to be read behind it; nil if nothing is.
-  public static func complaint(_ name: String) -> String? {
-    let complaints = NameRules.complaints(label: name)
-    if complaints.isEmpty { return nil }
-    return complaints.first { $0.hasPrefix("must ") }
+  public static func errorMessage(_ name: String) -> String? {
+    let errorMessages = NameRules.errorMessages(label: name)
+    if errorMessages.isEmpty { return nil }
+    return errorMessages.first { $0.hasPrefix("must ") }
       ?? "must be lower-case letters, digits and '-', with a letter or digit at both ends"
   }
 }
@@ -33,10 +33,10 @@ public enum NameRules {
   }
 
   /// What is wrong with a name; empty if nothing is.
-  public static func complaints(name: String, rule: Rule) -> [String] {
+  public static func errorMessages(name: String, rule: Rule) -> [String] {
     switch rule {
-    case .subdomain: return complaints(subdomain: name)
-    case .label: return complaints(label: name)
+    case .subdomain: return errorMessages(subdomain: name)
+    case .label: return errorMessages(label: name)
     case .pathSegment:
       if name == "." || name == ".." { return ["may not be '\(name)'"] }
       return ["/", "%"].filter(name.contains).map { "may not contain '\($0)'" }
@@ -84,45 +84,45 @@ public enum NameRules {
   }
 
   /// What is wrong with a text that must be a DNS label; empty if nothing is.
-  public static func complaints(label text: String) -> [String] {
+  public static func errorMessages(label text: String) -> [String] {
     let isLabel = unsafe holds(text) { text in
       unsafe text.count <= 63 && isLabels(text) && !text.contains(UInt8(ascii: "."))
     }
     if isLabel { return [] }
-    var complaints = text.utf8.count > 63 ? ["must be no more than 63 characters"] : []
+    var errorMessages = text.utf8.count > 63 ? ["must be no more than 63 characters"] : []
     if !isLabels(text.utf8[...]) {
-      complaints.append(labelRule)
+      errorMessages.append(labelRule)
     } else if text.utf8.contains(UInt8(ascii: ".")) {
-      complaints.append("must not contain dots")
+      errorMessages.append("must not contain dots")
     }
-    return complaints
+    return errorMessages
   }
 
   /// What is wrong with a text that must be a DNS label with a letter in front; empty if nothing is.
-  public static func complaints(label1035 text: String) -> [String] {
-    var complaints = text.utf8.count > 63 ? ["must be no more than 63 characters"] : []
+  public static func errorMessages(label1035 text: String) -> [String] {
+    var errorMessages = text.utf8.count > 63 ? ["must be no more than 63 characters"] : []
     let beginsWithLetter = text.utf8.first.map { (0x61...0x7a).contains($0) } ?? false
     if !beginsWithLetter || !isLabels(text.utf8[...]) || text.utf8.contains(UInt8(ascii: ".")) {
-      complaints.append(label1035Rule)
+      errorMessages.append(label1035Rule)
     }
-    return complaints
+    return errorMessages
   }
 
   /// What is wrong with a text that must be DNS labels with dots between them; empty if nothing is.
-  public static func complaints(subdomain text: String) -> [String] {
+  public static func errorMessages(subdomain text: String) -> [String] {
     if unsafe holds(text, { unsafe $0.count <= 253 && isLabels($0) }) { return [] }
     return (text.utf8.count > 253 ? ["must be no more than 253 characters"] : [])
       + (isLabels(text.utf8[...]) ? [] : [subdomainRule])
   }
 
   /// What is wrong with a text that must be a DNS name with `*.` in front; empty if nothing is.
-  public static func complaints(wildcard text: String) -> [String] {
+  public static func errorMessages(wildcard text: String) -> [String] {
     (text.utf8.count > 253 ? ["must be no more than 253 characters"] : [])
       + (text.hasPrefix("*.") && isLabels(text.utf8.dropFirst(2)) ? [] : [wildcardRule])
   }
 
   /// What is wrong with the key of a label or an annotation; empty if nothing is.
-  public static func complaints(qualifiedName text: String) -> [String] {
+  public static func errorMessages(qualifiedName text: String) -> [String] {
     if isQualifiedName(text) { return [] }
     let parts = text.split(
       separator: "/", maxSplits: 2, omittingEmptySubsequences: false
@@ -133,21 +133,21 @@ public enum NameRules {
           + " with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')"
       ]
     }
-    var complaints: [String] = []
+    var errorMessages: [String] = []
     if parts.count == 2 {
-      complaints +=
+      errorMessages +=
         parts[0].isEmpty
         ? ["prefix part must be non-empty"]
-        : self.complaints(subdomain: parts[0]).map { "prefix part \($0)" }
+        : self.errorMessages(subdomain: parts[0]).map { "prefix part \($0)" }
     }
-    if name.isEmpty { complaints.append("name part must be non-empty") }
-    if name.utf8.count > 63 { complaints.append("name part must be no more than 63 bytes") }
-    if !isWord(name) { complaints.append("name part " + wordRule) }
-    return complaints
+    if name.isEmpty { errorMessages.append("name part must be non-empty") }
+    if name.utf8.count > 63 { errorMessages.append("name part must be no more than 63 bytes") }
+    if !isWord(name) { errorMessages.append("name part " + wordRule) }
+    return errorMessages
   }
 
   /// What is wrong with the value of a label; empty if nothing is.
-  public static func complaints(labelValue text: String) -> [String] {
+  public static func errorMessages(labelValue text: String) -> [String] {
     if text.isEmpty { return [] }
     if unsafe holds(text, { unsafe $0.count <= 63 && isWord($0) }) { return [] }
     return (text.utf8.count > 63 ? ["must be no more than 63 bytes"] : [])
@@ -155,41 +155,41 @@ public enum NameRules {
   }
 
   /// What is wrong with the name of a port; empty if nothing is.
-  public static func complaints(portName text: String) -> [String] {
+  public static func errorMessages(portName text: String) -> [String] {
     let bytes = text.utf8
-    var complaints: [String] = []
-    if bytes.count > 15 { complaints.append("must be no more than 15 characters") }
+    var errorMessages: [String] = []
+    if bytes.count > 15 { errorMessages.append("must be no more than 15 characters") }
     if !bytes.allSatisfy({ isLowerOrDigit($0) || $0 == UInt8(ascii: "-") }) {
-      complaints.append(
+      errorMessages.append(
         "must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)")
     }
     if !bytes.contains(where: { (0x61...0x7a).contains($0) }) {
-      complaints.append("must contain at least one letter (a-z)")
+      errorMessages.append("must contain at least one letter (a-z)")
     }
     if zip(bytes, bytes.dropFirst()).contains(where: { $0 == $1 && $0 == UInt8(ascii: "-") }) {
-      complaints.append("must not contain consecutive hyphens")
+      errorMessages.append("must not contain consecutive hyphens")
     }
     if bytes.first == UInt8(ascii: "-") || bytes.last == UInt8(ascii: "-") {
-      complaints.append("must not begin or end with a hyphen")
+      errorMessages.append("must not begin or end with a hyphen")
     }
-    return complaints
+    return errorMessages
   }
 
   /// What is wrong with a name inside a ConfigMap or a Secret; empty if nothing is.
-  public static func complaints(dataKey text: String) -> [String] {
+  public static func errorMessages(dataKey text: String) -> [String] {
     let isKey = unsafe holds(text) { text in
       unsafe (1...253).contains(text.count) && text[0] != UInt8(ascii: ".")
         && text.allSatisfy(isInWord)
     }
     if isKey { return [] }
-    var complaints = text.utf8.count > 253 ? ["must be no more than 253 characters"] : []
-    if text.isEmpty || !text.utf8.allSatisfy(isInWord) { complaints.append(dataKeyRule) }
+    var errorMessages = text.utf8.count > 253 ? ["must be no more than 253 characters"] : []
+    if text.isEmpty || !text.utf8.allSatisfy(isInWord) { errorMessages.append(dataKeyRule) }
     if text == "." {
-      complaints.append("must not be '.'")
+      errorMessages.append("must not be '.'")
     } else if text.hasPrefix("..") {
-      complaints.append(text == ".." ? "must not be '..'" : "must not start with '..'")
+      errorMessages.append(text == ".." ? "must not be '..'" : "must not start with '..'")
     }
-    return complaints
+    return errorMessages
   }
 
   // MARK: What the API says of each form

@@ -156,7 +156,7 @@ public struct ResourceTable: Equatable, Sendable {
   }
 
   /// Why a manifest has no type, with what may have been meant.
-  public func complaint(apiVersion: String, kind: String) -> String {
+  public func errorMessage(apiVersion: String, kind: String) -> String {
     if Self.unstored.contains(kind) { return "objects of the kind \(kind) are never stored" }
     let title = "there is no kind \(kind) in \(apiVersion)"
     let sameKind = types.filter { $0.kind == kind }
@@ -181,7 +181,7 @@ public struct ResourceTable: Equatable, Sendable {
   }
 
   /// Why a word on the command line has no type, with what may have been meant.
-  public func complaint(word: String) -> String {
+  public func errorMessage(word: String) -> String {
     let near = Self.nearest(word.lowercased(), among: types.flatMap { [$0.plural] + $0.shortNames })
     return "the store knows no kind \"\(word)\""
       + (near.isEmpty ? "" : "; did you mean \(near.joined(separator: ", "))?")

@@ -215,7 +215,7 @@ public struct ResourceType: Hashable, Sendable {
       let kind = spec[path: "names", "kind"]?.text,
       let plural = spec[path: "names", "plural"]?.text
     else { return nil }
-    var versions = (spec["versions"]?.elements ?? []).filter { $0["served"]?.truth != false }
+    var versions = (spec["versions"]?.elements ?? []).filter { $0["served"]?.boolValue != false }
       .compactMap { $0["name"]?.text }
     if versions.isEmpty, let version = spec["version"]?.text { versions = [version] }
     guard !versions.isEmpty, !group.isEmpty, !plural.isEmpty, !kind.isEmpty else { return nil }
@@ -247,7 +247,7 @@ public struct ResourceType: Hashable, Sendable {
     contents.conversion = ConversionWebhook(definition: definition)
     contents.categories = (spec[path: "names", "categories"]?.elements ?? []).compactMap(\.text)
     contents.verbs = Self.usualVerbs
-    let stored = (spec["versions"]?.elements ?? []).first { $0["storage"]?.truth == true }
+    let stored = (spec["versions"]?.elements ?? []).first { $0["storage"]?.boolValue == true }
     contents.storageVersion = "\(group)/\(stored?["name"]?.text ?? versions[0])"
     contents.isStoredAsProtobuf = false
     contents.columns = [:]

@@ -20,7 +20,7 @@ struct CustomSchema {
       }
     }
     if versions.isEmpty, let version = spec["version"]?.text { versions = [(version, shared)] }
-    let keepsAll = spec["preserveUnknownFields"]?.truth == true
+    let keepsAll = spec["preserveUnknownFields"]?.boolValue == true
     return versions.map { version in
       let identity = GroupVersionKind(apiVersion: "\(group)/\(version.name)", kind: kind)
       let maker = CustomSchema(name: "\(group).\(version.name).\(kind)")
@@ -50,7 +50,7 @@ struct CustomSchema {
       return ResourceColumn(
         name: name, kind: column["type"]?.text.flatMap(ResourceColumn.Kind.init) ?? .string,
         format: column["format"]?.text ?? "", description: column["description"]?.text ?? "",
-        priority: column["priority"]?.wholeNumber.map(Int.init(clamping:)) ?? 0, jsonPath: path)
+        priority: column["priority"]?.integerValue.map(Int.init(clamping:)) ?? 0, jsonPath: path)
     }
   }
 
@@ -61,8 +61,8 @@ struct CustomSchema {
   }
 
   private static func keepsUnknownFields(_ schema: Value) -> Bool {
-    schema["x-kubernetes-preserve-unknown-fields"]?.truth == true
-      || schema["additionalProperties"]?.truth == true
+    schema["x-kubernetes-preserve-unknown-fields"]?.boolValue == true
+      || schema["additionalProperties"]?.boolValue == true
   }
 
   private func fields(of schema: Value, isResource: Bool) -> [SchemaField] {
@@ -100,15 +100,15 @@ struct CustomSchema {
     let allowed = schema["enum"]?.elements ?? []
     let texts = allowed.compactMap(\.text)
     if texts.count == allowed.count { field.enumeration = texts }
-    field.isNullable = schema["nullable"]?.truth == true
+    field.isNullable = schema["nullable"]?.boolValue == true
     field.keepsZero = true
     field.openAPI = schema
     return field
   }
 
   private func type(of schema: Value) -> FieldType {
-    if schema["x-kubernetes-int-or-string"]?.truth == true { return .intOrString }
-    let isResource = schema["x-kubernetes-embedded-resource"]?.truth == true
+    if schema["x-kubernetes-int-or-string"]?.boolValue == true { return .intOrString }
+    let isResource = schema["x-kubernetes-embedded-resource"]?.boolValue == true
     switch schema["type"]?.text {
     case "string":
       return switch schema["format"]?.text {

@@ -11,7 +11,7 @@ public struct ExpressionNode: DataNode {
   public var form: DataForm {
     switch value {
     case .null: .null
-    case .bool(let truth): .bool(truth)
+    case .bool(let boolValue): .bool(boolValue)
     case .integer(let number): .integer(number)
     case .number(let number): .number(number)
     case .string(let text): .string(text)

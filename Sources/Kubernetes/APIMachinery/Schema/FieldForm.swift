@@ -46,7 +46,7 @@ public struct FieldForms: Sendable {
       all += forms
       return FieldForm(kind: .either, inner: Int32(all.count - 2))
     case .structure(let type):
-      guard let place = type.kubernetesPlace else {
+      guard let place = type.builtInIndex else {
         fatalError("a type of Kubernetes has a field of the custom type \(type.name)")
       }
       return FieldForm(kind: .structure, inner: Int32(place))

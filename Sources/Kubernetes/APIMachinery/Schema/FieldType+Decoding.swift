@@ -42,7 +42,7 @@ extension Value {
   public var isZero: Bool {
     switch self {
     case .string(let text): text.isEmpty
-    case .bool(let truth): !truth
+    case .bool(let boolValue): !boolValue
     case .integer(let number): number == 0
     default: false
     }

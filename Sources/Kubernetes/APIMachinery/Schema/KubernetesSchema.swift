@@ -71,7 +71,7 @@ public final class KubernetesSchema: Sendable {
       isSettled = true
       for (place, type) in shared.types.enumerated() where !marks[place] {
         for field in type.fields where isFollowed(field) {
-          guard let inner = field.type.innermostStructure?.kubernetesPlace, marks[inner] else {
+          guard let inner = field.type.innermostStructure?.builtInIndex, marks[inner] else {
             continue
           }
           marks[place] = true
@@ -85,7 +85,7 @@ public final class KubernetesSchema: Sendable {
 
   /// The place of a type that tables call by the last parts of its package, such as `core.v1.PodSpec`.
   public static func place(of name: String) -> Int {
-    guard let place = shared.names[fullName(name)]?.kubernetesPlace else {
+    guard let place = shared.names[fullName(name)]?.builtInIndex else {
       fatalError("the schema has no type \(name)")
     }
     return place

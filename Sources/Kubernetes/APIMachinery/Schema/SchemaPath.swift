@@ -2,7 +2,7 @@
 public enum SchemaPath {
   /// Why a path is no field whose value can be compared; nil if it is one, or if it is not known what objects of the
   /// kind are made of.
-  public static func complaint(
+  public static func errorMessage(
     _ path: [String], type: ResourceType, schema: Schema
   ) -> String? {
     guard let start = structure(of: type, schema: schema) else { return nil }

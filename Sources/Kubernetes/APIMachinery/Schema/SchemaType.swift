@@ -18,12 +18,12 @@ public struct SchemaType: Hashable, Sendable {
   init(custom fields: SchemaFields) { storage = .custom(fields) }
 
   /// The place in `KubernetesSchema`; nil for types that stored definitions make.
-  public var kubernetesPlace: Int? {
+  public var builtInIndex: Int? {
     if case .kubernetes(let place) = storage { place } else { nil }
   }
 
   /// Whether a stored definition makes the type.
-  public var isCustom: Bool { kubernetesPlace == nil }
+  public var isCustom: Bool { builtInIndex == nil }
 
   /// What it is made of.
   public var contents: SchemaFields {
@@ -253,7 +253,7 @@ public final class SchemaFields: Sendable {
     of members: [Value.Object.Member], at index: Int, from next: inout Int
   ) -> Int? {
     // Whoever has made the object has found it before.
-    let guess = Int(members[index].fieldPlace)
+    let guess = Int(members[index].fieldIndexHint)
     if guess < keys.count, keys[guess] == TextKey(members[index].name),
       keys[guess].isWhole || isSame(fields[guess].name, members[index].name)
     {

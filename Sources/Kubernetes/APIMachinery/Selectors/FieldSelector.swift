@@ -34,7 +34,7 @@ public struct FieldSelector: Hashable, Sendable {
     for name in path { value = value?[name] }
     return switch value {
     case .string(let text)?: text
-    case .bool(let truth)?: truth ? "true" : "false"
+    case .bool(let boolValue)?: boolValue ? "true" : "false"
     case .integer(let number)?: String(number)
     case .number(let number)?: NumberText.text(number)
     case .null?, .array?, .object?, nil: ""

@@ -88,7 +88,7 @@ struct LabelSelectorParser {
     guard case .word(let key) = token else {
       throw SelectionError("found '\(token.text)', expected: identifier")
     }
-    try Self.check(NameRules.complaints(qualifiedName: key), key, path: "<nil>")
+    try Self.check(NameRules.errorMessages(qualifiedName: key), key, path: "<nil>")
     if isAbsent || next == .end || next == .symbol(",") {
       return isAbsent ? .isAbsent(key) : .exists(key)
     }
@@ -110,7 +110,7 @@ struct LabelSelectorParser {
     guard case .word(let value) = token else {
       throw SelectionError("found '\(token.text)', expected: identifier")
     }
-    try Self.check(NameRules.complaints(labelValue: value), value, path: "values[0][\(key)]")
+    try Self.check(NameRules.errorMessages(labelValue: value), value, path: "values[0][\(key)]")
     return value
   }
 
@@ -139,7 +139,7 @@ struct LabelSelectorParser {
         throw SelectionError("found '\(token.text)', expected: ',', ')' or identifier")
       }
       try Self.check(
-        NameRules.complaints(labelValue: value), value, path: "values[\(values.count)][\(key)]")
+        NameRules.errorMessages(labelValue: value), value, path: "values[\(values.count)][\(key)]")
       values.append(value)
       switch take() {
       case .symbol(")"): return values
@@ -150,10 +150,10 @@ struct LabelSelectorParser {
   }
 
   private static func check(
-    _ complaints: [String], _ text: String, path: String
+    _ errorMessages: [String], _ text: String, path: String
   ) throws(SelectionError) {
-    if complaints.isEmpty { return }
+    if errorMessages.isEmpty { return }
     throw SelectionError(
-      "\(path): Invalid value: \(GoText.quoted(text)): \(complaints.joined(separator: "; "))")
+      "\(path): Invalid value: \(GoText.quoted(text)): \(errorMessages.joined(separator: "; "))")
   }
 }

@@ -15,7 +15,7 @@ extension SchemaChecker {
     }
     if let elements = node.elements {
       checkCount(elements.count, "elements", at: node.position, rules, "minItems", "maxItems")
-      if rules["uniqueItems"]?.truth == true,
+      if rules["uniqueItems"]?.boolValue == true,
         Set(elements.map(\.value.json)).count != elements.count
       {
         report(.duplicate, node.position, "\(path.text) must not hold an element twice")
@@ -30,14 +30,14 @@ extension SchemaChecker {
   private mutating func checkNumber(_ value: Value, at position: Position, _ rules: Value) {
     guard let number = Self.number(value) else { return }
     if let bound = Self.number(rules["minimum"]) {
-      if rules["exclusiveMinimum"]?.truth == true, number <= bound {
+      if rules["exclusiveMinimum"]?.boolValue == true, number <= bound {
         report(.invalid, position, "\(path.text) must be more than \(NumberText.text(bound))")
       } else if number < bound {
         report(.invalid, position, "\(path.text) must be at least \(NumberText.text(bound))")
       }
     }
     if let bound = Self.number(rules["maximum"]) {
-      if rules["exclusiveMaximum"]?.truth == true, number >= bound {
+      if rules["exclusiveMaximum"]?.boolValue == true, number >= bound {
         report(.invalid, position, "\(path.text) must be less than \(NumberText.text(bound))")
       } else if number > bound {
         report(.invalid, position, "\(path.text) must be at most \(NumberText.text(bound))")
@@ -70,11 +70,11 @@ extension SchemaChecker {
     _ count: Int, _ what: String, at position: Position, _ rules: Value, _ low: String,
     _ high: String
   ) {
-    if let bound = rules[low]?.wholeNumber, count < bound {
+    if let bound = rules[low]?.integerValue, count < bound {
       report(
         .invalid, position, "\(path.text) has \(count) \(what), but must have at least \(bound)")
     }
-    if let bound = rules[high]?.wholeNumber, count > bound {
+    if let bound = rules[high]?.integerValue, count > bound {
       report(
         what == "characters" ? .tooLong : .invalid, position,
         "\(path.text) has \(count) \(what), but must have at most \(bound)")

@@ -45,7 +45,7 @@ public struct SchemaChecker {
       return report(node.position, "\(path.text) must be a map, not \(node.kindName)")
     }
     let contents = type.contents
-    let isCustom = type.kubernetesPlace == nil
+    let isCustom = type.builtInIndex == nil
     for member in members {
       guard let place = contents.place(of: member.name) else {
         if !contents.keepsUnknownFields { reportUnknown(member, type) }

@@ -26,7 +26,7 @@ extension Admission {
   }
 
   /// Whether policies or webhooks may have something to say about a request.
-  public func isExamined(
+  public func needsSlowAdmission(
     _ operation: AdmissionAttributes.Operation, part subresource: String? = nil
   ) -> Bool {
     policies.concern(target, subresource, [operation])
@@ -43,7 +43,7 @@ extension Admission {
     isNamed: Bool = true,
     completed: ObjectMutation.Completion = { (object: Value) throws(APIError) in object }
   ) throws(APIError) -> Value {
-    if !isExamined(operation, part: subresource) { return object }
+    if !needsSlowAdmission(operation, part: subresource) { return object }
     var request = attributes(operation, object, replacing: old(), part: subresource)
     if !isNamed { request.target.name = "" }
     var mutation = ObjectMutation(self, request, in: namespaceObject)
@@ -64,7 +64,7 @@ extension Admission {
     _ operation: AdmissionAttributes.Operation, _ object: Value?,
     replacing old: @autoclosure () -> Value?, part subresource: String? = nil
   ) throws(APIError) -> [String] {
-    if !isExamined(operation, part: subresource) { return [] }
+    if !needsSlowAdmission(operation, part: subresource) { return [] }
     let request = attributes(operation, object, replacing: old(), part: subresource)
     let namespace = namespaceObject
     if operation == .delete {
@@ -84,7 +84,7 @@ extension Admission {
     _ plan: WritePlan, _ operation: AdmissionAttributes.Operation, _ object: Value?,
     replacing current: StoredRecord? = nil, part subresource: String? = nil
   ) throws(APIError) -> WritePlan {
-    if !isExamined(operation, part: subresource) { return plan }
+    if !needsSlowAdmission(operation, part: subresource) { return plan }
     var plan = plan
     let old = try current.map { record throws(APIError) in target.answered(try target.read(record))
     }

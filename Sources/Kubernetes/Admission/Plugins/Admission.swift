@@ -14,11 +14,11 @@ public struct Admission: Sendable {
   /// Reads the object of a record; nil if it cannot be read.
   var read: StoredRecord.Reader
   /// Where services get their addresses.
-  public var network: ServiceNetwork?
+  public var network: ServiceAllocator?
   /// The policies that users have stored.
   var policies = AdmissionPolicies()
   /// How webhooks are asked; nil if there are none.
-  public var consultation: WebhookConsultation?
+  public var consultation: WebhookDispatcher?
   /// Who looks at the rights that an object hands on; nil: nobody has to.
   public var escalationGuard: EscalationGuard?
   /// The quotas of the object's namespace; nil: it is held to none.
@@ -30,7 +30,7 @@ public struct Admission: Sendable {
 
   public init(
     target: WriteTarget, others: [Bytes: StoredRecord], read: @escaping StoredRecord.Reader,
-    network: ServiceNetwork?, policies: AdmissionPolicies
+    network: ServiceAllocator?, policies: AdmissionPolicies
   ) {
     self.target = target
     self.others = others
@@ -130,15 +130,15 @@ public struct Admission: Sendable {
   /// What changes with a service that takes an address or a port.
   public func claims(_ object: Value, replacing old: Value?) -> [RelatedRecord] {
     if target.kind != "/Service" { return [] }
-    return network?.related(to: object, replacing: old, at: target.moment) ?? []
+    return network?.related(to: object, replacing: old, at: target.stamp) ?? []
   }
 
   /// What changes with a service that goes away since nobody holds it back any more. That may happen with a part of it, for
   /// which nobody asks what others have.
   public func releases(_ object: Value) -> [RelatedRecord] {
     if target.kind != "/Service" { return [] }
-    return network?.related(to: .emptyObject, replacing: object, at: target.moment)
-      ?? ServiceNetwork.related(toRemovalOf: object, others, at: target.moment)
+    return network?.related(to: .emptyObject, replacing: object, at: target.stamp)
+      ?? ServiceAllocator.related(toRemovalOf: object, others, at: target.stamp)
   }
 
   // MARK: Changes
@@ -213,11 +213,11 @@ public struct Admission: Sendable {
   /// - Returns: what is let pass with a warning.
   public func validated(_ object: Value) throws(APIError) -> [String] {
     try SigningRequestRules.check(object, target)
-    let complaints = LimitRules.complaints(about: object, target.kind, objects(.limitRanges))
-    if !complaints.isEmpty {
+    let errorMessages = LimitRanger.errorMessages(about: object, target.kind, objects(.limitRanges))
+    if !errorMessages.isEmpty {
       throw .forbidden(
         target.type, target.name,
-        complaints.count == 1 ? complaints[0] : "[\(complaints.joined(separator: ", "))]")
+        errorMessages.count == 1 ? errorMessages[0] : "[\(errorMessages.joined(separator: ", "))]")
     }
     guard let labels = namespace?.object?[path: "metadata", "labels"],
       let (pod, _) = ObjectRules.pod(in: object)

@@ -82,14 +82,14 @@ public struct NodeRestriction: Sendable {
   /// - Parameter pod: nil if there is none.
   public func checkUse(of pod: Value?) throws(APIError) {
     try check(.create)
-    guard let pod else { throw NodeAccess.missingPod(target.name) }
+    guard let pod else { throw NodeRules.missingPod(target.name) }
     if isHere(pod) { return }
     throw refusal("node \(node) can only evict pods with spec.nodeName set to itself")
   }
 
   /// Checks what does not depend on what an object says.
   private func check(_ operation: AdmissionAttributes.Operation) throws(APIError) {
-    if node.isEmpty { throw refusal(NodeAccess.namelessComplaint) }
+    if node.isEmpty { throw refusal(NodeRules.namelessMessage) }
     switch target.kind {
     case "/Pod":
       if !["", "status", "eviction"].contains(part) {
@@ -107,12 +107,14 @@ public struct NodeRestriction: Sendable {
     case "/PersistentVolumeClaim":
       if part != "status" { throw refusal("may only update PVC status") }
     case "coordination.k8s.io/Lease":
-      if target.namespace != NodeAccess.leases { throw refusal(NodeAccess.leasesComplaint) }
+      if target.namespace != NodeRules.leases { throw refusal(NodeRules.leasesMessage) }
       if !isSame(target.name, node) {
-        throw refusal(NodeAccess.complaint(aboutNameOf: "node lease"))
+        throw refusal(NodeRules.errorMessage(aboutNameOf: "node lease"))
       }
     case "storage.k8s.io/CSINode":
-      if !isSame(target.name, node) { throw refusal(NodeAccess.complaint(aboutNameOf: "CSINode")) }
+      if !isSame(target.name, node) {
+        throw refusal(NodeRules.errorMessage(aboutNameOf: "CSINode"))
+      }
     default: return
     }
   }
@@ -123,9 +125,9 @@ public struct NodeRestriction: Sendable {
 
   /// A kubelet may only show pods that it runs itself, and that name nothing it could read then.
   private func checkPod(_ pod: Value, _ owner: Value?) throws(APIError) {
-    if !PodNeeds.isMirror(pod) {
+    if !PodReferences.isMirror(pod) {
       throw refusal(
-        "pod does not have \(GoText.quoted(PodNeeds.mirrorMark)) annotation, \(title) can only create "
+        "pod does not have \(GoText.quoted(PodReferences.mirrorAnnotation)) annotation, \(title) can only create "
           + "mirror pods")
     }
     let only = "\(title) can only create pods with"
@@ -169,7 +171,8 @@ public struct NodeRestriction: Sendable {
 
   /// The first kind of objects that a pod names; nil if it names none.
   private static func reference(in pod: Value) -> String? {
-    for type in ["serviceaccounts", "secrets", "configmaps"] where PodNeeds.has(type, in: pod) {
+    for type in ["serviceaccounts", "secrets", "configmaps"] where PodReferences.has(type, in: pod)
+    {
       return type
     }
     if !pod.list("spec", "resourceClaims").isEmpty { return "resourceclaims" }
@@ -255,7 +258,7 @@ public struct NodeRestriction: Sendable {
 
   private func checkRequest(_ wanted: SigningRequest) throws(APIError) {
     guard wanted.signer == .kubelet || wanted.signer == .kubeletServer else { return }
-    let name = UserInfo.nodeStart + node
+    let name = UserInfo.nodeUserPrefix + node
     do throws(CertificateError) {
       if let found = try wanted.request().commonName, isSame(found, name) { return }
     } catch { throw refusal("unable to parse csr: \(error.description)") }

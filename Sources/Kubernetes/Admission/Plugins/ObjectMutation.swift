@@ -70,7 +70,7 @@ public struct ObjectMutation {
         "admission webhook \(GoText.quoted(call.webhook.name)) attempted to modify the object, "
           + "which is not supported for this operation")
     }
-    let seen = AnswerForm.value(call.shown(object))
+    let seen = ResponseFormat.value(call.shown(object))
     let patched: Value
     do throws(JSONPatch.Misfit) { patched = try patch.applied(checking: seen) } catch {
       throw .internalError(error.message)
@@ -84,7 +84,7 @@ public struct ObjectMutation {
   private struct Invocation {
     var policy: MutatingPolicy
     var binding: PolicyBinding
-    var place: ResourcePlace
+    var place: MatchedResource
     var parameters: Value?
 
     /// What tells it apart from others.
@@ -179,7 +179,7 @@ public struct ObjectMutation {
   /// Takes an object as it came out of a change.
   /// - Parameter place: the resource and version in which it was changed.
   private mutating func take(
-    _ patched: Value, from place: ResourcePlace, _ completed: Completion
+    _ patched: Value, from place: MatchedResource, _ completed: Completion
   ) throws(APIError) {
     let kind = request.kind(at: place)
     var object = patched

@@ -18,7 +18,7 @@ struct PodAdmission: Sendable {
 
   /// The pod with all that it takes from others.
   func admitted(_ pod: Value) throws(APIError) -> Value {
-    let pod = LimitRules.defaulted(pod, admission.objects(.limitRanges))
+    let pod = LimitRanger.defaulted(pod, admission.objects(.limitRanges))
     guard case .object(var spec)? = pod["spec"] else { return pod }
     try addAccount(to: &spec, pod)
     try addPriority(to: &spec)
@@ -34,7 +34,7 @@ struct PodAdmission: Sendable {
   // MARK: Identity
 
   private func addAccount(to spec: inout Value.Object, _ pod: Value) throws(APIError) {
-    if PodNeeds.isMirror(pod) { return try checkMirror(pod) }
+    if PodReferences.isMirror(pod) { return try checkMirror(pod) }
     let name = Self.account(of: pod)
     let namespace = admission.target.namespace ?? ""
     guard let account = admission.object(.serviceAccounts, name) else {
@@ -53,7 +53,7 @@ struct PodAdmission: Sendable {
   /// A pod that a kubelet runs already stays as it is, and can have nothing that its node would have to read.
   private func checkMirror(_ pod: Value) throws(APIError) {
     for (type, name) in [("serviceaccounts", "service accounts"), ("secrets", "secrets")]
-    where PodNeeds.has(type, in: pod) {
+    where PodReferences.has(type, in: pod) {
       throw refused("a mirror pod may not reference \(name)")
     }
     let hasToken = pod.list("spec", "volumes").contains { volume in
@@ -66,7 +66,7 @@ struct PodAdmission: Sendable {
   private func addToken(to spec: inout Value.Object) {
     let volumes = spec["volumes"]?.elements ?? []
     let known = volumes.map { $0.text("name") }.first { $0.hasPrefix("kube-api-access-") }
-    let name = known ?? "kube-api-access-" + admission.target.moment.nameEnding(1)
+    let name = known ?? "kube-api-access-" + admission.target.stamp.nameSuffix(1)
     let mount = Self.tokenMount.with("name", .string(name))
     var isNeeded = false
     for list in ["initContainers", "containers"] {
@@ -104,7 +104,7 @@ struct PodAdmission: Sendable {
       if found == nil { throw refused("no PriorityClass with name \(name) was found") }
     }
     let priority = found?.number("value") ?? 0
-    if let given = spec["priority"]?.wholeNumber, given != priority {
+    if let given = spec["priority"]?.integerValue, given != priority {
       throw refused(
         "the integer value of priority (\(given)) must not be provided in pod spec; priority "
           + "admission controller computed \(priority) from the given PriorityClass name")

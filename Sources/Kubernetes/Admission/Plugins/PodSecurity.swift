@@ -8,7 +8,7 @@ public struct PodSecurity {
   private let spec: Value
   private let annotations: Value?
   private let containers: [Value]
-  private var complaints: [String] = []
+  private var errorMessages: [String] = []
 
   /// Whether objects of a kind make pods.
   public static func isAbout(_ kind: String) -> Bool {
@@ -25,9 +25,9 @@ public struct PodSecurity {
     var check = PodSecurity(pod)
     check.checkBaseline(isRestricted: level == "restricted")
     if level == "restricted" { check.checkRestricted() }
-    if check.complaints.isEmpty { return nil }
+    if check.errorMessages.isEmpty { return nil }
     let version = labels["\(label)-version"]?.text ?? "latest"
-    return "PodSecurity \"\(level):\(version)\": \(check.complaints.joined(separator: ", "))"
+    return "PodSecurity \"\(level):\(version)\": \(check.errorMessages.joined(separator: ", "))"
   }
 
   private init(_ pod: Value) {
@@ -49,7 +49,7 @@ public struct PodSecurity {
   }
 
   private mutating func report(_ what: String, _ details: [String]) {
-    if !details.isEmpty { complaints.append("\(what) (\(details.joined(separator: "; ")))") }
+    if !details.isEmpty { errorMessages.append("\(what) (\(details.joined(separator: "; ")))") }
   }
 
   /// Reports the containers for which something holds.
@@ -146,7 +146,7 @@ public struct PodSecurity {
   private mutating func checkPorts() {
     var ports: [Int64] = []
     let bad = containers.filter { container in
-      let used = container.list("ports").compactMap { $0["hostPort"]?.wholeNumber }
+      let used = container.list("ports").compactMap { $0["hostPort"]?.integerValue }
         .filter { $0 != 0 }
       ports += used.filter { !ports.contains($0) }
       return !used.isEmpty
@@ -274,7 +274,7 @@ public struct PodSecurity {
     checkInherited(
       "runAsNonRoot != true", "must set securityContext.runAsNonRoot=true",
       "must not set securityContext.runAsNonRoot=false"
-    ) { $0[path: "securityContext", "runAsNonRoot"]?.truth }
+    ) { $0[path: "securityContext", "runAsNonRoot"]?.boolValue }
     func isRoot(_ owner: Value) -> Bool { owner[path: "securityContext", "runAsUser"] == 0 }
     var details: [String] = []
     if isRoot(spec) { details.append("pod must not set runAsUser=0") }

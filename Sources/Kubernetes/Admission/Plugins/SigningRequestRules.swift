@@ -28,7 +28,7 @@ public enum SigningRequestRules {
     guard wanted.signer == .user, let request = try? wanted.request(),
       SigningRequest.isForAdministrator(request)
     else { return }
-    throw .forbidden(target.type, target.name, SigningRequest.administratorComplaint)
+    throw .forbidden(target.type, target.name, SigningRequest.administratorMessage)
   }
 
   // MARK: Decisions
@@ -92,15 +92,15 @@ public enum SigningRequestRules {
       errors.append(
         .forbidden("status.certificate", "updates may not modify existing certificate content"))
     } else if before.certificate != after.certificate,
-      let complaint = complaint(aboutCertificates: after.certificate)
+      let errorMessage = errorMessage(aboutCertificates: after.certificate)
     {
-      errors.append(.invalid("status.certificate", "<certificate data>", complaint))
+      errors.append(.invalid("status.certificate", "<certificate data>", errorMessage))
     }
     return errors
   }
 
   /// Why a text is no chain of certificates. The messages about PEM are those of a kube-apiserver.
-  private static func complaint(aboutCertificates text: Bytes) -> String? {
+  private static func errorMessage(aboutCertificates text: Bytes) -> String? {
     let blocks = PEMBlock.all(in: text)
     for block in blocks {
       guard block.type == "CERTIFICATE" else {

@@ -30,10 +30,10 @@ public struct AdmissionAttributes: Sendable {
 
   /// The request without its objects, as `request` in expressions and in what a webhook is sent.
   /// - Parameter place: the resource and version under which a rule took it.
-  func request(as place: ResourcePlace) -> Value {
+  func request(as place: MatchedResource) -> Value {
     var request: Value.Object = [
       "kind": Self.kind(kind(at: place)), "resource": place.value,
-      "requestKind": Self.kind(kind), "requestResource": ResourcePlace(target).value,
+      "requestKind": Self.kind(kind), "requestResource": MatchedResource(target).value,
       "operation": .string(operation.rawValue), "userInfo": target.options.requester.value,
       "dryRun": .bool(target.options.isDryRun), "options": options,
     ]
@@ -45,7 +45,7 @@ public struct AdmissionAttributes: Sendable {
   }
 
   /// What the objects are under another version of the resource; parts have kinds of their own, which stay.
-  func kind(at place: ResourcePlace) -> GroupVersionKind {
+  func kind(at place: MatchedResource) -> GroupVersionKind {
     guard kind == GroupVersionKind(apiVersion: target.apiVersion, kind: target.type.kind) else {
       return kind
     }
@@ -53,7 +53,7 @@ public struct AdmissionAttributes: Sendable {
   }
 
   /// An object, or the part of one, under another version of the resource.
-  func converted(_ object: Value, to place: ResourcePlace) -> Value {
+  func converted(_ object: Value, to place: MatchedResource) -> Value {
     let kind = kind(at: place)
     if kind == self.kind { return object }
     // Where a webhook has to be asked first, nothing counts that comes of this.
@@ -97,7 +97,7 @@ public struct AdmissionAttributes: Sendable {
 }
 
 /// A resource in one version, as rules name it.
-struct ResourcePlace: Hashable, Sendable {
+struct MatchedResource: Hashable, Sendable {
   var group: String
   var version: String
   var plural: String
@@ -118,14 +118,14 @@ struct ResourcePlace: Hashable, Sendable {
   }
 
   /// Other names under which the API has the same objects.
-  static func equivalents(of target: WriteTarget) -> [ResourcePlace] {
+  static func equivalents(of target: WriteTarget) -> [MatchedResource] {
     // Of Kubernetes' kinds only events have two groups.
     let types =
       target.type.kind == "Event"
       ? target.kinds.types.filter { $0.storagePath == target.type.storagePath } : [target.type]
-    let own = ResourcePlace(target)
+    let own = MatchedResource(target)
     return types.flatMap { type in
-      type.versions.filter(type.isServed).map { ResourcePlace(type, version: $0) }
+      type.versions.filter(type.isServed).map { MatchedResource(type, version: $0) }
     }.filter { $0 != own }
   }
 }

@@ -38,7 +38,7 @@ struct AdmissionExpression: Sendable {
         problem = Self.authorizer
         return
       }
-      problem = Self.complaint(about: code.type, results)
+      problem = Self.errorMessage(about: code.type, results)
       // Another server may have stored what gives the right value without a type that says so.
       self.code = problem == nil || code.type == .dyn ? code : nil
     } catch {
@@ -52,7 +52,7 @@ struct AdmissionExpression: Sendable {
   private static let authorizer =
     "this server does not evaluate expressions that use authorizer"
 
-  private static func complaint(
+  private static func errorMessage(
     about type: ExpressionType, _ results: [ExpressionType]
   ) -> String? {
     if results.isEmpty || results.contains(type) { return nil }

@@ -82,7 +82,7 @@ public struct AdmissionPolicies: Sendable {
     noting annotations: AuditAnnotations?
   ) throws(APIError) -> [String] {
     guard let stored = stored(for: request.target) else { return [] }
-    var examination = PolicyExamination(
+    var examination = PolicyEvaluation(
       request: request, namespace: namespace, others: others, annotations: annotations)
     for entry in stored.validating where entry.mayConcern(request) {
       examination.run(entry.policy, entry.bindings)

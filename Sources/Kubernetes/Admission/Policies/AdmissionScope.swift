@@ -23,7 +23,7 @@ final class AdmissionScope: @unchecked Sendable {
   /// - Parameter namespace: the object's namespace; nil if it has none.
   /// - Parameter parameters: the object that the binding names; nil if there is none.
   init(
-    _ request: AdmissionAttributes, as place: ResourcePlace, in namespace: Value?,
+    _ request: AdmissionAttributes, as place: MatchedResource, in namespace: Value?,
     parameters: Value? = nil, variables: [String: AdmissionExpression] = [:]
   ) {
     self.variables = variables

@@ -84,8 +84,8 @@ extension MutatingPolicy.Mutation {
     func problem(_ message: String) -> PolicyProblem {
       PolicyProblem("error applying patch: \(message)")
     }
-    if let complaint = ConfigurationChecker.complaint(about: fields, schema) {
-      throw problem("failed to convert patch object to typed object: \(complaint)")
+    if let errorMessage = ConfigurationChecker.errorMessage(about: fields, schema) {
+      throw problem("failed to convert patch object to typed object: \(errorMessage)")
     }
     let atomic = Self.atomicParts(of: fields, schema, at: "")
     if !atomic.isEmpty {
@@ -125,7 +125,7 @@ extension Value {
   init(evaluated value: ExpressionValue) throws(EvaluationError) {
     switch value {
     case .null: self = .null
-    case .bool(let truth): self = .bool(truth)
+    case .bool(let boolValue): self = .bool(boolValue)
     case .int(let number): self = .integer(number)
     case .uint(let number):
       self = Int64(exactly: number).map(Value.integer) ?? .number(Double(number))

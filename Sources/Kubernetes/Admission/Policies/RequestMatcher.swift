@@ -29,7 +29,7 @@ struct RequestMatcher: Sendable {
       names = texts("resourceNames")
     }
 
-    func takes(_ place: ResourcePlace, _ part: String, isNamespaced: Bool) -> Bool {
+    func takes(_ place: MatchedResource, _ part: String, isNamespaced: Bool) -> Bool {
       (scope == "*" || (scope == "Namespaced") == isNamespaced)
         && Self.has(groups, place.group) && Self.has(versions, place.version)
         && resources.contains {
@@ -85,7 +85,7 @@ struct RequestMatcher: Sendable {
 
   /// Under which name and version a request is meant; nil if it is not.
   /// - Parameter namespace: the object's namespace; nil if there is none.
-  func match(_ request: AdmissionAttributes, in namespace: Value?) -> ResourcePlace? {
+  func match(_ request: AdmissionAttributes, in namespace: Value?) -> MatchedResource? {
     guard takesNamespace(of: request, namespace), takesObjects(of: request) else { return nil }
     func fitting(_ rules: [Rule]) -> [Rule] {
       rules.filter {
@@ -96,21 +96,21 @@ struct RequestMatcher: Sendable {
     if place(of: request.target, request.subresource, in: fitting(exclusions)) != nil {
       return nil
     }
-    if rules.isEmpty { return takesAllWithoutRules ? ResourcePlace(request.target) : nil }
+    if rules.isEmpty { return takesAllWithoutRules ? MatchedResource(request.target) : nil }
     return place(of: request.target, request.subresource, in: fitting(rules))
   }
 
   private func place(
     of target: WriteTarget, _ subresource: String, in rules: [Rule]
-  ) -> ResourcePlace? {
+  ) -> MatchedResource? {
     if rules.isEmpty { return nil }
     let isNamespaced = target.namespace != nil
-    func isTaken(_ place: ResourcePlace) -> Bool {
+    func isTaken(_ place: MatchedResource) -> Bool {
       rules.contains { $0.takes(place, subresource, isNamespaced: isNamespaced) }
     }
-    let own = ResourcePlace(target)
+    let own = MatchedResource(target)
     if isTaken(own) { return own }
-    return takesEquivalents ? ResourcePlace.equivalents(of: target).first(where: isTaken) : nil
+    return takesEquivalents ? MatchedResource.equivalents(of: target).first(where: isTaken) : nil
   }
 
   // MARK: Selectors

@@ -38,8 +38,8 @@ extension Admission {
     let former = old.map { CountedObject($0, type) }
     var related: [RelatedRecord] = []
     for quota in concerned {
-      let seconds = target.moment.seconds
-      var counted = ResourceAmounts()
+      let seconds = target.stamp.seconds
+      var counted = ResourceList()
       if let former, quota.concerns(former, type) { counted = former.amounts(at: seconds) }
       let added = new.amounts(at: seconds).filter { quota.hard[$0] != nil }
         .remainder(without: counted)
@@ -58,9 +58,9 @@ extension Admission {
   /// An object has to say what it needs if that is limited, and somebody must have counted what others use.
   private func check(_ object: Value, _ quota: Quota) throws(APIError) {
     if target.kind == "/Pod",
-      let complaint = PodAmounts.missing(in: object, where: { quota.hard[$0] != nil })
+      let errorMessage = PodResources.missing(in: object, where: { quota.hard[$0] != nil })
     {
-      throw refused("failed quota: \(quota.name): \(complaint)")
+      throw refused("failed quota: \(quota.name): \(errorMessage)")
     }
     let names = quota.hard.names.filter(target.type.isCounted(as:))
     if names.contains(where: { quota.used[$0] == nil }) {
@@ -72,7 +72,7 @@ extension Admission {
   /// A quota that counts more than before.
   /// - Parameter isRefusable: whether that must not be more than it allows.
   private func booked(
-    _ added: ResourceAmounts, _ quota: Quota, isRefusable: Bool
+    _ added: ResourceList, _ quota: Quota, isRefusable: Bool
   ) throws(APIError) -> RelatedRecord {
     var booked = quota
     booked.add(added)
@@ -89,7 +89,7 @@ extension Admission {
     let type = ResourceType.resourceQuotas
     let place = WriteTarget(
       type: type, version: type.versions[0], namespace: target.namespace, name: quota.name,
-      kinds: target.kinds, options: target.options, moment: target.moment)
+      kinds: target.kinds, options: target.options, stamp: target.stamp)
     return RelatedRecord(
       key: quota.record.key, state: .changed(at: quota.record.modRevision),
       value: try place.stored(booked.noted, replacing: quota.record))

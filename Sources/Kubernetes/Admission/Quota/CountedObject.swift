@@ -6,9 +6,9 @@ public import Documents
 /// Source: https://kubernetes.io/docs/concepts/policy/resource-quotas.
 public struct CountedObject: Equatable, Sendable {
   /// What counts as long as there is the object.
-  private var lasting = ResourceAmounts()
+  private var lasting = ResourceList()
   /// What it uses besides until it has ended.
-  private var passing = ResourceAmounts()
+  private var passing = ResourceList()
   /// When it has ended in any case, in seconds since 1970; nil: nobody knows.
   private var endSeconds: Int64?
   /// The scopes that it is in.
@@ -34,7 +34,7 @@ public struct CountedObject: Equatable, Sendable {
   }
 
   /// How much it uses at some time, by the names that quotas have for it.
-  func amounts(at seconds: Int64) -> ResourceAmounts {
+  func amounts(at seconds: Int64) -> ResourceList {
     if passing.isEmpty { return lasting }
     if let endSeconds, seconds > endSeconds { return lasting }
     var amounts = passing
@@ -62,7 +62,7 @@ public struct CountedObject: Equatable, Sendable {
     for request in claim.list("spec", "devices", "requests") {
       // One of them is granted, and nobody knows yet which. Older versions have no `exactly`.
       let alternatives = request.list("firstAvailable")
-      var most = ResourceAmounts()
+      var most = ResourceList()
       for item in alternatives.isEmpty ? [request["exactly"] ?? request] : alternatives {
         let count =
           switch item.text("allocationMode") {
@@ -71,7 +71,7 @@ public struct CountedObject: Equatable, Sendable {
           default: 0
           }
         let name = item.text("deviceClassName") + ResourceType.deviceClassSuffix
-        most.raise(to: ResourceAmounts(name, Quantity(count)))
+        most.raise(to: ResourceList(name, Quantity(count)))
       }
       lasting.add(most)
     }
@@ -125,13 +125,13 @@ public struct CountedObject: Equatable, Sendable {
     classes["PriorityClass"] = name.isEmpty ? [] : [name]
     if ["Failed", "Succeeded"].contains(pod.text("status", "phase")) { return }
     if let end = Timestamp.seconds(pod.text("metadata", "deletionTimestamp")),
-      let grace = pod[path: "metadata", "deletionGracePeriodSeconds"]?.wholeNumber
+      let grace = pod[path: "metadata", "deletionGracePeriodSeconds"]?.integerValue
     {
       // A node that is lost does not say when its pods have ended.
       let (seconds, isNever) = end.addingReportingOverflow(grace)
       if !isNever { endSeconds = seconds }
     }
-    passing = PodAmounts.amounts(of: pod)
+    passing = PodResources.amounts(of: pod)
   }
 
   /// Whether a pod ends by itself.

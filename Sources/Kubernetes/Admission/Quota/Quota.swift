@@ -9,11 +9,11 @@ public struct Quota: Sendable {
   /// With its revision.
   let object: Value
   /// How much may be used, as users want it.
-  let wanted: ResourceAmounts
+  let wanted: ResourceList
   /// The same as of the last count: what holds.
-  private(set) var hard: ResourceAmounts
+  private(set) var hard: ResourceList
   /// What is used of that.
-  public private(set) var used: ResourceAmounts
+  public private(set) var used: ResourceList
   /// What must be so of an object that it is about.
   let selectors: [QuotaSelector]
 
@@ -22,9 +22,9 @@ public struct Quota: Sendable {
     guard let object = try? record.object(.resourceQuotas, in: "v1") else { return nil }
     self.record = record
     self.object = object
-    wanted = ResourceAmounts(object[path: "spec", "hard"])
-    hard = ResourceAmounts(object[path: "status", "hard"])
-    used = ResourceAmounts(object[path: "status", "used"])
+    wanted = ResourceList(object[path: "spec", "hard"])
+    hard = ResourceList(object[path: "status", "hard"])
+    used = ResourceList(object[path: "status", "used"])
     selectors =
       object.list("spec", "scopes").map { QuotaSelector(scope: $0.text ?? "") }
       + object.list("spec", "scopeSelector", "matchExpressions").map { expression in
@@ -71,13 +71,13 @@ public struct Quota: Sendable {
   }
 
   /// Notes what is used now of what users want to be limited.
-  public mutating func note(used: ResourceAmounts) {
+  public mutating func note(used: ResourceList) {
     hard = wanted
     self.used = used
   }
 
   /// Notes that more is used.
-  mutating func add(_ amounts: ResourceAmounts) { used.add(amounts) }
+  mutating func add(_ amounts: ResourceList) { used.add(amounts) }
 
   /// The object with what has been noted.
   public var noted: Value {

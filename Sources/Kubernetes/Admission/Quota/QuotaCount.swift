@@ -15,10 +15,10 @@ public final class QuotaCounter: Sendable {
 
   /// What is used of what a quota limits.
   public func used(
-    by quota: Quota, in namespace: String, of view: some StoreView, at moment: Moment
-  ) throws(StoreFailure) -> ResourceAmounts {
+    by quota: Quota, in namespace: String, of view: some StoreView, at stamp: RequestStamp
+  ) throws(StoreFailure) -> ResourceList {
     try count.withLock { (count) throws(StoreFailure) in
-      try count.used(by: quota, in: namespace, of: view, at: moment.seconds)
+      try count.used(by: quota, in: namespace, of: view, at: stamp.seconds)
     }
   }
 
@@ -87,8 +87,8 @@ public struct QuotaCount: Sendable {
 
   mutating func used(
     by quota: Quota, in namespace: String, of view: some StoreView, at seconds: Int64
-  ) throws(StoreFailure) -> ResourceAmounts {
-    var used = ResourceAmounts()
+  ) throws(StoreFailure) -> ResourceList {
+    var used = ResourceList()
     let names = quota.wanted.names
     for name in names where Quota.isCountable(name) { used[name] = Quantity(0) }
     for type in view.kinds.types where quota.isAbout(type) {
@@ -106,8 +106,8 @@ public struct QuotaCount: Sendable {
 
   private static func total(
     _ objects: [Known], for quota: Quota, at seconds: Int64
-  ) -> ResourceAmounts {
-    var total = ResourceAmounts()
+  ) -> ResourceList {
+    var total = ResourceList()
     var start = 0
     for end in 1..<(objects.count + 1) {
       if end < objects.count, objects[end].share === objects[start].share { continue }

@@ -32,7 +32,7 @@ struct Webhook: Sendable {
       "\(configuration.text("kind"))/\(configuration.text("metadata", "name"))/\(name)"
     changesObjects = configuration["kind"] == "MutatingWebhookConfiguration"
     address = WebhookAddress(webhook["clientConfig"] ?? .emptyObject)
-    timeoutSeconds = webhook["timeoutSeconds"]?.wholeNumber ?? 10
+    timeoutSeconds = webhook["timeoutSeconds"]?.integerValue ?? 10
     reviewVersion = webhook.list("admissionReviewVersions").compactMap(\.text)
       .first { ["v1", "v1beta1"].contains($0) }
     ignoresFailures = webhook["failurePolicy"] == "Ignore"

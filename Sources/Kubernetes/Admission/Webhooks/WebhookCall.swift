@@ -4,12 +4,12 @@ public import Primitives
 public import Requests
 
 /// A question to a webhook, without whose answer a request cannot be carried out.
-public struct WebhookCall: WebhookQuestion {
+public struct WebhookCall: WebhookRequest {
   let webhook: Webhook
   /// The request that it is about.
   let request: AdmissionAttributes
   /// The resource and version under which a rule of the webhook took the request.
-  let place: ResourcePlace
+  let place: MatchedResource
   /// What the answer has to name.
   var uid = ""
 
@@ -70,7 +70,7 @@ public struct WebhookCall: WebhookQuestion {
   /// An object as the webhook sees it.
   func shown(_ object: Value?) -> Bytes {
     guard let object else { return Bytes("null".utf8) }
-    return Bytes(AnswerForm(.json).answer(request.converted(object, to: place)).dropLast())
+    return Bytes(ResponseFormat(.json).answer(request.converted(object, to: place)).dropLast())
   }
 
   /// Appends a map with its members in an order.

@@ -17,7 +17,7 @@ public struct WebhookReply: Sendable {
   let verdict: Result<WebhookVerdict, WebhookFailure>
 
   /// Reads an answer. Cost: O(its length).
-  public init(_ answer: WebhookAnswer, to call: WebhookCall) {
+  public init(_ answer: WebhookResponse, to call: WebhookCall) {
     self.call = call
     verdict = Result { () throws(WebhookFailure) in try WebhookVerdict(answer, to: call) }
   }

@@ -16,7 +16,7 @@ struct WebhookVerdict: Sendable {
 
   /// Reads an answer.
   /// - Throws: why it does not count.
-  init(_ answer: WebhookAnswer, to call: WebhookCall) throws(WebhookFailure) {
+  init(_ answer: WebhookResponse, to call: WebhookCall) throws(WebhookFailure) {
     let review = try answer.document(orFailing: "failed to call webhook: ")
     func invalid(_ message: String) -> WebhookFailure {
       WebhookFailure("received invalid webhook response: \(message)", code: 503)
@@ -38,8 +38,8 @@ struct WebhookVerdict: Sendable {
           "expected webhook response of admission.k8s.io/v1, Kind=AdmissionReview, got \(found), "
             + "Kind=\(review.text("kind"))")
       }
-      if let complaint = Self.complaint(about: patch, response["patchType"], call) {
-        throw invalid(complaint)
+      if let errorMessage = Self.errorMessage(about: patch, response["patchType"], call) {
+        throw invalid(errorMessage)
       }
     }
     warnings = response.list("warnings").compactMap(\.text)
@@ -52,7 +52,7 @@ struct WebhookVerdict: Sendable {
     }
   }
 
-  private static func complaint(
+  private static func errorMessage(
     about patch: String, _ type: Value?, _ call: WebhookCall
   ) -> String? {
     let type = type == .null ? nil : type
@@ -87,7 +87,7 @@ struct WebhookVerdict: Sendable {
     let title = "admission webhook \(GoText.quoted(webhook)) denied the request"
     let reason = status?.text("reason") ?? ""
     let text = status?.text("message", or: reason) ?? reason
-    let code = status?["code"]?.wholeNumber ?? 0
+    let code = status?["code"]?.integerValue ?? 0
     let found = status?["details"]
     var details: APIError.Details?
     if let found, found != .null {

@@ -26,7 +26,7 @@ public struct AuditPolicy: Sendable {
       document, "a policy",
       ["apiVersion", "kind", "metadata", "omitManagedFields", "omitStages", "rules"])
     let stages = Set(try fields.choices("omitStages", of: AuditStage.self))
-    let omitsManagedFields = try fields.truth("omitManagedFields") ?? false
+    let omitsManagedFields = try fields.boolValue("omitManagedFields") ?? false
     for rule in try fields.nodes("rules") {
       rules.append(
         try AuditRule(rule, omitting: stages, omitsManagedFields: omitsManagedFields))
@@ -82,9 +82,9 @@ struct AuditFields {
   }
 
   /// Whether something is to be so; nil if nothing is said.
-  func truth(_ name: String) throws(SyntaxError) -> Bool? {
+  func boolValue(_ name: String) throws(SyntaxError) -> Bool? {
     guard let found = node[name], !found.isNull else { return nil }
-    if let truth = found.value.truth { return truth }
+    if let boolValue = found.value.boolValue { return boolValue }
     throw SyntaxError(found.position, "\(name) is true or false, not \(found.kindName)")
   }
 

@@ -37,7 +37,7 @@ struct AuditRule: Sendable {
       ])
     level = try Self.level(node)
     omittedStages = stages.union(try fields.choices("omitStages", of: AuditStage.self))
-    self.omitsManagedFields = try fields.truth("omitManagedFields") ?? omitsManagedFields
+    self.omitsManagedFields = try fields.boolValue("omitManagedFields") ?? omitsManagedFields
     users = try fields.texts("users")
     groups = try fields.texts("userGroups")
     verbs = try fields.texts("verbs")
@@ -103,7 +103,7 @@ struct AuditRule: Sendable {
     if !paths.isEmpty {
       // A call about objects has a path as well, which has to be named.
       return (!isAboutObject || request.isCall && !paths.contains("*"))
-        && paths.contains { AccessRule.covers($0, path: request.path) }
+        && paths.contains { PolicyRule.covers($0, path: request.path) }
     }
     if namespaces.isEmpty, resources.isEmpty { return true }
     // What is about all objects is about those of the rule, but leaving those out must not hide it.

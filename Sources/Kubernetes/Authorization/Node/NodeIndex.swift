@@ -39,7 +39,7 @@ public struct NodeIndex: ObjectIndex, NodeRelations {
   public static let types = [pods, persistentVolumes] + simpleTypes
   private static let podPrefix = pods.prefix()
   private static let volumePrefix = persistentVolumes.prefix()
-  private static let secretPrefix = PodNeeds.secrets.prefix()
+  private static let secretPrefix = PodReferences.secrets.prefix()
   private static let places = simpleTypes.map { (prefix: $0.prefix(), node: NodeName($0)) }
 
   // MARK: What is stored
@@ -48,7 +48,9 @@ public struct NodeIndex: ObjectIndex, NodeRelations {
     if key.starts(with: Self.podPrefix) {
       set(
         key,
-        value.flatMap { PodNeeds(key, $0) }.map { Tenant(node: ExactText($0.node), needs: $0.keys) }
+        value.flatMap { PodReferences(key, $0) }.map {
+          Tenant(node: ExactText($0.node), needs: $0.keys)
+        }
       )
     } else if key.starts(with: Self.volumePrefix) {
       setVolume(key, value.flatMap { StoredValue($0).object }.flatMap(Self.volume))
@@ -99,7 +101,7 @@ public struct NodeIndex: ObjectIndex, NodeRelations {
     func add(_ name: String, in place: String) {
       if name.isEmpty { return }
       secrets.append(
-        PodNeeds.secrets.key(namespace: place.isEmpty ? namespace : place, name: name))
+        PodReferences.secrets.key(namespace: place.isEmpty ? namespace : place, name: name))
     }
     for (source, field) in secretReferences {
       guard let reference = object[path: "spec", source, field] else { continue }
@@ -109,7 +111,8 @@ public struct NodeIndex: ObjectIndex, NodeRelations {
       add(file.text("secretName"), in: file.text("secretNamespace"))
     }
     return Volume(
-      claim: PodNeeds.claims.key(namespace: namespace, name: claim.text("name")), secrets: secrets)
+      claim: PodReferences.claims.key(namespace: namespace, name: claim.text("name")),
+      secrets: secrets)
   }
 
   // MARK: Decisions

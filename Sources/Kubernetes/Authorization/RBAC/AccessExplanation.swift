@@ -12,10 +12,10 @@ public struct AccessExplanation: Hashable, Sendable {
   /// - Parameter index: all roles and bindings.
   /// - Parameter nodes: what is on all nodes; only needed if a kubelet asks.
   public init(
-    _ request: AccessRequest, by requester: UserInfo, _ index: RoleIndex,
+    _ request: AuthorizationAttributes, by requester: UserInfo, _ index: RBACIndex,
     _ nodes: NodeIndex = NodeIndex()
   ) {
-    let verdict = NodeAuthority(index, nodes).verdict(request, requester)
+    let verdict = NodeAuthorizer(index, nodes).verdict(request, requester)
     isAllowed = verdict == .allowed || index.allows(request, to: requester)
     if requester.isAdministrator {
       lines = ["Group \(GoText.quoted(UserInfo.administrators)) may do everything"]
@@ -34,8 +34,8 @@ public struct AccessExplanation: Hashable, Sendable {
       return
     }
     let wanted =
-      request.path.map { AccessRule(verbs: [request.verb], nonResourceURLs: [$0]) }
-      ?? AccessRule(
+      request.path.map { PolicyRule(verbs: [request.verb], nonResourceURLs: [$0]) }
+      ?? PolicyRule(
         verbs: [request.verb], apiGroups: [request.apiGroup], resources: [request.resource])
     let obstacle = if case .refused(let reason)? = verdict { reason } else { "" }
     var missing =
@@ -52,24 +52,26 @@ public struct AccessExplanation: Hashable, Sendable {
 
   /// How the rules of a role come near to what is asked for.
   /// - Parameter rules: nil if there is no such role.
-  private static func shortfalls(of rules: [AccessRule]?, _ request: AccessRequest) -> [String] {
+  private static func shortfalls(of rules: [PolicyRule]?, _ request: AuthorizationAttributes)
+    -> [String]
+  {
     guard let rules else { return ["has no effect: this role does not exist"] }
     return rules.compactMap { rule in
       if rule.with(verbs: ["*"]).allows(request) {
         return "allows only \(rule.verbs.joined(separator: ", "))"
       }
       if rule.with(resourceNames: []).allows(request) {
-        return "allows it only for \(AccessRule.quoted(rule.resourceNames))"
+        return "allows it only for \(PolicyRule.quoted(rule.resourceNames))"
       }
       return nil
     }
   }
 }
 
-extension AccessRule {
+extension PolicyRule {
   /// The same rule with other verbs, or for other names.
-  fileprivate func with(verbs: [String]? = nil, resourceNames: [String]? = nil) -> AccessRule {
-    AccessRule(
+  fileprivate func with(verbs: [String]? = nil, resourceNames: [String]? = nil) -> PolicyRule {
+    PolicyRule(
       verbs: verbs ?? self.verbs, apiGroups: apiGroups, resources: resources,
       resourceNames: resourceNames ?? self.resourceNames, nonResourceURLs: nonResourceURLs)
   }

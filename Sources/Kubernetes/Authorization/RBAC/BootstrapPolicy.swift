@@ -60,12 +60,12 @@ public enum BootstrapPolicy {
     return roles
   }
 
-  private static func rule(_ words: [Substring]) -> AccessRule {
+  private static func rule(_ words: [Substring]) -> PolicyRule {
     func list(_ place: Int) -> [String] {
       words.count > place ? words[place].split(separator: ",").map(String.init) : []
     }
-    if words.count == 2 { return AccessRule(verbs: list(0), nonResourceURLs: list(1)) }
-    return AccessRule(
+    if words.count == 2 { return PolicyRule(verbs: list(0), nonResourceURLs: list(1)) }
+    return PolicyRule(
       verbs: list(0), apiGroups: list(1).map { $0 == "core" ? "" : $0 }, resources: list(2),
       resourceNames: list(3))
   }

@@ -7,12 +7,12 @@ public import Requests
 /// Source: "Privilege escalation prevention and bootstrapping" in
 /// https://kubernetes.io/docs/reference/access-authn-authz/rbac.
 public struct EscalationGuard: Sendable {
-  public var authority: any AccessAuthority
+  public var authority: any Authorizer
   public var target: WriteTarget
   /// The part of the object that the request's path names; nil for the object as a whole.
   public var subresource: String?
 
-  public init(authority: any AccessAuthority, target: WriteTarget, subresource: String? = nil) {
+  public init(authority: any Authorizer, target: WriteTarget, subresource: String? = nil) {
     self.authority = authority
     self.target = target
     self.subresource = subresource
@@ -21,8 +21,8 @@ public struct EscalationGuard: Sendable {
   private static let group = "rbac.authorization.k8s.io"
   /// What only administrators have.
   static let everything = [
-    AccessRule(verbs: ["*"], apiGroups: ["*"], resources: ["*"]),
-    AccessRule(verbs: ["*"], nonResourceURLs: ["*"]),
+    PolicyRule(verbs: ["*"], apiGroups: ["*"], resources: ["*"]),
+    PolicyRule(verbs: ["*"], nonResourceURLs: ["*"]),
   ]
 
   private var requester: UserInfo { target.options.requester }
@@ -45,7 +45,7 @@ public struct EscalationGuard: Sendable {
   /// Who replaces an object that is not there must be allowed to make it.
   public func checkCreation() throws(APIError) {
     try authority.check(
-      AccessRequest(
+      AuthorizationAttributes(
         "create", target.type.plural, apiGroup: target.type.group, name: target.name,
         namespace: namespace), for: requester)
   }
@@ -53,11 +53,11 @@ public struct EscalationGuard: Sendable {
   // MARK: Roles
 
   private func checkRole(_ new: Value, _ old: Value?) throws(APIError) {
-    let escalation = AccessRequest(
+    let escalation = AuthorizationAttributes(
       "escalate", target.type.plural, apiGroup: Self.group, name: old == nil ? "" : target.name,
       namespace: namespace)
     if authority.allows(escalation, to: requester) || isOnlyCollected(new, old) { return }
-    try confirm(AccessRule.all(of: new))
+    try confirm(PolicyRule.all(of: new))
     // It may come to hold anything.
     let isAggregated = new["aggregationRule"] != nil || old?["aggregationRule"] != nil
     if isAggregated, !missing(Self.everything).isEmpty {
@@ -72,7 +72,7 @@ public struct EscalationGuard: Sendable {
     let resources = ["ClusterRole": "clusterroles", "Role": "roles"]
     // What names no role is refused for that.
     guard let resource = resources[kind] else { return }
-    let binding = AccessRequest(
+    let binding = AuthorizationAttributes(
       "bind", resource, apiGroup: new.text("roleRef", "apiGroup", or: Self.group), name: name,
       namespace: namespace)
     if authority.allows(binding, to: requester) { return }
@@ -81,18 +81,18 @@ public struct EscalationGuard: Sendable {
     try confirm(rules)
   }
 
-  private func missing(_ rules: [AccessRule]) -> [AccessRule] {
-    AccessRule.missing(rules, in: authority.rules(for: requester, in: namespace).rules)
+  private func missing(_ rules: [PolicyRule]) -> [PolicyRule] {
+    PolicyRule.missing(rules, in: authority.rules(for: requester, in: namespace).rules)
   }
 
-  private func confirm(_ rules: [AccessRule]) throws(APIError) {
+  private func confirm(_ rules: [PolicyRule]) throws(APIError) {
     let missing = missing(rules)
     if missing.isEmpty { return }
-    let lines = Set(AccessRule.compact(missing).map(\.description))
+    let lines = Set(PolicyRule.compact(missing).map(\.description))
       .sorted { isOrdered($0, before: $1) }
     let problem = authority.rules(for: requester, in: namespace).problem
     throw refusal(
-      "user \(GoText.quoted(requester.name)) (groups=\(AccessRule.quoted(requester.groups))) is "
+      "user \(GoText.quoted(requester.name)) (groups=\(PolicyRule.quoted(requester.groups))) is "
         + "attempting to grant RBAC permissions not currently held:\n"
         + lines.joined(separator: "\n")
         + (problem.isEmpty ? "" : "; resolution errors: [\(problem)]"))
@@ -132,7 +132,8 @@ public struct EscalationGuard: Sendable {
     let domain = name.prefix { $0 != "/" }
     let isAllowed = [name, "\(domain)/*"].contains {
       authority.allows(
-        AccessRequest(verb, "signers", apiGroup: "certificates.k8s.io", name: $0), to: requester)
+        AuthorizationAttributes(verb, "signers", apiGroup: "certificates.k8s.io", name: $0),
+        to: requester)
     }
     if isAllowed { return }
     throw refusal("user not permitted to \(verb) requests with signerName \(GoText.quoted(name))")

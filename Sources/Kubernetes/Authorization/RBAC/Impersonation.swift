@@ -8,15 +8,15 @@ public struct Impersonation: Sendable {
   private let wanted: UserInfo
 
   /// What the names of all these headers begin with.
-  public static let headerStart = "impersonate-"
+  public static let headerPrefix = "impersonate-"
 
   /// Reads the headers of a request; nil if they name nobody.
   /// - Parameter headers: with names in small letters.
   public init?(_ headers: [(name: String, value: String)]) throws(APIError) {
     var wanted = UserInfo()
     var extra: [String: [String]] = [:]
-    for header in headers where header.name.hasPrefix(Self.headerStart) {
-      let name = header.name.dropFirst(Self.headerStart.count)
+    for header in headers where header.name.hasPrefix(Self.headerPrefix) {
+      let name = header.name.dropFirst(Self.headerPrefix.count)
       switch name {
       case "user": if wanted.name.isEmpty { wanted.name = header.value }
       case "uid": if wanted.uid.isEmpty { wanted.uid = header.value }
@@ -53,7 +53,7 @@ public struct Impersonation: Sendable {
 
   /// Whether a node may be meant.
   public var mayBeNode: Bool {
-    wanted.name.utf8.starts(with: UserInfo.nodeStart.utf8)
+    wanted.name.utf8.starts(with: UserInfo.nodeUserPrefix.utf8)
   }
 
   // MARK: Who may
@@ -76,8 +76,8 @@ public struct Impersonation: Sendable {
   /// - Parameter sender: who sends the request.
   /// - Throws: if the sender may not do that in nobody's name but the own.
   public func requester(
-    for request: AccessRequest, from sender: UserInfo,
-    _ authority: some AccessAuthority
+    for request: AuthorizationAttributes, from sender: UserInfo,
+    _ authority: some Authorizer
   ) throws(APIError) -> UserInfo {
     var refusal: APIError?
     for mode in Mode.allCases where applies(mode) {
@@ -99,7 +99,7 @@ public struct Impersonation: Sendable {
 
   /// The node that the name is made of.
   private var node: String? {
-    let start = UserInfo.nodeStart
+    let start = UserInfo.nodeUserPrefix
     guard wanted.name.hasPrefix(start) else { return nil }
     let name = String(wanted.name.dropFirst(start.count))
     return NameRules.isSubdomain(name) ? name : nil
@@ -109,7 +109,7 @@ public struct Impersonation: Sendable {
   private var account: (namespace: String, name: String)? {
     let parts = wanted.name.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
     guard parts.count == 4, parts[0] == "system", parts[1] == "serviceaccount",
-      NamespaceName.complaint(parts[2]) == nil, NameRules.isSubdomain(parts[3])
+      NamespaceName.errorMessage(parts[2]) == nil, NameRules.isSubdomain(parts[3])
     else { return nil }
     return (parts[2], parts[3])
   }
@@ -124,14 +124,14 @@ public struct Impersonation: Sendable {
   }
 
   private func requester(
-    _ mode: Mode, from sender: UserInfo, _ authority: some AccessAuthority
+    _ mode: Mode, from sender: UserInfo, _ authority: some Authorizer
   ) throws(APIError) -> UserInfo {
     func check(
       _ resource: String, _ name: String, part: String = "", group: String,
       in namespace: String = ""
     ) throws(APIError) {
       try authority.check(
-        AccessRequest(
+        AuthorizationAttributes(
           mode.verb, resource, subresource: part, apiGroup: group, name: name, namespace: namespace),
         for: sender)
     }
@@ -154,7 +154,7 @@ public struct Impersonation: Sendable {
     for group in wanted.groups {
       // These two are left to those who may impersonate anybody in anything.
       if mode != .any, group.isEmpty || group == UserInfo.administrators {
-        throw AccessRequest(mode.verb, "groups", apiGroup: mode.group, name: group)
+        throw AuthorizationAttributes(mode.verb, "groups", apiGroup: mode.group, name: group)
           .refusal(
             of: sender.name,
             because:

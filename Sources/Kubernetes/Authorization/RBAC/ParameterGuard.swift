@@ -9,10 +9,10 @@ public import Serialization
 ///
 /// Source: "Parameter resources" in https://kubernetes.io/docs/reference/access-authn-authz/validating-admission-policy.
 public struct ParameterGuard: Sendable {
-  public var authority: any AccessAuthority
+  public var authority: any Authorizer
   public var target: WriteTarget
 
-  public init(authority: any AccessAuthority, target: WriteTarget) {
+  public init(authority: any Authorizer, target: WriteTarget) {
     self.authority = authority
     self.target = target
   }
@@ -74,7 +74,7 @@ public struct ParameterGuard: Sendable {
       resource = type?.plural ?? resource
     }
     return authority.allows(
-      AccessRequest(verb, resource, apiGroup: group, name: name, namespace: namespace),
+      AuthorizationAttributes(verb, resource, apiGroup: group, name: name, namespace: namespace),
       to: target.options.requester)
   }
 

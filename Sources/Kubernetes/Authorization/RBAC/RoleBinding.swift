@@ -34,7 +34,7 @@ struct RoleBinding: Sendable {
   /// Where the role counts; empty: everywhere.
   let namespace: ExactText
   let roleKind: String
-  let roleName: RoleIndex.RoleName
+  let roleName: RBACIndex.RoleName
   let subjects: [Subject]
   /// Where the role is found.
   var role = 0
@@ -44,7 +44,7 @@ struct RoleBinding: Sendable {
     let namespace = identity.namespace ?? ""
     self.namespace = ExactText(namespace)
     roleKind = binding.text("roleRef", "kind")
-    roleName = RoleIndex.RoleName(
+    roleName = RBACIndex.RoleName(
       namespace: ExactText(roleKind == "Role" ? namespace : ""),
       name: ExactText(binding.text("roleRef", "name")))
     subjects = binding.list("subjects").compactMap { Subject($0, in: namespace) }

@@ -11,21 +11,21 @@ public struct Review: Sendable {
   private let resource: ServedResource
   private let namespace: String?
   private let options: WriteOptions
-  private let authority: any AccessAuthority
-  private let moment: Moment
+  private let authority: any Authorizer
+  private let stamp: RequestStamp
 
   /// - Parameter namespace: the one in the path, if there is one.
   /// - Parameter options: with who asks.
   /// - Parameter authority: knows who may do what.
   public init(
     _ resource: ServedResource, namespace: String?, options: WriteOptions,
-    authority: any AccessAuthority, at moment: Moment
+    authority: any Authorizer, at stamp: RequestStamp
   ) {
     self.resource = resource
     self.namespace = namespace
     self.options = options
     self.authority = authority
-    self.moment = moment
+    self.stamp = stamp
   }
 
   /// The token that a question is about, and for whom it has to be; nil if it is about none.
@@ -45,13 +45,13 @@ public struct Review: Sendable {
   /// - Parameter finding: what is known of the token that it is about.
   /// - Throws: what is wrong with the question.
   public func answer(
-    _ question: Value, about finding: TokenFinding = .nobody(nil)
+    _ question: Value, about finding: TokenResult = .nobody(nil)
   ) throws(APIError) -> Value {
     switch resource.name {
     case "selfsubjectreviews":
       return .object([
         "apiVersion": .string(resource.apiVersion), "kind": .string(resource.kind.kind),
-        "metadata": .object(["creationTimestamp": .string(Timestamp.text(moment.seconds))]),
+        "metadata": .object(["creationTimestamp": .string(Timestamp.text(stamp.seconds))]),
         "status": .object(["userInfo": options.requester.value]),
       ])
     case "tokenreviews": return answered(question, Self.identity(finding))
@@ -65,14 +65,14 @@ public struct Review: Sendable {
     FieldOwnership.recorded(
       question.with("status", nil).withMetadata { _ in }, replacing: nil, manager: options.manager,
       subresource: "",
-      apiVersion: resource.apiVersion, time: Timestamp.text(moment.seconds),
+      apiVersion: resource.apiVersion, time: Timestamp.text(stamp.seconds),
       schema: Schema.kubernetes.type(resource.kind)
     ).with("status", status)
   }
 
   // MARK: Who somebody is
 
-  private static func identity(_ finding: TokenFinding) -> Value {
+  private static func identity(_ finding: TokenResult) -> Value {
     switch finding {
     case .user(let requester, let audiences):
       .object([
@@ -113,7 +113,7 @@ public struct Review: Sendable {
       throw .invalid(group: resource.group, kind: "", name: "", errors)
     }
     let requester = subject(of: question)
-    let request = AccessRequest(review: spec)
+    let request = AuthorizationAttributes(review: spec)
     var status: Value.Object = ["allowed": .bool(authority.allows(request, to: requester))]
     let reason = authority.reason(for: request, of: requester)
     if !reason.isEmpty { status["reason"] = .string(reason) }

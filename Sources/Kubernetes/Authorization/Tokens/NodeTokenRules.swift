@@ -13,7 +13,7 @@ struct NodeTokenRules {
   /// The name of the service account.
   let account: String
   /// Knows for whom else the requester gets tokens.
-  let authority: any AccessAuthority
+  let authority: any Authorizer
 
   /// Finds the object of a type with a name; nil if there is none.
   typealias Finder = (ResourceType, String) throws(APIError) -> Value?
@@ -24,7 +24,7 @@ struct NodeTokenRules {
 
   /// - Parameter spec: what is asked for.
   func check(_ spec: Value, find: Finder) throws(APIError) {
-    if node.isEmpty { throw refusal(NodeAccess.namelessComplaint) }
+    if node.isEmpty { throw refusal(NodeRules.namelessMessage) }
     let bond = spec["boundObjectRef"] ?? .emptyObject
     let name = bond.text("name")
     guard bond.text("apiVersion") == "v1", bond.text("kind") == "Pod", !name.isEmpty else {
@@ -32,7 +32,7 @@ struct NodeTokenRules {
     }
     let uid = bond.text("uid")
     if uid.isEmpty { throw refusal("node requested token with a pod binding without a uid") }
-    guard let pod = try find(.known("pods"), name) else { throw NodeAccess.missingPod(name) }
+    guard let pod = try find(.known("pods"), name) else { throw NodeRules.missingPod(name) }
     if pod.text("metadata", "uid") != uid {
       throw refusal(
         "the UID in the bound object reference (\(uid)) does not match the UID in record. The object "
@@ -72,7 +72,7 @@ struct NodeTokenRules {
         claim = pod.text("metadata", "name") + "-" + volume.text("name")
       }
       if !claim.isEmpty {
-        let name = try find(PodNeeds.claims, claim)?.text("spec", "volumeName") ?? ""
+        let name = try find(PodReferences.claims, claim)?.text("spec", "volumeName") ?? ""
         source = try find(.known("persistentvolumes"), name)?["spec"] ?? .emptyObject
       }
       let driver = try find(.known("csidrivers"), Self.driver(source))
@@ -81,7 +81,7 @@ struct NodeTokenRules {
       }
       if isDriven ?? false { return }
     }
-    let right = AccessRequest(
+    let right = AuthorizationAttributes(
       "request-serviceaccounts-token-audience", audience, name: account, namespace: namespace)
     if authority.allows(right, to: requester) { return }
     throw refusal(

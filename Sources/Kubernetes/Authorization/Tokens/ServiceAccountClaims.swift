@@ -166,7 +166,7 @@ public struct ServiceAccountClaims: Hashable, Sendable {
   // MARK: Whether it counts
 
   /// Why the token does not count at a time; nil if it does.
-  public func complaint(at seconds: Int64) -> String? {
+  public func errorMessage(at seconds: Int64) -> String? {
     if seconds - Self.leewaySeconds > end { return "service account token has expired" }
     if seconds + Self.leewaySeconds < start { return "service account token is not valid yet" }
     return nil
@@ -191,7 +191,7 @@ public struct ServiceAccountClaims: Hashable, Sendable {
   /// - Parameter token: the token itself.
   /// - Parameter records: those of `needs`, in that order; nil for objects that are gone.
   /// - Parameter end: becomes the time from which on it will not, if an object is about to go.
-  public func complaint(
+  public func errorMessage(
     of token: String = "", about records: [StoredRecord?], at seconds: Int64, end: inout Int64
   ) -> String? {
     for (bond, record) in zip(bonds, records) {

@@ -13,8 +13,8 @@ public struct TokenRequest: Sendable {
   private let account: String
   private let options: WriteOptions
   private let rules: TokenRules
-  private let authority: any AccessAuthority
-  private let moment: Moment
+  private let authority: any Authorizer
+  private let stamp: RequestStamp
 
   private static let kind = GroupVersionKind(
     apiVersion: "authentication.k8s.io/v1", kind: "TokenRequest")
@@ -31,14 +31,14 @@ public struct TokenRequest: Sendable {
   /// - Parameter authority: knows who may do what.
   public init(
     _ account: String, in namespace: String, options: WriteOptions, rules: TokenRules,
-    authority: any AccessAuthority, at moment: Moment
+    authority: any Authorizer, at stamp: RequestStamp
   ) {
     self.authority = authority
     self.account = account
     self.namespace = namespace
     self.options = options
     self.rules = rules
-    self.moment = moment
+    self.stamp = stamp
   }
 
   /// The request with its token.
@@ -62,12 +62,12 @@ public struct TokenRequest: Sendable {
     try check(question["metadata"] ?? .emptyObject)
     let uid = try object(Self.accounts, account, read).text("metadata", "uid")
     var spec = question["spec"]?.object ?? Value.Object()
-    let seconds = spec["expirationSeconds"]?.wholeNumber ?? Self.usualSeconds
+    let seconds = spec["expirationSeconds"]?.integerValue ?? Self.usualSeconds
     spec["expirationSeconds"] = .integer(seconds)
     let recorded = FieldOwnership.recorded(
       question.with("spec", .object(spec)).with("status", nil).withMetadata { _ in },
       replacing: nil, manager: options.manager, subresource: "token",
-      apiVersion: Self.kind.apiVersion, time: Timestamp.text(moment.seconds),
+      apiVersion: Self.kind.apiVersion, time: Timestamp.text(stamp.seconds),
       schema: Schema.kubernetes.type(Self.kind))
     if question.list("spec", "audiences").isEmpty {
       spec["audiences"] = .array(rules.audiences.map(Value.string))
@@ -75,9 +75,9 @@ public struct TokenRequest: Sendable {
     try check(seconds: seconds)
     var claims = ServiceAccountClaims(
       issuer: rules.issuers[0], audiences: spec["audiences"]?.elements?.compactMap(\.text) ?? [],
-      id: Moment.uniqueIdentifier(
-        UInt64(truncatingIfNeeded: moment.random >> 64), UInt64(truncatingIfNeeded: moment.random)),
-      start: moment.seconds, end: 0, namespace: namespace,
+      id: RequestStamp.uniqueIdentifier(
+        UInt64(truncatingIfNeeded: stamp.random >> 64), UInt64(truncatingIfNeeded: stamp.random)),
+      start: stamp.seconds, end: 0, namespace: namespace,
       account: .init(name: account, uid: uid))
     if let bond = spec["boundObjectRef"], bond != .null { try bind(&claims, to: bond, read) }
     var warnings: [String] = []
@@ -86,13 +86,13 @@ public struct TokenRequest: Sendable {
       warnings.append("requested expiration of \(granted) seconds shortened to \(most) seconds")
       granted = most
     }
-    claims.end = moment.seconds + granted
+    claims.end = stamp.seconds + granted
     if rules.extendsUsualTokens, claims.pod != nil, granted == Self.podSeconds,
       claims.audiences.allSatisfy(rules.audiences.contains)
     {
       claims.renewal = claims.end
       // Whatever is the longest time for others.
-      claims.end = moment.seconds + Self.extendedSeconds
+      claims.end = stamp.seconds + Self.extendedSeconds
     }
     spec["expirationSeconds"] = .integer(granted)
     if spec["boundObjectRef"] == nil { spec["boundObjectRef"] = .null }
@@ -100,11 +100,11 @@ public struct TokenRequest: Sendable {
       metadata["name"] = .string(account)
       metadata["namespace"] = .string(namespace)
       metadata["uid"] = .string(uid)
-      metadata["creationTimestamp"] = .string(Timestamp.text(moment.seconds))
+      metadata["creationTimestamp"] = .string(Timestamp.text(stamp.seconds))
     }
     let status: Value.Object = [
       "token": .string(try sign(claims.json)),
-      "expirationTimestamp": .string(Timestamp.text(moment.seconds + granted)),
+      "expirationTimestamp": .string(Timestamp.text(stamp.seconds + granted)),
     ]
     return (answer.with("status", .object(status)), warnings)
   }

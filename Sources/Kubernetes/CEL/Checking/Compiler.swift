@@ -134,8 +134,10 @@ struct Compiler {
     if !isBool || type == nil { mismatch("_?_:_", [condition, first, second], at: offset) }
     let (condition, first, second) = (condition.code, first.code, second.code)
     return Part(type ?? .dyn) { frame in
-      guard case .bool(let truth) = try condition(&frame) else { throw EvaluationError.noOverload }
-      return try truth ? first(&frame) : second(&frame)
+      guard case .bool(let boolValue) = try condition(&frame) else {
+        throw EvaluationError.noOverload
+      }
+      return try boolValue ? first(&frame) : second(&frame)
     }
   }
 

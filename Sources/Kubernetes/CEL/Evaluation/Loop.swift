@@ -36,12 +36,12 @@ struct Loop: Sendable {
   }
 
   private func isKept(_ frame: inout Frame) throws -> Bool {
-    try filter.map { try Self.truth(try $0(&frame)) } ?? true
+    try filter.map { try Self.boolValue(try $0(&frame)) } ?? true
   }
 
-  private static func truth(_ value: ExpressionValue) throws -> Bool {
-    guard case .bool(let truth) = value else { throw EvaluationError.noOverload }
-    return truth
+  private static func boolValue(_ value: ExpressionValue) throws -> Bool {
+    guard case .bool(let boolValue) = value else { throw EvaluationError.noOverload }
+    return boolValue
   }
 
   /// `exists` looks for true, `all` for false; an error counts only if nothing is found.
@@ -51,7 +51,7 @@ struct Loop: Sendable {
       var isFound = false
       try run(&frame) { frame in
         do {
-          isFound = try Self.truth(try body(&frame)) == wanted
+          isFound = try Self.boolValue(try body(&frame)) == wanted
         } catch {
           failure = try Operators.absorbed(error, after: failure)
         }
@@ -66,7 +66,7 @@ struct Loop: Sendable {
     { frame in
       var count = 0
       try run(&frame) { frame in
-        if try Self.truth(try body(&frame)) { count += 1 }
+        if try Self.boolValue(try body(&frame)) { count += 1 }
         return true
       }
       return .bool(count == 1)
@@ -77,7 +77,7 @@ struct Loop: Sendable {
     { frame in
       var values: [ExpressionValue] = []
       try run(&frame) { frame in
-        if try Self.truth(try body(&frame)) { values.append(frame.locals[slot]) }
+        if try Self.boolValue(try body(&frame)) { values.append(frame.locals[slot]) }
         return true
       }
       return .list(ListValue(values))

@@ -4,8 +4,10 @@ enum Operators {
     if name == "!_" {
       return { frame in
         try frame.charge(1)
-        guard case .bool(let truth) = try operand(&frame) else { throw EvaluationError.noOverload }
-        return .bool(!truth)
+        guard case .bool(let boolValue) = try operand(&frame) else {
+          throw EvaluationError.noOverload
+        }
+        return .bool(!boolValue)
       }
     }
     return { frame in
@@ -59,8 +61,10 @@ enum Operators {
       var failure: EvaluationError?
       for term in terms {
         do {
-          guard case .bool(let truth) = try term(&frame) else { throw EvaluationError.noOverload }
-          if truth == deciding { return .bool(deciding) }
+          guard case .bool(let boolValue) = try term(&frame) else {
+            throw EvaluationError.noOverload
+          }
+          if boolValue == deciding { return .bool(deciding) }
         } catch {
           failure = try absorbed(error, after: failure)
         }

@@ -17,9 +17,9 @@ enum FormatFunctions {
         let text = try values.string(1)
         // The formats' expressions have some forty states.
         try frame.charge(text.utf8.count)
-        let complaints = format.complaints(text)
-        if complaints.isEmpty { return .optional(nil) }
-        return .optional(.list(ListValue(complaints.map { .string($0) })))
+        let errorMessages = format.errorMessages(text)
+        if errorMessages.isEmpty { return .optional(nil) }
+        return .optional(.list(ListValue(errorMessages.map { .string($0) })))
       },
     ]
 

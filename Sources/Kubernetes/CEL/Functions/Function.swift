@@ -137,7 +137,7 @@ extension [ExpressionValue] {
   }
 
   func bool(_ index: Int) throws -> Bool {
-    if case .bool(let truth) = self[index] { return truth }
+    if case .bool(let boolValue) = self[index] { return boolValue }
     throw EvaluationError.noOverload
   }
 

@@ -66,7 +66,7 @@ enum TextTemplate {
       }
     case "b":
       switch value {
-      case .bool(let truth): return truth ? "1" : "0"
+      case .bool(let boolValue): return boolValue ? "1" : "0"
       case .int(let number): return String(number, radix: 2)
       case .uint(let number): return String(number, radix: 2)
       default: throw failure("only integers and bools can be formatted as binary", value)

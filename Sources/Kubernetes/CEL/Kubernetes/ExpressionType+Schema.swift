@@ -6,7 +6,7 @@ extension ExpressionType {
   /// https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions. `isResource` adds
   /// what each object has: `apiVersion`, `kind`, and the names in `metadata`.
   public init?(schema: any DataNode, isResource: Bool = false) {
-    if schema["x-kubernetes-int-or-string"]?.truth == true {
+    if schema["x-kubernetes-int-or-string"]?.boolValue == true {
       self = .dyn
       return
     }
@@ -46,7 +46,7 @@ extension ExpressionType {
 
   private init?(schemaOf schema: any DataNode) {
     self.init(
-      schema: schema, isResource: schema["x-kubernetes-embedded-resource"]?.truth == true)
+      schema: schema, isResource: schema["x-kubernetes-embedded-resource"]?.boolValue == true)
   }
 
   private static func object(_ schema: any DataNode, isResource: Bool) -> ObjectType {

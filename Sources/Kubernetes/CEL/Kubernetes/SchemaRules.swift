@@ -49,7 +49,7 @@ public final class SchemaRules: Sendable {
     var problems: [Problem] = []
     func inner(_ schema: any DataNode, _ name: String, hasOldValue: Bool) -> SchemaRules? {
       let rules = SchemaRules(
-        schema, isResource: schema["x-kubernetes-embedded-resource"]?.truth == true,
+        schema, isResource: schema["x-kubernetes-embedded-resource"]?.boolValue == true,
         path: path.isEmpty ? name : "\(path).\(name)", hasOldValue: hasOldValue)
       problems += rules.problems
       return rules.isEmpty ? nil : rules

@@ -20,7 +20,7 @@ struct ValidationRule: Sendable {
     report: (_ field: String, _ message: String, _ missingFunction: String?) -> Void
   ) {
     let text = node["rule"]?.text ?? ""
-    takesMissingOldSelf = node["optionalOldSelf"]?.truth == true
+    takesMissingOldSelf = node["optionalOldSelf"]?.boolValue == true
     let variables = [
       ExpressionVariable("self", type),
       ExpressionVariable("oldSelf", takesMissingOldSelf ? .optional(type.seen) : type),

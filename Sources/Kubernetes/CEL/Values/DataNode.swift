@@ -35,8 +35,8 @@ extension DataNode {
   }
 
   /// The truth value, if it is one.
-  var truth: Bool? {
-    if case .bool(let truth) = form { truth } else { nil }
+  var boolValue: Bool? {
+    if case .bool(let boolValue) = form { boolValue } else { nil }
   }
 
   /// The elements of a list; none of anything else.
@@ -60,7 +60,7 @@ extension ExpressionValue {
   public init(_ node: any DataNode, as type: ExpressionType = .dyn) throws(EvaluationError) {
     switch node.form {
     case .null: self = .null
-    case .bool(let truth): self = .bool(truth)
+    case .bool(let boolValue): self = .bool(boolValue)
     case .integer(let number): self = type == .double ? .double(Double(number)) : .int(number)
     case .number(let number): self = .double(number)
     case .string(let text): self = try Self.value(of: text, as: type)

@@ -63,7 +63,7 @@ public enum ExpressionValue: Sendable {
   var isZero: Bool {
     switch self {
     case .null: true
-    case .bool(let truth): !truth
+    case .bool(let boolValue): !boolValue
     case .int(let number): number == 0
     case .uint(let number): number == 0
     case .double(let number): number == 0

@@ -136,7 +136,7 @@ enum MapKey: Hashable {
   /// Nil for what is never a key, such as a double with a fraction.
   init?(_ value: ExpressionValue) {
     switch value {
-    case .bool(let truth): self = .bool(truth)
+    case .bool(let boolValue): self = .bool(boolValue)
     case .int(let number): self = .int(number)
     case .uint(let number): self = Int64(exactly: number).map(MapKey.int) ?? .uint(number)
     case .string(let text): self = .string(text)

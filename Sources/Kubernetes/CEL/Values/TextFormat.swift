@@ -30,7 +30,7 @@ public struct TextFormat: Hashable, Sendable {
     "(?i)[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}")
 
   /// What is wrong with a text; empty if nothing is.
-  func complaints(_ text: String) -> [String] {
+  func errorMessages(_ text: String) -> [String] {
     switch name {
     case "dns1123Label", "dns1123LabelPrefix":
       return check(
@@ -59,15 +59,15 @@ public struct TextFormat: Hashable, Sendable {
   private func check(
     _ text: String, _ pattern: RegularExpression?, _ most: Int, _ rule: String
   ) -> [String] {
-    var complaints: [String] = []
+    var errorMessages: [String] = []
     var whole = text
     // What is put behind a prefix may follow a dash.
     if name.hasSuffix("Prefix"), text.utf8.count > 1, text.hasSuffix("-") {
       whole = text.dropLast() + "a"
     }
-    if text.utf8.count > most { complaints.append("must be no more than \(most) characters") }
-    if pattern?.matches(whole) != true { complaints.append(rule) }
-    return complaints
+    if text.utf8.count > most { errorMessages.append("must be no more than \(most) characters") }
+    if pattern?.matches(whole) != true { errorMessages.append(rule) }
+    return errorMessages
   }
 
   private func checkWord(_ text: String) -> [String] {
@@ -80,7 +80,7 @@ public struct TextFormat: Hashable, Sendable {
     let parts = text.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
     if parts.count > 2 { return ["must have at most one '/'"] }
     let prefix = TextFormat("dns1123Subdomain")
-    return (parts.count == 2 ? prefix?.complaints(parts[0]) ?? [] : [])
+    return (parts.count == 2 ? prefix?.errorMessages(parts[0]) ?? [] : [])
       + checkWord(parts.last ?? "")
   }
 }

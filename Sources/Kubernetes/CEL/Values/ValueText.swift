@@ -4,7 +4,7 @@ enum ValueText {
   static func text(_ value: ExpressionValue) throws -> String {
     switch value {
     case .string(let text): return text
-    case .bool(let truth): return truth ? "true" : "false"
+    case .bool(let boolValue): return boolValue ? "true" : "false"
     case .int(let number): return String(number)
     case .uint(let number): return String(number)
     case .double(let number): return self.number(number)

@@ -62,7 +62,7 @@ extension JSONReader where Tree == Node {
         "the name \"\(root.members[second].name)\" occurs twice in this map")
     }
     if root.isTakenApart {
-      if let complaint = root.complaint { throw complaint }
+      if let errorMessage = root.errorMessage { throw errorMessage }
       return nil
     }
     return DocumentPart(node: Node(.object(root.members), at: root.position))

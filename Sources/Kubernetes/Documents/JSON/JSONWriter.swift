@@ -130,7 +130,7 @@ struct JSONWriter {
   private mutating func writeScalar(_ value: Value) {
     switch value {
     case .null: bytes += "null".utf8
-    case .bool(let truth): bytes += (truth ? "true" : "false").utf8
+    case .bool(let boolValue): bytes += (boolValue ? "true" : "false").utf8
     case .integer(let number): bytes += String(number).utf8
     case .number(let number): bytes += NumberText.text(number).utf8
     case .string(let text): write(text)

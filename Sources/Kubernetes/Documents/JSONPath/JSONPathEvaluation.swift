@@ -89,7 +89,7 @@ struct JSONPathEvaluation {
       return try filter(values, left, operation, right)
     case .integer(let number): return values.map { _ in .integer(number) }
     case .number(let number): return values.map { _ in .number(number) }
-    case .bool(let truth): return values.map { _ in .bool(truth) }
+    case .bool(let boolValue): return values.map { _ in .bool(boolValue) }
     case .range, .end: return values
     case .unknown(let word): throw SelectionError("unrecognized identifier \(word)")
     }

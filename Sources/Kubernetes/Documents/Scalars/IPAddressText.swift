@@ -131,7 +131,7 @@ public enum IPAddressText {
   public static func isValid(_ text: String) -> Bool { IPAddress(text) != nil }
 
   /// Why an address cannot be that of an endpoint outside of its own machine; nil if it can.
-  public static func endpointComplaint(_ address: IPAddress) -> String? {
+  public static func endpointMessage(_ address: IPAddress) -> String? {
     let bits = address.bits
     if address.isVersion6 {
       if bits == 0 { return "may not be unspecified (::)" }

@@ -4,7 +4,7 @@ public enum GoText {
   public static func text(_ value: Value) -> String {
     switch value {
     case .null: "<nil>"
-    case .bool(let truth): truth ? "true" : "false"
+    case .bool(let boolValue): boolValue ? "true" : "false"
     case .integer(let number): String(number)
     case .number(let number): float(number)
     case .string(let text): text
@@ -80,7 +80,7 @@ public enum GoText {
 
   /// Why a text is no whole number.
   /// - Parameter function: the one that reads it: `ParseInt` or `ParseUint`, which knows no signs.
-  public static func complaint(number text: String, _ function: String) -> String {
+  public static func errorMessage(number text: String, _ function: String) -> String {
     let isSigned = function == "ParseInt" && "+-".utf8.contains(text.utf8.first ?? 0)
     let digits = text.utf8.dropFirst(isSigned ? 1 : 0)
     let isNumber = !digits.isEmpty && digits.allSatisfy { (0x30...0x39).contains($0) }

@@ -24,7 +24,7 @@ extension Value {
 
   /// The whole number at the end of a path.
   public func number(_ path: String..., or missing: Int64 = 0) -> Int64 {
-    find(path)?.wholeNumber ?? missing
+    find(path)?.integerValue ?? missing
   }
 
   /// The elements of the array that a member is; none if it is none.

@@ -37,13 +37,13 @@ public enum Value: Hashable, Sendable {
   }
 
   /// The whole number, if it is one.
-  public var wholeNumber: Int64? {
+  public var integerValue: Int64? {
     if case .integer(let number) = self { number } else { nil }
   }
 
   /// The truth value, if it is one.
-  public var truth: Bool? {
-    if case .bool(let truth) = self { truth } else { nil }
+  public var boolValue: Bool? {
+    if case .bool(let boolValue) = self { boolValue } else { nil }
   }
 
   /// The elements, if it is an array.
@@ -63,7 +63,7 @@ public enum Value: Hashable, Sendable {
   public var kindName: String {
     switch self {
     case .null: "null"
-    case .bool(let truth): "the boolean \(truth)"
+    case .bool(let boolValue): "the boolean \(boolValue)"
     case .integer: "a number"
     case .number: "a number with a fraction"
     case .string: "text"
@@ -107,7 +107,7 @@ public enum Value: Hashable, Sendable {
       /// The value.
       public var value: Value
       /// Where the field of this name was found last among those of a type: a guess for whoever looks for it again.
-      public let fieldPlace: UInt16
+      public let fieldIndexHint: UInt16
 
       /// Puts a name and its value together.
       public init(_ name: String, _ value: Value) { self.init(name, value, at: .max) }
@@ -118,7 +118,7 @@ public enum Value: Hashable, Sendable {
         self.name =
           TextWords(name).isInPlace ? name : String(decoding: Bytes(name.utf8), as: UTF8.self)
         self.value = value
-        fieldPlace = UInt16(truncatingIfNeeded: place)
+        fieldIndexHint = UInt16(truncatingIfNeeded: place)
       }
 
       public static func == (left: Member, right: Member) -> Bool {
@@ -320,7 +320,7 @@ extension Value: ExpressibleByIntegerLiteral {
 }
 
 extension Value: ExpressibleByBooleanLiteral {
-  public init(booleanLiteral truth: Bool) { self = .bool(truth) }
+  public init(booleanLiteral boolValue: Bool) { self = .bool(boolValue) }
 }
 
 extension Value.Object: ExpressibleByDictionaryLiteral {

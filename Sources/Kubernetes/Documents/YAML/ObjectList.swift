@@ -48,7 +48,7 @@ struct ObjectList {
   }
 
   /// What is wrong with a list whose objects have been handed out.
-  var complaint: SyntaxError? {
+  var errorMessage: SyntaxError? {
     guard let kind = members.first(where: { $0.name == "kind" }) else {
       return SyntaxError(position, "the object has no kind, such as List")
     }

@@ -115,7 +115,7 @@ struct YAMLReader {
     let node = try Self.mapping(root.members, merged: root.merged, at: root.position)
     try readEnd()
     if root.isTakenApart {
-      if let complaint = root.complaint { throw complaint }
+      if let errorMessage = root.errorMessage { throw errorMessage }
       return nil
     }
     return DocumentPart(node: node)
@@ -304,7 +304,7 @@ struct YAMLReader {
     }
     switch value {
     case .string(let text): return text
-    case .bool(let truth): return String(truth)
+    case .bool(let boolValue): return String(boolValue)
     case .integer(let number): return String(number)
     case .number(let number): return NumberText.text(number)
     default: throw SyntaxError(position, "null cannot be a name in a map")

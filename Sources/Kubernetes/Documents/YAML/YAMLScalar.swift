@@ -103,7 +103,7 @@ struct YAMLScalar {
     let isFraction = text.utf8.first == UInt8(ascii: ".")
     let digits = Bytes(text.utf8).filter { $0 != UInt8(ascii: "_") }
     if isFraction, !separatorsAreInside(text) { return .string(text) }
-    if !isFraction, let whole = wholeNumber(digits) { return whole }
+    if !isFraction, let whole = integerValue(digits) { return whole }
     if isDecimalFraction(digits), let number = Double(String(decoding: digits, as: UTF8.self)),
       let value = Value.canonical(number)
     {
@@ -124,7 +124,7 @@ struct YAMLScalar {
   }
 
   /// A whole number in base 2, 8, 10 or 16 with an optional sign; nil for anything else.
-  private static func wholeNumber(_ bytes: Bytes) -> Value? {
+  private static func integerValue(_ bytes: Bytes) -> Value? {
     var rest = bytes[...]
     var sign = ""
     if rest.first == UInt8(ascii: "-") || rest.first == UInt8(ascii: "+") {

@@ -82,7 +82,7 @@ struct YAMLWriter {
   private mutating func writeInline(_ value: Value, indent: Int) {
     switch value {
     case .null: append("null")
-    case .bool(let truth): append(truth ? "true" : "false")
+    case .bool(let boolValue): append(boolValue ? "true" : "false")
     case .integer(let number): append(String(number))
     case .number(let number): append(NumberText.text(number))
     case .array: append("[]")

@@ -34,11 +34,11 @@ extension APIDocuments {
   /// The documents that tell what objects are made of, and what can be done with them.
   func openAPI(
     _ document: APIDocument, accept: String
-  ) throws(APIError) -> DocumentAnswer {
+  ) throws(APIError) -> DocumentResponse {
     switch document {
     case .openAPIv3(let path):
       guard let value = openAPIv3(path) else { throw .unknownResource }
-      return DocumentAnswer(value.json, contentType: "application/json")
+      return DocumentResponse(value.json, contentType: "application/json")
     case .openAPIv3Paths:
       var paths = Value.Object()
       for path in openAPIPaths {
@@ -47,14 +47,14 @@ extension APIDocuments {
         ])
       }
       // A kube-apiserver does not name the form of this one.
-      return DocumentAnswer(
+      return DocumentResponse(
         Value.object(["paths": .object(paths)]).json, contentType: "text/plain; charset=utf-8")
     default:
       let value = openAPIv2
       if Self.wantsMessage(accept) {
-        return DocumentAnswer(OpenAPIMessage.encoded(value), contentType: Self.messageType)
+        return DocumentResponse(OpenAPIMessage.encoded(value), contentType: Self.messageType)
       }
-      return DocumentAnswer(value.json, contentType: "application/json")
+      return DocumentResponse(value.json, contentType: "application/json")
     }
   }
 
@@ -82,7 +82,7 @@ extension APIDocuments {
         }
       }
     }
-    return DocumentAnswer.hash(Bytes(text.utf8))
+    return DocumentResponse.hash(Bytes(text.utf8))
   }
 
   private static let meta = "io.k8s.apimachinery.pkg.apis.meta.v1."

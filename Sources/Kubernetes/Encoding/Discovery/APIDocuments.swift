@@ -24,7 +24,7 @@ public struct APIDocuments: Sendable {
   /// - Throws: if there is none at that place, or not in a form that the client takes.
   public func answer(
     _ document: APIDocument, accept: String = ""
-  ) throws(APIError) -> DocumentAnswer {
+  ) throws(APIError) -> DocumentResponse {
     let documents = DiscoveryDocuments(table: table, serverAddress: serverAddress)
     switch document {
     case .paths: return plain(.members([("paths", .texts(paths) ?? .array([]))]))
@@ -33,7 +33,7 @@ public struct APIDocuments: Sendable {
       let isCore = document == .coreVersions
       if let apiVersion = Self.aggregatedVersion(accept) {
         let parts = apiVersion.split(separator: "/")
-        return DocumentAnswer(
+        return DocumentResponse(
           documents.everything(isCore: isCore, apiVersion: apiVersion).goJSON + Self.end,
           contentType: "application/json;g=\(parts[0]);v=\(parts[1]);as=APIGroupDiscoveryList")
       }
@@ -50,24 +50,24 @@ public struct APIDocuments: Sendable {
 
   private static let end: Bytes = [UInt8(ascii: "\n")]
 
-  private func plain(_ document: OrderedValue) -> DocumentAnswer {
-    DocumentAnswer(document.goJSON + Self.end, contentType: "application/json")
+  private func plain(_ document: OrderedValue) -> DocumentResponse {
+    DocumentResponse(document.goJSON + Self.end, contentType: "application/json")
   }
 
   private func negotiated(
     _ document: OrderedValue, _ accept: String
-  ) throws(APIError) -> DocumentAnswer {
-    let form = try AnswerForm(accept: accept, QueryParameters(""), for: .object)
+  ) throws(APIError) -> DocumentResponse {
+    let form = try ResponseFormat(accept: accept, QueryParameters(""), for: .object)
     if form.encoding == .json { return plain(document) }
     let value = document.value
     if form.encoding == .protobuf {
       var object = value.object ?? Value.Object()
       object["apiVersion"] = "v1"
       if let encoded = try? ObjectCodec.encode(.object(object), as: .protobuf) {
-        return DocumentAnswer(encoded.bytes, contentType: form.contentType)
+        return DocumentResponse(encoded.bytes, contentType: form.contentType)
       }
     }
-    return DocumentAnswer(Bytes(value.yaml.utf8), contentType: ObjectEncoding.yaml.mediaType)
+    return DocumentResponse(Bytes(value.yaml.utf8), contentType: ObjectEncoding.yaml.mediaType)
   }
 
   /// The version of the document with all resources that a client wants most; nil if it wants the older documents.

@@ -95,10 +95,11 @@ struct OpenAPIDocument {
       media += media.filter { $0 != "application/yaml" }.map { $0 + ";stream=watch" }
     }
     if edition == .v2 { value["produces"] = .array(media.map(Value.string)) }
-    let answersDeleted =
-      operation.action == "delete" && entry.resource.type.map(UpdatePolicy.answersObject) == true
+    let returnsDeleted =
+      operation.action == "delete"
+      && entry.resource.type.map(UpdatePolicy.returnsDeletedObject) == true
     value["responses"] = responses(
-      ["200"] + operation.statuses, schema(answersDeleted ? .kind : operation.answer, entry), media)
+      ["200"] + operation.statuses, schema(returnsDeleted ? .kind : operation.answer, entry), media)
     return .object(value)
   }
 

@@ -10,7 +10,7 @@ enum OpenAPIMessage {
   private indirect enum Field {
     case text(UInt8)
     case texts(UInt8)
-    case truth(UInt8)
+    case boolValue(UInt8)
     case whole(UInt8)
     case number(UInt8)
     /// Anything, as text.
@@ -39,7 +39,7 @@ enum OpenAPIMessage {
       for text in texts { append(1, Bytes((text.text ?? "").utf8), to: &output) }
       return output
     // One of several messages, of which each has its own number.
-    case (.additional, .bool(let truth)): return [2 << 3, truth ? 1 : 0]
+    case (.additional, .bool(let boolValue)): return [2 << 3, boolValue ? 1 : 0]
     case (.additional, _), (.items, _):
       append(1, encoded(value, .schema), to: &output)
       return output
@@ -84,14 +84,14 @@ enum OpenAPIMessage {
       for text in value.elements ?? [] {
         append(number, Bytes((text.text ?? "").utf8), to: &output)
       }
-    case .truth(let number):
+    case .boolValue(let number):
       if value == true { output += tag(number, 0) + [1] }
     case .whole(let number):
       output += tag(number, 0)
-      output.appendVarint(UInt64(bitPattern: value.wholeNumber ?? 0))
+      output.appendVarint(UInt64(bitPattern: value.integerValue ?? 0))
     case .number(let number):
       let double: Double =
-        if case .number(let double) = value { double } else { Double(value.wholeNumber ?? 0) }
+        if case .number(let double) = value { double } else { Double(value.integerValue ?? 0) }
       var writer = ByteWriter()
       writer.appendLittleEndian(double.bitPattern)
       output += tag(number, 1) + writer.bytes
@@ -200,9 +200,9 @@ enum OpenAPIMessage {
   private static let schema: [String: Field] = [
     "$ref": .text(1), "format": .text(2), "title": .text(3), "description": .text(4),
     "default": .any(5), "multipleOf": .number(6), "maximum": .number(7),
-    "exclusiveMaximum": .truth(8), "minimum": .number(9), "exclusiveMinimum": .truth(10),
+    "exclusiveMaximum": .boolValue(8), "minimum": .number(9), "exclusiveMinimum": .boolValue(10),
     "maxLength": .whole(11), "minLength": .whole(12), "pattern": .text(13), "maxItems": .whole(14),
-    "minItems": .whole(15), "uniqueItems": .truth(16), "maxProperties": .whole(17),
+    "minItems": .whole(15), "uniqueItems": .boolValue(16), "maxProperties": .whole(17),
     "minProperties": .whole(18), "required": .texts(19), "enum": .anys(20),
     "additionalProperties": .message(21, .additional), "type": .type(22),
     "items": .message(23, .items), "allOf": .messages(24, .schema),

@@ -229,7 +229,7 @@ extension OpenAPISchemas {
   private static func older(_ schema: Value) -> Value {
     guard case .object(var members) = schema else { return schema }
     for name in ["allOf", "anyOf", "default", "not", "nullable", "oneOf"] { members[name] = nil }
-    if members["x-kubernetes-preserve-unknown-fields"]?.truth == true {
+    if members["x-kubernetes-preserve-unknown-fields"]?.boolValue == true {
       members["items"] = nil
       members["properties"] = nil
     }

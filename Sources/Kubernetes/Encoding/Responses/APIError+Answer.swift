@@ -6,7 +6,7 @@ public import Requests
 extension APIError {
   /// The body that tells a client of the refusal.
   /// - Parameter next: where a list may go on that has become too old; nil if it is no such refusal.
-  public func answer(_ form: AnswerForm, next: ContinueToken? = nil) -> Bytes {
+  public func answer(_ form: ResponseFormat, next: ContinueToken? = nil) -> Bytes {
     var status = status
     if let next, case .object(var members) = status {
       members["metadata"] = .object(["continue": .string(next.text)])

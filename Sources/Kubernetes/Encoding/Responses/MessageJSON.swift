@@ -31,7 +31,7 @@ struct MessageJSON: ~Copyable {
   /// - Throws: if it cannot be done; then nothing is appended.
   mutating func append(
     _ type: Int, _ bytes: Span<UInt8>, in range: Range<Int>, revision: Revision, hasIdentity: Bool
-  ) throws(AnswerFault) {
+  ) throws(TranscodingError) {
     try append(type, bytes, in: range, revision, depth: 0, hasIdentity: hasIdentity)
   }
 
@@ -39,22 +39,22 @@ struct MessageJSON: ~Copyable {
   /// - Throws: if it cannot be done; then nothing is appended.
   mutating func appendMetadata(
     _ bytes: Span<UInt8>, in range: Range<Int>, revision: Revision
-  ) throws(AnswerFault) {
+  ) throws(TranscodingError) {
     try append(
-      AnswerLayout.metadataType, bytes, in: range, revision, depth: 1, hasIdentity: false)
+      ResponseLayout.metadataType, bytes, in: range, revision, depth: 1, hasIdentity: false)
   }
 
   private mutating func append(
     _ type: Int, _ bytes: Span<UInt8>, in range: Range<Int>, _ revision: Revision, depth: Int,
     hasIdentity: Bool
-  ) throws(AnswerFault) {
+  ) throws(TranscodingError) {
     invariant(range.upperBound <= bytes.count, "a message ends behind the bytes that hold it")
     self.revision = revision
     self.depth = depth
     slots.close(0)
     let start = text.count
-    do throws(AnswerFault) {
-      try AnswerLayout.kubernetes.append(
+    do throws(TranscodingError) {
+      try ResponseLayout.kubernetes.append(
         type, bytes, in: range, hasIdentity: hasIdentity, to: &self)
       // Here nothing follows.
       text.truncate(to: text.count - 1)
@@ -108,7 +108,7 @@ struct MessageJSON: ~Copyable {
   /// Whether messages inside another are remembered: an object's own metadata have another revision each time.
   @inline(__always)
   private func mayComeAgain(_ type: Int) -> Bool {
-    parts.isUsed && (depth > 1 || type != AnswerLayout.metadataType)
+    parts.isUsed && (depth > 1 || type != ResponseLayout.metadataType)
   }
 
   /// Whether bytes are a set of fields that can be passed on as it is.
@@ -129,7 +129,7 @@ private struct FixedText {
   static let all = FixedPart.all.map { part in
     // Only a writer that expects many objects does not look for such parts.
     var json = MessageJSON(capacity: 1_024, hasMany: true)
-    do throws(AnswerFault) {
+    do throws(TranscodingError) {
       try json.append(
         part.type, part.message.span, in: part.message.indices, revision: .zero, hasIdentity: false)
     } catch { fatalError("a part of pods has no text: \(error)") }

@@ -7,7 +7,7 @@ struct RevisedMessage {
   private let parts: RevisedParts
 
   /// - Parameter content: where the object's message lies in `bytes`.
-  init(_ bytes: Bytes, _ content: Range<Int>, revision: Revision) throws(AnswerFault) {
+  init(_ bytes: Bytes, _ content: Range<Int>, revision: Revision) throws(TranscodingError) {
     self.bytes = bytes
     parts = try RevisedParts(bytes.span, content, revision: revision)
   }
@@ -44,7 +44,7 @@ struct RevisedParts {
   private static let field: UInt64 = 6
 
   /// - Parameter content: where the object's message lies in `bytes`.
-  init(_ bytes: Span<UInt8>, _ content: Range<Int>, revision: Revision) throws(AnswerFault) {
+  init(_ bytes: Span<UInt8>, _ content: Range<Int>, revision: Revision) throws(TranscodingError) {
     self.content = content
     self.revision = revision
     var digitCount = 1

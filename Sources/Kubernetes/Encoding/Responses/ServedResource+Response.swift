@@ -11,7 +11,7 @@ extension StoredForm {
   ) -> Bool {
     guard let content = content(of: value) else { return false }
     var json = MessageJSON(capacity: 2 * value.count + 512)
-    do throws(AnswerFault) {
+    do throws(TranscodingError) {
       try json.append(place, value, in: content, revision: revision, hasIdentity: true)
     } catch { return false }
     json.text.append(UInt8(ascii: "\n"))
@@ -25,7 +25,7 @@ extension ServedResource {
   /// - Parameter value: what is stored.
   /// - Returns: false if it takes more than that; then `body` was not called.
   public func answer(
-    _ value: Span<UInt8>, at revision: Revision, in form: AnswerForm,
+    _ value: Span<UInt8>, at revision: Revision, in form: ResponseFormat,
     _ body: (Span<UInt8>) -> Void
   ) -> Bool {
     form.isPlain && stored?.answer(value, at: revision, body) ?? false

@@ -28,7 +28,7 @@ public enum ValueJSON {
   private static func append(
     _ object: Value.Object, _ place: Int, hasIdentity: Bool, to output: inout TextBuffer
   ) {
-    let layout = AnswerLayout.kubernetes
+    let layout = ResponseLayout.kubernetes
     let structure = layout.structures[place]
     output.append(UInt8(ascii: "{"))
     if hasIdentity { layout.append(structure.identity, to: &output) }
@@ -93,7 +93,7 @@ public enum ValueJSON {
   ) {
     switch (type, value) {
     case (.structure(let type), .object(let object)):
-      if let place = type.kubernetesPlace {
+      if let place = type.builtInIndex {
         append(object, place, hasIdentity: type.kind != nil && !isOfList, to: &output)
       } else {
         output.append(value.goJSON)
@@ -121,7 +121,7 @@ public enum ValueJSON {
   }
 }
 
-extension AnswerLayout.Field {
+extension ResponseLayout.Field {
   /// Whether a value says no more than its absence, so that Go leaves it out or writes what stands for it.
   fileprivate func isLeftOut(_ value: Value, _ type: FieldType) -> Bool {
     switch value {

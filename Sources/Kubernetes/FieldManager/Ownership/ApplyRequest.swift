@@ -104,7 +104,7 @@ struct ApplyRequest {
   private func fieldsAppliedByClient() -> FieldSet {
     guard manager.name == "kubectl", let applied = LastApplied.configuration(of: live),
       applied["apiVersion"]?.text == apiVersion,
-      ConfigurationChecker.complaint(about: applied, schema) == nil
+      ConfigurationChecker.errorMessage(about: applied, schema) == nil
     else { return FieldSet() }
     let changes = FieldComparison(applied, live, schema)
     return OwnedValue.fields(of: applied, schema).subtracting(changes.modified)

@@ -4,24 +4,24 @@ public import Documents
 /// Checks whether a configuration fits the schema, so that it can be merged field by field.
 public struct ConfigurationChecker {
   private var path: [PathElement] = []
-  private var complaints: [String] = []
+  private var errorMessages: [String] = []
 
   /// Complaints that are reported of one configuration.
   private static let complaintsMax = 100
 
   /// What is wrong with a configuration, in kube-apiserver's words; nil if nothing is.
-  public static func complaint(about configuration: Value, _ schema: ValueSchema) -> String? {
+  public static func errorMessage(about configuration: Value, _ schema: ValueSchema) -> String? {
     var checker = ConfigurationChecker()
     checker.check(configuration, schema)
-    guard let first = checker.complaints.first else { return nil }
-    if checker.complaints.count == 1 { return first }
-    return "errors:\n" + checker.complaints.map { "  \($0)" }.joined(separator: "\n")
+    guard let first = checker.errorMessages.first else { return nil }
+    if checker.errorMessages.count == 1 { return first }
+    return "errors:\n" + checker.errorMessages.map { "  \($0)" }.joined(separator: "\n")
   }
 
   private mutating func report(_ message: String) {
-    if complaints.count == Self.complaintsMax { return }
+    if errorMessages.count == Self.complaintsMax { return }
     let title = path.map(\.title).joined()
-    complaints.append(title.isEmpty ? message : "\(title): \(message)")
+    errorMessages.append(title.isEmpty ? message : "\(title): \(message)")
   }
 
   private mutating func check(_ value: Value, at step: PathElement, _ schema: ValueSchema) {
@@ -31,8 +31,8 @@ public struct ConfigurationChecker {
   }
 
   private mutating func check(_ value: Value, _ schema: ValueSchema) {
-    if let complaint = schema.complaint(about: value) {
-      report(complaint)
+    if let errorMessage = schema.errorMessage(about: value) {
+      report(errorMessage)
       return
     }
     switch value {
@@ -113,7 +113,7 @@ extension ValueSchema {
   }
 
   /// What is wrong with the kind of a value, in kube-apiserver's words; nil if nothing is.
-  fileprivate func complaint(about value: Value) -> String? {
+  fileprivate func errorMessage(about value: Value) -> String? {
     switch (form, value) {
     case (_, .null), (.any, _), (.numeric, .integer), (.numeric, .number), (.string, .string),
       (.boolean, .bool), (.list, .array), (.map, .object), (.scalar, .string),

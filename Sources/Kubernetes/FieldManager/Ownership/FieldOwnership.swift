@@ -40,7 +40,7 @@ public enum FieldOwnership {
     // A kube-apiserver books what is scaled without a time.
     let time = subresource == "scale" ? nil : time
     if isKept, elsewhere.isEmpty, let time,
-      let booked = BookedFields(known)?.noting(changes, by: manager, time: time)
+      let booked = StoredManagedFields(known)?.noting(changes, by: manager, time: time)
     {
       return after.withManagedFields(booked)
     }
@@ -137,7 +137,7 @@ public enum FieldOwnership {
 
   /// What is compared with a new object.
   public static func nothing(_ schema: SchemaType?) -> Value {
-    schema?.kubernetesPlace.flatMap { emptyObjects[$0] } ?? owned(.emptyObject, schema)
+    schema?.builtInIndex.flatMap { emptyObjects[$0] } ?? owned(.emptyObject, schema)
   }
 
   /// In the order of the schema's types; nil for those that are only parts of objects.
@@ -158,9 +158,11 @@ public enum FieldOwnership {
     guard metadata?["managedFields"] ?? .null == .null else {
       throw .badRequest("metadata.managedFields must be nil")
     }
-    if let complaint = ConfigurationChecker.complaint(about: configuration, ValueSchema(schema)) {
+    if let errorMessage = ConfigurationChecker.errorMessage(
+      about: configuration, ValueSchema(schema))
+    {
       let name = "\(metadata?["namespace"]?.text ?? "")/\(metadata?["name"]?.text ?? "")"
-      throw .unknown("failed to create typed patch object (\(name); \(title)): \(complaint)")
+      throw .unknown("failed to create typed patch object (\(name); \(title)): \(errorMessage)")
     }
   }
 }

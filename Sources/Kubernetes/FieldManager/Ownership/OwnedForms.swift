@@ -89,7 +89,7 @@ struct OwnedForms: Sendable {
     guard case .typed(let type, _, _) = schema else { return .none }
     switch (type, schema.parts(of: .null)) {
     case (.structure(let type), .members):
-      return type.kubernetesPlace.map { .fields(Int32($0)) } ?? .none
+      return type.builtInIndex.map { .fields(Int32($0)) } ?? .none
     case (.map(let element), .members):
       inner.append(parts(of: .typed(element, nil, isAtomic: nil)))
       return .members(Int32(inner.count - 1))

@@ -93,7 +93,7 @@ public enum ValueSchema: Sendable {
     case .free: return (.free, false)
     case .typed(.structure(let type), _, _):
       if let place = type.place(ofField: name) {
-        let field = type.kubernetesPlace.map { Self.fields[$0][place] }
+        let field = type.builtInIndex.map { Self.fields[$0][place] }
         return (field ?? Self(type.fields[place]), true)
       }
       return type.keepsUnknownFields ? (.free, false) : nil

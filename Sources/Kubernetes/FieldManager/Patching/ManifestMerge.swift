@@ -19,7 +19,7 @@ public enum ManifestMerge {
     let merged = ThreeWayMerge.merged(
       original: original?["apiVersion"]?.text == version ? original : nil,
       modified: asked(manifest, type),
-      current: FormerReleaseDefaults.removed(from: existing, original, type), type: schema,
+      current: LegacyDefaults.removed(from: existing, original, type), type: schema,
       isCustom: type.isCustom)
     guard case .object(var object) = merged, case .object(var metadata)? = object["metadata"] else {
       return merged

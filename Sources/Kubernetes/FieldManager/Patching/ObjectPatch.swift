@@ -24,7 +24,7 @@ public struct ObjectPatch: Sendable {
   /// The change as it was sent. For `apply` it is what `FieldOwnership.applied` takes.
   public let body: Value
   /// What was tolerated in the body: names that occur twice, and steps with more members than they have.
-  public private(set) var complaints: [String] = []
+  public private(set) var errorMessages: [String] = []
   /// The steps of a JSON patch; empty for all others.
   private let steps: JSONPatch
 
@@ -50,8 +50,10 @@ public struct ObjectPatch: Sendable {
     }
     let written = try Self.document(bytes, kind)
     try self.init(kind, written.value)
-    complaints = FieldReader.repeatedFields(in: written)
-    if kind == .json { complaints = (complaints + steps.unknownMembers).map { "json patch \($0)" } }
+    errorMessages = FieldReader.repeatedFields(in: written)
+    if kind == .json {
+      errorMessages = (errorMessages + steps.unknownMembers).map { "json patch \($0)" }
+    }
   }
 
   private static func document(_ bytes: Bytes, _ kind: Kind) throws(APIError) -> OrderedValue {
@@ -59,7 +61,7 @@ public struct ObjectPatch: Sendable {
       return try OrderedValue(json: bytes, limits: ObjectBody.limits)
     } catch {
       guard kind == .apply else {
-        throw unreadable(kind, JSONComplaint.text(bytes) ?? error.message)
+        throw unreadable(kind, JSONErrorMessage.text(bytes) ?? error.message)
       }
     }
     do throws(SyntaxError) {

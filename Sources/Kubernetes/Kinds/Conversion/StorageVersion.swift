@@ -13,9 +13,9 @@ public enum StorageVersion {
     case ("Event", "events.k8s.io/v1", "v1"): coreEvent(object)
     case ("Event", "v1", "events.k8s.io/v1"): groupedEvent(object)
     case ("HorizontalPodAutoscaler", "autoscaling/v1", "autoscaling/v2"):
-      ScalerVersion.newer(object)
+      HPAConversion.newer(object)
     case ("HorizontalPodAutoscaler", "autoscaling/v2", "autoscaling/v1"):
-      ScalerVersion.older(object)
+      HPAConversion.older(object)
     case (let kind?, let version?, _)
     where unchanged.contains(kind) && group(version) == group(apiVersion):
       renamed(object, to: apiVersion)

@@ -58,8 +58,8 @@ enum ComputedDefaults {
       fillRollingUpdate(&strategy, ["partition": 0])
     },
     "apps.v1.StatefulSetSpec": { set, _ in nameClaims(&set) },
-    "autoscaling.v1.HorizontalPodAutoscaler": { scaler, _ in ScalerVersion.fillTarget(&scaler) },
-    "autoscaling.v2.HorizontalPodAutoscalerSpec": { spec, _ in ScalingDefaults.fill(&spec) },
+    "autoscaling.v1.HorizontalPodAutoscaler": { scaler, _ in HPAConversion.fillTarget(&scaler) },
+    "autoscaling.v2.HorizontalPodAutoscalerSpec": { spec, _ in HPADefaults.fill(&spec) },
     "batch.v1.JobSpec": { job, root in if root == .job { fillJob(&job) } },
     "coordination.v1.LeaseSpec": { lease, _ in
       for field in ["strategy", "preferredHolder"] { lease[field] = nil }
@@ -137,7 +137,7 @@ enum ComputedDefaults {
         pod[list] = .array(containers.map(withHostPorts))
       }
     }
-    if let seconds = pod["terminationGracePeriodSeconds"]?.wholeNumber, seconds < 0 {
+    if let seconds = pod["terminationGracePeriodSeconds"]?.integerValue, seconds < 0 {
       pod["terminationGracePeriodSeconds"] = 1
     }
   }
@@ -251,7 +251,7 @@ enum ServiceDefaults {
 }
 
 /// What is filled in on horizontal scalers.
-enum ScalingDefaults {
+enum HPADefaults {
   static func fill(_ spec: inout Value.Object) {
     if spec["metrics"] == nil {
       spec["metrics"] = .array([

@@ -55,7 +55,7 @@ enum DefaultTable {
       }
       for index in entries.indices where entries[index].value == .emptyObject {
         guard case .structure(let inner) = type.fields[entries[index].place].type else { continue }
-        entries[index].structure = inner.kubernetesPlace
+        entries[index].structure = inner.builtInIndex
       }
       entries.sort { $0.place < $1.place }
       return entries

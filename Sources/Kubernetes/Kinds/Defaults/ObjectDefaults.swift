@@ -36,7 +36,7 @@ public struct ObjectDefaults {
   /// Fills an object of a kind that has a schema.
   public static func filled(_ object: Value, _ type: SchemaType) -> Value {
     let root: Root =
-      switch type.kubernetesPlace {
+      switch type.builtInIndex {
       case podType: .pod
       case jobType: .job
       default: .other
@@ -202,7 +202,7 @@ public struct ObjectDefaults {
     switch (type, value) {
     case (.structure(let type), .object(let object)):
       return .object(
-        type.kubernetesPlace.map { filled(object, $0) } ?? filled(object, type.contents))
+        type.builtInIndex.map { filled(object, $0) } ?? filled(object, type.contents))
     case (.list(let element), .array(let elements)):
       return element.isFilled ? .array(elements.map { filled($0, element) }) : value
     case (.map(let element), .object(let object)):

@@ -10,9 +10,9 @@ public enum Scale {
       metadata[field] = object[path: "metadata", field]
     }
     var spec = Value.Object()
-    let replicas = object.value(at: paths.replicas)?.wholeNumber ?? 0
+    let replicas = object.value(at: paths.replicas)?.integerValue ?? 0
     if replicas != 0 { spec["replicas"] = .integer(replicas) }
-    let current = object.value(at: paths.currentReplicas)?.wholeNumber ?? 0
+    let current = object.value(at: paths.currentReplicas)?.integerValue ?? 0
     var status: Value.Object = ["replicas": .integer(current)]
     let selector = selector(of: object, paths)
     if !selector.isEmpty { status["selector"] = .string(selector) }

@@ -16,7 +16,7 @@ public struct SigningRequest {
   public init(_ object: Value) { self.object = object }
 
   /// Who is to sign; nil: nobody here.
-  public var signer: KnownSigner? { KnownSigner(rawValue: object.text("spec", "signerName")) }
+  public var signer: BuiltInSigner? { BuiltInSigner(rawValue: object.text("spec", "signerName")) }
 
   /// The certificate, in PEM; empty if there is none.
   public var certificate: Bytes { Base64.decoded(object.text("status", "certificate")) ?? [] }
@@ -44,6 +44,6 @@ public struct SigningRequest {
     containsExact(request.organizations, UserInfo.administrators)
   }
 
-  public static let administratorComplaint =
-    "use of \(KnownSigner.user.rawValue) signer with \(UserInfo.administrators) group is not allowed"
+  public static let administratorMessage =
+    "use of \(BuiltInSigner.user.rawValue) signer with \(UserInfo.administrators) group is not allowed"
 }

@@ -30,7 +30,7 @@ public enum UpdatePolicy {
 
 extension UpdatePolicy {
   /// Whether the deletion of an object is answered with the object, and not with a `Status`.
-  public static func answersObject(_ type: ResourceType) -> Bool {
+  public static func returnsDeletedObject(_ type: ResourceType) -> Bool {
     answered.contains(type.groupedKind)
   }
 

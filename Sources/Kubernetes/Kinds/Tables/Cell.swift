@@ -114,7 +114,7 @@ public enum Cells {
   }
 
   /// A truth value as a word, in the way of tables.
-  public static func truth(_ value: Value?, or missing: Bool) -> String {
-    String(value?.truth ?? missing)
+  public static func boolValue(_ value: Value?, or missing: Bool) -> String {
+    String(value?.boolValue ?? missing)
   }
 }

@@ -26,7 +26,7 @@ extension Cells {
     "runtimeclasses.node.k8s.io": ["Handler": { object, _ in object.text("handler") }],
     "priorityclasses.scheduling.k8s.io": [
       "Value": { object, _ in String(object.number("value")) },
-      "Global-Default": { object, _ in truth(object["globalDefault"], or: false) },
+      "Global-Default": { object, _ in boolValue(object["globalDefault"], or: false) },
       "PreemptionPolicy": { object, _ in object.text("preemptionPolicy", or: "PreemptLowerPriority")
       },
     ],
@@ -48,7 +48,7 @@ extension Cells {
       "SignerName": { object, _ in object.text("spec", "signerName", or: none) },
       "Requestor": { object, _ in object.text("spec", "username") },
       "RequestedDuration": { object, _ in
-        object[path: "spec", "expirationSeconds"]?.wholeNumber.map(Age.text) ?? none
+        object[path: "spec", "expirationSeconds"]?.integerValue.map(Age.text) ?? none
       },
       "Condition": { object, _ in
         func has(_ type: String) -> Bool {
@@ -81,7 +81,7 @@ extension Cells {
       let ready = object.list("status", "conditions").first { $0.text("type") == "Ready" }
       let state =
         ready.map { $0.text("status") == "True" ? "Ready" : "NotReady" } ?? "Unknown"
-      return object[path: "spec", "unschedulable"]?.truth == true
+      return object[path: "spec", "unschedulable"]?.boolValue == true
         ? state + ",SchedulingDisabled" : state
     },
     "Roles": { object, _ in

@@ -76,8 +76,8 @@ public struct PodSummary {
       }
       let terminated = status[path: "state", "terminated"]
       if let terminated, terminated.number("exitCode") == 0 { continue }
-      if isSidecar, status["started"]?.truth == true {
-        if status["ready"]?.truth == true { ready += 1 }
+      if isSidecar, status["started"]?.boolValue == true {
+        if status["ready"]?.boolValue == true { ready += 1 }
         continue
       }
       let waiting = status.text("state", "waiting", "reason")
@@ -105,7 +105,7 @@ public struct PodSummary {
         reason = waiting
       } else if let terminated = status[path: "state", "terminated"] {
         reason = Self.reason(ofEnd: terminated)
-      } else if status["ready"]?.truth == true, status[path: "state", "running"] != nil {
+      } else if status["ready"]?.boolValue == true, status[path: "state", "running"] != nil {
         hasRunning = true
         ready += 1
       }

@@ -42,7 +42,7 @@ extension Cells {
       "Provisioner": { object, _ in object.text("provisioner") },
       "ReclaimPolicy": { object, _ in object.text("reclaimPolicy", or: "Delete") },
       "VolumeBindingMode": { object, _ in object.text("volumeBindingMode", or: "Immediate") },
-      "AllowVolumeExpansion": { object, _ in truth(object["allowVolumeExpansion"], or: false) },
+      "AllowVolumeExpansion": { object, _ in boolValue(object["allowVolumeExpansion"], or: false) },
     ],
     "volumeattributesclasses.storage.k8s.io": [
       "Name": { object, _ in withDefault(object, "volumeattributesclass") },
@@ -52,21 +52,25 @@ extension Cells {
       "Attacher": { object, _ in object.text("spec", "attacher") },
       "PV": { object, _ in object.text("spec", "source", "persistentVolumeName") },
       "Node": { object, _ in object.text("spec", "nodeName") },
-      "Attached": { object, _ in truth(object[path: "status", "attached"], or: false) },
+      "Attached": { object, _ in boolValue(object[path: "status", "attached"], or: false) },
     ],
     "csinodes.storage.k8s.io": [
       "Drivers": { object, _ in String(object.list("spec", "drivers").count) }
     ],
     "csidrivers.storage.k8s.io": [
-      "AttachRequired": { object, _ in truth(object[path: "spec", "attachRequired"], or: true) },
-      "PodInfoOnMount": { object, _ in truth(object[path: "spec", "podInfoOnMount"], or: false) },
-      "StorageCapacity": { object, _ in truth(object[path: "spec", "storageCapacity"], or: false) },
+      "AttachRequired": { object, _ in boolValue(object[path: "spec", "attachRequired"], or: true)
+      },
+      "PodInfoOnMount": { object, _ in boolValue(object[path: "spec", "podInfoOnMount"], or: false)
+      },
+      "StorageCapacity": { object, _ in
+        boolValue(object[path: "spec", "storageCapacity"], or: false)
+      },
       "TokenRequests": { object, _ in
         let requests = object.list("spec", "tokenRequests").map { $0.text("audience") }
         return requests.isEmpty ? unset : requests.joined(separator: ",")
       },
       "RequiresRepublish": { object, _ in
-        truth(object[path: "spec", "requiresRepublish"], or: false)
+        boolValue(object[path: "spec", "requiresRepublish"], or: false)
       },
       "Modes": { object, _ in
         list(object.list("spec", "volumeLifecycleModes").map(GoText.text))

@@ -38,7 +38,7 @@ extension Cells {
     "controllerrevisions.apps": [
       "Controller": { object, _ in
         let owners = object.list("metadata", "ownerReferences")
-        guard let owner = owners.first(where: { $0["controller"]?.truth == true }) else {
+        guard let owner = owners.first(where: { $0["controller"]?.boolValue == true }) else {
           return none
         }
         let group = ResourceTable.groupAndVersion(owner.text("apiVersion")).group
@@ -84,7 +84,7 @@ extension Cells {
     },
     "Completions": { object, _ in
       let succeeded = object.number("status", "succeeded")
-      if let wanted = object[path: "spec", "completions"]?.wholeNumber {
+      if let wanted = object[path: "spec", "completions"]?.integerValue {
         return "\(succeeded)/\(wanted)"
       }
       let parallelism = object.number("spec", "parallelism")
@@ -101,7 +101,7 @@ extension Cells {
     "Schedule": { object, _ in object.text("spec", "schedule") },
     "Timezone": { object, _ in object.text("spec", "timeZone", or: none) },
     "Suspend": { object, _ in
-      object[path: "spec", "suspend"]?.truth == true ? "True" : "False"
+      object[path: "spec", "suspend"]?.boolValue == true ? "True" : "False"
     },
     "Active": { object, _ in String(object.list("status", "active").count) },
     "Last Schedule": { object, context in
@@ -141,9 +141,9 @@ extension Cells {
       texts.append(target(metric, current.indices.contains(index) ? current[index] : nil))
     }
     if metrics.isEmpty,
-      let wanted = object[path: "spec", "targetCPUUtilizationPercentage"]?.wholeNumber
+      let wanted = object[path: "spec", "targetCPUUtilizationPercentage"]?.integerValue
     {
-      let now = object[path: "status", "currentCPUUtilizationPercentage"]?.wholeNumber
+      let now = object[path: "status", "currentCPUUtilizationPercentage"]?.integerValue
       texts.append("cpu: \(now.map { "\($0)%" } ?? unknown)/\(wanted)%")
     }
     if texts.isEmpty { return none }
@@ -163,7 +163,7 @@ extension Cells {
     let prefix = type.hasSuffix("Resource") ? metric.text(member, "name") + ": " : ""
     if type.hasSuffix("Resource"), wanted?["averageValue"] == nil {
       func percent(_ value: Value?, _ missing: String) -> String {
-        value?["averageUtilization"]?.wholeNumber.map { "\($0)%" } ?? missing
+        value?["averageUtilization"]?.integerValue.map { "\($0)%" } ?? missing
       }
       return "\(prefix)\(percent(current, unknown))/\(percent(wanted, "<auto>"))"
     }

@@ -11,7 +11,7 @@ enum CronSchedule {
   ]
 
   /// What is wrong with a schedule, in the API's words; nil if nothing is.
-  static func complaint(_ text: String) -> String? {
+  static func errorMessage(_ text: String) -> String? {
     if words.contains(text) { return nil }
     if text.hasPrefix("@every ") {
       return text.count == 7 ? "@every needs a duration, such as 1h30m" : nil
@@ -23,13 +23,15 @@ enum CronSchedule {
     }
     for (part, field) in zip(parts, fields) {
       for range in part.split(separator: ",") {
-        if let complaint = complaint(range, field.low, field.high, field.names) { return complaint }
+        if let errorMessage = errorMessage(range, field.low, field.high, field.names) {
+          return errorMessage
+        }
       }
     }
     return nil
   }
 
-  private static func complaint(
+  private static func errorMessage(
     _ text: Substring, _ low: Int, _ high: Int, _ names: [String]
   ) -> String? {
     let steps = text.split(separator: "/", omittingEmptySubsequences: false)

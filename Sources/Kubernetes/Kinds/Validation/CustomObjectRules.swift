@@ -116,10 +116,10 @@ public struct CustomObjectRules {
 
   private mutating func checkText(_ text: String, _ schema: Value, _ path: String) {
     let count = Int64(text.unicodeScalars.count)
-    if let bound = schema["maxLength"]?.wholeNumber, count > bound {
+    if let bound = schema["maxLength"]?.integerValue, count > bound {
       report(.tooLong, path, "Too long: may not be more than \(bound) bytes")
     }
-    if let bound = schema["minLength"]?.wholeNumber, count < bound {
+    if let bound = schema["minLength"]?.integerValue, count < bound {
       invalid(path, .string(text), "should be at least \(bound) chars long")
     }
     if let pattern = schema["pattern"]?.text, !TextPattern.matches(pattern, text) {
@@ -188,12 +188,12 @@ public struct CustomObjectRules {
       for (index, element) in elements.enumerated() { check(element, items, "\(path)[\(index)]") }
     }
     let count = Int64(elements.count)
-    if let bound = schema["minItems"]?.wholeNumber, count < bound {
+    if let bound = schema["minItems"]?.integerValue, count < bound {
       report(
         .invalid, path,
         "Invalid value: \(count): \(path) in body should have at least \(bound) items")
     }
-    if let bound = schema["maxItems"]?.wholeNumber, count > bound {
+    if let bound = schema["maxItems"]?.integerValue, count > bound {
       report(.tooMany, path, "Too many: \(count): must have at most \(bound) items")
     }
     if schema["uniqueItems"] == true, Set(elements).count < elements.count {
@@ -216,12 +216,12 @@ public struct CustomObjectRules {
       }
     }
     let count = Int64(object.count)
-    if let bound = schema["minProperties"]?.wholeNumber, count < bound {
+    if let bound = schema["minProperties"]?.integerValue, count < bound {
       report(
         .invalid, path,
         "Invalid value: \(count): \(path) in body should have at least \(bound) properties")
     }
-    if let bound = schema["maxProperties"]?.wholeNumber, count > bound {
+    if let bound = schema["maxProperties"]?.integerValue, count > bound {
       report(.tooMany, path, "Too many: \(count): must have at most \(bound) items")
     }
   }

@@ -129,13 +129,13 @@ extension RuleChecker {
   private mutating func checkNumber(_ value: Value?, _ rule: FieldRule, at field: String) {
     if let text = value?.text {
       switch rule {
-      case .portOrName: invalid(field, text, NameRules.complaints(portName: text))
+      case .portOrName: invalid(field, text, NameRules.errorMessages(portName: text))
       case .countOrShare, .countOrPart: checkShare(text, isPart: rule == .countOrPart, at: field)
       default: break
       }
       return
     }
-    let number = value?.wholeNumber
+    let number = value?.integerValue
     switch rule {
     case .presentPort where (number ?? 0) == 0: required(field)
     case .port, .portOrName, .presentPort:
@@ -183,10 +183,11 @@ extension RuleChecker {
   private mutating func checkText(_ text: String, _ rule: FieldRule, at field: String) {
     if text.isEmpty, !rule.isAboutAbsence { return }
     switch rule {
-    case .portName: invalid(field, text, NameRules.complaints(portName: text))
-    case .label: invalid(field, text, NameRules.complaints(label: text))
-    case .subdomain, .alwaysSubdomain: invalid(field, text, NameRules.complaints(subdomain: text))
-    case .qualifiedName: invalid(field, text, NameRules.complaints(qualifiedName: text))
+    case .portName: invalid(field, text, NameRules.errorMessages(portName: text))
+    case .label: invalid(field, text, NameRules.errorMessages(label: text))
+    case .subdomain, .alwaysSubdomain:
+      invalid(field, text, NameRules.errorMessages(subdomain: text))
+    case .qualifiedName: invalid(field, text, NameRules.errorMessages(qualifiedName: text))
     case .variableName:
       if !text.utf8.allSatisfy({ (0x20..<0x7f).contains($0) && $0 != 0x3d }) {
         invalid(
@@ -194,7 +195,7 @@ extension RuleChecker {
           "a valid environment variable name must consist only of printable ASCII characters other "
             + "than '='")
       }
-    case .dataKey: invalid(field, text, NameRules.complaints(dataKey: text))
+    case .dataKey: invalid(field, text, NameRules.errorMessages(dataKey: text))
     case .absolutePath:
       if !text.hasPrefix("/") { invalid(field, .string(text), "must be an absolute path") }
     case .relativePath:
@@ -225,9 +226,9 @@ extension RuleChecker {
   /// Keys and values of labels; what is wrong is told of the labels as a whole, as the API does.
   mutating func checkLabels(_ labels: Value?, at field: String) {
     for label in labels?.object?.members ?? [] {
-      invalid(field, label.name, NameRules.complaints(qualifiedName: label.name))
+      invalid(field, label.name, NameRules.errorMessages(qualifiedName: label.name))
       if let text = label.value.text {
-        invalid(field, text, NameRules.complaints(labelValue: text))
+        invalid(field, text, NameRules.errorMessages(labelValue: text))
       }
     }
   }

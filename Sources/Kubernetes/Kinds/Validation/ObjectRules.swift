@@ -4,7 +4,7 @@ public import Documents
 /// The rules that an API server has for objects beyond their schema: for all who store objects.
 public enum ObjectRules {
   /// The annotation of a pod that a kubelet makes to show what it runs by itself.
-  public static let mirrorMark = "kubernetes.io/config.mirror"
+  public static let mirrorAnnotation = "kubernetes.io/config.mirror"
 
   /// All that is wrong with an object whose defaults are filled in; empty if nothing is.
   /// - Parameter existing: the object that it replaces; nil if it is new.

@@ -36,11 +36,11 @@ public enum ObjectWarnings {
       default: ""
       }
     if use.isEmpty { return [] }
-    let complaints = NameRules.complaints(label: object.text("metadata", "name"))
-    if complaints.isEmpty { return [] }
+    let errorMessages = NameRules.errorMessages(label: object.text("metadata", "name"))
+    if errorMessages.isEmpty { return [] }
     return [
       "metadata.name: this is used in \(use), which can result in surprising behavior; a DNS label is "
-        + "recommended: [\(complaints.joined(separator: " "))]"
+        + "recommended: [\(errorMessages.joined(separator: " "))]"
     ]
   }
 

@@ -76,7 +76,7 @@ extension RuleChecker {
     }
     if spec["usages"] == nil { required("usages") }
     check(spec["usages"], .eachOf(Self.usages), at: "usages")
-    if let seconds = spec["expirationSeconds"]?.wholeNumber, seconds < 600 {
+    if let seconds = spec["expirationSeconds"]?.integerValue, seconds < 600 {
       invalid(
         "expirationSeconds", .integer(seconds),
         "may not specify a duration less than 600 seconds (10 minutes)")
@@ -101,7 +101,7 @@ extension RuleChecker {
       ("groupPriorityMinimum", 20_000), ("versionPriority", 1_000),
     ]
     for bound in bounds {
-      let priority = spec[bound.field]?.wholeNumber ?? 0
+      let priority = spec[bound.field]?.integerValue ?? 0
       if priority <= 0 || priority > bound.most {
         invalid(bound.field, .integer(priority), "must be positive and less than \(bound.most)")
       }

@@ -27,8 +27,8 @@ extension RuleChecker {
   }
 
   private mutating func checkDataKey(_ name: String, in field: String) {
-    let complaints = NameRules.complaints(dataKey: name)
-    if !complaints.isEmpty { invalid("\(field)[\(name)]", name, complaints) }
+    let errorMessages = NameRules.errorMessages(dataKey: name)
+    if !errorMessages.isEmpty { invalid("\(field)[\(name)]", name, errorMessages) }
   }
 
   /// What a Secret of a type must hold.
@@ -66,8 +66,8 @@ extension RuleChecker {
   }
 
   private mutating func checkCredentials(_ text: String, at field: String) {
-    guard let complaint = JSONComplaint.text(Base64.decoded(text) ?? []) else { return }
-    report(.invalid, field, "Invalid value: \"<secret contents redacted>\": \(complaint)")
+    guard let errorMessage = JSONErrorMessage.text(Base64.decoded(text) ?? []) else { return }
+    report(.invalid, field, "Invalid value: \"<secret contents redacted>\": \(errorMessage)")
   }
 
   // MARK: Events
@@ -80,7 +80,7 @@ extension RuleChecker {
     if event["eventTime"] == nil { required("eventTime") }
     let controller = event["reportingController"]?.text ?? ""
     if controller.isEmpty { required("reportingController") }
-    invalid("reportingController", controller, NameRules.complaints(qualifiedName: controller))
+    invalid("reportingController", controller, NameRules.errorMessages(qualifiedName: controller))
     for field in ["reportingInstance", "action", "reason"] where Value.isMissing(event[field]) {
       required(field)
     }

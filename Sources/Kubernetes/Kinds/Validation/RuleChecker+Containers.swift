@@ -15,7 +15,8 @@ extension RuleChecker {
     checkPortNames(container)
     checkMounts(container)
     for probe in ["livenessProbe", "startupProbe"] {
-      if let count = container[path: probe, "successThreshold"]?.wholeNumber, count != 1, count >= 0
+      if let count = container[path: probe, "successThreshold"]?.integerValue, count != 1,
+        count >= 0
       {
         invalid("\(probe).successThreshold", .integer(count), "must be 1")
       }
@@ -151,7 +152,7 @@ extension RuleChecker {
     for name in found.dropFirst() {
       forbidden(name, "may not specify more than 1 handler type")
     }
-    if let seconds = handler[path: "sleep", "seconds"]?.wholeNumber,
+    if let seconds = handler[path: "sleep", "seconds"]?.integerValue,
       !(0...max(0, pod.graceSeconds)).contains(seconds)
     {
       invalid(

@@ -23,9 +23,9 @@ extension RuleChecker {
         "must be spec.names.plural+\".\"+spec.group", hint: ": \"\(plural).\(group)\"")
     }
     if !group.isEmpty {
-      let complaints = NameRules.complaints(subdomain: group)
-      invalid("spec.group", group, complaints)
-      if complaints.isEmpty, !group.contains(".") {
+      let errorMessages = NameRules.errorMessages(subdomain: group)
+      invalid("spec.group", group, errorMessages)
+      if errorMessages.isEmpty, !group.contains(".") {
         invalid("spec.group", .string(group), "should be a domain with at least one dot")
       }
     }
@@ -78,11 +78,11 @@ extension RuleChecker {
   private mutating func checkNames(_ names: Value) {
     for field in ["plural", "singular"] {
       guard let text = names[field]?.text, !text.isEmpty else { continue }
-      invalid("spec.names.\(field)", text, NameRules.complaints(label: text))
+      invalid("spec.names.\(field)", text, NameRules.errorMessages(label: text))
     }
     for field in ["kind", "listKind"] {
       guard let text = names[field]?.text, !text.isEmpty else { continue }
-      invalid("spec.names.\(field)", text, NameRules.complaints(label: text.lowercased()))
+      invalid("spec.names.\(field)", text, NameRules.errorMessages(label: text.lowercased()))
     }
   }
 
@@ -109,9 +109,9 @@ extension RuleChecker {
         duplicate("spec.versions[\(index)].name", .string(text))
       }
       // The first one stands in a field of its own as well.
-      let complaints = text.isEmpty ? [] : NameRules.complaints(label1035: text)
-      invalid("spec.versions[\(index)].name", text, complaints)
-      if index == 0 { invalid("spec.version", text, complaints) }
+      let errorMessages = text.isEmpty ? [] : NameRules.errorMessages(label1035: text)
+      invalid("spec.versions[\(index)].name", text, errorMessages)
+      if index == 0 { invalid("spec.version", text, errorMessages) }
     }
   }
 

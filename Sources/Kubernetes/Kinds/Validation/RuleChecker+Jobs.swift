@@ -97,8 +97,8 @@ extension RuleChecker {
       invalid(
         "schedule", .string(schedule),
         "cannot use TZ or CRON_TZ in schedule, use timeZone field instead")
-    } else if !schedule.isEmpty, let complaint = CronSchedule.complaint(schedule) {
-      invalid("schedule", .string(schedule), complaint)
+    } else if !schedule.isEmpty, let errorMessage = CronSchedule.errorMessage(schedule) {
+      invalid("schedule", .string(schedule), errorMessage)
     }
     guard let zone = spec["timeZone"]?.text else { return }
     if zone.isEmpty {

@@ -13,7 +13,7 @@ extension RuleChecker {
       required("metadata.name", "name or generateName is required")
     } else {
       invalid(
-        "metadata.name", name, NameRules.complaints(name: name, rule: NameRules.rule(for: type)))
+        "metadata.name", name, NameRules.errorMessages(name: name, rule: NameRules.rule(for: type)))
     }
     if kind == "batch/CronJob", name.utf8.count > 52 {
       invalid("metadata.name", .string(name), "must be no more than 52 characters")
@@ -26,7 +26,7 @@ extension RuleChecker {
     checkAnnotations(metadata["annotations"], at: "metadata.annotations")
     for (index, finalizer) in (metadata["finalizers"]?.elements ?? []).enumerated() {
       let text = finalizer.text ?? ""
-      invalid("metadata.finalizers[\(index)]", text, NameRules.complaints(qualifiedName: text))
+      invalid("metadata.finalizers[\(index)]", text, NameRules.errorMessages(qualifiedName: text))
     }
     checkOwners(metadata["ownerReferences"]?.elements ?? [])
     if kind == "/Namespace" { checkSecurityLevels(metadata["labels"]) }
@@ -48,7 +48,8 @@ extension RuleChecker {
     var bytes = 0
     for member in annotations?.object?.members ?? [] {
       if !NameRules.isQualifiedName(member.name) {
-        invalid(field, member.name, NameRules.complaints(qualifiedName: member.name.lowercased()))
+        invalid(
+          field, member.name, NameRules.errorMessages(qualifiedName: member.name.lowercased()))
       }
       bytes += member.name.utf8.count + (member.value.text?.utf8.count ?? 0)
     }
@@ -89,10 +90,10 @@ extension RuleChecker {
         checker.invalid("operator", requirement["operator"] ?? "", "not a valid selector operator")
       }
       let key = requirement["key"]?.text ?? ""
-      checker.invalid("key", key, NameRules.complaints(qualifiedName: key))
+      checker.invalid("key", key, NameRules.errorMessages(qualifiedName: key))
       for (index, value) in values.enumerated() {
         let text = value.text ?? ""
-        checker.invalid("values[\(index)]", text, NameRules.complaints(labelValue: text))
+        checker.invalid("values[\(index)]", text, NameRules.errorMessages(labelValue: text))
       }
     }
   }
@@ -126,7 +127,7 @@ extension RuleChecker {
         checker.invalid("operator", requirement["operator"] ?? "", "not a valid selector operator")
       }
       let key = requirement["key"]?.text ?? ""
-      checker.invalid("key", key, NameRules.complaints(qualifiedName: key))
+      checker.invalid("key", key, NameRules.errorMessages(qualifiedName: key))
     }
     each("matchFields", of: term) { checker, _, requirement in
       if requirement["key"] != "metadata.name" {
@@ -143,7 +144,7 @@ extension RuleChecker {
   mutating func checkAffinityTerm(_ term: Value) {
     for (index, namespace) in (term["namespaces"]?.elements ?? []).enumerated() {
       let text = namespace.text ?? ""
-      invalid("namespaces[\(index)]", text, NameRules.complaints(label: text))
+      invalid("namespaces[\(index)]", text, NameRules.errorMessages(label: text))
     }
   }
 
@@ -151,7 +152,7 @@ extension RuleChecker {
     let key = toleration["key"]?.text ?? ""
     let comparison = toleration["operator"]?.text ?? "Equal"
     let value = toleration["value"]?.text ?? ""
-    if !key.isEmpty { invalid("key", key, NameRules.complaints(qualifiedName: key)) }
+    if !key.isEmpty { invalid("key", key, NameRules.errorMessages(qualifiedName: key)) }
     if key.isEmpty, comparison != "Exists" {
       invalid(
         "operator", toleration["operator"] ?? "",
@@ -164,7 +165,7 @@ extension RuleChecker {
         "effect must be 'NoExecute' when `tolerationSeconds` is set")
     }
     switch comparison {
-    case "Equal": invalid("operator", value, NameRules.complaints(labelValue: value))
+    case "Equal": invalid("operator", value, NameRules.errorMessages(labelValue: value))
     case "Exists":
       if !value.isEmpty {
         invalid("operator", .string(value), "value must be empty when `operator` is 'Exists'")

@@ -38,7 +38,7 @@ extension RuleChecker {
     invalid(
       field, host,
       host.contains("*")
-        ? NameRules.complaints(wildcard: host) : NameRules.complaints(subdomain: host))
+        ? NameRules.errorMessages(wildcard: host) : NameRules.errorMessages(subdomain: host))
   }
 
   mutating func checkIngressPath(_ path: Value) {
@@ -63,7 +63,7 @@ extension RuleChecker {
     case (_?, _?): invalid("", "", "cannot set both resource and service backends")
     case (let service?, nil):
       let name = service[path: "port", "name"]?.text ?? ""
-      let number = service[path: "port", "number"]?.wholeNumber ?? 0
+      let number = service[path: "port", "number"]?.integerValue ?? 0
       if !name.isEmpty, number != 0 {
         invalid("", "", "cannot set both port name & port number")
       } else if name.isEmpty, number == 0 {
@@ -71,7 +71,7 @@ extension RuleChecker {
       } else if number != 0 {
         check(.integer(number), .port, at: "service.port.number")
       } else {
-        invalid("service.port.name", name, NameRules.complaints(portName: name))
+        invalid("service.port.name", name, NameRules.errorMessages(portName: name))
       }
     default: break
     }
@@ -120,10 +120,10 @@ extension RuleChecker {
     guard let start = port["port"] else {
       return invalid("endPort", end, "may not be specified when `port` is not specified")
     }
-    guard let first = start.wholeNumber else {
+    guard let first = start.integerValue else {
       return invalid("endPort", end, "may not be specified when `port` is non-numeric")
     }
-    if let last = end.wholeNumber, last < first {
+    if let last = end.integerValue, last < first {
       invalid("endPort", end, "must be greater than or equal to `port`")
     }
     check(end, .port, at: "endPort")

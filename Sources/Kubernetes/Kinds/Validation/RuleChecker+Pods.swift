@@ -17,7 +17,7 @@ extension RuleChecker {
     let volumes = (spec["volumes"]?.elements ?? []).compactMap { $0["name"]?.text }
     pod = PodScope(
       volumes: Set(volumes + claims.compactMap { $0[path: "metadata", "name"]?.text }),
-      graceSeconds: spec["terminationGracePeriodSeconds"]?.wholeNumber ?? 30)
+      graceSeconds: spec["terminationGracePeriodSeconds"]?.integerValue ?? 30)
     checkRepeated(volumes, "volumes")
     checkContainerNames(spec)
     checkPorts(spec)
@@ -65,7 +65,7 @@ extension RuleChecker {
     var seen: Set<String> = []
     each("containers", of: spec) { checker, _, container in
       checker.each("ports", of: container) { checker, _, port in
-        guard let hostPort = port["hostPort"]?.wholeNumber, hostPort != 0 else { return }
+        guard let hostPort = port["hostPort"]?.integerValue, hostPort != 0 else { return }
         let text =
           "\(port["protocol"]?.text ?? "TCP")/\(port["hostIP"]?.text ?? "")/\(hostPort)"
         if !seen.insert(text).inserted { checker.duplicate("hostPort", .string(text)) }

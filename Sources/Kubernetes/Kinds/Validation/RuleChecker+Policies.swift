@@ -6,8 +6,8 @@ extension RuleChecker {
   // MARK: Scaling and disruption
 
   mutating func checkScaler(_ spec: Value) {
-    let low = spec["minReplicas"]?.wholeNumber ?? 1
-    let high = spec["maxReplicas"]?.wholeNumber ?? 0
+    let low = spec["minReplicas"]?.integerValue ?? 1
+    let high = spec["maxReplicas"]?.integerValue ?? 0
     if low < 1 {
       invalid("minReplicas", .integer(low), "must be greater than or equal to 1")
       let metrics = spec["metrics"]?.elements ?? []
@@ -50,13 +50,13 @@ extension RuleChecker {
     if amounts.isEmpty {
       required("\(source).target", "must set an amount")
     }
-    if let share = target["averageUtilization"]?.wholeNumber, share < 1 {
+    if let share = target["averageUtilization"]?.integerValue, share < 1 {
       invalid("\(source).target.averageUtilization", .integer(share), "must be greater than 0")
     }
   }
 
   mutating func checkScalingRules(_ rules: Value) {
-    guard let seconds = rules["stabilizationWindowSeconds"]?.wholeNumber else { return }
+    guard let seconds = rules["stabilizationWindowSeconds"]?.integerValue else { return }
     let field = "stabilizationWindowSeconds"
     if seconds < 0 { invalid(field, .integer(seconds), "must be greater than or equal to zero") }
     if seconds > 3600 { invalid(field, .integer(seconds), "must be less than or equal to 3600") }
@@ -72,7 +72,7 @@ extension RuleChecker {
 
   mutating func checkPriority(_ priority: Value) {
     let name = priority[path: "metadata", "name"]?.text ?? ""
-    let value = priority["value"]?.wholeNumber ?? 0
+    let value = priority["value"]?.integerValue ?? 0
     let known = ["system-cluster-critical": 2_000_000_000, "system-node-critical": 2_000_001_000]
     if name.hasPrefix("system-") {
       if known[name] != Int(value) {
@@ -93,7 +93,7 @@ extension RuleChecker {
   // MARK: Flow control
 
   mutating func checkFlowSchema(_ spec: Value) {
-    let precedence = spec["matchingPrecedence"]?.wholeNumber ?? 0
+    let precedence = spec["matchingPrecedence"]?.integerValue ?? 0
     if precedence < 1 {
       invalid("matchingPrecedence", .integer(precedence), "must be a positive value")
     } else if precedence > 10_000 {
@@ -143,7 +143,7 @@ extension RuleChecker {
       invalid(
         "admissionReviewVersions", .array(versions), "must include at least one of v1, v1beta1")
     }
-    if let seconds = webhook["timeoutSeconds"]?.wholeNumber, !(1...30).contains(seconds) {
+    if let seconds = webhook["timeoutSeconds"]?.integerValue, !(1...30).contains(seconds) {
       invalid(
         "timeoutSeconds", .integer(seconds), "the timeout value must be between 1 and 30 seconds")
     }

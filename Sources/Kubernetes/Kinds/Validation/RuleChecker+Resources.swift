@@ -41,7 +41,7 @@ extension RuleChecker {
   ) {
     if use == .container, Self.containerResources.contains(name) { return }
     let field = field()
-    invalid(field, name, NameRules.complaints(qualifiedName: name))
+    invalid(field, name, NameRules.errorMessages(qualifiedName: name))
     if name.contains("/") { return }
     let isStandard = Self.standardResources.contains(name) || Self.isLargePages(name)
     let isUsable =

@@ -46,7 +46,7 @@ extension RuleChecker {
     if name.isEmpty { return required("externalName") }
     // A final dot says that the name is complete.
     if name.hasSuffix(".") { name.removeLast() }
-    invalid("externalName", name, NameRules.complaints(subdomain: name))
+    invalid("externalName", name, NameRules.errorMessages(subdomain: name))
     if spec["clusterIPs"] != nil || spec["clusterIP"] != nil {
       forbidden("clusterIPs", "may not be set when `type` is 'ExternalName'")
     }
@@ -124,7 +124,7 @@ extension RuleChecker {
     guard let seconds = spec[path: "sessionAffinityConfig", "clientIP", "timeoutSeconds"] else {
       return
     }
-    if !(1...86_400).contains(seconds.wholeNumber ?? 0) {
+    if !(1...86_400).contains(seconds.integerValue ?? 0) {
       invalid(field, seconds, "must be greater than 0 and less than 86400")
     }
   }
@@ -154,8 +154,8 @@ extension RuleChecker {
       invalid(field, .string(text), IPAddressText.rule)
       return invalid(field, .string(text), "must be a valid IP address")
     }
-    if let complaint = IPAddressText.endpointComplaint(address) {
-      invalid(field, .string(text), complaint)
+    if let errorMessage = IPAddressText.endpointMessage(address) {
+      invalid(field, .string(text), errorMessage)
     }
   }
 
@@ -172,7 +172,9 @@ extension RuleChecker {
     var names: Set<String> = []
     for (index, port) in (slice["ports"]?.elements ?? []).enumerated() {
       let name = port["name"]?.text ?? ""
-      if !name.isEmpty { invalid("ports[\(index)].name", name, NameRules.complaints(label: name)) }
+      if !name.isEmpty {
+        invalid("ports[\(index)].name", name, NameRules.errorMessages(label: name))
+      }
       if !names.insert(name).inserted { duplicate("ports[\(index)].name", .string(name)) }
     }
   }
@@ -183,10 +185,10 @@ extension RuleChecker {
     case "IPv4", "IPv6":
       if address?.isVersion6 != (type == "IPv6") {
         invalid("addresses", .string(text), "must be an \(type) address")
-      } else if let complaint = address.flatMap(IPAddressText.endpointComplaint) {
-        invalid("addresses", .string(text), complaint)
+      } else if let errorMessage = address.flatMap(IPAddressText.endpointMessage) {
+        invalid("addresses", .string(text), errorMessage)
       }
-    case "FQDN": invalid("addresses", text, NameRules.complaints(subdomain: text))
+    case "FQDN": invalid("addresses", text, NameRules.errorMessages(subdomain: text))
     default: break
     }
   }

@@ -51,7 +51,7 @@ extension RuleChecker {
     for source in sources.dropFirst() {
       forbidden(source, "may not specify more than 1 volume type")
     }
-    if let seconds = projection[path: "serviceAccountToken", "expirationSeconds"]?.wholeNumber,
+    if let seconds = projection[path: "serviceAccountToken", "expirationSeconds"]?.integerValue,
       seconds < 600
     {
       invalid(

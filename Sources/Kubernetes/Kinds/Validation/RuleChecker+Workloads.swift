@@ -31,12 +31,12 @@ extension RuleChecker {
 
   private static func isSound(_ selector: Value) -> Bool {
     (selector["matchLabels"]?.object?.members ?? []).allSatisfy {
-      NameRules.complaints(qualifiedName: $0.name).isEmpty
-        && NameRules.complaints(labelValue: $0.value.text ?? "").isEmpty
+      NameRules.errorMessages(qualifiedName: $0.name).isEmpty
+        && NameRules.errorMessages(labelValue: $0.value.text ?? "").isEmpty
     }
       && (selector["matchExpressions"]?.elements ?? []).allSatisfy {
         ["In", "NotIn", "Exists", "DoesNotExist"].contains($0["operator"]?.text ?? "")
-          && NameRules.complaints(qualifiedName: $0["key"]?.text ?? "").isEmpty
+          && NameRules.errorMessages(qualifiedName: $0["key"]?.text ?? "").isEmpty
       }
   }
 
@@ -67,8 +67,8 @@ extension RuleChecker {
 
   mutating func checkDeployment(_ spec: Value) {
     checkWorkload(spec, isStrict: true)
-    if let deadline = spec["progressDeadlineSeconds"]?.wholeNumber, deadline >= 0,
-      deadline <= spec["minReadySeconds"]?.wholeNumber ?? 0
+    if let deadline = spec["progressDeadlineSeconds"]?.integerValue, deadline >= 0,
+      deadline <= spec["minReadySeconds"]?.integerValue ?? 0
     {
       invalid("progressDeadlineSeconds", .integer(deadline), "must be greater than minReadySeconds")
     }

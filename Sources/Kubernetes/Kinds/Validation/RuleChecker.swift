@@ -40,7 +40,7 @@ public struct RuleChecker {
   mutating func check(_ value: Value, _ type: FieldType) {
     switch (type, value) {
     case (.structure(let type), .object(let object)):
-      guard let place = type.kubernetesPlace, let rules = TypeRules.byPlace[place],
+      guard let place = type.builtInIndex, let rules = TypeRules.byPlace[place],
         FixedPart.find(object, place) == nil
       else { return }
       check(value, object, type, rules)

@@ -74,7 +74,7 @@ final class TypeRules: Sendable {
   }
 
   private static func reaches(_ field: SchemaField, _ isReached: [Bool]) -> Bool {
-    guard isFollowed(field), let place = field.type.innermostStructure?.kubernetesPlace else {
+    guard isFollowed(field), let place = field.type.innermostStructure?.builtInIndex else {
       return false
     }
     return isReached[place]

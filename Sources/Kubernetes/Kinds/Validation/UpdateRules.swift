@@ -144,9 +144,9 @@ enum UpdateRules {
   }
 
   private static func pod(_ old: Value, _ new: Value) -> [FieldError] {
-    var errors = mirrorMark(old, new)
-    let before = old[path: "spec", "activeDeadlineSeconds"]?.wholeNumber
-    let after = new[path: "spec", "activeDeadlineSeconds"]?.wholeNumber
+    var errors = mirrorAnnotation(old, new)
+    let before = old[path: "spec", "activeDeadlineSeconds"]?.integerValue
+    let after = new[path: "spec", "activeDeadlineSeconds"]?.integerValue
     if let before, after ?? .max > before {
       errors.append(
         FieldError(
@@ -184,8 +184,8 @@ enum UpdateRules {
   }
 
   /// Whose pod it is never changes.
-  private static func mirrorMark(_ old: Value, _ new: Value) -> [FieldError] {
-    let mark = ObjectRules.mirrorMark
+  private static func mirrorAnnotation(_ old: Value, _ new: Value) -> [FieldError] {
+    let mark = ObjectRules.mirrorAnnotation
     let path = ["metadata", "annotations", mark]
     let before = value(old, path)
     if before == value(new, path) { return [] }

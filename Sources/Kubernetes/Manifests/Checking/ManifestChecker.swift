@@ -92,7 +92,7 @@ public struct ManifestChecker: Sendable {
     guard let type else {
       let position = members.first { $0.name == "kind" }?.node.position ?? node.position
       return [
-        .unknown(failure(position, table.complaint(apiVersion: apiVersion, kind: kind)))
+        .unknown(failure(position, table.errorMessage(apiVersion: apiVersion, kind: kind)))
       ]
     }
     var object = ObjectChecker(

@@ -63,7 +63,7 @@ struct ObjectChecker {
     guard let name else { return outcome(nil) }
     guard findings.allSatisfy(\.isTolerable) else {
       // Names are told with the rest, though the rules for a sound object are not looked at.
-      for text in NameRules.complaints(name: name, rule: NameRules.rule(for: type)) {
+      for text in NameRules.errorMessages(name: name, rule: NameRules.rule(for: type)) {
         report(metadata["name"]?.position ?? root.position, "metadata.name \"\(name)\": \(text)")
       }
       return outcome(nil)
@@ -122,8 +122,8 @@ struct ObjectChecker {
       }
       // What belongs to the cluster loses the namespace that it names.
       if !type.isNamespaced { return nil }
-      if let complaint = NamespaceName.complaint(text) {
-        report(node.position, "metadata.namespace \"\(text)\" \(complaint)")
+      if let errorMessage = NamespaceName.errorMessage(text) {
+        report(node.position, "metadata.namespace \"\(text)\" \(errorMessage)")
         return nil
       }
       if rules.requiresNamespace, text != rules.defaultNamespace {

@@ -59,7 +59,7 @@ public struct ObjectDeletion<Store: WritableObjectStore>: Sendable {
     }
     do throws(WriteFailure) {
       let write = try await request(type, namespace: namespace, name: name)
-      let done = try await ObjectWriter(store: store).carryOut(write, replacing: .record(record))
+      let done = try await DirectWriter(store: store).carryOut(write, replacing: .record(record))
       return Self.outcome(of: done.plan, type)
     } catch {
       switch error {
@@ -74,17 +74,17 @@ public struct ObjectDeletion<Store: WritableObjectStore>: Sendable {
 
   private func request(
     _ type: ResourceType, namespace: String?, name: String
-  ) async throws(WriteFailure) -> ObjectWrite {
+  ) async throws(WriteFailure) -> WriteRequest {
     var options = WriteOptions()
     options.isDryRun = isDryRun
     options.propagationPolicy = .background
     options.requester = .storeAdministrator
     if isForced { options.gracePeriodSeconds = 0 }
-    var write: ObjectWrite
+    var write: WriteRequest
     do throws(APIError) {
-      write = try ObjectWrite(
+      write = try WriteRequest(
         .delete, type: type, version: type.versions[0], namespace: namespace, name: name,
-        options: options, kinds: .kubernetes, at: Moment(seconds: now(), random: 0))
+        options: options, kinds: .kubernetes, at: RequestStamp(seconds: now(), random: 0))
     } catch { throw .refused(error) }
     write.keepsVersion = true
     do throws(StoreFailure) {

@@ -26,7 +26,7 @@ public struct ObjectReader<Store: ObjectStore>: Sendable {
     guard let type = ResourceTable.kubernetes.type(named: "customresourcedefinitions") else {
       fatalError("the table has no CustomResourceDefinition")
     }
-    return StoredDefinitions.served(try await list(type).map { ($0.key, $0.stored) })
+    return StoredCRDs.served(try await list(type).map { ($0.key, $0.stored) })
   }
 
   /// One object; nil if there is none.

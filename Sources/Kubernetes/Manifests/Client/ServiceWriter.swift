@@ -11,7 +11,7 @@ internal import Serialization
 struct ServiceWriter<Store: WritableObjectStore>: Sendable {
   /// A service on its way.
   struct Service: Sendable {
-    var write: ObjectWrite
+    var write: WriteRequest
     /// The records that decide as well.
     var others: [Bytes: StoredRecord]
     /// What is there; nil: nothing.
@@ -21,7 +21,7 @@ struct ServiceWriter<Store: WritableObjectStore>: Sendable {
     /// The row that it was planned in.
     fileprivate var row = 0
 
-    init(write: ObjectWrite, others: [Bytes: StoredRecord]) {
+    init(write: WriteRequest, others: [Bytes: StoredRecord]) {
       self.write = write
       self.others = others
     }
@@ -30,13 +30,13 @@ struct ServiceWriter<Store: WritableObjectStore>: Sendable {
   /// What comes next for a service.
   enum Step: Sendable {
     /// It is as it should be.
-    case done(ObjectWriter<Store>.Done)
+    case done(DirectWriter<Store>.Done)
     /// This is to be carried out, before those that are planned later.
     case commit(WritePlan, RecordTransaction)
   }
 
   private let store: Store
-  private var network: ServiceNetwork
+  private var network: ServiceAllocator
   /// Counts rows of plans that go by one another: when one fails, those behind it fail as well.
   private var row = 0
 
@@ -44,7 +44,7 @@ struct ServiceWriter<Store: WritableObjectStore>: Sendable {
   private static var attemptsMax: Int { 64 }
 
   /// - Parameter network: what services may have, as of now.
-  init(store: Store, network: ServiceNetwork) {
+  init(store: Store, network: ServiceAllocator) {
     self.store = store
     self.network = network
   }
@@ -64,7 +64,7 @@ struct ServiceWriter<Store: WritableObjectStore>: Sendable {
   }
 
   private mutating func next(_ service: inout Service) throws(APIError) -> Step {
-    let plan = try ObjectWriter<Store>.plan(
+    let plan = try DirectWriter<Store>.plan(
       &service.write, service.current, service.others, network: network)
     guard let transaction = plan.transaction(service.write.key, replacing: service.current) else {
       let revision = service.current?.modRevision ?? .zero
@@ -76,7 +76,7 @@ struct ServiceWriter<Store: WritableObjectStore>: Sendable {
   }
 
   private static func failure(_ error: APIError, _ service: Service) -> WriteFailure {
-    service.current.map { ObjectWriter<Store>.failure(error, service.write, $0) } ?? .refused(error)
+    service.current.map { DirectWriter<Store>.failure(error, service.write, $0) } ?? .refused(error)
   }
 
   /// Begins a new row with what is in the store now.
@@ -84,7 +84,7 @@ struct ServiceWriter<Store: WritableObjectStore>: Sendable {
     row += 1
     let needs = service.write.needs
     service.others = try await reaching { (self) async throws(StoreFailure) in
-      let records = try await self.store.others(needs + ServiceNetwork.recordKeys)
+      let records = try await self.store.others(needs + ServiceAllocator.recordKeys)
       // Mostly those were faster that were planned here. A kube-apiserver's addresses are not in these records.
       if service.attempts > 1 || !self.network.resume(from: records) { try await self.renew() }
       return records

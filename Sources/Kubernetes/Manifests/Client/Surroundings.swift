@@ -23,19 +23,21 @@ extension WritableObjectStore {
   /// The records of what services may have, by their keys.
   func ranges() async throws(StoreFailure) -> [Bytes: StoredRecord] {
     var ranges: [Bytes: StoredRecord] = [:]
-    for record in try await records(at: ServiceNetwork.recordKeys) { ranges[record.key] = record }
+    for record in try await records(at: ServiceAllocator.recordKeys) { ranges[record.key] = record }
     return ranges
   }
 
   /// Which addresses and ports services may have, and which they have. Cost: reads all services.
-  func network() async throws(StoreFailure) -> ServiceNetwork? {
+  func network() async throws(StoreFailure) -> ServiceAllocator? {
     // Before the services: whoever finds these records unchanged later knows all that took something.
-    guard var network = ServiceNetwork(try await ranges()),
+    guard var network = ServiceAllocator(try await ranges()),
       let type = ResourceTable.kubernetes.type(named: "services")
     else { return nil }
-    try await forEach(below: ServiceNetwork.addressPrefix) { network.note(address: $0) }
+    try await forEach(below: ServiceAllocator.addressPrefix) { network.note(address: $0) }
     try await forEach(below: type.prefix()) { record in
-      if let service = StoredValue(record.value).object { network.take(ServiceClaims(service)) }
+      if let service = StoredValue(record.value).object {
+        network.take(ServiceAllocations(service))
+      }
     }
     return network
   }

@@ -28,7 +28,7 @@ struct ImportQueue<Store: WritableObjectStore> {
   /// An object that is about to be written.
   struct Item: Sendable {
     fileprivate var ticket: Ticket
-    var write: ObjectWrite
+    var write: WriteRequest
     /// The records that it goes by.
     var others: [Bytes: StoredRecord]
   }
@@ -76,7 +76,7 @@ struct ImportQueue<Store: WritableObjectStore> {
   /// Has an object written, together with others.
   /// - Parameter others: the records that it goes by.
   mutating func start(
-    _ manifest: Manifest, _ write: ObjectWrite, among others: [Bytes: StoredRecord],
+    _ manifest: Manifest, _ write: WriteRequest, among others: [Bytes: StoredRecord],
     _ group: inout TaskGroup<Finished>
   ) {
     batch.append(Item(ticket: ticket(manifest, write.key), write: write, others: others))
@@ -177,7 +177,7 @@ struct ImportQueue<Store: WritableObjectStore> {
       do throws(StoreFailure) {
         switch try await objects.store.commit(transaction) {
         case .written(let revision):
-          let done = ObjectWriter<Store>.Done(
+          let done = DirectWriter<Store>.Done(
             plan: plan, former: service.current, revision: revision)
           return .over([(ticket, objects.outcome(of: done, service.write))])
         case .conflict(let record):

@@ -34,7 +34,7 @@ struct ImportTerms<Store: WritableObjectStore> {
   /// Seconds for which others may have changed something that is not noticed.
   private static var secondsMax: Int64 { 2 }
   /// Beyond: all are read again.
-  private static var answersMax: Int { 10_000 }
+  private static var responsesMax: Int { 10_000 }
   /// Beyond: all are put together again.
   private static var gatheredMax: Int { 1_000 }
 
@@ -57,7 +57,7 @@ struct ImportTerms<Store: WritableObjectStore> {
 
   /// Gives a request the policies, and finds the records that it needs.
   mutating func others(
-    for write: inout ObjectWrite
+    for write: inout WriteRequest
   ) async throws(StoreFailure) -> [Bytes: StoredRecord] {
     if let policies {
       write.policies = policies
@@ -85,7 +85,7 @@ struct ImportTerms<Store: WritableObjectStore> {
 
   /// Reads what is not known, or not known well enough.
   private mutating func read(_ needs: [Bytes]) async throws(StoreFailure) {
-    if answers.count > Self.answersMax { answers = [:] }
+    if answers.count > Self.responsesMax { answers = [:] }
     let time = now()
     let missing = needs.filter { need in
       answers[need].map { time - $0.time > Self.secondsMax } ?? true

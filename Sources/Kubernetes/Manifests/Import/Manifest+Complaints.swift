@@ -4,21 +4,21 @@ internal import Serialization
 
 extension Manifest {
   /// Why it was not applied, with the places in its file.
-  func complaints(about failure: WriteFailure) -> [ManifestError] {
+  func errorMessages(about failure: WriteFailure) -> [ManifestError] {
     switch failure {
-    case .store(let error): return [complaint(error.message)]
+    case .store(let error): return [errorMessage(error.message)]
     case .unreadable(let record):
       let key = String(decoding: record.key, as: UTF8.self)
       let stored = StoredValue(record.value)
       let form = stored.object?["apiVersion"]?.text ?? stored.name
       return [
-        complaint(
+        errorMessage(
           stored == .unknown
             ? "the store holds something under \(key) that is no object; it is not overwritten"
             : "the store holds it as \(form) under \(key), which is not overwritten: change it "
               + "through the API server that wrote it")
       ]
-    case .overtaken(let times): return [complaint(WriteFailure.text(overtaken: times))]
+    case .overtaken(let times): return [errorMessage(WriteFailure.text(overtaken: times))]
     case .refused(let error):
       let causes = error.details?.causes ?? []
       if error.reason == "Invalid", causes.contains(where: { !$0.field.isEmpty }) {
@@ -28,19 +28,19 @@ extension Manifest {
           .sorted { $0.position ?? .start < $1.position ?? .start }
       }
       if error.reason == "NotFound", error.details?.kind == "namespaces" {
-        return [complaint("there is no namespace \"\(namespace ?? "")\"", at: namespacePosition)]
+        return [errorMessage("there is no namespace \"\(namespace ?? "")\"", at: namespacePosition)]
       }
       if causes.contains(where: { $0.reason == .namespaceTerminating }) {
         return [
-          complaint(
+          errorMessage(
             "the namespace \"\(namespace ?? "")\" is being deleted", at: namespacePosition)
         ]
       }
-      return [complaint(error.explanation)]
+      return [errorMessage(error.explanation)]
     }
   }
 
-  private func complaint(_ reason: String, at place: Position? = nil) -> ManifestError {
+  private func errorMessage(_ reason: String, at place: Position? = nil) -> ManifestError {
     ManifestError(file: file, position: place ?? position, message: "\(title): \(reason)")
   }
 
@@ -57,7 +57,7 @@ extension Manifest {
 
   /// That nobody will know what was applied.
   var untracked: ManifestError {
-    complaint(
+    errorMessage(
       "it is too long to be kept in an annotation as well; what the manifest gives up later will "
         + "stay, and pruning spares it")
   }

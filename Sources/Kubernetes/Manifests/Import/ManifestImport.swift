@@ -202,13 +202,13 @@ public struct ManifestImport<Store: WritableObjectStore> {
         var write = try request(manifest)
         let others = try await others(for: &write)
         applied?.insert(manifest)
-        if write.needsNetwork, case .some(.some) = services {
+        if write.needsAllocator, case .some(.some) = services {
           queue.start(manifest, .init(write: write, others: others), &group)
         } else {
           queue.start(manifest, write, among: others, &group)
         }
       } catch {
-        if !isFinal(error) { queue.add(manifest.complaints(about: error)) }
+        if !isFinal(error) { queue.add(manifest.errorMessages(about: error)) }
         return
       }
       // Later documents may be of the kind, or in the namespace, that this one makes.
@@ -230,7 +230,7 @@ public struct ManifestImport<Store: WritableObjectStore> {
     }
   }
 
-  private func request(_ manifest: Manifest) throws(WriteFailure) -> ObjectWrite {
+  private func request(_ manifest: Manifest) throws(WriteFailure) -> WriteRequest {
     do throws(APIError) { return try objects.request(manifest, checker.table) } catch {
       throw .refused(error)
     }
@@ -238,7 +238,7 @@ public struct ManifestImport<Store: WritableObjectStore> {
 
   /// The records that the plan for a manifest goes by.
   private mutating func others(
-    for write: inout ObjectWrite
+    for write: inout WriteRequest
   ) async throws(WriteFailure) -> [Bytes: StoredRecord] {
     do throws(StoreFailure) {
       let others = try await terms.others(for: &write)
@@ -246,7 +246,7 @@ public struct ManifestImport<Store: WritableObjectStore> {
         try await loadDefinitions()
         write.kinds = checker.table
       }
-      if write.needsNetwork, services == nil {
+      if write.needsAllocator, services == nil {
         services = .some(
           try await store.network().map { ServiceWriter(store: store, network: $0) })
       }
@@ -264,7 +264,7 @@ public struct ManifestImport<Store: WritableObjectStore> {
       _ = try write.plan(nil, others)
       return []
     } catch {
-      return error.reason == "Invalid" ? manifest.complaints(about: .refused(error)) : []
+      return error.reason == "Invalid" ? manifest.errorMessages(about: .refused(error)) : []
     }
   }
 
@@ -330,7 +330,7 @@ public struct ManifestImport<Store: WritableObjectStore> {
     case .failure(let error):
       if isFinal(error) { return }
       summary.failed += 1
-      for error in manifest.complaints(about: error) { report(.failed(error)) }
+      for error in manifest.errorMessages(about: error) { report(.failed(error)) }
     }
   }
 

@@ -41,7 +41,7 @@ struct ObjectImport<Store: WritableObjectStore>: Sendable {
   /// Random numbers for unique identifiers.
   let random: @Sendable () -> UInt64
   /// Namespaces and other objects that most manifests go by.
-  private let known = KnownObjects()
+  private let known = ObjectCache()
 
   init(
     store: Store, isDryRun: Bool, showsDifferences: Bool, now: @escaping @Sendable () -> Int64,
@@ -55,16 +55,16 @@ struct ObjectImport<Store: WritableObjectStore>: Sendable {
   }
 
   /// The request that has a manifest applied.
-  func request(_ manifest: Manifest, _ kinds: ResourceTable) throws(APIError) -> ObjectWrite {
+  func request(_ manifest: Manifest, _ kinds: ResourceTable) throws(APIError) -> WriteRequest {
     var options = WriteOptions()
     options.isDryRun = isDryRun
     options.requester = .storeAdministrator
     // kubectl's own name: it takes these fields for what it applied itself, and hands them on to server-side apply.
     options.fieldManager = "kubectl-client-side-apply"
     let high = random()
-    var write = try ObjectWrite(
+    var write = try WriteRequest(
       applying: manifest, options: options, kinds: kinds,
-      at: Moment(seconds: now(), random: UInt128(high) << 64 | UInt128(random())))
+      at: RequestStamp(seconds: now(), random: UInt128(high) << 64 | UInt128(random())))
     write.read = { [known] in known.object(of: $0) }
     return write
   }
@@ -86,13 +86,13 @@ struct ObjectImport<Store: WritableObjectStore>: Sendable {
     var outcomes: [Result<ImportResult, WriteFailure>] = []
     for item in items {
       do throws(WriteFailure) {
-        var known = found.map { ObjectWriter<Store>.Known.record($0[item.write.key]) } ?? .nothing
+        var known = found.map { DirectWriter<Store>.Known.record($0[item.write.key]) } ?? .nothing
         if found == nil, isDryRun || areExpected {
           do throws(StoreFailure) {
             known = .record(try await store.record(item.write.key))
           } catch { throw .store(error) }
         }
-        let done = try await ObjectWriter(store: store)
+        let done = try await DirectWriter(store: store)
           .carryOut(item.write, replacing: known, among: item.others)
         outcomes.append(.success(try result(of: done, item.write)))
       } catch {
@@ -104,13 +104,13 @@ struct ObjectImport<Store: WritableObjectStore>: Sendable {
 
   /// What became of a request that was carried out.
   func outcome(
-    of done: ObjectWriter<Store>.Done, _ write: ObjectWrite
+    of done: DirectWriter<Store>.Done, _ write: WriteRequest
   ) -> Result<ImportResult, WriteFailure> {
     Result { () throws(WriteFailure) in try result(of: done, write) }
   }
 
   private func result(
-    of done: ObjectWriter<Store>.Done, _ write: ObjectWrite
+    of done: DirectWriter<Store>.Done, _ write: WriteRequest
   ) throws(WriteFailure) -> ImportResult {
     var result = ImportResult(
       action: done.former == nil ? .created : done.plan.change == .none ? .unchanged : .configured,

@@ -12,7 +12,7 @@ extension ObjectDescription {
         $0.text("key") + ($0.text("value").isEmpty ? "" : "=\($0.text("value"))") + ":"
           + $0.text("effect")
       })
-    text.pair("Unschedulable", Cells.truth(node[path: "spec", "unschedulable"], or: false))
+    text.pair("Unschedulable", Cells.boolValue(node[path: "spec", "unschedulable"], or: false))
     describeConditions(node, details: true)
     text.line("Addresses:")
     for address in node.list("status", "addresses") {
@@ -61,7 +61,7 @@ extension ObjectDescription {
       let `protocol` = port.text("protocol", or: "TCP")
       text.add(["Port:", port.text("name", or: "<unset>"), "\(port.number("port"))/\(`protocol`)"])
       text.pair("TargetPort", "\(port.text("targetPort", or: port.text("port")))/\(`protocol`)")
-      if let node = port["nodePort"]?.wholeNumber, node > 0 {
+      if let node = port["nodePort"]?.integerValue, node > 0 {
         text.add(["NodePort:", port.text("name", or: "<unset>"), "\(node)/\(`protocol`)"])
       }
     }

@@ -5,7 +5,7 @@ extension ObjectDescription {
   mutating func describePod(_ pod: Value) {
     let summary = PodSummary(pod)
     describeIdentity(pod) { text in
-      if let priority = pod[path: "spec", "priority"]?.wholeNumber {
+      if let priority = pod[path: "spec", "priority"]?.integerValue {
         text.pair("Priority", String(priority))
       }
       for (label, field) in [
@@ -24,7 +24,9 @@ extension ObjectDescription {
     text.pair("IP", pod.text("status", "podIP"))
     let addresses = pod.list("status", "podIPs").map { $0.text("ip") }
     if addresses.count > 1 { text.pairs("IPs", addresses) }
-    let owner = pod.list("metadata", "ownerReferences").first { $0["controller"]?.truth == true }
+    let owner = pod.list("metadata", "ownerReferences").first {
+      $0["controller"]?.boolValue == true
+    }
     if let owner { text.pair("Controlled By", owner.text("kind") + "/" + owner.text("name")) }
     describe(
       containers: pod.list("spec", "initContainers"),
@@ -76,7 +78,7 @@ extension ObjectDescription {
       if let last = status["lastState"], last.object?.isEmpty == false {
         describe(state: last, label: "Last State", indent: indent)
       }
-      text.pair("Ready", status["ready"]?.truth == true ? "True" : "False", indent: indent)
+      text.pair("Ready", status["ready"]?.boolValue == true ? "True" : "False", indent: indent)
       text.pair("Restart Count", String(status.number("restartCount")), indent: indent)
     }
     for (label, field) in [("Limits", "limits"), ("Requests", "requests")] {
@@ -97,7 +99,7 @@ extension ObjectDescription {
     if mounts.isEmpty { text.pair("Mounts", Cells.none, indent: indent) }
     if !mounts.isEmpty { text.line("Mounts:", indent: indent) }
     for mount in mounts {
-      let mode = mount["readOnly"]?.truth == true ? "ro" : "rw"
+      let mode = mount["readOnly"]?.boolValue == true ? "ro" : "rw"
       text.line(
         "\(mount.text("mountPath")) from \(mount.text("name")) (\(mode))", indent: indent + 1)
     }
@@ -188,7 +190,7 @@ extension ObjectDescription {
       toleration.text("key") + (value.isEmpty ? "" : "=\(value)")
       + (effect.isEmpty ? "" : ":\(effect)")
     if toleration.text("operator") == "Exists", value.isEmpty { text += " op=Exists" }
-    if let seconds = toleration["tolerationSeconds"]?.wholeNumber { text += " for \(seconds)s" }
+    if let seconds = toleration["tolerationSeconds"]?.integerValue { text += " for \(seconds)s" }
     return text
   }
 }

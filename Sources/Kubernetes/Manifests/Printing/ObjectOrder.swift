@@ -15,7 +15,7 @@ public struct ObjectOrder: Sendable {
 
   private enum Key {
     case missing
-    case truth(Bool)
+    case boolValue(Bool)
     case number(Double)
     case amount(Double, String)
     case text(String)
@@ -48,7 +48,7 @@ public struct ObjectOrder: Sendable {
     else { return .missing }
     return switch found {
     case .null: .missing
-    case .bool(let truth): .truth(truth)
+    case .bool(let boolValue): .boolValue(boolValue)
     case .integer(let number): .number(Double(number))
     case .number(let number): .number(number)
     case .string(let text): Self.amount(text).map { .amount($0, text) } ?? .text(text)
@@ -61,7 +61,7 @@ public struct ObjectOrder: Sendable {
     case (.missing, .missing): false
     case (.missing, _): true
     case (_, .missing): false
-    case (.truth(let left), .truth(let right)): !left && right
+    case (.boolValue(let left), .boolValue(let right)): !left && right
     case (.number(let left), .number(let right)): left < right
     case (.amount(let left, _), .amount(let right, _)): left < right
     case (.text(let left), .text(let right)), (.amount(_, let left), .text(let right)),
@@ -74,7 +74,7 @@ public struct ObjectOrder: Sendable {
   private static func rank(_ key: Key) -> Int {
     switch key {
     case .missing: 0
-    case .truth: 1
+    case .boolValue: 1
     case .number: 2
     case .amount, .text: 3
     case .other: 4

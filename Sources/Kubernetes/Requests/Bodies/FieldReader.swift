@@ -21,7 +21,7 @@ public struct FieldReader {
 
   public let wording: Wording
   /// Fields that the kind does not have, and those that occur twice.
-  public private(set) var strictComplaints: [String] = []
+  public private(set) var strictMessages: [String] = []
   /// The first value of a wrong type; the rest is read nevertheless, as another mistake may weigh more.
   private var firstMismatch: String?
   /// Whether 1.0 is no whole number. An API server reads objects of stored definitions without types at first, where it is one.
@@ -44,7 +44,7 @@ public struct FieldReader {
   public static func repeatedFields(in written: OrderedValue) -> [String] {
     var reader = FieldReader()
     reader.findRepeated(in: written)
-    return reader.strictComplaints
+    return reader.strictMessages
   }
 
   private mutating func findRepeated(in written: OrderedValue) {
@@ -204,8 +204,8 @@ public struct FieldReader {
       }
       return value
     case (.time, .string(let text)), (.microTime, .string(let text)):
-      if let complaint = TimeComplaint.text(text, hasMicroseconds: type == .microTime) {
-        throw Failure(message: complaint)
+      if let errorMessage = TimeErrorMessage.text(text, hasMicroseconds: type == .microTime) {
+        throw Failure(message: errorMessage)
       }
       return value
     case (.time, _), (.microTime, _):
@@ -217,7 +217,9 @@ public struct FieldReader {
         message: "json: cannot unmarshal \(Self.name(of: written, isNumeric: true)) into Go value "
           + "of type int32")
     case (.quantity, .string(let text)):
-      if let complaint = Self.complaint(quantity: text) { throw Failure(message: complaint) }
+      if let errorMessage = Self.errorMessage(quantity: text) {
+        throw Failure(message: errorMessage)
+      }
       return value
     case (.quantity, _): throw Failure(message: Self.quantityForm)
     default: return mismatch(written, type)
@@ -228,7 +230,7 @@ public struct FieldReader {
     "quantities must match the regular expression "
     + "'^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'"
 
-  private static func complaint(quantity text: String) -> String? {
+  private static func errorMessage(quantity text: String) -> String? {
     if Quantity(text) != nil { return nil }
     var rest = Bytes(text.utf8)[...]
     if rest.first == UInt8(ascii: "+") || rest.first == UInt8(ascii: "-") {
@@ -317,13 +319,13 @@ public struct FieldReader {
       let name = GoText.jsonKind(of: value)
       guard isNumeric, name == "number" else { return name }
       // Only a fraction or an exponent can be wrong about a whole number that is not too large.
-      let isWhole = value.wholeNumber == nil && written.value.wholeNumber != nil
+      let isWhole = value.integerValue == nil && written.value.integerValue != nil
       return "number \(value.jsonText)\(isWhole ? ".0" : "")"
     }
   }
 
   private mutating func complain(_ what: String, _ last: Step? = nil) {
-    guard strictComplaints.count < Self.complaintsMax else { return }
+    guard strictMessages.count < Self.complaintsMax else { return }
     var path = ""
     for step in steps + (last.map { [$0] } ?? []) {
       switch step {
@@ -331,6 +333,6 @@ public struct FieldReader {
       case .element(let index): path += "[\(index)]"
       }
     }
-    strictComplaints.append("\(what) field \"\(path)\"")
+    strictMessages.append("\(what) field \"\(path)\"")
   }
 }

@@ -64,13 +64,13 @@ public struct ObjectBody: Hashable, Sendable {
       throw Self.unusable(named, as: kind, error.message)
     }
     // What the binary form holds beyond the kind's fields nobody complains of.
-    if encoding != .protobuf, !reader.strictComplaints.isEmpty {
+    if encoding != .protobuf, !reader.strictMessages.isEmpty {
       switch validation {
       case .strict:
         throw Self.unusable(
           named, as: kind,
-          "strict decoding error: " + reader.strictComplaints.joined(separator: ", "))
-      case .warn: warnings = reader.strictComplaints
+          "strict decoding error: " + reader.strictMessages.joined(separator: ", "))
+      case .warn: warnings = reader.strictMessages
       case .ignore: break
       }
     }
@@ -100,34 +100,34 @@ public struct ObjectBody: Hashable, Sendable {
   private static func written(
     _ bytes: Bytes, _ encoding: ObjectEncoding, as kind: GroupVersionKind
   ) throws(APIError) -> OrderedValue {
-    let complaint: String
+    let errorMessage: String
     switch encoding {
     case .json:
       do throws(SyntaxError) {
         return try OrderedValue(json: bytes, limits: limits)
       } catch {
-        complaint =
+        errorMessage =
           "couldn't get version/kind; json parse error: "
-          + (JSONComplaint.text(bytes) ?? error.message)
+          + (JSONErrorMessage.text(bytes) ?? error.message)
       }
     case .yaml:
       do throws(SyntaxError) {
         return try OrderedValue(yaml: bytes, limits: limits)
       } catch {
-        complaint = "yaml: line \(error.position.line): \(error.message)"
+        errorMessage = "yaml: line \(error.position.line): \(error.message)"
       }
     case .protobuf where !bytes.starts(with: StorageEnvelope.prefix):
-      complaint =
+      errorMessage =
         "provided data does not appear to be a protobuf message, expected prefix [107 56 115 0]"
     case .protobuf:
       do throws(CodecError) {
         return OrderedValue(try ObjectCodec.decode(renamed(bytes, as: kind)).value)
       } catch {
-        complaint = error.description
+        errorMessage = error.description
       }
     }
     throw .badRequest(
-      "the object provided is unrecognized (must be of type \(kind.kind)): \(complaint) "
+      "the object provided is unrecognized (must be of type \(kind.kind)): \(errorMessage) "
         + "(\(summary(bytes)))")
   }
 
@@ -192,13 +192,13 @@ public struct ObjectBody: Hashable, Sendable {
         "the API version in the data (\(named.apiVersion)) does not match the expected API version "
           + "(\(kind.apiVersion))")
     }
-    if let complaint = complaint(about: named, as: kind, kinds) {
-      throw unusable(named, as: kind, complaint)
+    if let errorMessage = errorMessage(about: named, as: kind, kinds) {
+      throw unusable(named, as: kind, errorMessage)
     }
   }
 
   /// Why objects of one kind cannot stand for those of another; nil if they are of one.
-  public static func complaint(
+  public static func errorMessage(
     about named: GroupVersionKind, as kind: GroupVersionKind, _ kinds: ResourceTable
   ) -> String? {
     if named.kind == kind.kind { return nil }

@@ -31,14 +31,14 @@ public struct ContinueToken: Hashable, Sendable {
   public init(_ text: String) throws(APIError) {
     let json = try Self.decoded(text)
     guard let value = try? Value(json: json) else {
-      throw Self.invalid(": \(JSONComplaint.text(json) ?? "the document is too deep")")
+      throw Self.invalid(": \(JSONErrorMessage.text(json) ?? "the document is too deep")")
     }
     guard value["v"]?.text == Self.version else {
       throw Self.invalid(
         ": server does not recognize this encoded version \(value["v"]?.text ?? "")")
     }
     let suffix = "(version \(Self.version))"
-    guard let revision = value["rv"]?.wholeNumber, revision != 0 else {
+    guard let revision = value["rv"]?.integerValue, revision != 0 else {
       throw Self.invalid(": incorrect encoded start resourceVersion \(suffix)")
     }
     guard let start = value["start"]?.text, !start.isEmpty else {

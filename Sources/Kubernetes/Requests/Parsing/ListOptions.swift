@@ -108,7 +108,7 @@ public struct ListOptions: Hashable, Sendable {
     }
     throw .badRequest(
       "invalid resource version: resourceVersion: Invalid value: \(GoText.quoted(version)): "
-        + GoText.complaint(number: version, "ParseUint"))
+        + GoText.errorMessage(number: version, "ParseUint"))
   }
 
   /// What does not go together.

@@ -73,7 +73,7 @@ public struct ObjectSelector: Hashable, Sendable {
   private static func text(_ object: Value, _ path: [String]) -> String {
     switch object.value(at: path) {
     case .string(let text)?: text
-    case .bool(let truth)?: String(truth)
+    case .bool(let boolValue)?: String(boolValue)
     case .integer(let number)?: String(number)
     default: ""
     }

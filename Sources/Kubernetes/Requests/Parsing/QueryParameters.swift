@@ -67,6 +67,6 @@ public struct QueryParameters: Hashable, Sendable {
 
   static func number(_ text: String) throws(APIError) -> Int64 {
     if let number = Int64(text) { return number }
-    throw .badRequest(GoText.complaint(number: text, "ParseInt"))
+    throw .badRequest(GoText.errorMessage(number: text, "ParseInt"))
   }
 }

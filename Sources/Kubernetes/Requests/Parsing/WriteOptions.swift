@@ -88,7 +88,7 @@ public struct WriteOptions: Sendable {
     func refuse(_ field: String, _ known: [String]) {
       errors.append(.unsupported(field, fields[field], known))
     }
-    orphansDependents = fields["orphanDependents"]?.truth
+    orphansDependents = fields["orphanDependents"]?.boolValue
     if let text = fields["propagationPolicy"]?.text {
       propagationPolicy = PropagationPolicy(rawValue: text)
       if orphansDependents != nil {
@@ -117,8 +117,8 @@ public struct WriteOptions: Sendable {
     } else if !validation.isEmpty {
       refuse("fieldValidation", ["", "Ignore", "Strict", "Warn"])
     }
-    isForced = fields["force"]?.truth
-    gracePeriodSeconds = fields["gracePeriodSeconds"]?.wholeNumber
+    isForced = fields["force"]?.boolValue
+    gracePeriodSeconds = fields["gracePeriodSeconds"]?.integerValue
     uid = fields[path: "preconditions", "uid"]?.text
     resourceVersion = fields[path: "preconditions", "resourceVersion"]?.text
     if !errors.isEmpty {

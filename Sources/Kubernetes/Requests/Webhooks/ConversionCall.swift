@@ -5,7 +5,7 @@ public import Primitives
 /// Objects of one kind that the webhook of their definition is to bring into another version.
 ///
 /// Source: https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definition-versioning.
-public struct ConversionCall: WebhookQuestion {
+public struct ConversionCall: WebhookRequest {
   /// The objects as they are. Never empty.
   let objects: [Value]
   /// The version that they are wanted in.
@@ -20,11 +20,11 @@ public struct ConversionCall: WebhookQuestion {
   /// Where the webhook is.
   public let address: WebhookAddress
 
-  /// - Parameter moment: has random bits that are others for each call.
+  /// - Parameter stamp: has random bits that are others for each call.
   /// - Throws: if the webhook takes no review that is known.
   init(
     _ objects: [Value], _ type: ResourceType, to apiVersion: String, _ schema: Schema,
-    at moment: Moment
+    at stamp: RequestStamp
   ) throws(APIError) {
     guard let webhook = type.conversion else { fatalError("\(type.kind) has no webhook") }
     let version = webhook.reviewVersions.first { ["v1", "v1beta1"].contains($0) }
@@ -34,7 +34,7 @@ public struct ConversionCall: WebhookQuestion {
     self.apiVersion = apiVersion
     self.schema = schema.type(apiVersion: apiVersion, kind: type.kind)
     reviewVersion = version
-    uid = moment.uniqueIdentifier
+    uid = stamp.uniqueIdentifier
     address = WebhookAddress(webhook.client)
   }
 

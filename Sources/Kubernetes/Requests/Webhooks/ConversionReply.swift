@@ -34,7 +34,7 @@ public struct ConversionReply: Sendable {
   public let failure: Failure?
 
   /// Reads an answer. Cost: O(its length).
-  public init(_ answer: WebhookAnswer, to call: ConversionCall) {
+  public init(_ answer: WebhookResponse, to call: ConversionCall) {
     self.call = call
     do throws(Problem) {
       objects = .success(try Self.objects(in: answer, to: call))
@@ -49,14 +49,14 @@ public struct ConversionReply: Sendable {
   // MARK: The answer
 
   private static func objects(
-    in answer: WebhookAnswer, to call: ConversionCall
+    in answer: WebhookResponse, to call: ConversionCall
   ) throws(Problem) -> [Value] {
     let review: Value
     do throws(WebhookFailure) { review = try answer.document(orFailing: "") } catch {
       throw Problem(.call, "failed: \(error.message)")
     }
-    if let complaint = complaint(about: review, to: call) {
-      throw Problem(.response, "failed: \(complaint)")
+    if let errorMessage = errorMessage(about: review, to: call) {
+      throw Problem(.response, "failed: \(errorMessage)")
     }
     let converted = review.list("response", "convertedObjects")
     if converted.count != call.objects.count {
@@ -72,7 +72,7 @@ public struct ConversionReply: Sendable {
   }
 
   /// Why a review holds no objects; nil if it may.
-  private static func complaint(about review: Value, to call: ConversionCall) -> String? {
+  private static func errorMessage(about review: Value, to call: ConversionCall) -> String? {
     // Nobody has ever held answers of the older version to all this.
     let isChecked = call.reviewVersion == "v1"
     let version = review.text("apiVersion")
@@ -101,12 +101,12 @@ public struct ConversionReply: Sendable {
   ) throws(Problem) -> Value {
     let original = call.objects[index]
     let isOnly = call.objects.count == 1
-    func invalid(_ complaint: String) -> Problem {
+    func invalid(_ errorMessage: String) -> Problem {
       Problem(
         .object,
         isOnly
-          ? "returned invalid object: \(complaint)"
-          : "returned invalid converted object at index \(index): \(complaint)")
+          ? "returned invalid object: \(errorMessage)"
+          : "returned invalid converted object at index \(index): \(errorMessage)")
     }
     for (field, title, wanted) in [
       ("apiVersion", "groupVersion", call.apiVersion), ("kind", "kind", original.text("kind")),

@@ -10,16 +10,16 @@ public import Serialization
 public final class PlannedConversions: @unchecked Sendable {
   /// What has been converted for the request.
   private let known: [ConversionReply]
-  private let moment: Moment
+  private let stamp: RequestStamp
   private let schema: Schema
   /// What has to be converted before the plan can be made.
   public private(set) var openCall: ConversionCall?
   /// What is answered because something could not be converted.
   public private(set) var refusal: APIError?
 
-  public init(_ known: [ConversionReply], _ moment: Moment, _ schema: Schema) {
+  public init(_ known: [ConversionReply], _ stamp: RequestStamp, _ schema: Schema) {
     self.known = known
-    self.moment = moment
+    self.stamp = stamp
     self.schema = schema
   }
 
@@ -32,7 +32,7 @@ public final class PlannedConversions: @unchecked Sendable {
     do throws(APIError) {
       // Numbers from here on belong to nothing else that the request makes up.
       let call = try ConversionCall(
-        objects, type, to: apiVersion, schema, at: moment.numbered(1 << 33 + known.count))
+        objects, type, to: apiVersion, schema, at: stamp.numbered(1 << 33 + known.count))
       if let reply = known.last(where: { $0.call.isSame(as: call) }) {
         return try reply.objects.get()
       }

@@ -57,8 +57,8 @@ public struct RecordConversion: Sendable {
   public func needsWebhook(_ value: Bytes) -> Bool { !isWanted(value) }
 
   /// Begins with some values. Cost: for those that change O(their length).
-  /// - Parameter moment: has random bits that are others for each call.
-  public func batch(_ values: [Bytes], at moment: Moment) throws(APIError) -> Batch {
+  /// - Parameter stamp: has random bits that are others for each call.
+  public func batch(_ values: [Bytes], at stamp: RequestStamp) throws(APIError) -> Batch {
     var batch = Batch(replacements: Array(repeating: nil, count: values.count))
     var objects: [Value] = []
     for (place, value) in values.enumerated() where changes(value) {
@@ -72,7 +72,7 @@ public struct RecordConversion: Sendable {
       }
     }
     if !objects.isEmpty {
-      batch.call = try ConversionCall(objects, type, to: apiVersion, schema, at: moment)
+      batch.call = try ConversionCall(objects, type, to: apiVersion, schema, at: stamp)
     }
     return batch
   }

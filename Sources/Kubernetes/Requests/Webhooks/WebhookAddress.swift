@@ -31,7 +31,7 @@ public struct WebhookAddress: Hashable, Sendable {
         namespace: reference.text("namespace"), name: reference.text("name"))
       self.service = service
       host = "\(service.name).\(service.namespace).svc"
-      port = HTTPSAddress.port(reference["port"]?.wholeNumber ?? 443)
+      port = HTTPSAddress.port(reference["port"]?.integerValue ?? 443)
       authority = "\(host):\(port)"
       path = HTTPSAddress.escaped(reference.text("path"))
       return
@@ -74,14 +74,14 @@ public struct WebhookAddress: Hashable, Sendable {
     }
     if spec["type"] == "ExternalName" { return (spec.text("externalName"), port) }
     let number = Int64(port)
-    guard let entry = spec.list("ports").first(where: { $0["port"]?.wholeNumber == number }) else {
+    guard let entry = spec.list("ports").first(where: { $0["port"]?.integerValue == number }) else {
       throw WebhookFailure("no service port \(port) found for service \(title)")
     }
     var places: [(host: String, port: Int)] = []
     for slice in records.lazy.filter({ $0.key != key }).compactMap(\.read)
     where slice[path: "metadata", "labels", "kubernetes.io/service-name"]?.text == service.name {
       let ports = slice.list("ports").filter { $0.text("name") == entry.text("name") }
-      guard let port = ports.first?["port"]?.wholeNumber else { continue }
+      guard let port = ports.first?["port"]?.integerValue else { continue }
       for endpoint in slice.list("endpoints") where endpoint["conditions"]?["ready"] != false {
         places += endpoint.list("addresses").prefix(1).compactMap(\.text)
           .map { ($0, HTTPSAddress.port(port)) }

@@ -34,7 +34,7 @@ public struct WriteTarget: Sendable {
   /// The name.
   public var name: String
   /// When it happens.
-  public var moment: Moment
+  public var stamp: RequestStamp
   /// How the plan gets objects into other versions, if a webhook does that.
   public var conversions: PlannedConversions?
   /// Whether the object stays in the version that it lies in.
@@ -42,12 +42,12 @@ public struct WriteTarget: Sendable {
 
   public init(
     type: ResourceType, version: String, namespace: String?, name: String, kinds: ResourceTable,
-    options: WriteOptions, moment: Moment
+    options: WriteOptions, stamp: RequestStamp
   ) {
     frame = Frame(type, version, kinds, options)
     self.namespace = namespace
     self.name = name
-    self.moment = moment
+    self.stamp = stamp
   }
 
   /// The kind.
@@ -75,7 +75,7 @@ public struct WriteTarget: Sendable {
   public var key: Bytes { type.key(namespace: namespace, name: name) }
 
   /// The time, as objects write it.
-  public var time: Value { .string(Timestamp.text(moment.seconds)) }
+  public var time: Value { .string(Timestamp.text(stamp.seconds)) }
 
   /// Holds what a request knows of the object against the object.
   /// - Parameter name: what is compared.
@@ -100,7 +100,7 @@ public struct WriteTarget: Sendable {
     else { return self }
     var target = WriteTarget(
       type: type, version: String(apiVersion.dropFirst(type.group.count + 1)),
-      namespace: namespace, name: name, kinds: kinds, options: options, moment: moment)
+      namespace: namespace, name: name, kinds: kinds, options: options, stamp: stamp)
     target.conversions = conversions
     target.keepsVersion = true
     return target
@@ -175,11 +175,11 @@ public struct WriteTarget: Sendable {
 
   /// An object as it is answered: with the fields that an answer always has.
   public func answered(_ object: Value) -> Value {
-    answerForm.map { ResponseForm.completed(object, $0) } ?? object
+    responseSchema.map { ResponseForm.completed(object, $0) } ?? object
   }
 
   /// The type whose objects have such fields; nil if there are none.
-  public var answerForm: SchemaType? { type.isStoredAsProtobuf ? schema : nil }
+  public var responseSchema: SchemaType? { type.isStoredAsProtobuf ? schema : nil }
 
   /// The object is refused for what is wrong with its fields.
   public func invalid(_ errors: [FieldError], _ object: Value? = nil) -> APIError {

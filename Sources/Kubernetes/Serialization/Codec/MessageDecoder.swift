@@ -246,8 +246,8 @@ struct MessageDecoder {
       return nil
     }
     if seconds == ProtobufTimestamp.range.lowerBound, nanoseconds == 0 { return nil }
-    let moment = ProtobufTimestamp(seconds: seconds, nanoseconds: nanoseconds)
-    return .string(isMicro ? moment.microText : moment.text)
+    let stamp = ProtobufTimestamp(seconds: seconds, nanoseconds: nanoseconds)
+    return .string(isMicro ? stamp.microText : stamp.text)
   }
 
   /// JSON inside a message, or an object in the storage form inside another.

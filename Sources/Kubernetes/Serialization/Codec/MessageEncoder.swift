@@ -54,7 +54,7 @@ struct MessageEncoder: ~Copyable {
     _ value: Value, as type: SchemaType, isWhole: Bool
   ) throws(CodecError) {
     root = value
-    guard let place = type.kubernetesPlace else { throw missing(type) }
+    guard let place = type.builtInIndex else { throw missing(type) }
     try write(value, place, isWhole: isWhole)
   }
 
@@ -183,8 +183,8 @@ struct MessageEncoder: ~Copyable {
       }
     case .map: try writeEntries(number, value, forms.all[Int(form.inner)])
     case .boolean:
-      guard case .bool(let truth) = value else { throw mismatch(value, "true or false") }
-      writer.prependVarintField(number, truth ? 1 : 0)
+      guard case .bool(let boolValue) = value else { throw mismatch(value, "true or false") }
+      writer.prependVarintField(number, boolValue ? 1 : 0)
     case .int32, .int64:
       writer.prependVarintField(number, UInt64(bitPattern: try whole(value, form.kind)))
     case .double:
@@ -250,12 +250,12 @@ struct MessageEncoder: ~Copyable {
     case .quantity:
       writer.prependField(1, try quantity(value))
     case .time, .microTime:
-      guard case .string(let text) = value, let moment = ProtobufTimestamp(text) else {
+      guard case .string(let text) = value, let stamp = ProtobufTimestamp(text) else {
         throw mismatch(value, "a time such as 2006-01-02T15:04:05Z")
       }
-      let nanoseconds = form.kind == .time ? 0 : moment.nanoseconds / 1000 * 1000
+      let nanoseconds = form.kind == .time ? 0 : stamp.nanoseconds / 1000 * 1000
       writer.prependVarintField(2, UInt64(nanoseconds))
-      writer.prependVarintField(1, UInt64(bitPattern: moment.seconds))
+      writer.prependVarintField(1, UInt64(bitPattern: stamp.seconds))
     case .any:
       // Of all that is in metadata, only these fields may be anything.
       if let creatorFields, path.field(of: root) == "metadata" {
@@ -329,6 +329,6 @@ struct MessageEncoder: ~Copyable {
 extension SchemaType {
   /// The fields in the order of their numbers; nil if there is no message for the type.
   var layout: ProtobufLayout? {
-    hasMessage ? kubernetesPlace.map { ProtobufLayout.kubernetes[$0] } : nil
+    hasMessage ? builtInIndex.map { ProtobufLayout.kubernetes[$0] } : nil
   }
 }

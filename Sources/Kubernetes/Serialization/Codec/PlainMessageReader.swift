@@ -40,7 +40,7 @@ struct PlainMessageReader {
 
   /// The object of a kind whose message fills `range`; nil: it takes a reader that can complain.
   mutating func object(_ type: SchemaType, in range: Range<Int>) -> Value.Object? {
-    guard let place = type.kubernetesPlace else { return nil }
+    guard let place = type.builtInIndex else { return nil }
     return try? readMessage(place, in: range)
   }
 
@@ -213,8 +213,8 @@ struct PlainMessageReader {
       guard ProtobufTimestamp.range.contains(seconds), parts.second < 1_000_000_000,
         seconds > ProtobufTimestamp.range.lowerBound
       else { throw Peculiarity() }
-      let moment = ProtobufTimestamp(seconds: seconds, nanoseconds: Int32(parts.second))
-      return .string(form.kind == .microTime ? moment.microText : moment.text)
+      let stamp = ProtobufTimestamp(seconds: seconds, nanoseconds: Int32(parts.second))
+      return .string(form.kind == .microTime ? stamp.microText : stamp.text)
     case .any:
       let content = Bytes(bytes[try readSmall(range, content: 1).content])
       if content.isEmpty { return nil }

@@ -7,7 +7,7 @@ extension Value {
   /// and of its type. It takes one pass over the text, and nothing is made that is not a part of the object.
   /// - Returns: the object without its nulls; nil for all that takes a reader that can complain, or be lenient.
   public init?(json bytes: Bytes, plainly type: SchemaType) {
-    guard let place = type.kubernetesPlace else { return nil }
+    guard let place = type.builtInIndex else { return nil }
     var reader = PlainObjectReader(bytes)
     guard let object = try? reader.readOnly(place) else { return nil }
     self = .object(object)
@@ -228,9 +228,9 @@ private struct PlainObjectReader {
   }
 
   private mutating func readTruth() throws(Peculiarity) -> Value {
-    let truth = next == UInt8(ascii: "t")
-    try take(word: truth ? "true" : "false")
-    return .bool(truth)
+    let boolValue = next == UInt8(ascii: "t")
+    try take(word: boolValue ? "true" : "false")
+    return .bool(boolValue)
   }
 
   /// A whole number of 32 bits.

@@ -6,7 +6,7 @@ extension Value {
   /// its type.
   /// - Returns: nil for all that takes a reader that can complain, or be lenient.
   public func read(plainly type: SchemaType) -> Value? {
-    guard let place = type.kubernetesPlace, case .object(let object) = self else { return nil }
+    guard let place = type.builtInIndex, case .object(let object) = self else { return nil }
     do throws(PlainValues.Peculiarity) {
       return try PlainValues().changed(object, place).map(Value.object) ?? self
     } catch { return nil }

@@ -11,7 +11,7 @@ public enum ResponseForm {
   private static func completed(_ value: Value, _ type: FieldType) -> Value {
     switch (type, value) {
     case (.structure(let type), .object(var object)):
-      guard let place = type.kubernetesPlace, reaches[place] else { return value }
+      guard let place = type.builtInIndex, reaches[place] else { return value }
       let contents = type.contents
       for index in object.members.indices {
         guard let field = contents.place(of: object.members[index].name),
@@ -59,7 +59,7 @@ public enum ResponseForm {
 
   @inline(never)
   private static func isReaching(_ type: FieldType) -> Bool {
-    guard let place = type.innermostStructure?.kubernetesPlace else { return false }
+    guard let place = type.innermostStructure?.builtInIndex else { return false }
     return reaches[place]
   }
 

@@ -7,6 +7,6 @@ extension Value {
   /// zero, what says nothing is not, and amounts and times are written in their one way. No defaults are filled in.
   public func inResponseForm(_ type: SchemaType) -> Value {
     let shaped = ObjectDefaults.shaped(self, type)
-    return type.kubernetesPlace == nil ? shaped : ResponseForm.completed(shaped, type)
+    return type.builtInIndex == nil ? shaped : ResponseForm.completed(shaped, type)
   }
 }

@@ -23,7 +23,7 @@ public struct ObjectMetadata: Hashable, Sendable {
     /// Which of the objects of that name.
     public var uid = ""
     /// Whether the owner, if it is deleted in the foreground, waits for the object.
-    public var isWaitedFor = false
+    public var blocksOwnerDeletion = false
   }
 
   /// Nil if the value cannot be read.
@@ -52,7 +52,7 @@ public struct ObjectMetadata: Hashable, Sendable {
     guard value.starts(with: StorageEnvelope.prefix) else { return true }
     let bytes = value.span
     var position = StorageEnvelope.prefix.count
-    do throws(AnswerFault) {
+    do throws(TranscodingError) {
       while position < bytes.count {
         let (tag, content) = try bytes.field(&position, until: bytes.count)
         if tag == 2 << 3 | 2, try mayDecide(bytes, object: content) { return true }
@@ -67,7 +67,7 @@ public struct ObjectMetadata: Hashable, Sendable {
 
   private static func mayDecide(
     _ bytes: Span<UInt8>, object: Range<Int>
-  ) throws(AnswerFault) -> Bool {
+  ) throws(TranscodingError) -> Bool {
     var position = object.lowerBound
     while position < object.upperBound {
       let (tag, metadata) = try bytes.field(&position, until: object.upperBound)
@@ -125,7 +125,7 @@ public struct ObjectMetadata: Hashable, Sendable {
       Owner(
         apiVersion: reference.text("apiVersion"), kind: reference.text("kind"),
         name: reference.text("name"), uid: reference.text("uid"),
-        isWaitedFor: reference["blockOwnerDeletion"] == true)
+        blocksOwnerDeletion: reference["blockOwnerDeletion"] == true)
     }
   }
 
@@ -153,7 +153,7 @@ public struct ObjectMetadata: Hashable, Sendable {
     while !reader.isAtEnd {
       let (number, wireType) = try reader.readTag()
       if number == 7, wireType == 0 {
-        owner.isWaitedFor = try reader.readVarint() != 0
+        owner.blocksOwnerDeletion = try reader.readVarint() != 0
         continue
       }
       guard wireType == 2 else {

@@ -1,7 +1,7 @@
 public import Primitives
 
 /// Why the bytes of an object could not be written as JSON.
-public enum AnswerFault: Error, Hashable {
+public enum TranscodingError: Error, Hashable {
   /// They are damaged.
   case damaged
   /// They hold something for which there is no short way.
@@ -15,7 +15,7 @@ extension Span<UInt8> {
   @inline(__always)
   public func field(
     _ position: inout Int, until end: Int
-  ) throws(AnswerFault) -> (tag: UInt64, content: Range<Int>) {
+  ) throws(TranscodingError) -> (tag: UInt64, content: Range<Int>) {
     // Nearly always the tag takes a byte, and so does the number or the length behind it.
     if position &+ 1 < end {
       let (first, second) = unsafe (self[unchecked: position], self[unchecked: position &+ 1])
@@ -35,7 +35,7 @@ extension Span<UInt8> {
   /// Passes the fields that follow as long as they have a number.
   public func skipFields(
     numbered number: UInt64, _ position: inout Int, until end: Int
-  ) throws(AnswerFault) {
+  ) throws(TranscodingError) {
     while position < end {
       var next = position
       guard try field(&next, until: end).tag >> 3 == number else { return }
@@ -46,7 +46,7 @@ extension Span<UInt8> {
   @inline(never)
   private func longField(
     _ position: inout Int, until end: Int
-  ) throws(AnswerFault) -> (tag: UInt64, content: Range<Int>) {
+  ) throws(TranscodingError) -> (tag: UInt64, content: Range<Int>) {
     let tag = try varint(&position, until: end)
     guard tag >= 1 << 3, tag < 1 << 32 else { throw .damaged }
     var start = position
@@ -67,7 +67,7 @@ extension Span<UInt8> {
 
   /// Passes a base-128 varint.
   @inline(__always)
-  public func varint(_ position: inout Int, until end: Int) throws(AnswerFault) -> UInt64 {
+  public func varint(_ position: inout Int, until end: Int) throws(TranscodingError) -> UInt64 {
     guard position < end else { throw .damaged }
     let byte = self[position]
     if byte < 0x80 {
@@ -82,7 +82,8 @@ extension Span<UInt8> {
   }
 
   @inline(never)
-  private func longVarint(_ position: inout Int, until end: Int) throws(AnswerFault) -> UInt64 {
+  private func longVarint(_ position: inout Int, until end: Int) throws(TranscodingError) -> UInt64
+  {
     var number: UInt64 = 0
     var shift: UInt64 = 0
     while shift < 64, position < end {

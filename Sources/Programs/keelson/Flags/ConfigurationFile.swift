@@ -123,7 +123,7 @@ struct ConfigurationFile: Sendable {
   private func text(of node: Node, for flag: FlagDefinition) throws(FlagError) -> String {
     switch node.value {
     case .string(let text): return text
-    case .bool(let truth): return truth ? "true" : "false"
+    case .bool(let boolValue): return boolValue ? "true" : "false"
     case .integer(let number):
       // etcd's files have durations in nanoseconds.
       if case .duration = flag.kind { return number == 0 ? "0" : "\(number)ns" }

@@ -19,7 +19,7 @@ struct KubernetesAuthority: Sendable {
   /// Administrator certificates with a notBefore earlier than this Unix time are revoked.
   var administratorBegin: Int64 = 0
 
-  private static let key = StoredAuthority.key
+  private static let key = StoredCA.key
   /// Ten years.
   static let usualSeconds: Int64 = 10 * 365 * 86_400
 
@@ -46,7 +46,7 @@ struct KubernetesAuthority: Sendable {
   private mutating func readRevocations(in member: Member) throws {
     let found = try member.store.range(RangeOperation(KeyRange(StoredRevocations.key)))
     let revocations = found.records.first.flatMap { StoredRevocations($0.value) }
-    administratorBegin = revocations?.earliestBegin(of: StoredAuthority.administrator) ?? 0
+    administratorBegin = revocations?.earliestBegin(of: StoredCA.administrator) ?? 0
   }
 
   /// Returns the mod revisions of the keys that `stored` reads, for detecting changes.
@@ -98,7 +98,7 @@ struct KubernetesAuthority: Sendable {
     return KubernetesAuthority(
       pair: try CertificateIssuer.makeAuthority(
         commonName: "keelson-kubernetes", validSeconds: usualSeconds),
-      token: StoredAuthority.makeToken { entropy.next() })
+      token: StoredCA.makeToken { entropy.next() })
   }
 
   init(pair: CertifiedKey, token: String) {
@@ -107,13 +107,13 @@ struct KubernetesAuthority: Sendable {
   }
 
   private init?(_ stored: Bytes) {
-    guard let stored = StoredAuthority(stored) else { return nil }
+    guard let stored = StoredCA(stored) else { return nil }
     pair = CertifiedKey(certificate: stored.certificate, privateKey: stored.privateKey)
     token = stored.token
   }
 
   private var encoded: Bytes {
-    StoredAuthority(certificate: pair.certificate, privateKey: pair.privateKey, token: token)
+    StoredCA(certificate: pair.certificate, privateKey: pair.privateKey, token: token)
       .encoded
   }
 }
@@ -127,7 +127,7 @@ struct InvalidAuthorityError: Error, CustomStringConvertible {
     "the CA is valid from \(CertificateDetails.moment(validity.lowerBound)) to"
       + " \(CertificateDetails.moment(validity.upperBound)), and this machine's clock is outside that period."
       + " Correct the clock. If the clock is right, replace the CA, which invalidates every kubeconfig: run"
-      + " 'keelsonctl del \(String(decoding: StoredAuthority.key, as: UTF8.self))' and restart each member"
+      + " 'keelsonctl del \(String(decoding: StoredCA.key, as: UTF8.self))' and restart each member"
   }
 }
 

@@ -115,12 +115,12 @@ struct KubernetesFiles: Sendable {
     _ authority: KubernetesAuthority, _ seconds: Int64, url: String
   ) throws {
     var description = CertificateDescription(
-      commonName: StoredAuthority.administrator, organization: "system:masters", usage: [.client],
+      commonName: StoredCA.administrator, organization: "system:masters", usage: [.client],
       validSeconds: seconds)
     description.earliestBegin = authority.administratorBegin
     let client = try CertificateIssuer.issue(description, by: authority.pair)
     let file = Kubeconfig(
-      server: url, authority: authority.pair.certificate, user: StoredAuthority.administrator,
+      server: url, authority: authority.pair.certificate, user: StoredCA.administrator,
       certificate: client.certificate, privateKey: client.privateKey, token: authority.token)
     try write(Bytes(file.text.utf8), "admin.kubeconfig", mode: 0o600)
   }

@@ -126,7 +126,7 @@ final class KubernetesServer: Sendable {
     tls.revocationFile = access.revocationFile
     let address = first.reachable.split(separator: "/").last.map(String.init) ?? ""
     var clients = ClientAuthenticator(
-      administrator: StoredAuthority.administrator, token: authority.token, others: access.tokens)
+      administrator: StoredCA.administrator, token: authority.token, others: access.tokens)
     clients.tokenRules = access.tokenRules
     clients.openID = access.openID
     clients.takesBootstrapTokens = access.takesBootstrapTokens
@@ -172,7 +172,7 @@ final class KubernetesServer: Sendable {
       do throws(MemberError) {
         try new.startControllers(
           controllers, rootCertificates: authority.pair.certificate,
-          authorityKey: authority.pair.privateKey, proxyCertificates: proxyAuthority.certificate,
+          caKey: authority.pair.privateKey, proxyCertificates: proxyAuthority.certificate,
           log: log
         ) { continuation.resume() }
       } catch { continuation.resume(throwing: error) }

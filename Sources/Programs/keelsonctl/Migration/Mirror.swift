@@ -30,7 +30,7 @@ final class Mirror: Sendable {
     source: StoreClient, destination: StoreClient, prefix: Bytes, newPrefix: Bytes,
     operationsMax: Int
   ) async throws(KeelsonError) {
-    let includesCredentials = prefix == newPrefix && StoredAuthority.key.starts(with: prefix)
+    let includesCredentials = prefix == newPrefix && StoredCA.key.starts(with: prefix)
     reserved =
       includesCredentials
       ? try await ReservedKeys(source: source, destination: destination) : ReservedKeys()

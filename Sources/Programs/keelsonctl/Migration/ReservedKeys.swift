@@ -8,7 +8,7 @@ internal import Primitives
 struct ReservedKeys: Sendable {
   static let prefix = Bytes("/keelson/".utf8)
   private static let credentials = [
-    StoredAuthority.key, StoredTokenKeys.key, StoredRevocations.key,
+    StoredCA.key, StoredTokenKeys.key, StoredRevocations.key,
   ]
 
   /// Whether the source's credentials are copied nevertheless.
@@ -63,10 +63,10 @@ private struct Credentials {
 
   /// Nil if the store has no CA.
   init?(of store: StoreClient) async throws(KeelsonError) {
-    guard let authority = try await store.get(StoredAuthority.key) else { return nil }
+    guard let authority = try await store.get(StoredCA.key) else { return nil }
     let revoked = try await store.get(StoredRevocations.key)
     let keys = try await store.get(StoredTokenKeys.key)
-    certificate = StoredAuthority(authority.value)?.certificate
+    certificate = StoredCA(authority.value)?.certificate
     revocations = revoked.flatMap { StoredRevocations($0.value) } ?? StoredRevocations()
     tokenKeys = keys.flatMap { StoredTokenKeys($0.value) }?.privateKeys ?? []
   }

@@ -115,7 +115,7 @@ struct Apply: AsyncParsableCommand {
     guard words.isEmpty else {
       throw .badArguments("apply command accepts no arguments: name files with -f")
     }
-    if let namespace, let complaint = NamespaceName.complaint(namespace) {
+    if let namespace, let complaint = NamespaceName.errorMessage(namespace) {
       throw .badArguments("--namespace \(complaint)")
     }
     options.namespace = namespace

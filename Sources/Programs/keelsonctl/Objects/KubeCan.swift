@@ -52,7 +52,7 @@ struct KubeCan: AsyncParsableCommand {
     let requester = requester(words[0])
     let (roles, nodes) = try await reaching { () async throws(StoreFailure) in
       (
-        try await Self.index(RoleIndex.self, of: store),
+        try await Self.index(RBACIndex.self, of: store),
         requester.node == nil ? NodeIndex() : try await Self.index(NodeIndex.self, of: store)
       )
     }
@@ -72,19 +72,19 @@ struct KubeCan: AsyncParsableCommand {
 
   private func request(
     _ verb: String, _ target: String, _ store: KeelsonStore
-  ) async throws(Failure) -> AccessRequest {
+  ) async throws(Failure) -> AuthorizationAttributes {
     if target.hasPrefix("/") {
       guard subresource == nil else {
         throw .badArguments("--subresource is for resources, and \(target) is a path")
       }
-      return AccessRequest(verb, path: target)
+      return AuthorizationAttributes(verb, path: target)
     }
     let parts = target.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
     let word = String(parts[0])
     let name = parts.count > 1 ? String(parts[1]) : ""
     if let type = try await type(word, store) {
       let isNamespace = type.group.isEmpty && type.kind == "Namespace"
-      return AccessRequest(
+      return AuthorizationAttributes(
         verb, type.plural, subresource: subresource ?? "", apiGroup: type.group, name: name,
         namespace: isNamespace ? name : scope.namespace(of: type) ?? "")
     }
@@ -92,7 +92,7 @@ struct KubeCan: AsyncParsableCommand {
       Output.writeError("Warning: the store knows no kind \"\(TerminalText.printable(word))\"\n")
     }
     let words = word.split(separator: ".", maxSplits: 1).map(String.init)
-    return AccessRequest(
+    return AuthorizationAttributes(
       verb, words.first ?? word, subresource: subresource ?? "",
       apiGroup: words.count > 1 ? words[1] : "", name: name,
       namespace: scope.allNamespaces ? "" : scope.namespace ?? "default")

@@ -175,7 +175,7 @@ struct KubeDelete: AsyncParsableCommand {
       guard let type else {
         failures.append(
           "\(identity.place): "
-            + table.complaint(apiVersion: identity.apiVersion, kind: identity.kind))
+            + table.errorMessage(apiVersion: identity.apiVersion, kind: identity.kind))
         continue
       }
       let namespace = identity.namespace ?? scope.namespace ?? "default"

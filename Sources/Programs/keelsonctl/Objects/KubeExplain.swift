@@ -47,7 +47,7 @@ struct KubeExplain: AsyncParsableCommand {
     }
     guard let (type, path) = found else {
       let kind = words[0].split(separator: ".").first.map(String.init) ?? words[0]
-      throw Failure(.error, table.complaint(word: kind))
+      throw Failure(.error, table.errorMessage(word: kind))
     }
     do throws(SelectionError) {
       let explanation = try FieldExplanation(

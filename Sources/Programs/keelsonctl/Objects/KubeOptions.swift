@@ -21,7 +21,7 @@ struct NamespaceOptions: ParsableArguments {
 
   /// Rejects an invalid namespace name.
   func check() throws(Failure) {
-    if let namespace, let complaint = NamespaceName.complaint(namespace) {
+    if let namespace, let complaint = NamespaceName.errorMessage(namespace) {
       throw .badArguments("--namespace \(complaint)")
     }
   }
@@ -89,7 +89,9 @@ struct ObjectFilter {
   /// Rejects field paths that are not in the type's schema.
   func check(_ type: ResourceType, _ schema: Schema) throws(Failure) {
     for path in fields?.paths ?? [] {
-      guard let problem = SchemaPath.complaint(path, type: type, schema: schema) else { continue }
+      guard let problem = SchemaPath.errorMessage(path, type: type, schema: schema) else {
+        continue
+      }
       throw .badArguments("--field-selector: \(problem)")
     }
   }
@@ -131,7 +133,7 @@ struct KubeQuery {
         continue
       }
       let members = table.types.filter { $0.categories.contains(kind.lowercased()) }
-      guard !members.isEmpty else { throw Failure(.error, table.complaint(word: kind)) }
+      guard !members.isEmpty else { throw Failure(.error, table.errorMessage(word: kind)) }
       guard names.isEmpty else {
         throw .badArguments("\"\(kind)\" stands for several kinds: an object is named with its own")
       }

@@ -14,7 +14,7 @@ struct KubeRevoke: AsyncParsableCommand {
     discussion: """
       All members reject these certificates at once, also on open connections, and close the \
       user's watches. Certificates that are issued later are valid. For \
-      \(StoredAuthority.administrator) the token is revoked, too, and each member writes a new \
+      \(StoredCA.administrator) the token is revoked, too, and each member writes a new \
       admin.kubeconfig. If authentication is enabled, only root can run this command.
 
       The time of the revocation comes from the clock of this machine. If this clock is more than \
@@ -42,7 +42,7 @@ struct KubeRevoke: AsyncParsableCommand {
       if case .written = outcome { break }
     }
     Output.write(
-      name == StoredAuthority.administrator
+      name == StoredCA.administrator
         ? "The certificates and the token of \(name) are revoked. The members write new files"
           + " admin.kubeconfig.\n"
         : "The certificates of \(name) are revoked.\n")
@@ -62,14 +62,14 @@ struct KubeRevoke: AsyncParsableCommand {
     }
     var change = RecordTransaction(
       StoredRevocations.key, changedAt: stored?.revision ?? .zero, value: revocations.encoded)
-    if name == StoredAuthority.administrator,
-      let stored = try await store.content(at: StoredAuthority.key, StoredAuthority.init)
+    if name == StoredCA.administrator,
+      let stored = try await store.content(at: StoredCA.key, StoredCA.init)
     {
       var authority = stored.value
       var random = SystemRandomNumberGenerator()
-      authority.token = StoredAuthority.makeToken { random.next() }
-      change.conditions.append((StoredAuthority.key, .changed(at: stored.revision)))
-      change.writes.append((StoredAuthority.key, authority.encoded))
+      authority.token = StoredCA.makeToken { random.next() }
+      change.conditions.append((StoredCA.key, .changed(at: stored.revision)))
+      change.writes.append((StoredCA.key, authority.encoded))
     }
     return change
   }

@@ -57,7 +57,7 @@ struct KubeUser: AsyncParsableCommand {
     let session = try Session(global)
     let store = KeelsonStore(client: session.client)
     guard
-      let authority = try await store.content(at: StoredAuthority.key, StoredAuthority.init)?.value
+      let authority = try await store.content(at: StoredCA.key, StoredCA.init)?.value
     else {
       throw Failure(
         .error, "the cluster has no CA for users: no member serves the Kubernetes API yet")
@@ -75,7 +75,7 @@ struct KubeUser: AsyncParsableCommand {
 
   /// - Parameter seconds: the requested validity; nil for the default.
   private func issue(
-    _ name: String, by authority: StoredAuthority, _ seconds: Int64?, beginning earliest: Int64
+    _ name: String, by authority: StoredCA, _ seconds: Int64?, beginning earliest: Int64
   ) throws(Failure) -> CertifiedKey {
     do throws(CertificateError) {
       let usual = try CertificateDays.usualSeconds(by: authority.certificate)

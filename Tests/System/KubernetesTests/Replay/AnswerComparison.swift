@@ -90,7 +90,7 @@ struct AnswerComparison {
   }
 
   private static func text(_ scalar: OrderedValue) -> String? {
-    scalar.text ?? scalar.value.wholeNumber.map(String.init)
+    scalar.text ?? scalar.value.integerValue.map(String.init)
   }
 
   /// Whether two texts say the same, but for what is another one each time.

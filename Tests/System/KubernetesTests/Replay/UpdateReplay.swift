@@ -149,7 +149,7 @@ struct UpdateReplay {
     }
     var all: [AnswerDifference] = []
     let isWritten = answer.object.revision != revision
-    if let wanted = recording["written"]?.truth, wanted != isWritten {
+    if let wanted = recording["written"]?.boolValue, wanted != isWritten {
       all.append(.init(path: "written", recorded: "\(wanted)", found: "\(isWritten)"))
     }
     // Who wrote what is recorded only where something is applied.

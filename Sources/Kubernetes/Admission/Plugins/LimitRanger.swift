@@ -1,0 +1,175 @@
+internal import Documents
+
+/// What a namespace's LimitRanges give to pods that do not say what they need, and how much they allow.
+enum LimitRanger {
+  private static let annotation = "kubernetes.io/limit-ranger"
+
+  /// The pod with the amounts that its containers do not name, and a note of them.
+  static func defaulted(_ pod: Value, _ ranges: [Value]) -> Value {
+    var pod = pod
+    for range in ranges {
+      var notes: [String] = []
+      for item in range.list("spec", "limits") where item["type"] == "Container" {
+        pod = defaulted(pod, item, &notes)
+      }
+      if notes.isEmpty { continue }
+      pod = pod.withMetadata {
+        $0["annotations"] = ($0["annotations"] ?? .emptyObject)
+          .with(annotation, .string("LimitRanger plugin set: " + notes.joined(separator: "; ")))
+      }
+    }
+    return pod
+  }
+
+  private static func defaulted(_ pod: Value, _ item: Value, _ notes: inout [String]) -> Value {
+    guard case .object(var spec)? = pod["spec"] else { return pod }
+    for (list, title) in [("containers", "container"), ("initContainers", "init container")] {
+      guard let containers = spec[list]?.elements else { continue }
+      var completed: [Value] = []
+      for container in containers {
+        var resources = container["resources"]?.object ?? Value.Object()
+        for (field, source, word) in [
+          ("requests", "defaultRequest", "request"), ("limits", "default", "limit"),
+        ] {
+          var amounts = resources[field]?.object ?? Value.Object()
+          let added = (item[source]?.object?.members ?? []).filter { amounts[$0.name] == nil }
+          if added.isEmpty { continue }
+          for member in added { amounts[member.name] = member.value }
+          resources[field] = .object(amounts)
+          notes.append(
+            added.map(\.name).joined(separator: ", ") + " \(word) for \(title) "
+              + container.text("name"))
+        }
+        completed.append(container.with("resources", .object(resources)))
+      }
+      spec[list] = .array(completed)
+    }
+    return pod.with("spec", .object(spec))
+  }
+
+  // MARK: Bounds
+
+  /// What something needs, and what it may use at most.
+  private struct Amounts {
+    var requests: [String: Quantity] = [:]
+    var limits: [String: Quantity] = [:]
+
+    /// What a pod needs: its containers together, or the one before them that needs more.
+    init(ofPod containers: [Amounts], _ first: [Amounts]) {
+      let lists: [WritableKeyPath<Amounts, [String: Quantity]>] = [\.requests, \.limits]
+      for list in lists {
+        for amounts in containers {
+          self[keyPath: list].merge(amounts[keyPath: list]) { $0.adding($1) }
+        }
+        for amounts in first {
+          self[keyPath: list].merge(amounts[keyPath: list]) {
+            $0.billionths < $1.billionths ? $1 : $0
+          }
+        }
+      }
+    }
+
+    init(_ resources: Value?) {
+      for member in resources?["requests"]?.object?.members ?? [] {
+        requests[member.name] = Quantity(member.value.text ?? "")
+      }
+      for member in resources?["limits"]?.object?.members ?? [] {
+        limits[member.name] = Quantity(member.value.text ?? "")
+      }
+    }
+  }
+
+  /// What is wrong with an object's amounts, in the words of the API.
+  static func errorMessages(about object: Value, _ kind: String, _ ranges: [Value]) -> [String] {
+    let items = ranges.flatMap { $0.list("spec", "limits") }
+    if items.isEmpty { return [] }
+    switch kind {
+    case "/Pod":
+      let main = object.list("spec", "containers").map { Amounts($0["resources"]) }
+      let first = object.list("spec", "initContainers").map { Amounts($0["resources"]) }
+      return items.flatMap { item -> [String] in
+        switch item["type"] {
+        case "Container":
+          return (main + first).flatMap { errorMessages($0, item, "Container") }
+        case "Pod": return errorMessages(Amounts(ofPod: main, first), item, "Pod")
+        default: return []
+        }
+      }
+    case "/PersistentVolumeClaim":
+      let amounts = Amounts(object[path: "spec", "resources"])
+      return items.filter { $0["type"] == "PersistentVolumeClaim" }.flatMap {
+        errorMessages(ofClaim: amounts, $0)
+      }
+    default: return []
+    }
+  }
+
+  private static func errorMessages(
+    _ amounts: Amounts, _ item: Value, _ title: String
+  ) -> [String] {
+    var errorMessages: [String] = []
+    for member in item["min"]?.object?.members ?? [] {
+      guard let bound = Quantity(member.value.text ?? "") else { continue }
+      let start = "minimum \(member.name) usage per \(title) is \(bound.canonical)"
+      if let request = amounts.requests[member.name] {
+        if request.billionths < bound.billionths {
+          errorMessages.append("\(start), but request is \(request.canonical)")
+        } else if let limit = amounts.limits[member.name], limit.billionths < bound.billionths {
+          errorMessages.append("\(start), but limit is \(limit.canonical)")
+        }
+      } else {
+        errorMessages.append("\(start).  No request is specified")
+      }
+    }
+    for member in item["maxLimitRequestRatio"]?.object?.members ?? [] {
+      guard let bound = Quantity(member.value.text ?? "") else { continue }
+      let start =
+        "\(member.name) max limit to request ratio per \(title) is \(bound.canonical), but "
+      let request = amounts.requests[member.name]?.billionths ?? 0
+      let limit = amounts.limits[member.name]?.billionths ?? 0
+      if request == 0 {
+        errorMessages.append("\(start)no request is specified or request is 0")
+      } else if limit == 0 {
+        errorMessages.append("\(start)no limit is specified or limit is 0")
+      } else if Double(limit) / Double(request) > Double(bound.billionths) / 1e9 {
+        let ratio = (Double(limit) / Double(request) * 1e6).rounded()
+        let millionths = Int128(exactly: ratio) ?? .max
+        let fraction = String(millionths % 1_000_000)
+        errorMessages.append(
+          "\(start)provided ratio is \(millionths / 1_000_000)."
+            + String(repeating: "0", count: 6 - fraction.utf8.count) + fraction)
+      }
+    }
+    for member in item["max"]?.object?.members ?? [] {
+      guard let bound = Quantity(member.value.text ?? "") else { continue }
+      let start = "maximum \(member.name) usage per \(title) is \(bound.canonical)"
+      if let limit = amounts.limits[member.name] {
+        if limit.billionths > bound.billionths {
+          errorMessages.append("\(start), but limit is \(limit.canonical)")
+        } else if let request = amounts.requests[member.name], request.billionths > bound.billionths
+        {
+          errorMessages.append("\(start), but request is \(request.canonical)")
+        }
+      } else {
+        errorMessages.append("\(start).  No limit is specified")
+      }
+    }
+    return errorMessages
+  }
+
+  private static func errorMessages(ofClaim amounts: Amounts, _ item: Value) -> [String] {
+    guard let request = amounts.requests["storage"] else { return [] }
+    var errorMessages: [String] = []
+    for (list, word) in [("min", "minimum"), ("max", "maximum")] {
+      guard let bound = Quantity(item.text(list, "storage")) else { continue }
+      let isKept =
+        list == "min"
+        ? request.billionths >= bound.billionths : request.billionths <= bound.billionths
+      if isKept { continue }
+      errorMessages.append(
+        "\(word) storage usage per PersistentVolumeClaim is \(bound.canonical), but request is "
+          + request.canonical)
+    }
+    return errorMessages
+  }
+}

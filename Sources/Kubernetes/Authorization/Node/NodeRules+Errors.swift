@@ -1,0 +1,25 @@
+public import APIMachinery
+internal import Documents
+
+extension NodeRules {
+  /// The namespace of nodes' leases.
+  public static let leases = "kube-node-lease"
+
+  public static let leasesMessage =
+    "can only access leases in the \(GoText.quoted(leases)) system namespace"
+
+  public static let namelessMessage =
+    "could not determine node from user \(GoText.quoted(UserInfo.nodeUserPrefix))"
+
+  public static func errorMessage(aboutNameOf kind: String) -> String {
+    "can only access \(kind) with the same name as the requesting node"
+  }
+
+  /// What is told who means a pod that is not there, where something else is made for it.
+  public static func missingPod(_ name: String) -> APIError {
+    var error = APIError.notFound(.known("pods"), name)
+    error.message = "pod \(GoText.quoted(name)) not found"
+    error.details?.kind = "pod"
+    return error
+  }
+}

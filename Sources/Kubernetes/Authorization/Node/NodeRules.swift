@@ -1,0 +1,140 @@
+internal import APIMachinery
+internal import Documents
+
+/// What the kubelet of a node may do without any role: read what its node needs, and tell how the node is.
+///
+/// This looks at requests alone. `NodeRestriction` sees the objects that are written, and refuses more.
+///
+/// Source: https://kubernetes.io/docs/reference/access-authn-authz/node; the reasons are those of a kube-apiserver.
+public struct NodeRules: Sendable {
+  /// What is decided.
+  enum Verdict: Hashable {
+    case allowed
+    /// With the reason, if there is one.
+    case refused(String)
+  }
+
+  private let node: String
+  private let request: AuthorizationAttributes
+
+  /// - Parameter node: the name; empty if it is not known.
+  public init(_ request: AuthorizationAttributes, of node: String) {
+    self.request = request
+    self.node = node
+  }
+
+  /// Whether it matters what is on the node.
+  public var dependsOnPods: Bool { verdict(isRelated: true) != verdict(isRelated: false) }
+
+  /// - Parameter isRelated: whether the object that is meant belongs to the node, or a pod on it needs it.
+  func verdict(isRelated: @autoclosure () -> Bool) -> Verdict {
+    if node.isEmpty {
+      return .refused(
+        "unknown node for user \(GoText.quoted(UserInfo.nodeUserPrefix))")
+    }
+    let isPart = !request.subresource.isEmpty
+    func related() -> Verdict {
+      if request.name.isEmpty { return .refused("No Object name found") }
+      return isRelated()
+        ? .allowed : .refused("no relationship found between node '\(node)' and this object")
+    }
+    func gotten() -> Verdict {
+      if request.verb != "get" { return .refused("can only get individual resources of this type") }
+      return isPart ? .refused("cannot get subresource") : related()
+    }
+    func read() -> Verdict {
+      if !isReading { return .refused("can only read resources of this type") }
+      if isPart { return .refused("cannot read subresource") }
+      return request.namespace.isEmpty
+        ? .refused("can only read namespaced object of this type") : related()
+    }
+    switch (request.apiGroup, request.path == nil ? request.wholeResource : "") {
+    case ("", "secrets"), ("", "configmaps"): return read()
+    case ("", "persistentvolumeclaims") where request.subresource == "status":
+      return ["update", "patch"].contains(request.verb)
+        ? related() : .refused("can only get/update/patch this type")
+    case ("", "persistentvolumeclaims"), ("", "persistentvolumes"),
+      ("resource.k8s.io", "resourceclaims"), ("storage.k8s.io", "volumeattachments"):
+      return gotten()
+    case ("", "serviceaccounts"):
+      if request.verb == "get", !isPart { return read() }
+      if request.verb != "create" || request.name.isEmpty {
+        return .refused("can only create tokens for individual service accounts")
+      }
+      return request.subresource == "token"
+        ? related() : .refused("can only create token subresource of serviceaccount")
+    case ("", "pods"):
+      if request.subresource.isEmpty, request.verb == "get" { return gotten() }
+      if request.subresource.isEmpty, isReading {
+        if selectsNode { return .allowed }
+        return request.name.isEmpty
+          ? .refused("can only list/watch pods with spec.nodeName field selector") : related()
+      }
+      return allows(["": ["create", "delete"], "status": Self.changes, "eviction": ["create"]])
+    case ("", "nodes"):
+      guard request.subresource.isEmpty, isReading else {
+        return allows(["": ["create"] + Self.changes, "status": Self.changes])
+      }
+      if isSame(request.name, node) { return .allowed }
+      let other = request.name.isEmpty ? "all nodes" : "'\(request.name)'"
+      return .refused("node '\(node)' cannot read \(other), only its own Node object")
+    case ("coordination.k8s.io", "leases"):
+      if !mayTouch { return .refused("can only \(Self.touches) a node lease") }
+      if request.namespace != NodeRules.leases {
+        return .refused(NodeRules.leasesMessage)
+      }
+      return isOwn ? .allowed : .refused(NodeRules.errorMessage(aboutNameOf: "node lease"))
+    case ("storage.k8s.io", "csinodes"):
+      if !mayTouch { return .refused("can only \(Self.touches) a CSINode") }
+      if isPart { return .refused("cannot authorize CSINode subresources") }
+      return isOwn ? .allowed : .refused(NodeRules.errorMessage(aboutNameOf: "CSINode"))
+    case ("resource.k8s.io", "resourceslices"):
+      if isPart { return .refused("cannot authorize ResourceSlice subresources") }
+      switch request.verb {
+      case "create": return .allowed
+      case "get", "update", "patch", "delete": return related()
+      case "list", "watch", "deletecollection":
+        return selectsNode
+          ? .allowed
+          : .refused(
+            "can only list/watch/deletecollection resourceslices with nodeName field selector")
+      default:
+        return .refused(
+          "only the following verbs are allowed for a ResourceSlice: get, watch, list, create, "
+            + "update, patch, delete, deletecollection")
+      }
+    default: return Self.usualRules.contains { $0.allows(request) } ? .allowed : .refused("")
+    }
+  }
+
+  private static let changes = ["update", "patch"]
+  private static let touches = "get, create, update, patch, or delete"
+
+  private var isReading: Bool { ["get", "list", "watch"].contains(request.verb) }
+
+  private var mayTouch: Bool {
+    ["get", "create", "update", "patch", "delete"].contains(request.verb)
+  }
+
+  /// Whether the object has the node's name. Who makes one says the name later.
+  private var isOwn: Bool { request.verb == "create" || isSame(request.name, node) }
+
+  /// Whether only objects of the node are asked for.
+  private var selectsNode: Bool {
+    request.selectedFields.contains {
+      $0.isEqual && isSame($0.field, "spec.nodeName") && isSame($0.value, node)
+    }
+  }
+
+  /// - Parameter verbs: by the parts of the object.
+  private func allows(_ verbs: [String: [String]]) -> Verdict {
+    verbs[request.subresource]?.contains(request.verb) ?? false ? .allowed : .refused("")
+  }
+
+  /// What all nodes may do with objects that belong to none. The role has more, for those who bind it.
+  private static let usualRules: [PolicyRule] = {
+    let role = BootstrapPolicy.items.first { $0.object.text("metadata", "name") == "system:node" }
+    guard let role else { fatalError("there is no role for nodes") }
+    return PolicyRule.all(of: role.object)
+  }()
+}

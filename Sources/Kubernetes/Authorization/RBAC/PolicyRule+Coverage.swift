@@ -1,0 +1,73 @@
+internal import Documents
+
+/// What decides whether somebody may hand rights on: whoever gives them must have them.
+extension PolicyRule {
+  /// What some rules allow and others do not, one verb on one thing at a time.
+  public static func missing(_ wanted: [PolicyRule], in held: [PolicyRule]) -> [PolicyRule] {
+    wanted.flatMap(\.parts).filter { part in !held.contains { $0.covers(part) } }
+  }
+
+  /// The rule as several, each with one verb on one resource, object or path.
+  private var parts: [PolicyRule] {
+    var parts: [PolicyRule] = []
+    for group in apiGroups {
+      for resource in resources {
+        for verb in verbs {
+          let names = resourceNames.isEmpty ? [[]] : resourceNames.map { [$0] }
+          parts += names.map {
+            PolicyRule(verbs: [verb], apiGroups: [group], resources: [resource], resourceNames: $0)
+          }
+        }
+      }
+    }
+    for path in nonResourceURLs {
+      parts += verbs.map { PolicyRule(verbs: [$0], nonResourceURLs: [path]) }
+    }
+    return parts
+  }
+
+  /// Whether the rule allows all that a part of another one does.
+  private func covers(_ part: PolicyRule) -> Bool {
+    func hasAll(_ texts: [String], _ wanted: [String]) -> Bool {
+      containsExact(texts, "*") || wanted.allSatisfy { containsExact(texts, $0) }
+    }
+    return hasAll(verbs, part.verbs) && hasAll(apiGroups, part.apiGroups)
+      && part.resources.allSatisfy(coversResource)
+      && part.nonResourceURLs.allSatisfy { path in
+        nonResourceURLs.contains { Self.covers($0, path: path) }
+      }
+      && (resourceNames.isEmpty
+        || !part.resourceNames.isEmpty
+          && part.resourceNames.allSatisfy { containsExact(resourceNames, $0) })
+  }
+
+  private func coversResource(_ resource: String) -> Bool {
+    if containsExact(resources, "*") || containsExact(resources, resource) { return true }
+    guard let slash = resource.firstIndex(of: "/") else { return false }
+    return containsExact(resources, "*" + resource[slash...])
+  }
+
+  /// The rules with all verbs on one resource, or on one object, put together, as refusals list them.
+  public static func compact(_ rules: [PolicyRule]) -> [PolicyRule] {
+    var compacted: [PolicyRule] = []
+    var places: [[String]: Int] = [:]
+    for rule in rules {
+      guard rule.apiGroups.count == 1, rule.resources.count == 1, rule.resourceNames.count < 2
+      else {
+        compacted.append(rule)
+        continue
+      }
+      let subject = rule.apiGroups + rule.resources + rule.resourceNames
+      guard let place = places[subject] else {
+        places[subject] = compacted.count
+        compacted.append(rule)
+        continue
+      }
+      let known = compacted[place]
+      compacted[place] = PolicyRule(
+        verbs: known.verbs + rule.verbs.filter { !containsExact(known.verbs, $0) },
+        apiGroups: rule.apiGroups, resources: rule.resources, resourceNames: rule.resourceNames)
+    }
+    return compacted
+  }
+}

@@ -1,0 +1,114 @@
+public import Documents
+internal import Requests
+
+/// One rule of a role: what it allows.
+///
+/// Source: https://kubernetes.io/docs/reference/access-authn-authz/rbac.
+public struct PolicyRule: Hashable, Sendable {
+  /// What may be done, such as `get`; `*` is everything.
+  public let verbs: [String]
+  /// The groups of the resources; `*` is all of them.
+  public let apiGroups: [String]
+  /// `pods`, `pods/log`, `*/scale`, or `*` for all with their parts.
+  public let resources: [String]
+  /// The only objects that are meant; empty: all.
+  public let resourceNames: [String]
+  /// Paths that lead to no object; an asterisk at the end stands for whatever follows.
+  public let nonResourceURLs: [String]
+  /// The usual verbs among `verbs`, so that most rules are passed over without looking at texts.
+  let usualVerbs: VerbSet
+
+  /// Allows some verbs on resources, or on paths.
+  public init(
+    verbs: [String], apiGroups: [String] = [], resources: [String] = [],
+    resourceNames: [String] = [], nonResourceURLs: [String] = []
+  ) {
+    self.verbs = verbs
+    self.apiGroups = apiGroups
+    self.resources = resources
+    self.resourceNames = resourceNames
+    self.nonResourceURLs = nonResourceURLs
+    usualVerbs = VerbSet(verbs)
+  }
+
+  /// Reads a rule as roles have it.
+  init(_ rule: Value) {
+    func texts(_ field: String) -> [String] { rule.list(field).compactMap(\.text) }
+    self.init(
+      verbs: texts("verbs"), apiGroups: texts("apiGroups"), resources: texts("resources"),
+      resourceNames: texts("resourceNames"), nonResourceURLs: texts("nonResourceURLs"))
+  }
+
+  /// The rules of a role.
+  public static func all(of role: Value) -> [PolicyRule] { role.list("rules").map(PolicyRule.init) }
+
+  /// The rule as roles have it.
+  public var value: Value {
+    var value = Value.Object()
+    for (field, texts) in fields where !texts.isEmpty {
+      value[field] = .array(texts.map(Value.string))
+    }
+    return .object(value)
+  }
+
+  private var fields: KeyValuePairs<String, [String]> {
+    [
+      "apiGroups": apiGroups, "resources": resources, "nonResourceURLs": nonResourceURLs,
+      "resourceNames": resourceNames, "verbs": verbs,
+    ]
+  }
+
+  /// The rule as refusals show it: `{APIGroups:["apps"], Resources:["deployments"], Verbs:["get" "list"]}`.
+  var description: String {
+    let parts = fields.filter { !$0.value.isEmpty }.map { field, texts in
+      let name =
+        field == "apiGroups" ? "APIGroups" : field.prefix(1).uppercased() + field.dropFirst()
+      return name + ":" + Self.quoted(texts)
+    }
+    return "{" + parts.joined(separator: ", ") + "}"
+  }
+
+  /// Texts as `%q` has them in Go.
+  static func quoted(_ texts: [String]) -> String {
+    "[" + texts.map(GoText.quoted).joined(separator: " ") + "]"
+  }
+
+  // MARK: Requests
+
+  /// Whether the rule allows a request. Cost: a comparison for most rules; no allocation.
+  func allows(_ request: AuthorizationAttributes) -> Bool {
+    guard usualVerbs.isSuperset(of: request.usualVerb) else { return false }
+    if request.usualVerb.isEmpty, !usualVerbs.contains(.all), !containsExact(verbs, request.verb) {
+      return false
+    }
+    if let path = request.path { return nonResourceURLs.contains { Self.covers($0, path: path) } }
+    return Self.matches(apiGroups, request.apiGroup) && takes(request)
+      && (resourceNames.isEmpty || containsExact(resourceNames, request.name))
+  }
+
+  private func takes(_ request: AuthorizationAttributes) -> Bool {
+    resources.contains { resource in
+      resource == "*" || isSame(resource, request.resource)
+        || !request.subresource.isEmpty && Self.isAny(resource, with: request.subresource)
+    }
+  }
+
+  /// Whether a pattern is `*/PART`.
+  private static func isAny(_ resource: String, with part: String) -> Bool {
+    resource.utf8.count == part.utf8.count + 2 && resource.hasPrefix("*/")
+      && resource.utf8.dropFirst(2).elementsEqual(part.utf8)
+  }
+
+  private static func matches(_ texts: [String], _ text: String) -> Bool {
+    texts.contains { $0 == "*" || isSame($0, text) }
+  }
+
+  /// Whether a pattern stands for a path, or for all that another pattern stands for.
+  static func covers(_ pattern: String, path: String) -> Bool {
+    if isSame(pattern, path) { return true }
+    guard pattern.utf8.last == UInt8(ascii: "*") else { return false }
+    var start = pattern.utf8[...]
+    while start.last == UInt8(ascii: "*") { start.removeLast() }
+    return path.utf8.starts(with: start)
+  }
+}

@@ -1,0 +1,187 @@
+internal import APIMachinery
+internal import Documents
+internal import Kinds
+internal import Primitives
+internal import Serialization
+
+/// Gives definitions the names that they ask for, and removes the objects of those that are to be deleted.
+struct CRDController: ObjectController {
+  static let names = ["customresourcedefinitions"]
+  static let isPartOfServer = true
+
+  private static let type = ResourceType.known("customresourcedefinitions")
+
+  private var givenNames = CRDNames()
+  /// Definitions that did not get all their names, by their groups.
+  private var refused: [String: Set<Bytes>] = [:]
+  /// How far the objects of deleted definitions have been removed.
+  private var removals: [Bytes: ContentRemoval] = [:]
+
+  func follows(_ type: ResourceType) -> Bool {
+    type.isCustom || type.storagePath == Self.type.storagePath
+  }
+
+  func isConcerned(by object: ObservedObject) -> Bool {
+    !object.type.isCustom || object.record == nil && !removals.isEmpty
+  }
+
+  mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
+    if object.type.isCustom {
+      if object.record != nil || removals.isEmpty { return }
+      let key = Self.type.key(namespace: nil, name: object.type.qualifiedName)
+      if removals[key]?.loseObject() ?? false { queue.add(key) }
+      return
+    }
+    queue.add(object.key)
+    let definition = object.record.flatMap { StoredValue($0.value).object } ?? .emptyObject
+    // An invalid CRD must not take names away from a valid one.
+    let isValid = StoredCRDs.problem(with: definition, at: object.key) == nil
+    let names = Self.names(
+      isValid ? definition[path: "status", "acceptedNames"] : nil,
+      in: definition.text("spec", "group"))
+    let isFree = givenNames.set(
+      names, since: definition.text("metadata", "creationTimestamp"), of: object.key)
+    guard isFree, let name = Self.type.identity(ofKey: object.key)?.name else { return }
+    let group = name.split(separator: ".", maxSplits: 1).last.map(String.init) ?? ""
+    for key in (refused[group] ?? []).sorted(by: { isOrdered($0, before: $1) }) { queue.add(key) }
+  }
+
+  private static func names(_ names: Value?, in group: String) -> [CRDNames.Name] {
+    func all(_ texts: [String], isKind: Bool) -> [CRDNames.Name] {
+      texts.filter { !$0.isEmpty }.map { .init(group: group, text: $0, isKind: isKind) }
+    }
+    guard let names else { return [] }
+    let resources =
+      [names.text("plural"), names.text("singular")]
+      + names.list("shortNames").compactMap(\.text)
+    return all(resources, isKind: false)
+      + all([names.text("kind"), names.text("listKind")], isKind: true)
+  }
+
+  mutating func reconcile(
+    _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
+  ) throws(StoreFailure) {
+    // Before all definitions have been heard of, a name may look free that is not.
+    guard pass.scan.hasSeen(Self.type) else { return pass.lookAgain(after: 0) }
+    guard let record = try view.record(key),
+      let definition = try? record.object(Self.type, in: Self.type.apiVersion("v1")),
+      // Otherwise the writes below would be refused, or go to another CRD.
+      StoredCRDs.isAtOwnKey(definition, key)
+    else {
+      removals[key] = nil
+      return
+    }
+    if definition[path: "metadata", "deletionTimestamp"] != nil {
+      return try remove(definition, record, in: view, &pass)
+    }
+    let accepted = accepted(definition, key, pass.time)
+    if accepted["status"] != definition["status"] { pass.replace("status", Self.type, accepted) }
+  }
+
+  // MARK: Names
+
+  /// A definition that says which of its names it has, and whether its objects are served.
+  private mutating func accepted(_ definition: Value, _ key: Bytes, _ time: Value) -> Value {
+    if let problem = StoredCRDs.problem(with: definition, at: key) {
+      var conditions = StatusConditions(of: definition, time: time)
+      conditions.set("NamesAccepted", false, "InvalidNames", problem)
+      conditions.set("Established", false, "NotAccepted", "not all names are accepted")
+      return conditions.applied(to: definition)
+    }
+    let group = definition.text("spec", "group")
+    let wanted = definition[path: "spec", "names"]?.object ?? Value.Object()
+    let given = definition[path: "status", "acceptedNames"]
+    var names = Value.Object()
+    names["categories"] = wanted["categories"]
+    var conflict: (reason: String, message: String)?
+    // An older definition may have a name that this one was given as well; then it was never its own.
+    var isContested = false
+    for (field, reason) in [
+      ("plural", "PluralConflict"), ("singular", "SingularConflict"),
+      ("shortNames", "ShortNamesConflict"), ("kind", "KindConflict"),
+      ("listKind", "ListKindConflict"),
+    ] {
+      let fields = wanted[field].map { Value.object([field: $0]) }
+      let taken = Self.names(fields, in: group).filter { givenNames.isTaken($0, for: key) }
+      if taken.isEmpty {
+        names[field] = wanted[field]
+        continue
+      }
+      let texts = taken.map { "\"\($0.text)\" is already in use" }
+      conflict = (reason, texts.count == 1 ? texts[0] : "[\(texts.joined(separator: ", "))]")
+      let isOwn = given?[field] == wanted[field]
+      isContested = isContested || isOwn
+      names[field] = isOwn ? nil : given?[field]
+    }
+    for field in ["plural", "kind"] where names[field] == nil { names[field] = "" }
+    var conditions = StatusConditions(of: definition, time: time)
+    if let conflict {
+      refused[group, default: []].insert(key)
+      conditions.set("NamesAccepted", false, conflict.reason, conflict.message)
+      if isContested || !conditions.isTrue("Established") {
+        conditions.set("Established", false, "NotAccepted", "not all names are accepted")
+      }
+    } else {
+      refused[group]?.remove(key)
+      conditions.set("NamesAccepted", true, "NoConflicts", "no conflicts found")
+      if !conditions.isTrue("Established") {
+        conditions.set(
+          "Established", true, "InitialNamesAccepted", "the initial names have been accepted")
+      }
+    }
+    let errors = ObjectRules.structureErrors(in: definition).map(\.description)
+    if errors.isEmpty {
+      conditions.remove("NonStructuralSchema")
+    } else {
+      conditions.set(
+        "NonStructuralSchema", true, "Violations",
+        errors.count == 1 ? errors[0] : "[\(errors.joined(separator: ", "))]")
+    }
+    return conditions.applied(to: definition)
+      .with(path: ["status", "acceptedNames"], .object(names))
+  }
+
+  // MARK: The end
+
+  private mutating func remove(
+    _ definition: Value, _ record: StoredRecord, in view: some StoreView,
+    _ pass: inout ControllerPass
+  ) throws(StoreFailure) {
+    let finalizers = definition.list("metadata", "finalizers")
+    guard finalizers.contains(.string(CRDFinalizer.finalizer)) else { return }
+    var conditions = StatusConditions(of: definition, time: pass.time)
+    let isOver = definition.list("status", "conditions").contains {
+      $0["type"] == "Terminating" && $0["status"] == "False"
+    }
+    if isOver {
+      let others = finalizers.filter { $0 != .string(CRDFinalizer.finalizer) }
+      return pass.patch(
+        record, Self.type,
+        Value.emptyObject.withMetadata {
+          $0["finalizers"] = others.isEmpty ? .null : .array(others)
+        })
+    }
+    let isAtEnd = try removals[record.key, default: ContentRemoval()].advance(
+      Self.types(of: definition, at: record.key), in: nil, of: view, &pass)
+    if isAtEnd, removals[record.key]?.isEmpty ?? true {
+      conditions.set("Terminating", false, "InstanceDeletionCompleted", "removed all instances")
+    } else if let failure = removals[record.key]?.failures.first {
+      conditions.set(
+        "Terminating", true, "InstanceDeletionFailed", "could not issue all deletes: \(failure)")
+    } else {
+      conditions.set(
+        "Terminating", true, "InstanceDeletionInProgress", "CustomResource deletion is in progress")
+    }
+    let described = conditions.applied(to: definition)
+    if described != definition { pass.replace("status", Self.type, described) }
+  }
+
+  /// The type whose objects go with a definition: none if its keys may be those of another resource.
+  private static func types(of definition: Value, at key: Bytes) -> [ResourceType] {
+    guard StoredCRDs.problem(with: definition, at: key) == nil else { return [] }
+    // Objects are there even if no version is served any more.
+    let versions = definition.list("spec", "versions").map { $0.with("served", true) }
+    let served = definition.with(path: ["spec", "versions"], .array(versions))
+    return ResourceType(definition: served).map { [$0] } ?? []
+  }
+}

@@ -1,0 +1,80 @@
+internal import Primitives
+
+/// What is wrong with a time, in the words of Go's reader.
+public enum TimeErrorMessage {
+  private enum Part {
+    case digits(Int, layout: String)
+    case mark(String)
+    case fraction, zone
+  }
+
+  private static let parts: [Part] = [
+    .digits(4, layout: "2006"), .mark("-"), .digits(2, layout: "01"), .mark("-"),
+    .digits(2, layout: "02"), .mark("T"), .digits(2, layout: "15"), .mark(":"),
+    .digits(2, layout: "04"), .mark(":"), .digits(2, layout: "05"), .fraction, .zone,
+  ]
+
+  /// Nil if the text is a time as in RFC 3339.
+  /// - Parameter hasMicroseconds: whether there must be six digits of a second.
+  public static func text(_ text: String, hasMicroseconds: Bool) -> String? {
+    let layout = "2006-01-02T15:04:05\(hasMicroseconds ? ".000000" : "")Z07:00"
+    var rest = Bytes(text.utf8)[...]
+    func errorMessage(_ missing: String) -> String {
+      "parsing time \"\(text)\" as \"\(layout)\": cannot parse "
+        + "\"\(String(decoding: rest, as: UTF8.self))\" as \"\(missing)\""
+    }
+    func isDigit(_ byte: UInt8) -> Bool { (0x30...0x39).contains(byte) }
+    for part in parts {
+      switch part {
+      case .digits(let count, let layout):
+        guard rest.count >= count, rest.prefix(count).allSatisfy(isDigit) else {
+          return errorMessage(layout)
+        }
+        rest = rest.dropFirst(count)
+      case .mark(let mark):
+        guard rest.starts(with: mark.utf8) else { return errorMessage(mark) }
+        rest = rest.dropFirst(mark.utf8.count)
+      case .fraction:
+        let digits = rest.dropFirst().prefix(while: isDigit).count
+        if hasMicroseconds {
+          guard rest.first == UInt8(ascii: "."), digits >= 6 else { return errorMessage(".000000") }
+          rest = rest.dropFirst(7)
+        } else if rest.first == UInt8(ascii: "."), digits > 0 {
+          rest = rest.dropFirst(1 + digits)
+        }
+      case .zone:
+        if rest.first == UInt8(ascii: "Z") {
+          rest = rest.dropFirst()
+        } else {
+          let isOffset =
+            rest.count >= 6 && [0x2b, 0x2d].contains(rest[rest.startIndex])
+            && rest[rest.startIndex + 3] == 0x3a
+            && [1, 2, 4, 5].allSatisfy { isDigit(rest[rest.startIndex + $0]) }
+          guard isOffset else { return errorMessage("Z07:00") }
+          rest = rest.dropFirst(6)
+        }
+      }
+    }
+    if !rest.isEmpty {
+      return "parsing time \"\(text)\": extra text: \"\(String(decoding: rest, as: UTF8.self))\""
+    }
+    if Timestamp.seconds(text) != nil { return nil }
+    return "parsing time \"\(text)\": \(partOutOfRange(Bytes(text.utf8))) out of range"
+  }
+
+  /// The part of a time whose number is too large or too small. Go looks at the day last, as it depends on the others.
+  private static func partOutOfRange(_ text: Bytes) -> String {
+    func number(_ place: Int) -> Int {
+      Int(text[place] &- 0x30) * 10 + Int(text[place + 1] &- 0x30)
+    }
+    if !(1...12).contains(number(5)) { return "month" }
+    for (name, place, most) in [("hour", 11, 23), ("minute", 14, 59), ("second", 17, 59)]
+    where number(place) > most { return name }
+    let zone = text.count - 6
+    if text.last != UInt8(ascii: "Z") {
+      if number(zone + 1) > 24 { return "time zone offset hour" }
+      if number(zone + 4) > 60 { return "time zone offset minute" }
+    }
+    return "day"
+  }
+}

@@ -1,0 +1,229 @@
+public import APIMachinery
+internal import Documents
+public import Primitives
+public import Requests
+public import Serialization
+
+/// What a list says besides its objects.
+public struct ListPage: Hashable, Sendable {
+  /// The revision that was read.
+  public var revision: Revision
+  /// Where the list goes on; nil at its end.
+  public var next: ContinueToken?
+  /// How many objects follow; nil if nobody has counted them.
+  public var remaining: Int64?
+
+  /// Describes a list, or a part of one.
+  public init(revision: Revision, next: ContinueToken? = nil, remaining: Int64? = nil) {
+    self.revision = revision
+    self.next = next
+    self.remaining = remaining
+  }
+}
+
+/// A list as it is written: one object after the other is appended to a buffer, which may be sent and emptied in between.
+public struct ListResponse: Sendable {
+  private let writer: ResponseEncoder
+  private let page: ListPage
+  private var isEmpty = true
+
+  /// Appends the beginning of a list.
+  /// - Parameter itemByteCount: for protobuf, whose length stands in front: the sum of `itemByteCount(of:)` over the
+  ///   objects that are appended later.
+  public init(
+    _ writer: ResponseEncoder, _ page: ListPage, itemByteCount: Int = 0, to output: inout Bytes
+  ) {
+    self.writer = writer
+    self.page = page
+    switch writer.form.encoding {
+    case .json:
+      append(writer.listHead(page), to: &output)
+    case .yaml: output.append(contentsOf: "apiVersion: \(writer.listKind.apiVersion)\nitems:".utf8)
+    case .protobuf:
+      let metadata = page.message
+      ProtobufEnvelope.append(
+        writer.listKind, count: metadata.count + itemByteCount, to: &output)
+      output.append(contentsOf: metadata)
+    }
+  }
+
+  /// The form of a list leaves the end of a piece open.
+  private func append(_ json: Bytes, to output: inout Bytes) {
+    guard writer.form.isPretty else {
+      output.append(contentsOf: json)
+      return
+    }
+    var indentation = JSONIndentation()
+    indentation.append(json, to: &output)
+  }
+
+  /// How many bytes an object takes in a list; zero for forms whose length does not stand in front.
+  public static func itemByteCount(
+    of record: StoredRecord, _ writer: ResponseEncoder
+  ) throws(APIError) -> Int {
+    guard writer.form.encoding == .protobuf else { return 0 }
+    let count = try writer.message(record).count
+    return 1 + ByteWriter.varintLength(UInt64(count)) + count
+  }
+
+  /// The same for an object that is answered as it is stored, but for its revision; nil for others.
+  /// - Parameter value: what is stored, where it lies.
+  public static func itemByteCount(
+    of value: Span<UInt8>, at revision: Revision, _ writer: ResponseEncoder
+  ) -> Int? {
+    guard let count = writer.parts(of: value, at: revision)?.count else { return nil }
+    return 1 + ByteWriter.varintLength(UInt64(count)) + count
+  }
+
+  /// Appends an object that is answered as it is stored, but for its revision; false for others.
+  /// - Parameter value: what is stored, where it lies.
+  public mutating func append(
+    _ value: Span<UInt8>, at revision: Revision, to output: inout Bytes
+  ) -> Bool {
+    guard let parts = writer.parts(of: value, at: revision) else { return false }
+    output.append(2 << 3 | 2)
+    output.appendVarint(UInt64(parts.count))
+    parts.append(value, to: &output)
+    isEmpty = false
+    return true
+  }
+
+  /// Appends objects.
+  /// - Throws: if what is stored cannot be read; then nothing is appended.
+  public mutating func append(
+    _ records: [StoredRecord], to output: inout Bytes
+  ) throws(APIError) {
+    if records.isEmpty { return }
+    let (start, wasEmpty) = (output.count, isEmpty)
+    do throws(APIError) {
+      if writer.form.encoding == .json, !writer.form.isPretty {
+        if !isEmpty { output.append(UInt8(ascii: ",")) }
+        try writer.appendItems(records, to: &output)
+        isEmpty = false
+      } else {
+        for record in records { try append(record, to: &output) }
+      }
+    } catch {
+      output.removeLast(output.count - start)
+      isEmpty = wasEmpty
+      throw error
+    }
+  }
+
+  private mutating func append(
+    _ record: StoredRecord, to output: inout Bytes
+  ) throws(APIError) {
+    if writer.form.encoding == .protobuf {
+      let message = try writer.message(record)
+      output.append(2 << 3 | 2)
+      output.appendVarint(UInt64(message.count))
+      message.append(to: &output)
+    } else {
+      var item: Bytes = []
+      try writer.appendJSON(record, hasIdentity: false, to: &item)
+      if writer.form.encoding == .yaml {
+        Self.appendYAML(item, to: &output)
+      } else {
+        output.append(contentsOf: (isEmpty ? "\n    " : ",\n    ").utf8)
+        var indentation = JSONIndentation(depth: 2)
+        indentation.append(item, to: &output)
+      }
+    }
+    isEmpty = false
+  }
+
+  /// An element of a list in YAML: a dash, and every line behind two spaces.
+  private static func appendYAML(_ item: Bytes, to output: inout Bytes) {
+    let lines = ResponseFormat.value(item).yaml.utf8.split(
+      separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+    for (index, line) in lines.dropLast().enumerated() {
+      output.append(UInt8(ascii: "\n"))
+      if !line.isEmpty { output.append(contentsOf: (index == 0 ? "- " : "  ").utf8) }
+      output.append(contentsOf: line)
+    }
+  }
+
+  /// Appends the end of the list.
+  public func end(to output: inout Bytes) {
+    switch writer.form.encoding {
+    case .json:
+      let tail = writer.listTail(page)
+      if writer.form.isPretty {
+        if !isEmpty { output.append(contentsOf: "\n  ".utf8) }
+        output.append(UInt8(ascii: "]"))
+        // What follows the closing bracket is a member, or the end.
+        var indentation = JSONIndentation(depth: 1)
+        indentation.append(tail.dropFirst(), to: &output)
+      } else {
+        output.append(contentsOf: tail)
+        output.append(UInt8(ascii: "\n"))
+      }
+    case .yaml:
+      if isEmpty { output.append(contentsOf: " []".utf8) }
+      let metadata = (try? Value(json: page.json(isCustom: writer.type.isCustom))) ?? .emptyObject
+      let rest = Value.object(["kind": .string(writer.listKind.kind), "metadata": metadata])
+      output.append(contentsOf: ("\n" + rest.yaml).utf8)
+    case .protobuf: ProtobufEnvelope.appendEnd(to: &output)
+    }
+  }
+}
+
+extension ResponseEncoder {
+  /// The kind of a list of what was asked for.
+  var listKind: GroupVersionKind {
+    switch form.shape {
+    case .whole: GroupVersionKind(apiVersion: apiVersion, kind: type.listKind)
+    case .metadata(let apiVersion), .metadataList(let apiVersion):
+      GroupVersionKind(apiVersion: apiVersion, kind: "PartialObjectMetadataList")
+    case .table(let apiVersion): GroupVersionKind(apiVersion: apiVersion, kind: "Table")
+    }
+  }
+
+  /// Whether the list is written as a map is: its members in the order of their names.
+  private var isSorted: Bool { type.isCustom && form.shape == .whole }
+
+  /// What stands in front of the first item.
+  fileprivate func listHead(_ page: ListPage) -> Bytes {
+    let kind = listKind
+    if isSorted { return Bytes(#"{"apiVersion":"\#(kind.apiVersion)","items":["#.utf8) }
+    return Bytes(#"{"kind":"\#(kind.kind)","apiVersion":"\#(kind.apiVersion)","metadata":"#.utf8)
+      + page.json(isCustom: false)
+      + (table.map { Bytes(#","columnDefinitions":"#.utf8) + $0.definitions } ?? [])
+      + Bytes((table == nil ? #","items":["# : #","rows":["#).utf8)
+  }
+
+  /// What stands behind the last item.
+  fileprivate func listTail(_ page: ListPage) -> Bytes {
+    guard isSorted else { return Bytes("]}".utf8) }
+    return Bytes(#"],"kind":"\#(listKind.kind)","metadata":"#.utf8) + page.json(isCustom: true)
+      + [UInt8(ascii: "}")]
+  }
+}
+
+extension ListPage {
+  /// The list's metadata.
+  /// - Parameter isCustom: whether it is written as a map is.
+  func json(isCustom: Bool) -> Bytes {
+    let token = next.map { #""continue":"\#($0.text)""# }
+    let count = remaining.map { #""remainingItemCount":\#($0)"# }
+    let version = #""resourceVersion":"\#(revision)""#
+    let members =
+      isCustom ? [token ?? #""continue":"""#, count, version] : [version, token, count]
+    return Bytes("{\(members.compactMap(\.self).joined(separator: ","))}".utf8)
+  }
+
+  /// The list's metadata as the first field of a message.
+  var message: Bytes {
+    var metadata: Bytes = []
+    ProtobufEnvelope.appendField(1, EmptyCollection(), to: &metadata)
+    ProtobufEnvelope.appendField(2, revision.description.utf8, to: &metadata)
+    ProtobufEnvelope.appendField(3, (next?.text ?? "").utf8, to: &metadata)
+    if let remaining {
+      metadata.append(4 << 3)
+      metadata.appendVarint(UInt64(bitPattern: remaining))
+    }
+    var field: Bytes = []
+    ProtobufEnvelope.appendField(1, metadata, to: &field)
+    return field
+  }
+}

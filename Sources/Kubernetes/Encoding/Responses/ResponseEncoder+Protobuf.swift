@@ -1,0 +1,71 @@
+internal import APIMachinery
+internal import Documents
+internal import Primitives
+internal import Requests
+internal import Serialization
+
+extension ResponseEncoder {
+  /// Appends an object as protobuf, in the envelope that says its kind.
+  func appendProtobuf(_ record: StoredRecord, to output: inout Bytes) throws(APIError) {
+    let message = try message(record)
+    var kind = GroupVersionKind(apiVersion: apiVersion, kind: type.kind)
+    if let shape = metadataVersion {
+      kind = GroupVersionKind(apiVersion: shape, kind: "PartialObjectMetadata")
+    }
+    ProtobufEnvelope.append(kind, count: message.count, to: &output)
+    message.append(to: &output)
+    ProtobufEnvelope.appendEnd(to: &output)
+  }
+
+  /// The version of the kind that has metadata alone, if that is what was asked for.
+  private var metadataVersion: String? {
+    switch form.shape {
+    case .metadata(let apiVersion), .metadataList(let apiVersion): apiVersion
+    case .whole, .table: nil
+    }
+  }
+
+  /// The parts of a stored message that is answered whole, as protobuf and with its revision; nil for any other answer.
+  func parts(of value: Span<UInt8>, at revision: Revision) -> RevisedParts? {
+    guard form.encoding == .protobuf, form.shape == .whole, let stored, stored.place == place,
+      let content = stored.content(of: value)
+    else { return nil }
+    return try? RevisedParts(value, content, revision: revision)
+  }
+
+  /// An object's message with its revision, or the part of it that was asked for.
+  func message(_ record: StoredRecord) throws(APIError) -> ResponseMessage {
+    let isWhole = metadataVersion == nil
+    let revision = record.modRevision
+    if let stored, stored.place == place || !isWhole,
+      let content = stored.content(of: record.value.span),
+      let revised = try? RevisedMessage(record.value, content, revision: revision)
+    {
+      return ResponseMessage(message: revised, isWhole: isWhole)
+    }
+    let value = try value(record)
+    do throws(CodecError) {
+      let encoded = try ObjectCodec.encode(value, as: .protobuf).bytes
+      let content = try StorageEnvelope(encoded).content
+      if let revised = try? RevisedMessage(encoded, content, revision: revision) {
+        return ResponseMessage(message: revised, isWhole: isWhole)
+      }
+    } catch {
+      throw .internalError(error.description)
+    }
+    throw .internalError("the object has no metadata")
+  }
+}
+
+/// A message that is ready to be written, or its metadata as the only field.
+struct ResponseMessage {
+  let message: RevisedMessage
+  let isWhole: Bool
+
+  /// The length.
+  var count: Int { isWhole ? message.count : message.metadataFieldCount }
+
+  func append(to output: inout Bytes) {
+    if isWhole { message.append(to: &output) } else { message.appendMetadataField(to: &output) }
+  }
+}

@@ -1,0 +1,407 @@
+internal import Documents
+internal import Primitives
+internal import Serialization
+
+/// How messages are written: fields, lists and maps. `ResponseLayout+Values` has the values.
+extension ResponseLayout {
+  /// Appends a message, and a comma behind it, as all that is written here has one: the last one of a list or a map makes
+  /// way for its end.
+  /// - Parameter type: the place of its type.
+  @inline(never)
+  func append(
+    _ type: Int, _ bytes: Span<UInt8>, in range: Range<Int>, hasIdentity: Bool,
+    to json: inout MessageJSON
+  ) throws(TranscodingError) {
+    let structure = structures[type]
+    json.depth &+= 1
+    guard json.depth <= depthMax else { throw .damaged }
+    json.text.append(UInt8(ascii: "{"))
+    if hasIdentity { append(structure.identity, to: &json.text) }
+    // A bit for each field that is yet to be written though it may be absent.
+    var rest = structure.lasting
+    if structure.isAscending {
+      var place = structure.fields.lowerBound
+      try appendAscending(
+        structure.table, bytes, in: range, structure.fields.lowerBound, &place, &rest, to: &json)
+      try appendAbsences(rest, structure.fields.lowerBound, bytes, to: &json)
+    } else {
+      let slot = json.slots.open(structure.fields.count)
+      // A bit for each field that there is.
+      var found: UInt64 = 0
+      try find(
+        structure.table, bytes, in: range, structure.fields.lowerBound, slot, &json.slots, &found)
+      rest |= found
+      while rest != 0 {
+        let index = rest.trailingZeroBitCount
+        rest &= rest &- 1
+        let place = structure.fields.lowerBound &+ index
+        if found & (1 &<< UInt64(index)) != 0 {
+          try append(place, json.slots[slot &+ index], bytes, to: &json)
+        } else {
+          try appendAbsence(place, bytes, to: &json)
+        }
+      }
+      json.slots.close(slot)
+    }
+    json.text.close(UInt8(ascii: "}"))
+    json.depth &-= 1
+  }
+
+  /// Appends the fields of a message as they come, and the absent ones between them.
+  /// - Parameter first: the place of the type's first field.
+  /// - Parameter next: the place of the first field that may come.
+  /// - Parameter lasting: a bit for each field that is yet to be written though it may be absent.
+  /// - Throws: `unsupported` also for another order, in which only strange programs write them.
+  private func appendAscending(
+    _ table: Int, _ bytes: Span<UInt8>, in range: Range<Int>, _ first: Int, _ next: inout Int,
+    _ lasting: inout UInt64, to json: inout MessageJSON
+  ) throws(TranscodingError) {
+    let (numbers, count) = (tables[table].lowerBound, UInt64(tables[table].count))
+    // Not looked up in memory for each field.
+    var (least, rest) = (next, lasting)
+    var position = range.lowerBound
+    while position < range.upperBound {
+      let start = position
+      let (tag, content) = try bytes.field(&position, until: range.upperBound)
+      switch target(of: tag, numbers, count) {
+      case .unknown: continue
+      case .embedded(let inner):
+        guard tag & 7 == 2 else { throw .damaged }
+        (next, lasting) = (least, rest)
+        try appendAscending(Int(inner), bytes, in: content, first, &next, &lasting, to: &json)
+        (least, rest) = (next, lasting)
+      case .field(let index):
+        let place = first &+ Int(index)
+        guard place >= least else { throw .unsupported }
+        least = place &+ 1
+        // Those up to this one.
+        let passed = rest & ((2 &<< UInt64(truncatingIfNeeded: index)) &- 1)
+        if passed != 0 {
+          rest ^= passed
+          let earlier = passed & ((1 &<< UInt64(truncatingIfNeeded: index)) &- 1)
+          try appendAbsences(earlier, first, bytes, to: &json)
+        }
+        let field = unsafe fields[unchecked: place]
+        if case .text = field.way, tag & 7 == 2, !content.isEmpty {
+          // As most fields are.
+          json.text.appendText(
+            bytes, in: content, behind: field.labelStart, field.labelCount &+ 1)
+          continue
+        }
+        if field.isRepeated {
+          try bytes.skipFields(numbered: tag >> 3, &position, until: range.upperBound)
+        }
+        let slot = FieldSlots.Slot(
+          start: start, end: position, contentStart: content.lowerBound,
+          wireType: UInt8(truncatingIfNeeded: tag & 7))
+        try append(place, slot, bytes, to: &json)
+      }
+    }
+    (next, lasting) = (least, rest)
+  }
+
+  /// Appends what stands for fields that are absent.
+  /// - Parameter fields: a bit for each of them.
+  private func appendAbsences(
+    _ fields: UInt64, _ first: Int, _ bytes: Span<UInt8>, to json: inout MessageJSON
+  ) throws(TranscodingError) {
+    var rest = fields
+    while rest != 0 {
+      try appendAbsence(first &+ rest.trailingZeroBitCount, bytes, to: &json)
+      rest &= rest &- 1
+    }
+  }
+
+  /// Finds out where the fields of a message lie.
+  /// - Parameter first: the place of the type's first field.
+  /// - Parameter slot: that of its slot.
+  /// - Throws: `unsupported` also for what comes again and is no list: it may add to what there is, or replace it.
+  private func find(
+    _ table: Int, _ bytes: Span<UInt8>, in range: Range<Int>, _ first: Int, _ slot: Int,
+    _ slots: inout FieldSlots, _ found: inout UInt64
+  ) throws(TranscodingError) {
+    let (numbers, count) = (tables[table].lowerBound, UInt64(tables[table].count))
+    var position = range.lowerBound
+    while position < range.upperBound {
+      var start = position
+      let (tag, content) = try bytes.field(&position, until: range.upperBound)
+      switch target(of: tag, numbers, count) {
+      case .unknown: continue
+      case .embedded(let inner):
+        guard tag & 7 == 2 else { throw .damaged }
+        try find(Int(inner), bytes, in: content, first, slot, &slots, &found)
+      case .field(let index):
+        let bit: UInt64 = 1 &<< UInt64(index)
+        if found & bit != 0 {
+          start = slots[slot &+ Int(index)].start
+          guard start >= range.lowerBound, unsafe fields[unchecked: first &+ Int(index)].isRepeated
+          else { throw .unsupported }
+        }
+        found |= bit
+        slots[slot &+ Int(index)] = FieldSlots.Slot(
+          start: start, end: position, contentStart: content.lowerBound,
+          wireType: UInt8(truncatingIfNeeded: tag & 7))
+      }
+    }
+  }
+
+  /// What a field of a message stands for.
+  /// - Parameter start: where the table of the message begins, which goes as far as `count` numbers.
+  @inline(__always)
+  private func target(of tag: UInt64, _ start: Int, _ count: UInt64) -> Target {
+    tag >> 3 < count
+      ? unsafe targets[unchecked: start &+ Int(truncatingIfNeeded: tag >> 3)] : .unknown
+  }
+
+  // MARK: Fields
+
+  private func append(
+    _ place: Int, _ slot: FieldSlots.Slot, _ bytes: Span<UInt8>, to json: inout MessageJSON
+  ) throws(TranscodingError) {
+    let field = fields[place]
+    switch field.way {
+    case .text, .revision:
+      guard slot.wireType == 2 else { throw .damaged }
+      // Objects have their metadata in the first field, and the revision in that.
+      if case .revision = field.way, json.depth == 2 { return appendRevision(place, to: &json) }
+      if slot.content.isEmpty, !field.showsZero {
+        return try appendAbsence(place, bytes, to: &json)
+      }
+      json.text.appendText(
+        bytes, in: slot.content, behind: field.labelStart, field.labelCount &+ 1)
+    case .structure(let type):
+      guard slot.wireType == 2 else { throw .damaged }
+      appendLabel(place, to: &json.text)
+      try appendPart(Int(type), bytes, in: slot.content, to: &json)
+    case .number: try appendNumber(place, slot, bytes, to: &json)
+    case .single: try appendSingle(place, slot, bytes, to: &json)
+    case .list: try appendList(place, slot, bytes, to: &json)
+    case .map: try appendEntries(place, isOfLists: false, slot, bytes, to: &json)
+    case .mapOfLists: try appendEntries(place, isOfLists: true, slot, bytes, to: &json)
+    }
+  }
+
+  private func appendAbsence(
+    _ place: Int, _ bytes: Span<UInt8>, to json: inout MessageJSON
+  ) throws(TranscodingError) {
+    let field = fields[place]
+    if case .revision = field.way, json.depth == 2 { return appendRevision(place, to: &json) }
+    guard field.absence == .emptyStructure, case .structure(let type) = field.element else {
+      return append(field.absentText, to: &json.text)
+    }
+    appendLabel(place, to: &json.text)
+    // An object that lacks its metadata does not get a revision either.
+    let depth = json.depth
+    json.depth = max(depth, 2)
+    try append(Int(type), bytes, in: 0..<0, hasIdentity: false, to: &json)
+    json.depth = depth
+  }
+
+  private func appendRevision(_ place: Int, to json: inout MessageJSON) {
+    appendLabel(place, to: &json.text)
+    json.text.append(UInt8(ascii: "\""))
+    json.text.append(number: json.revision.rawValue)
+    json.text.append(UInt8(ascii: "\""), UInt8(ascii: ","))
+  }
+
+  /// Appends a number or a truth value, unless it says no more than its absence: then Go leaves it out.
+  private func appendNumber(
+    _ place: Int, _ slot: FieldSlots.Slot, _ bytes: Span<UInt8>, to json: inout MessageJSON
+  ) throws(TranscodingError) {
+    let field = fields[place]
+    let number = try Self.number(field.element, bytes, in: slot.content, slot.wireType)
+    if number == 0, !field.showsZero { return try appendAbsence(place, bytes, to: &json) }
+    appendLabel(place, to: &json.text)
+    Self.append(number, field.element, to: &json.text)
+  }
+
+  /// The same for other values.
+  private func appendSingle(
+    _ place: Int, _ slot: FieldSlots.Slot, _ bytes: Span<UInt8>, to json: inout MessageJSON
+  ) throws(TranscodingError) {
+    let field = fields[place]
+    let start = json.text.count
+    appendLabel(place, to: &json.text)
+    let value = json.text.count
+    let isThere = try appendValue(
+      field.element, bytes, in: slot.content, slot.wireType, to: &json)
+    let isZero =
+      switch field.element {
+      case .string, .bytes: json.text.holds("\"\",", since: value)
+      case .double: json.text.holds("0,", since: value)
+      default: false
+      }
+    if isThere, !isZero || field.showsZero { return }
+    json.text.truncate(to: start)
+    try appendAbsence(place, bytes, to: &json)
+  }
+
+  /// Appends a message inside another: if there was the same one before, its text.
+  func appendPart(
+    _ type: Int, _ bytes: Span<UInt8>, in range: Range<Int>, to json: inout MessageJSON
+  ) throws(TranscodingError) {
+    if json.appendAgain(type, bytes, in: range) { return }
+    let start = json.text.count
+    try append(
+      type, bytes, in: range, hasIdentity: !structures[type].identity.isEmpty, to: &json)
+    json.note(type, in: range, since: start)
+  }
+
+  // MARK: Lists
+
+  private func appendList(
+    _ place: Int, _ slot: FieldSlots.Slot, _ bytes: Span<UInt8>, to json: inout MessageJSON
+  ) throws(TranscodingError) {
+    let field = fields[place]
+    let start = json.text.count
+    appendLabel(place, to: &json.text)
+    json.text.append(UInt8(ascii: "["))
+    let opening = json.text.count
+    let range = field.isWrapped ? slot.content : slot.start..<slot.end
+    try appendElements(field.element, bytes, in: range, field.isWrapped ? 1 : nil, to: &json)
+    if json.text.count == opening {
+      json.text.truncate(to: start)
+      return try appendAbsence(place, bytes, to: &json)
+    }
+    json.text.close(UInt8(ascii: "]"))
+  }
+
+  /// The elements of a list: all fields with the number of the first one, or with the one that is given.
+  private func appendElements(
+    _ element: Element, _ bytes: Span<UInt8>, in range: Range<Int>, _ number: UInt64?,
+    to json: inout MessageJSON
+  ) throws(TranscodingError) {
+    var position = range.lowerBound
+    var wanted = number
+    while position < range.upperBound {
+      let (tag, content) = try bytes.field(&position, until: range.upperBound)
+      if wanted == nil { wanted = tag >> 3 }
+      guard tag >> 3 == wanted else { continue }
+      if tag & 7 == 2, element.isVarint {
+        // Numbers may come in one piece.
+        var place = content.lowerBound
+        while place < content.upperBound {
+          let start = place
+          _ = try bytes.varint(&place, until: content.upperBound)
+          _ = try appendValue(element, bytes, in: start..<place, 0, to: &json)
+        }
+        continue
+      }
+      let wireType = UInt8(truncatingIfNeeded: tag & 7)
+      if try !appendValue(element, bytes, in: content, wireType, to: &json) {
+        json.text.append("null,")
+      }
+    }
+  }
+
+  // MARK: Maps
+
+  /// A key and its value, which the message may leave out.
+  private struct Entry {
+    var key = 0..<0
+    var value = 0..<0
+    var wireType: UInt8 = 2
+  }
+
+  private func appendEntries(
+    _ place: Int, isOfLists: Bool, _ slot: FieldSlots.Slot, _ bytes: Span<UInt8>,
+    to json: inout MessageJSON
+  ) throws(TranscodingError) {
+    let element = fields[place].element
+    appendLabel(place, to: &json.text)
+    let start = json.text.count
+    json.text.append(UInt8(ascii: "{"))
+    var previous: Range<Int>?
+    var position = slot.start
+    while let entry = try Self.nextEntry(of: bytes, &position, slot) {
+      if let previous, !Self.isOrdered(bytes, previous, before: entry.key) {
+        json.takeBack(to: start)
+        return try appendUnordered(isOfLists: isOfLists, element, slot, bytes, to: &json)
+      }
+      previous = entry.key
+      try append(entry, isOfLists: isOfLists, element, bytes, to: &json)
+    }
+    json.text.close(UInt8(ascii: "}"))
+  }
+
+  /// The same where the order of the entries is another than that of their keys. Of those with one key the last one counts.
+  private func appendUnordered(
+    isOfLists: Bool, _ element: Element, _ slot: FieldSlots.Slot, _ bytes: Span<UInt8>,
+    to json: inout MessageJSON
+  ) throws(TranscodingError) {
+    var entries: [(key: Bytes, entry: Entry)] = []
+    var position = slot.start
+    while let entry = try Self.nextEntry(of: bytes, &position, slot) {
+      entries.append((bytes.copy(entry.key), entry))
+    }
+    let order = entries.indices.sorted {
+      entries[$0].key == entries[$1].key
+        ? $0 < $1 : entries[$0].key.lexicographicallyPrecedes(entries[$1].key)
+    }
+    json.text.append(UInt8(ascii: "{"))
+    for (place, index) in order.enumerated()
+    where place + 1 == order.count || entries[index].key != entries[order[place + 1]].key {
+      try append(entries[index].entry, isOfLists: isOfLists, element, bytes, to: &json)
+    }
+    json.text.close(UInt8(ascii: "}"))
+  }
+
+  private func append(
+    _ entry: Entry, isOfLists: Bool, _ element: Element, _ bytes: Span<UInt8>,
+    to json: inout MessageJSON
+  ) throws(TranscodingError) {
+    json.text.appendText(bytes, in: entry.key, before: UInt8(ascii: ":"))
+    if isOfLists {
+      guard entry.wireType == 2 else { throw .damaged }
+      json.text.append(UInt8(ascii: "["))
+      try appendElements(element, bytes, in: entry.value, 1, to: &json)
+      json.text.close(UInt8(ascii: "]"))
+    } else if try !appendValue(element, bytes, in: entry.value, entry.wireType, to: &json) {
+      json.text.append("null,")
+    }
+  }
+
+  /// The next entry of a map, whose fields may lie between others; nil at the end.
+  private static func nextEntry(
+    of bytes: Span<UInt8>, _ position: inout Int, _ slot: FieldSlots.Slot
+  ) throws(TranscodingError) -> Entry? {
+    var place = slot.start
+    let number = try bytes.varint(&place, until: slot.end) >> 3
+    while position < slot.end {
+      let (tag, content) = try bytes.field(&position, until: slot.end)
+      guard tag >> 3 == number else { continue }
+      guard tag & 7 == 2 else { throw .damaged }
+      var entry = Entry()
+      var place = content.lowerBound
+      while place < content.upperBound {
+        let (tag, part) = try bytes.field(&place, until: content.upperBound)
+        if tag >> 3 == 1 {
+          guard tag & 7 == 2 else { throw .damaged }
+          entry.key = part
+        } else if tag >> 3 == 2 {
+          (entry.value, entry.wireType) = (part, UInt8(truncatingIfNeeded: tag & 7))
+        }
+      }
+      return entry
+    }
+    return nil
+  }
+
+  /// Whether one text comes before another, byte by byte.
+  private static func isOrdered(
+    _ bytes: Span<UInt8>, _ left: Range<Int>, before right: Range<Int>
+  ) -> Bool {
+    let count = min(left.count, right.count)
+    var offset = 0
+    // The names of labels often begin alike.
+    while offset &+ 8 <= count,
+      bytes.word(at: left.lowerBound &+ offset) == bytes.word(at: right.lowerBound &+ offset)
+    { offset &+= 8 }
+    while offset < count {
+      let (first, second) = (bytes[left.lowerBound + offset], bytes[right.lowerBound + offset])
+      if first != second { return first < second }
+      offset += 1
+    }
+    return left.count < right.count
+  }
+}

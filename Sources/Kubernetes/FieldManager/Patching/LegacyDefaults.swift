@@ -1,0 +1,97 @@
+internal import APIMachinery
+internal import Documents
+
+/// Defaults that earlier releases wrote into what makes pods, where an API server writes none.
+///
+/// Only values are taken away that pods get in any case, that the manifest did not name, and that no API server's
+/// `managedFields` give to anybody.
+enum LegacyDefaults {
+  /// Where kinds keep what makes their pods.
+  private static let templates: [String: [String]] = [
+    "apps/Deployment": ["spec", "template"], "apps/ReplicaSet": ["spec", "template"],
+    "apps/StatefulSet": ["spec", "template"], "apps/DaemonSet": ["spec", "template"],
+    "/ReplicationController": ["spec", "template"], "batch/CronJob": ["spec", "jobTemplate"],
+  ]
+
+  /// The object without them.
+  /// - Parameter original: what was applied last.
+  static func removed(from existing: Value, _ original: Value?, _ type: ResourceType) -> Value {
+    guard let original, existing[path: "metadata", "managedFields"] == nil,
+      let path = templates[type.groupedKind]
+    else { return existing }
+    return changed(existing, original, path[...]) { template, applied in
+      if path[1] == "template" { return pods(template, applied) }
+      return changed(template, applied, ["spec"]) { job, applied in
+        let rest = without(jobDefaults, in: job, applied)
+        return changed(rest, applied, ["template"], pods)
+      }
+    }
+  }
+
+  /// Changes what lies at a path in an object and in what was applied.
+  private static func changed(
+    _ value: Value, _ applied: Value, _ path: ArraySlice<String>, _ change: (Value, Value) -> Value
+  ) -> Value {
+    guard let name = path.first else { return change(value, applied) }
+    guard case .object(var object) = value, let inner = object[name], let own = applied[name]
+    else { return value }
+    object[name] = changed(inner, own, path.dropFirst(), change)
+    return .object(object)
+  }
+
+  private static let jobDefaults: Value.Object = [
+    "completions": 1, "parallelism": 1, "backoffLimit": 6, "completionMode": "NonIndexed",
+    "suspend": false, "podReplacementPolicy": "TerminatingOrFailed",
+  ]
+
+  /// The members that have a default's value and were not applied go away.
+  private static func without(
+    _ defaults: Value.Object, in value: Value, _ applied: Value
+  ) -> Value {
+    guard case .object(var object) = value else { return value }
+    for member in defaults.members
+    where object[member.name] == member.value && applied[member.name] == nil {
+      object[member.name] = nil
+    }
+    return .object(object)
+  }
+
+  private static func pods(_ template: Value, _ applied: Value) -> Value {
+    changed(template, applied, ["spec"]) { spec, applied in
+      var spec = without(["enableServiceLinks": true], in: spec, applied)
+      for list in ["containers", "initContainers"] {
+        spec = changed(spec, applied, [list]) { containers, applied in
+          .array(
+            (containers.elements ?? []).map { container in
+              let own = applied.elements?.first { $0["name"] == container["name"] }
+              return own.map { self.container(container, $0) } ?? container
+            })
+        }
+      }
+      return spec
+    }
+  }
+
+  private static func container(_ container: Value, _ applied: Value) -> Value {
+    guard case .object(var object) = container else { return container }
+    if case .object(var resources)? = object["resources"],
+      let limits = resources["limits"]?.object, let requests = resources["requests"]
+    {
+      let asked = applied[path: "resources", "requests"] ?? .emptyObject
+      let rest = without(limits, in: requests, asked)
+      resources["requests"] = rest == .emptyObject ? nil : rest
+      object["resources"] = .object(resources)
+    }
+    if let ports = object["ports"]?.elements {
+      object["ports"] = .array(
+        ports.map { port in
+          let own = applied["ports"]?.elements?.first {
+            $0["containerPort"] == port["containerPort"]
+          }
+          guard let own, let number = port["containerPort"] else { return port }
+          return without(["hostPort": number], in: port, own)
+        })
+    }
+    return .object(object)
+  }
+}

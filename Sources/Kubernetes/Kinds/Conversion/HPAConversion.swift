@@ -1,0 +1,179 @@
+internal import Documents
+
+/// The two versions of a HorizontalPodAutoscaler.
+///
+/// The older one has fields for the use of processors alone; whatever else the newer one says lies in annotations there, as
+/// JSON. Source: https://kubernetes.io/docs/reference/kubernetes-api/workload-resources/horizontal-pod-autoscaler-v1.
+enum HPAConversion {
+  private static let prefix = "autoscaling.alpha.kubernetes.io/"
+
+  /// What an annotation of an `autoscaling/v1` object says.
+  private static func note(_ name: String, of scaler: Value.Object) -> Value? {
+    scaler["metadata"]?["annotations"]?[prefix + name]?.text
+      .flatMap { try? Value(json: Array($0.utf8)) }
+  }
+
+  /// Has an `autoscaling/v1` object go by the use of processors if it says nothing else to go by.
+  static func fillTarget(_ scaler: inout Value.Object) {
+    guard case .object(var spec)? = scaler["spec"], spec["targetCPUUtilizationPercentage"] == nil,
+      (note("metrics", of: scaler)?.elements ?? []).isEmpty
+    else { return }
+    spec["targetCPUUtilizationPercentage"] = 80
+    scaler["spec"] = .object(spec)
+  }
+
+  /// An `autoscaling/v1` object as `autoscaling/v2`.
+  static func newer(_ scaler: Value) -> Value {
+    guard case .object(var object) = scaler else { return scaler }
+    let notes = object
+    func note(_ name: String) -> Value? { self.note(name, of: notes) }
+    var spec = object["spec"]?.object ?? Value.Object()
+    var metrics = (note("metrics")?.elements ?? []).map { renamed($0, "target", toNewer: true) }
+    if let percentage = spec["targetCPUUtilizationPercentage"] {
+      metrics.append(
+        processors("target", ["type": "Utilization", "averageUtilization": percentage]))
+    }
+    spec["targetCPUUtilizationPercentage"] = nil
+    if !metrics.isEmpty { spec["metrics"] = .array(metrics) }
+    if let behavior = note("behavior") { spec["behavior"] = behavior }
+    object["spec"] = .object(spec)
+    if case .object(var status)? = object["status"] {
+      if let current = note("current-metrics")?.elements {
+        status["currentMetrics"] = .array(current.map { renamed($0, "current", toNewer: true) })
+      } else if let percentage = status["currentCPUUtilizationPercentage"] {
+        status["currentMetrics"] = .array([
+          processors("current", ["averageUtilization": percentage])
+        ])
+      }
+      status["currentCPUUtilizationPercentage"] = nil
+      if let conditions = note("conditions") { status["conditions"] = conditions }
+      object["status"] = .object(status)
+    }
+    object["apiVersion"] = "autoscaling/v2"
+    return annotated(object, [:])
+  }
+
+  /// An `autoscaling/v2` object as `autoscaling/v1`.
+  static func older(_ scaler: Value) -> Value {
+    guard case .object(var object) = scaler else { return scaler }
+    var notes: [String: Value] = [:]
+    var spec = object["spec"]?.object ?? Value.Object()
+    var others: [Value] = []
+    for metric in spec["metrics"]?.elements ?? [] {
+      if let percentage = percentage(metric, "target") {
+        spec["targetCPUUtilizationPercentage"] = percentage
+      } else {
+        others.append(renamed(metric, "target", toNewer: false))
+      }
+    }
+    if !others.isEmpty { notes["metrics"] = .array(others) }
+    notes["behavior"] = spec["behavior"]
+    spec["metrics"] = nil
+    spec["behavior"] = nil
+    object["spec"] = .object(spec)
+    if case .object(var status)? = object["status"] {
+      let current = status["currentMetrics"]?.elements ?? []
+      if let percentage = current.lazy.compactMap({ percentage($0, "current") }).first {
+        status["currentCPUUtilizationPercentage"] = percentage
+      }
+      if !current.isEmpty {
+        notes["current-metrics"] = .array(current.map { renamed($0, "current", toNewer: false) })
+      }
+      if status["conditions"]?.elements?.isEmpty == false {
+        notes["conditions"] = status["conditions"]
+      }
+      status["currentMetrics"] = nil
+      status["conditions"] = nil
+      object["status"] = .object(status)
+    }
+    object["apiVersion"] = "autoscaling/v1"
+    return annotated(object, notes)
+  }
+
+  /// The object with these notes instead of those that it has.
+  private static func annotated(_ object: Value.Object, _ notes: [String: Value]) -> Value {
+    guard case .object(var metadata)? = object["metadata"] else { return .object(object) }
+    var object = object
+    let kept = (metadata["annotations"]?.object?.members ?? []).filter { member in
+      !["behavior", "conditions", "current-metrics", "metrics"].contains {
+        prefix + $0 == member.name
+      }
+    }
+    var annotations = Value.Object(unordered: kept) ?? Value.Object()
+    for (name, value) in notes {
+      annotations[prefix + name] = .string(value.jsonText)
+    }
+    metadata["annotations"] = annotations.isEmpty ? nil : .object(annotations)
+    object["metadata"] = .object(metadata)
+    return .object(object)
+  }
+
+  private static func processors(_ part: String, _ amount: Value.Object) -> Value {
+    .object([
+      "type": "Resource", "resource": .object(["name": "cpu", part: .object(amount)]),
+    ])
+  }
+
+  /// The use of processors in percent, if a metric is about that.
+  private static func percentage(_ metric: Value, _ part: String) -> Value? {
+    guard metric["type"] == "Resource", metric["resource"]?["name"] == "cpu" else { return nil }
+    return metric["resource"]?[part]?["averageUtilization"]
+  }
+
+  /// A metric in the words of the other version.
+  /// - Parameter part: `target` in a spec, `current` in a status.
+  private static func renamed(_ metric: Value, _ part: String, toNewer: Bool) -> Value {
+    guard let type = metric["type"]?.text, let first = type.first,
+      let source = metric[first.lowercased() + type.dropFirst()]
+    else { return metric }
+    var result = Value.Object()
+    for (older, newer) in names(type, part) {
+      if toNewer {
+        guard let value = source[older] else { continue }
+        guard newer.count == 2 else {
+          result[newer[0]] = value
+          continue
+        }
+        var inner = result[newer[0]]?.object ?? Value.Object()
+        inner[newer[1]] = value
+        if newer[0] == "target" {
+          inner["type"] = .string(newer[1].prefix(1).uppercased() + newer[1].dropFirst())
+          if newer[1] == "averageUtilization" { inner["type"] = "Utilization" }
+        }
+        result[newer[0]] = .object(inner)
+      } else {
+        result[older] = newer.count == 2 ? source[newer[0]]?[newer[1]] : source[newer[0]]
+      }
+    }
+    return .object([
+      "type": .string(type), first.lowercased() + type.dropFirst(): .object(result),
+    ])
+  }
+
+  /// The names of a metric's fields in both versions.
+  private static func names(_ type: String, _ part: String) -> [(String, [String])] {
+    let metric = [("metricName", ["metric", "name"])]
+    switch type {
+    case "Resource", "ContainerResource":
+      return [
+        ("name", ["name"]), ("container", ["container"]),
+        (part + "AverageUtilization", [part, "averageUtilization"]),
+        (part + "AverageValue", [part, "averageValue"]),
+      ]
+    case "Pods":
+      return metric + [
+        ("selector", ["metric", "selector"]), (part + "AverageValue", [part, "averageValue"]),
+      ]
+    case "Object":
+      return metric + [
+        ("target", ["describedObject"]), ("selector", ["metric", "selector"]),
+        (part + "Value", [part, "value"]), ("averageValue", [part, "averageValue"]),
+      ]
+    default:
+      return metric + [
+        ("metricSelector", ["metric", "selector"]), (part + "Value", [part, "value"]),
+        (part + "AverageValue", [part, "averageValue"]),
+      ]
+    }
+  }
+}

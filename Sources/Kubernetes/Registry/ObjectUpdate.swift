@@ -1,0 +1,216 @@
+internal import APIMachinery
+internal import Admission
+internal import Documents
+internal import FieldManager
+internal import Kinds
+internal import Primitives
+internal import Requests
+internal import Serialization
+
+/// Changes an object that is there, or a part of it.
+struct ObjectUpdate: Sendable {
+  var target: WriteTarget
+  /// The part that the request's path names; nil for the object as a whole.
+  var subresource: String?
+  var admission: Admission
+  /// Whether an object stays as it is stored if it would say the same as before, in whatever form it lies there.
+  var keepsForm = false
+
+  /// What the request's path shows of an object.
+  func part(of object: Value) -> Value { target.part(subresource, of: object) }
+
+  /// - Parameter old: the object as it is.
+  /// - Parameter proposed: what the request wants in its place, or in that of the part.
+  /// - Parameter current: the record that the object was read from.
+  /// - Parameter issues: what could not be read of it.
+  func plan(
+    from old: Value, to proposed: ProposedObject, _ current: StoredRecord,
+    losing issues: [FieldIssue]
+  ) throws(APIError) -> WritePlan {
+    try checkVersion(proposed.object, current)
+    var proposed = proposed
+    if subresource == "scale" {
+      proposed.object = try admission.changed(
+        proposed.object, by: .update, replacing: part(of: old), part: subresource)
+    }
+    var new = try Subresource.merged(subresource, proposed.object, into: old, target)
+    new = completed(new, old)
+    new = try target.owned(new, proposed, replacing: old, subresource)
+    new = try admission.admitted(new, replacing: old)
+    if subresource != "scale" { new = try changed(new, old) }
+    if !target.type.isCustom, case .object(var members) = new {
+      ObjectStrategy.prepareChanged(&members, target.type, from: old, now: target.time)
+      new = .object(members)
+    }
+    let unavailable = try admission.network?.complete(&new, replacing: old, target) ?? []
+    new = counted(new, old)
+    var errors = errors(from: old, to: new)
+    if errors.isEmpty { errors = unavailable }
+    if errors.isEmpty {
+      errors = AdmissionObjectRules.errors(in: new, replacing: old, target.kind)
+    }
+    if errors.isEmpty {
+      errors = SigningRequestRules.errors(from: old, to: new, target.kind, part: subresource)
+    }
+    if !errors.isEmpty { throw target.invalid(errors, new) }
+    new = FieldOwnership.keepingTimes(new, of: old)
+    var warnings = proposed.warnings
+    if subresource == nil {
+      warnings += ObjectWarnings.texts(for: new, replacing: old, target.type)
+    }
+    if subresource == "ephemeralcontainers"
+      || PodSecurity.isAbout(target.kind) && new["spec"] != old["spec"]
+    {
+      warnings += try admission.validated(new)
+    }
+    let needsSlowAdmission = admission.needsSlowAdmission(.update, part: subresource)
+    // Most answers are made of what is written.
+    let answer = needsSlowAdmission || subresource == "scale" ? part(of: new) : new
+    if needsSlowAdmission {
+      warnings += try admission.examined(
+        .update, answer, replacing: part(of: old), part: subresource)
+    }
+    let quotas = try admission.booked(new, replacing: old, part: subresource)
+    func plan(_ change: WritePlan.Change) -> WritePlan {
+      subresource == "scale"
+        ? WritePlan(change, answer: answer, warnings: warnings)
+        : WritePlan(change, unfinished: answer, target, warnings: warnings)
+    }
+    let isDryRun = target.options.isDryRun
+    // Whether a webhook can convert an object, and what is left of it then, only the webhook can tell.
+    if isDryRun && target.type.conversion == nil || keepsForm && new.isIdentical(to: old) {
+      return plan(.none)
+    }
+    if isFinished(new, old) {
+      var plan = plan(isDryRun ? .none : .delete)
+      plan.related = admission.releases(old)
+      return plan
+    }
+    let bytes = try target.stored(new, losing: issues)
+    var written = plan(isDryRun || bytes == current.value ? .none : .write(bytes))
+    if target.conversions != nil { written.stored = bytes }
+    written.related = admission.claims(new, replacing: old)
+    if !quotas.isEmpty { written.related += quotas }
+    return written
+  }
+
+  /// The object as policies and webhooks make it, of whose changes those count that the request could make as well.
+  private func changed(_ new: Value, _ old: Value) throws(APIError) -> Value {
+    if !admission.needsSlowAdmission(.update, part: subresource) { return new }
+    let managers = new[path: "metadata", "managedFields"]
+    return try admission.changed(
+      new, by: .update, replacing: part(of: old), part: subresource
+    ) { (object: Value) throws(APIError) in
+      completed(try Subresource.merged(subresource, object, into: old, target), old)
+        .withMetadata { $0["managedFields"] = managers }
+    }
+  }
+
+  // MARK: What the request knows of the object
+
+  /// An object that replaces another must not name a third one.
+  func checkIdentity(_ proposed: Value, _ old: Value) throws(APIError) {
+    try target.check("UID", proposed.text("metadata", "uid"), old.text("metadata", "uid"))
+  }
+
+  private func checkVersion(_ proposed: Value, _ current: StoredRecord) throws(APIError) {
+    let text = proposed.text("metadata", "resourceVersion")
+    guard let version = text.isEmpty ? 0 : UInt64(text) else {
+      throw .unknown(GoText.errorMessage(number: text, "ParseUint"))
+    }
+    if version == 0 {
+      if subresource == "scale"
+        || UpdatePolicy.isUnconditional(target.kind, isCustom: target.type.isCustom)
+      {
+        return
+      }
+      throw .invalid(
+        group: target.type.group, kind: target.type.plural, name: target.name,
+        [.invalid("metadata.resourceVersion", 0, "must be specified for an update")])
+    }
+    if version != UInt64(current.modRevision.rawValue) {
+      throw .conflict(
+        target.type, target.name,
+        "the object has been modified; please apply your changes to the latest version and try again"
+      )
+    }
+  }
+
+  // MARK: What the server keeps
+
+  private func completed(_ proposed: Value, _ old: Value) -> Value {
+    var new = ServerFields.folded(proposed, target.type)
+    let before = old["metadata"]
+    new = new.withMetadata { metadata in
+      metadata["generation"] = before?["generation"]
+      metadata["namespace"] = target.namespace.map(Value.string)
+      if Value.isMissing(metadata["uid"]) { metadata["uid"] = before?["uid"] }
+      for field in ["creationTimestamp", "deletionTimestamp"] where before?[field] != nil {
+        metadata[field] = before?[field]
+      }
+      if metadata["deletionGracePeriodSeconds"] == nil {
+        metadata["deletionGracePeriodSeconds"] = before?["deletionGracePeriodSeconds"]
+      }
+      metadata["resourceVersion"] = before?["resourceVersion"]
+      metadata["selfLink"] = nil
+    }
+    if target.kind == "/Namespace" { new = ServerFields.labelled(namespace: new) }
+    return target.schema.map { ObjectDefaults.filled(new, $0) } ?? new
+  }
+
+  /// Books a change that controllers have to react to.
+  private func counted(_ new: Value, _ old: Value) -> Value {
+    guard ServerFields.countsChanges(target.type), subresource != "status",
+      !isSameTask(new, old)
+    else { return new }
+    let generation = old.number("metadata", "generation")
+    return new.withMetadata { $0["generation"] = .integer(generation &+ 1) }
+  }
+
+  private func isSameTask(_ new: Value, _ old: Value) -> Bool {
+    // The annotations of a Deployment go to what it makes.
+    if target.kind == "apps/Deployment",
+      new[path: "metadata", "annotations"] != old[path: "metadata", "annotations"]
+    {
+      return false
+    }
+    return ServerFields.counted(new).isIdentical(to: ServerFields.counted(old))
+  }
+
+  // MARK: Rules
+
+  private func errors(from before: Value, to new: Value) -> [FieldError] {
+    guard let schema = target.schema else { return [] }
+    let metadata = MetadataRules.errors(from: before, to: new)
+    var old = before
+    if let fields = Subresource.podFields[subresource ?? ""] {
+      // What may not change otherwise is what this part is for.
+      for field in fields {
+        old = old.with("spec", old["spec"]?.with(field, new[path: "spec", field]))
+      }
+    }
+    var errors =
+      target.type.isCustom
+      ? CustomObjectRules.errors(in: new, replacing: old, target.type, schema)
+      : ObjectRules.errors(in: new, replacing: old, target.type, schema, isFilled: true)
+    if subresource == "status", !target.type.isCustom {
+      // Whoever writes the status cannot help what is wrong with the rest.
+      errors = errors.filter { $0.field.hasPrefix("metadata.") }
+      return metadata + metadata + errors + StatusRules.errors(in: new, target.kind)
+    }
+    if subresource == "ephemeralcontainers" {
+      errors = Subresource.lostContainers(from: before, to: new) + errors
+    }
+    // The API looks at changes of metadata twice, and names each mistake as often.
+    let finalizers = errors.filter { $0.field == "metadata.finalizers" && $0.reason == .forbidden }
+    return metadata + finalizers + metadata + errors
+  }
+
+  /// Whether nobody holds an object back any more that was to be deleted.
+  private func isFinished(_ new: Value, _ old: Value) -> Bool {
+    old[path: "metadata", "deletionTimestamp"] != nil
+      && old.number("metadata", "deletionGracePeriodSeconds") == 0
+      && new.list("metadata", "finalizers").isEmpty
+      && (target.kind != "/Namespace" || new.list("spec", "finalizers").isEmpty)
+  }
+}

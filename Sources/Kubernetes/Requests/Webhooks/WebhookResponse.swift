@@ -1,0 +1,75 @@
+public import Documents
+public import Primitives
+
+/// What came of a call.
+public enum WebhookResponse: Sendable {
+  /// The webhook answered, whatever that says.
+  case response(status: Int, isText: Bool, body: Bytes)
+  /// There was no answer, for a reason in Go's words: `dial tcp 127.0.0.1:443: connect: connection refused`.
+  case none(String)
+  /// There can be none, as the configuration cannot be used.
+  case unusable(String)
+}
+
+extension WebhookResponse {
+  /// The length of its body; zero without one.
+  public var byteCount: Int {
+    if case .response(_, _, let body) = self { body.count } else { 0 }
+  }
+
+  /// The review that the webhook has sent back.
+  /// - Parameter title: what the message of a failed call begins with.
+  /// - Throws: why there is none.
+  public func document(orFailing title: String) throws(WebhookFailure) -> Value {
+    switch self {
+    case .unusable(let reason): throw WebhookFailure("could not get REST client: \(reason)")
+    case .none(let reason): throw WebhookFailure(title + reason)
+    case .response(let status, let isText, let body):
+      guard (200...206).contains(status) else {
+        let text = isText ? String(decoding: body.prefix(2_048), as: UTF8.self) : "unknown"
+        throw WebhookFailure(title + Self.message(of: status, text), code: status)
+      }
+      do throws(SyntaxError) {
+        return try OrderedValue(json: body, limits: Self.limits).value
+      } catch {
+        throw WebhookFailure(
+          title + "couldn't get version/kind; json parse error: "
+            + (JSONErrorMessage.text(body) ?? error.message))
+      }
+    }
+  }
+
+  private static let limits: DocumentLimits = {
+    var limits = DocumentLimits()
+    limits.bytes = ObjectLimits.webhookAnswerBytes
+    // Objects may be as deep as whole documents, and lie within one here.
+    limits.depth += 3
+    return limits
+  }()
+
+  /// What clients written in Go say of an answer without an object.
+  private static func message(of status: Int, _ text: String) -> String {
+    switch status {
+    case 400: return "the server rejected our request for an unknown reason"
+    case 401: return "the server has asked for the client to provide credentials"
+    case 403, 406, 415: return text
+    case 404: return "the server could not find the requested resource"
+    case 405: return "the server does not allow this method on the requested resource"
+    case 409: return "the server reported a conflict"
+    case 422: return "the server rejected our request due to an error in our request"
+    case 429:
+      return "the server has received too many requests and has asked us to try again later"
+    case 503: return "the server is currently unable to handle the request"
+    case 504:
+      return "the server was unable to return a response in the time allotted, but may still be "
+        + "processing the request"
+    case 500...:
+      let end = text.lastIndex { !$0.isWhitespace }.map { text.index(after: $0) }
+      return "an error on the server (\(GoText.quoted(String(text[..<(end ?? text.startIndex)])))) "
+        + "has prevented the request from succeeding"
+    default:
+      return
+        "the server responded with the status code \(status) but did not return more information"
+    }
+  }
+}

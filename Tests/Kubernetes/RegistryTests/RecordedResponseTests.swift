@@ -1,0 +1,55 @@
+import KubernetesRecordings
+import Primitives
+import TestSupport
+import Testing
+
+@testable import APIMachinery
+@testable import Documents
+@testable import Encoding
+@testable import Requests
+@testable import Serialization
+
+@Suite(
+  "Objects as an API server answered them",
+  .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
+struct RecordedResponseTests {
+  /// What the recordings mask, with something of the kind.
+  static let masks = [
+    "<time>": "2026-01-02T03:04:05Z", "<version>": "7", "<ip>": "10.0.0.1",
+    "\"<port>\"": "30000",
+  ]
+
+  /// Objects whose answer has another form.
+  static let exceptions: [String: String] = [:]
+
+  @Test("come out of the store with the same fields in the same order")
+  func objects() throws {
+    var held = 0
+    var failures: [String] = []
+    var table = ResourceTable.kubernetes
+    for line in try Recordings.lines("objects.jsonl", replacing: Self.masks) {
+      for given in line["given"]?.elements ?? [] { table.define(given.value) }
+      let name = line["name"]?.text ?? ""
+      guard let node = line["stored"], let apiVersion = node["apiVersion"]?.text,
+        let kind = node["kind"]?.text, let type = table.type(apiVersion: apiVersion, kind: kind)
+      else { continue }
+      let version = String(apiVersion.split(separator: "/").last ?? "")
+      do {
+        let record = try StoredRecord(answered: node.value, type)
+        let writer = ResponseEncoder(type, version: version, form: ResponseFormat(.json), now: 0)
+        let ours = try Recordings.ordered(writer.answer(record)).jsonText
+        if let difference = Recordings.difference(ours, node.jsonText) {
+          if Self.exceptions[name] == nil { failures.append("\(name): \(difference)") }
+        } else {
+          held += 1
+        }
+      } catch {
+        failures.append("\(name): \(error)")
+      }
+    }
+    print("objects whose answer holds: \(held), others: \(failures.count)")
+    for failure in failures.prefix(40) { print(failure) }
+    #expect(failures.isEmpty)
+    #expect(held > 300)
+  }
+}
