@@ -58,7 +58,7 @@ public struct KeelsonError: Error, Sendable, Hashable, CustomStringConvertible {
   ) {
     self.init(
       code, message, serverStatus: serverStatus, compactRevision: compactRevision,
-      outcome: Self.openCodes.contains(code) ? .unknown : .notApplied)
+      outcome: Self.indeterminateCodes.contains(code) ? .unknown : .notApplied)
   }
 
   /// Creates an error with an explicit outcome.
@@ -74,7 +74,7 @@ public struct KeelsonError: Error, Sendable, Hashable, CustomStringConvertible {
   }
 
   /// The codes after which a write's outcome is unknown. All other codes mean that it was rejected.
-  private static let openCodes: Set<Code> = [
+  private static let indeterminateCodes: Set<Code> = [
     .deadlineExceeded, .unavailable, .cancelled, .protocolViolation, .dataLoss, .unknown,
   ]
 

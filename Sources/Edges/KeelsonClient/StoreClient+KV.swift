@@ -109,6 +109,6 @@ extension StoreClient {
     let message = request.message
     return MessageStream(
       client: self, path: Method.rangeStream, timeout: timeout, request: message
-    ) { (answer: Etcdserverpb_RangeStreamResponse) in RangeResponse(answer.rangeResponse) }
+    ) { (response: Etcdserverpb_RangeStreamResponse) in RangeResponse(response.rangeResponse) }
   }
 }

@@ -71,10 +71,10 @@ public final class StoreClient: Sendable {
     _ path: String, _ message: Bytes, _ repetition: Repetition, _ needsLeader: Bool,
     _ timeout: Timeout, _ metadata: [(String, String)]
   ) async throws(KeelsonError) -> Response {
-    let (answer, endpoint) = try await exchange(
+    let (response, endpoint) = try await exchange(
       path, message, repetition, needsLeader, timeout, metadata)
     do throws(CallStatus) {
-      return try Self.decoded(answer)
+      return try Self.decoded(response)
     } catch {
       let failure = KeelsonError(
         CallFailure(status: error, isSent: true), endpoint: endpoint,
@@ -88,7 +88,7 @@ public final class StoreClient: Sendable {
   private func exchange(
     _ path: String, _ message: Bytes, _ repetition: Repetition, _ needsLeader: Bool,
     _ timeout: Timeout, _ metadata: [(String, String)]
-  ) async throws(KeelsonError) -> (answer: Bytes, endpoint: String) {
+  ) async throws(KeelsonError) -> (response: Bytes, endpoint: String) {
     var past = PastAttempts()
     do throws(KeelsonError) {
       return try await exchange(path, message, repetition, needsLeader, timeout, metadata, &past)
@@ -116,7 +116,7 @@ public final class StoreClient: Sendable {
   private func exchange(
     _ path: String, _ message: Bytes, _ repetition: Repetition, _ needsLeader: Bool,
     _ timeout: Timeout, _ metadata: [(String, String)], _ past: inout PastAttempts
-  ) async throws(KeelsonError) -> (answer: Bytes, endpoint: String) {
+  ) async throws(KeelsonError) -> (response: Bytes, endpoint: String) {
     let deadline = Deadline(after: timeout.limit(configuration.requestTimeout))
     var attempts = 0
     var hasLoggedInAgain = false
@@ -127,11 +127,11 @@ public final class StoreClient: Sendable {
       if needsLeader { fields.append(Self.leaderRequired.0, Self.leaderRequired.1) }
       for (name, value) in metadata { fields.append(name, value) }
       do throws(CallFailure) {
-        let answer = try await connection.attempt(
+        let response = try await connection.attempt(
           path, headers: fields, message: message, deadline: deadline.forTransport,
           isRepeatable: repetition != .unsent)
         slot.reportSuccess()
-        return (answer, slot.address.text)
+        return (response, slot.address.text)
       } catch {
         let failure = KeelsonError(
           error, endpoint: slot.address.text, changes: repetition != .always)
@@ -140,7 +140,7 @@ public final class StoreClient: Sendable {
           past.refusal = failure.message
         }
         if Task.isCancelled { throw .cancelled(outcome: failure.outcome) }
-        if !hasLoggedInAgain, tokens.mayRetry(after: failure) {
+        if !hasLoggedInAgain, tokens.canRetry(after: failure) {
           hasLoggedInAgain = true
           await tokens.discard(headers)
           continue

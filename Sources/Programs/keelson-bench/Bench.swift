@@ -52,7 +52,7 @@ final class Bench {
   /// Seconds of unmeasured load before each window.
   var warmup: Double { isQuick ? 0.1 : 0.4 }
   /// The default size of a key space.
-  var usualKeys: Int { isQuick ? 1_000 : 10_000 }
+  var defaultKeys: Int { isQuick ? 1_000 : 10_000 }
 
   /// Returns whether `--only` selects a row or a group of rows.
   func wants(_ row: String) -> Bool {
@@ -63,7 +63,7 @@ final class Bench {
   var hasTime: Bool { ProcessClock.now < deadline }
 
   /// Prints a progress line to standard error.
-  func say(_ line: String) {
+  func log(_ line: String) {
     let bytes = Array((line + "\n").utf8)
     _ = unsafe bytes.withUnsafeBytes { unsafe write(STDERR_FILENO, $0.baseAddress, $0.count) }
   }
@@ -76,12 +76,12 @@ final class Bench {
   ) async throws -> Result {
     pairs += 1
     var servers: [RunningServer] = []
-    for (place, program) in (programs ?? self.programs).enumerated() {
+    for (index, program) in (programs ?? self.programs).enumerated() {
       let own = "\(folder)/\(pairs)-\(program.name)"
       try SystemFile.makeFolder(own)
       servers.append(
         RunningServer(
-          program, folder: own, port: firstPort + 4 * (pairs % 100) + 2 * place, group: group))
+          program, folder: own, port: firstPort + 4 * (pairs % 100) + 2 * index, group: group))
     }
     func end() async {
       for server in servers { try? await server.stop(SIGKILL) }
@@ -188,10 +188,10 @@ final class Bench {
     for load in loads { before.append(try await load.server.revision()) }
     var results = [Windows](repeating: Windows(list: []), count: loads.count)
     for _ in 0..<windows {
-      for (place, load) in loads.enumerated() {
+      for (index, load) in loads.enumerated() {
         try await load.run.start()
         try await Task.sleep(for: .seconds(warmup))
-        results[place].list.append(try await window(load.run, load.server, seconds: seconds))
+        results[index].list.append(try await window(load.run, load.server, seconds: seconds))
         try await load.run.stop()
       }
     }
@@ -210,12 +210,12 @@ final class Bench {
     try await Task.sleep(for: .seconds(seconds))
     let counts = try await run.take()
     let window = Window(
-      seconds: ProcessClock.now - begin.0, answers: counts.answers,
+      seconds: ProcessClock.now - begin.0, responses: counts.responses,
       serverSeconds: try server.cpuSeconds() - begin.1,
       ownSeconds: (ProcessClock.own.seconds ?? 0) - begin.2, latencies: counts.latencies,
       memory: server.memory)
     try await run.check()
-    guard window.answers > 0 else { throw BenchError("\(server.name): no responses") }
+    guard window.responses > 0 else { throw BenchError("\(server.name): no responses") }
     return window
   }
 }

@@ -75,14 +75,14 @@ struct DriveCommand: AsyncParsableCommand {
   private func follow(_ connections: [ClientConnection], clients: Int) async throws {
     let keys = KeySpace("drive", count: 100, valueBytes: valueBytes)
     let writer = connections[0]
-    let followers = try await Followers.start(
+    let watchGroup = try await WatchGroup.start(
       connections, of: server, prefix: keys.prefix, count: clients)
     for number in 1...max(1, requests / clients) {
       let request = Requests.put(keys.key(number % keys.count), keys.value)
       _ = try await writer.unary(Methods.put, message: request)
-      try await followers.wait(events: number * clients)
+      try await watchGroup.wait(events: number * clients)
     }
-    await followers.end()
+    await watchGroup.end()
   }
 
   private func traffic(_ connection: ClientConnection, clients: Int) async throws -> any Traffic {

@@ -59,18 +59,18 @@ struct DriveKubernetesCommand: AsyncParsableCommand {
 
   func run() async throws {
     let loop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
-    let (door, _) = try await KubernetesDoor.whenReady(on: loop) {
-      try KubernetesDoor(data: data, port: port)
+    let (connector, _) = try await KubernetesConnector.whenReady(on: loop) {
+      try KubernetesConnector(data: data, port: port)
     }
-    let clients = try await door.connect(connections, on: loop)
+    let clients = try await connector.connect(connections, on: loop)
     try await KubernetesObjects.prepare(clients[0])
-    for request in preparation { _ = try await clients[0].ask(request) }
+    for request in preparation { _ = try await clients[0].call(request) }
     // New objects need names that no earlier run has used.
     let first = Int(ProcessClock.now * 1e3) % 1_000_000_000 * 1_000
     if kind == .watch {
-      let followers = try await KubernetesFollowers.start(clients, on: loop)
-      let writer = try await door.connect(on: loop)
-      try await followers.tell(of: requests / connections, from: first, by: writer)
+      let watchGroup = try await KubernetesWatchGroup.start(clients, on: loop)
+      let writer = try await connector.connect(on: loop)
+      try await watchGroup.tell(of: requests / connections, from: first, by: writer)
       for client in clients + [writer] { client.close() }
       return
     }

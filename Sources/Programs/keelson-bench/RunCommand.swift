@@ -85,7 +85,7 @@ struct RunCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
-    ChildProcesses.endWithUs()
+    ChildProcesses.killOnSignal()
     let folder = "\(directory)/keelson-bench-\(getpid())"
     try SystemFile.makeFolder(folder)
     defer { SystemFile.removeFolder(folder) }
@@ -97,14 +97,16 @@ struct RunCommand: AsyncParsableCommand {
       isQuick: quick, port: port, deadline: ProcessClock.now + minutes * 60)
     let machine = try await Machine.look(keelson: keelson, etcd: etcd, folder: folder)
     for workload in Bench.workloads
-    where only.isEmpty ? workload.isUsual : only.contains(where: { $0.hasPrefix(workload.id) }) {
+    where only.isEmpty
+      ? workload.runsByDefault : only.contains(where: { $0.hasPrefix(workload.id) })
+    {
       bench.report.workload = workload.id
       do {
         guard bench.hasTime else { throw BenchError("out of time") }
-        bench.say("– \(workload.id)")
+        bench.log("– \(workload.id)")
         try await workload.run(bench)
       } catch {
-        bench.say("\(workload.id): \(error)")
+        bench.log("\(workload.id): \(error)")
         bench.report.addMissing(because: "\(error)")
       }
     }
@@ -139,7 +141,7 @@ struct RunCommand: AsyncParsableCommand {
       : bench.report.markdown(
         replacingPartsOf: old, origin: machine.origin(command: ownCommand), plots: stem)
     guard SystemFile.write(text, to: output) else { throw BenchError("cannot write \(output)") }
-    bench.say("wrote \(output); targets not met: \(bench.report.missed.map(\.id))")
+    bench.log("wrote \(output); targets not met: \(bench.report.missed.map(\.id))")
   }
 
   /// The command that repeats this run's rows.

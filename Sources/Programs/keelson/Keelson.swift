@@ -36,10 +36,10 @@ struct Keelson {
         "this environment variable belongs to no flag, and has no effect",
         metadata: ["variable": "\(variable)"])
     }
-    if !values.overruledFlags.isEmpty {
+    if !values.overriddenFlags.isEmpty {
       logger.warning(
         "a configuration file is given: flags and environment variables have no effect",
-        metadata: ["ignored": "\(values.overruledFlags.joined(separator: ","))"])
+        metadata: ["ignored": "\(values.overriddenFlags.joined(separator: ","))"])
     }
     for notice in values.notices {
       logger.info(
@@ -72,13 +72,13 @@ struct Keelson {
     var limit = rlimit()
     let files = __rlimit_resource_t(RLIMIT_NOFILE.rawValue)
     guard unsafe getrlimit(files, &limit) == 0 else { return }
-    let last = min(limit.rlim_cur, descriptorPlaces) - 1
+    let last = min(limit.rlim_cur, descriptorTableSize) - 1
     let highest = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, Int32(last))
     if highest >= 0 { close(highest) }
   }
 
   /// The initial size of the descriptor table, if the limit allows it. It takes 512 KiB.
-  private static let descriptorPlaces: rlim_t = 65_536
+  private static let descriptorTableSize: rlim_t = 65_536
 
   /// Runs the server, and terminates with `_exit`, because `exit` would destroy state that other threads still use.
   private static func serve(
@@ -97,13 +97,13 @@ struct Keelson {
     // SwiftNIO's own sizing of its singletons reads fewer of the cgroup limits.
     NIOSingletons.groupLoopCountSuggestion = limits.threads
     NIOSingletons.blockingPoolThreadCountSuggestion = limits.threads
-    warnOfReaders(settings.member.dataDirectory, logger)
-    let patience = SystemdNotifier.askForTime()
+    warnIfWorldAccessible(settings.member.dataDirectory, logger)
+    let timeoutExtension = SystemdNotifier.extendTimeout()
     let start = Task {
       do {
         return try await RunningServer.start(settings, logger) {
-          patience?.cancel()
-          SystemdNotifier.tell("READY=1")
+          timeoutExtension?.cancel()
+          SystemdNotifier.notify("READY=1")
         }
       } catch {
         if Task.isCancelled {
@@ -117,8 +117,8 @@ struct Keelson {
     let signal = signals.wait()
     logger.info("stopping", metadata: ["signal": "\(signal)"])
     // Stop extending systemd's timeout, and cancel a startup that is waiting for peers.
-    patience?.cancel()
-    SystemdNotifier.tell("STOPPING=1")
+    timeoutExtension?.cancel()
+    SystemdNotifier.notify("STOPPING=1")
     start.cancel()
     Task {
       await start.value.stop()
@@ -133,7 +133,7 @@ struct Keelson {
   }
 
   /// Warns if other users can access the data directory. The server creates it private, but an existing one may not be.
-  private static func warnOfReaders(_ dataDirectory: String, _ logger: Logger) {
+  private static func warnIfWorldAccessible(_ dataDirectory: String, _ logger: Logger) {
     var information = stat()
     guard unsafe stat(dataDirectory, &information) == 0, information.st_mode & 0o007 != 0 else {
       return

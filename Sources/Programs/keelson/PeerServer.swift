@@ -40,7 +40,7 @@ final class PeerServer: Sendable {
     guard let transport = transport.withLock({ $0 }) else { return }
     transport.register(in: metrics)
     let tls = try settings.automaticTLS?.prepare() ?? settings.serverTLS
-    for point in Listening.all(settings.listenURLs) {
+    for point in ListenerGroup.all(settings.listenURLs) {
       var configuration = transport.serverConfiguration
       // Reserve fewer descriptors than the client listeners do, so that peers can still connect when clients are
       // rejected.

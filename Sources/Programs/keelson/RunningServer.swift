@@ -91,7 +91,7 @@ struct RunningServer: Sendable {
     let kubernetes = KubernetesServer(
       settings, keyRoles: keyRoles, auditLog: auditLog, logger, log: configuration.log)
     kubernetes.register(in: metrics)
-    let certificates = CertificateCalendar(settings)
+    let certificates = CertificateExpiryMonitor(settings)
     certificates.register(in: metrics)
     let running = RunningServer(
       member: member, server: server, services: services, peers: peers, backups: backups,
@@ -146,23 +146,23 @@ struct RunningServer: Sendable {
     configuration.onConnectionProblem = { [logger] problem in
       logger.warning("a connection was closed", metadata: ["reason": "\(problem)"])
     }
-    for point in Listening.all(settings.metricsURLs) {
+    for point in ListenerGroup.all(settings.metricsURLs) {
       try await listen(on: point, for: "metrics", configuration, settings)
     }
     configuration.maxBodyBytes = settings.api.maxGatewayBodyBytes
     configuration.http = services.httpHandler
-    for point in Listening.all(settings.httpURLs) {
+    for point in ListenerGroup.all(settings.httpURLs) {
       try await listen(on: point, for: "HTTP client traffic", configuration, settings)
     }
     if !settings.httpURLs.isEmpty { configuration.http = nil }
     configuration.calls = services.calls
-    for point in Listening.all(settings.clientURLs) {
+    for point in ListenerGroup.all(settings.clientURLs) {
       try await listen(on: point, for: "client traffic", configuration, settings)
     }
   }
 
   private func listen(
-    on point: Listening, for purpose: String, _ configuration: ServerConfiguration,
+    on point: ListenerGroup, for purpose: String, _ configuration: ServerConfiguration,
     _ settings: ServerSettings
   ) async throws {
     var configuration = configuration

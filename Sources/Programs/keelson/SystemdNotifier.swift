@@ -8,15 +8,15 @@ internal import NIOPosix
 enum SystemdNotifier {
   /// Extends systemd's start timeout every few seconds until cancelled, so that a member that loads a large store or
   /// waits for peers is not killed. Returns nil without `NOTIFY_SOCKET`.
-  static func askForTime() -> RepeatedTask? {
+  static func extendTimeout() -> RepeatedTask? {
     guard unsafe getenv("NOTIFY_SOCKET") != nil else { return nil }
     return MultiThreadedEventLoopGroup.singleton.next().scheduleRepeatedTask(
       initialDelay: .zero, delay: .seconds(5)
-    ) { _ in tell("EXTEND_TIMEOUT_USEC=30000000") }
+    ) { _ in notify("EXTEND_TIMEOUT_USEC=30000000") }
   }
 
   /// Sends a state such as `READY=1`. Does nothing without `NOTIFY_SOCKET`.
-  static func tell(_ state: String) {
+  static func notify(_ state: String) {
     guard let path = unsafe getenv("NOTIFY_SOCKET").map({ unsafe Array(String(cString: $0).utf8) })
     else { return }
     var address = sockaddr_un()
@@ -26,7 +26,7 @@ enum SystemdNotifier {
     // A leading "@" denotes an abstract socket, whose address starts with a zero byte.
     let name = path[0] == UInt8(ascii: "@") ? [0] + path.dropFirst() : path
     unsafe withUnsafeMutableBytes(of: &address) { bytes in
-      for (place, byte) in name.enumerated() { unsafe bytes[offset + place] = byte }
+      for (index, byte) in name.enumerated() { unsafe bytes[offset + index] = byte }
     }
     let length = socklen_t(offset + name.count)
     let descriptor = socket(AF_UNIX, Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue), 0)

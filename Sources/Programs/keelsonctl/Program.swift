@@ -28,8 +28,8 @@ enum Program {
         return report([hint], ExitStatus.error.rawValue)
       }
       arguments = CommandTree.parsable(arguments)
-      if let stranger = CommandTree.stranger(in: arguments) {
-        return report(ParseFailure.lines(for: stranger), ExitStatus.error.rawValue)
+      if let unknownSubcommand = CommandTree.unknownSubcommand(in: arguments) {
+        return report(ParseFailure.lines(for: unknownSubcommand), ExitStatus.error.rawValue)
       }
       var command = try Keelsonctl.parseAsRoot(arguments)
       parsed = command

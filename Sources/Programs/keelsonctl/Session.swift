@@ -31,7 +31,7 @@ struct Session {
 
   private init(_ settings: Settings) throws(Failure) {
     self.settings = settings
-    client = try settings.client(observer: PatienceObserver(settings))
+    client = try settings.client(observer: NoLeaderObserver(settings))
     if settings.isDebugging {
       Output.writeError(
         "endpoints \(settings.endpoints.joined(separator: ",")), "
@@ -39,9 +39,9 @@ struct Session {
     }
   }
 
-  func print(_ answer: Answer) throws(Failure) {
+  func print(_ result: CommandResult) throws(Failure) {
     Output.write(
-      try settings.format.render(answer, isHexadecimal: settings.isHexadecimal))
+      try settings.format.render(result, isHexadecimal: settings.isHexadecimal))
   }
 
   /// Returns the endpoints for a per-member command.

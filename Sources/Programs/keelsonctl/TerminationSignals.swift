@@ -8,7 +8,7 @@ struct TerminationSignals: Sendable {
   struct Signal: Sendable {
     var number: Int32
     /// Whether the terminal sent the signal, to the whole foreground process group.
-    var isForAll: Bool
+    var isFromTerminal: Bool
   }
 
   private static let writeEnd = Atomic<Int32>(-1)
@@ -46,7 +46,8 @@ struct TerminationSignals: Sendable {
         while unsafe read(readEnd, &byte, 1) < 0, errno == EINTR {}
         continuation.resume(
           returning: Signal(
-            number: Int32(byte & ~Self.terminalMark), isForAll: byte & Self.terminalMark != 0))
+            number: Int32(byte & ~Self.terminalMark), isFromTerminal: byte & Self.terminalMark != 0)
+        )
       }
     }
   }

@@ -169,8 +169,8 @@ final class Certificate {
   var issuerName: String? { unsafe Self.commonName(X509_get_issuer_name(pointer)) }
 
   private static func commonName(_ name: OpaquePointer?) -> String? {
-    let place = unsafe X509_NAME_get_index_by_NID(name, NID_commonName, -1)
-    return unsafe SubjectText.text(at: place, of: name)
+    let index = unsafe X509_NAME_get_index_by_NID(name, NID_commonName, -1)
+    return unsafe SubjectText.text(at: index, of: name)
   }
 
   /// Whether the certificate has SANs of any type.

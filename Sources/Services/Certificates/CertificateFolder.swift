@@ -14,10 +14,10 @@ public struct CertificateFolder: Sendable {
   public func write(
     _ pair: CertifiedKey, _ certificateFile: String, _ keyFile: String
   ) throws(CertificateError) {
-    var place = path.startIndex
-    while let slash = path[place...].dropFirst().firstIndex(of: "/") {
+    var index = path.startIndex
+    while let slash = path[index...].dropFirst().firstIndex(of: "/") {
       _ = unsafe mkdir(String(path[..<slash]), 0o755)
-      place = slash
+      index = slash
     }
     if unsafe mkdir(path, 0o700) != 0, errno != EEXIST { throw Self.failure("make", path) }
     for file in [certificateFile, keyFile] where unsafe access(path + "/" + file, F_OK) == 0 {

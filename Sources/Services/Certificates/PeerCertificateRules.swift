@@ -110,8 +110,8 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
       let chain = unsafe X509_STORE_CTX_get1_chain(context)
       defer { unsafe OPENSSL_sk_free(chain) }
       // `X509_STORE_CTX_get1_chain` retained each certificate, so take ownership of each.
-      return unsafe (0..<OPENSSL_sk_num(chain)).compactMap { place in
-        unsafe OPENSSL_sk_value(chain, place).map {
+      return unsafe (0..<OPENSSL_sk_num(chain)).compactMap { index in
+        unsafe OPENSSL_sk_value(chain, index).map {
           unsafe Certificate(owned: OpaquePointer($0)).der
         }
       }

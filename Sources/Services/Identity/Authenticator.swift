@@ -94,8 +94,8 @@ public final class Authenticator: Sendable {
   /// Returns the prefix of a new simple token: 16 random letters, which is 91 bits of entropy.
   public func makeTokenPrefix() -> Bytes {
     (0..<16).map { _ in
-      let place = UInt8(entropy.next(below: 52))
-      return place < 26 ? UInt8(ascii: "A") + place : UInt8(ascii: "a") + place - 26
+      let index = UInt8(entropy.next(below: 52))
+      return index < 26 ? UInt8(ascii: "A") + index : UInt8(ascii: "a") + index - 26
     }
   }
 

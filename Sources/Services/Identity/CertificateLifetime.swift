@@ -32,7 +32,7 @@ public struct CertificateLifetime: Hashable, Sendable {
   }
 
   private static func time(_ times: inout DERReader, in certificate: Bytes) -> Int64? {
-    if let place = times.read(shortTime) { return seconds(certificate[place], yearDigits: 2) }
+    if let offset = times.read(shortTime) { return seconds(certificate[offset], yearDigits: 2) }
     return times.read(longTime).flatMap { seconds(certificate[$0], yearDigits: 4) }
   }
 
@@ -41,12 +41,12 @@ public struct CertificateLifetime: Hashable, Sendable {
     guard text.count == yearDigits + 11, text.last == UInt8(ascii: "Z"),
       text.dropLast().allSatisfy({ (zero...nine).contains($0) })
     else { return nil }
-    func number(_ place: Int, _ count: Int) -> Int64 {
-      text.dropFirst(place).prefix(count).reduce(0) { $0 * 10 + Int64($1 - zero) }
+    func number(_ offset: Int, _ count: Int) -> Int64 {
+      text.dropFirst(offset).prefix(count).reduce(0) { $0 * 10 + Int64($1 - zero) }
     }
     var year = number(0, yearDigits)
     if yearDigits == 2 { year += year < 50 ? 2_000 : 1_900 }
-    func part(_ place: Int) -> Int64 { number(yearDigits + 2 * place, 2) }
+    func part(_ offset: Int) -> Int64 { number(yearDigits + 2 * offset, 2) }
     return days(year, part(0), part(1)) * 86_400 + part(2) * 3_600 + part(3) * 60 + part(4)
   }
 

@@ -106,20 +106,20 @@ struct DERReader {
 
   private mutating func next() -> Range<Int>? {
     guard end - position >= 2 else { return nil }
-    var place = position + 1
-    var length = Int(bytes[place])
-    place += 1
+    var offset = position + 1
+    var length = Int(bytes[offset])
+    offset += 1
     if length >= 0x80 {
       let count = length & 0x7F
-      guard (1...4).contains(count), end - place >= count else { return nil }
+      guard (1...4).contains(count), end - offset >= count else { return nil }
       length = 0
       for _ in 0..<count {
-        length = length << 8 | Int(bytes[place])
-        place += 1
+        length = length << 8 | Int(bytes[offset])
+        offset += 1
       }
     }
-    guard length <= end - place else { return nil }
-    position = place + length
-    return place..<position
+    guard length <= end - offset else { return nil }
+    position = offset + length
+    return offset..<position
   }
 }

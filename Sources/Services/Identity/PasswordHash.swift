@@ -43,7 +43,7 @@ public enum PasswordHash {
     // Hash as `$2b$`: libcrypt's `$2a$` has a countermeasure for an old bug, which Go's implementation does not apply.
     guard let hash = hash(password, setting: marker + stored[4...]) else { return false }
     var difference: UInt8 = 0
-    for place in 4..<byteCount { difference |= hash[place] ^ stored[place] }
+    for offset in 4..<byteCount { difference |= hash[offset] ^ stored[offset] }
     let isTooLong = password.count > passwordBytesMax && stored.starts(with: marker)
     return difference == 0 && !isTooLong
   }

@@ -43,32 +43,32 @@ final class PasswordHashingPool: Sendable {
     var count = 0
     var works: [AccessName: [Work]] = [:]
     /// The users with queued work, in round-robin order.
-    var turns: [AccessName] = []
+    var roundRobin: [AccessName] = []
 
     mutating func append(_ work: Work, for user: AccessName) {
-      if works[user] == nil { turns.append(user) }
+      if works[user] == nil { roundRobin.append(user) }
       works[user, default: []].append(work)
       count += 1
     }
 
     mutating func removeFirst() -> Work? {
-      guard !turns.isEmpty else { return nil }
-      let user = turns.removeFirst()
+      guard !roundRobin.isEmpty else { return nil }
+      let user = roundRobin.removeFirst()
       guard let work = works[user]?.removeFirst() else { return nil }
       count -= 1
-      if works[user]?.isEmpty == true { works[user] = nil } else { turns.append(user) }
+      if works[user]?.isEmpty == true { works[user] = nil } else { roundRobin.append(user) }
       return work
     }
 
     /// Removes the newest work item of the user with the longest queue.
     mutating func removeLast() -> Work? {
-      guard let user = turns.max(by: { length(of: $0) < length(of: $1) }),
+      guard let user = roundRobin.max(by: { length(of: $0) < length(of: $1) }),
         let work = works[user]?.popLast()
       else { return nil }
       count -= 1
       if works[user]?.isEmpty == true {
         works[user] = nil
-        turns.removeAll { $0 == user }
+        roundRobin.removeAll { $0 == user }
       }
       return work
     }
@@ -79,7 +79,7 @@ final class PasswordHashingPool: Sendable {
   private struct State {
     var lanes: [Bytes: Lane] = [:]
     /// The addresses with queued work, in round-robin order.
-    var turns: [Bytes] = []
+    var roundRobin: [Bytes] = []
     var count = 0
     var busyThreads = 0
   }
@@ -101,7 +101,7 @@ final class PasswordHashingPool: Sendable {
     refuse: @escaping @Sendable () -> Void
   ) {
     let (refused, needsThread) = state.withLock { state -> (Work?, Bool) in
-      if state.lanes[source.network] == nil { state.turns.append(source.network) }
+      if state.lanes[source.network] == nil { state.roundRobin.append(source.network) }
       state.lanes[source.network, default: Lane()].append(
         Work(body: body, refuse: refuse), for: source.user)
       state.count += 1
@@ -115,14 +115,14 @@ final class PasswordHashingPool: Sendable {
   }
 
   private static func removeLast(_ state: inout State) -> Work? {
-    let longest = state.turns.max {
+    let longest = state.roundRobin.max {
       state.lanes[$0]?.count ?? 0 < state.lanes[$1]?.count ?? 0
     }
     guard let longest, let work = state.lanes[longest]?.removeLast() else { return nil }
     state.count -= 1
     if state.lanes[longest]?.count == 0 {
       state.lanes[longest] = nil
-      state.turns.removeAll { $0 == longest }
+      state.roundRobin.removeAll { $0 == longest }
     }
     return work
   }
@@ -133,17 +133,17 @@ final class PasswordHashingPool: Sendable {
 
   private func next() -> Work? {
     state.withLock { state in
-      guard !state.turns.isEmpty else {
+      guard !state.roundRobin.isEmpty else {
         state.busyThreads -= 1
         return nil
       }
-      let network = state.turns.removeFirst()
+      let network = state.roundRobin.removeFirst()
       let work = state.lanes[network]?.removeFirst()
       state.count -= 1
       if state.lanes[network]?.count == 0 {
         state.lanes[network] = nil
       } else {
-        state.turns.append(network)
+        state.roundRobin.append(network)
       }
       return work
     }

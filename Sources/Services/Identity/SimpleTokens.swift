@@ -45,13 +45,13 @@ public final class SimpleTokens: Sendable {
   public func user(of token: Bytes) -> AccessName? {
     let now = clock.now()
     return entries.withLock { entries in
-      guard let place = entries.index(forKey: token) else { return nil }
-      guard entries.values[place].end > now else {
-        entries.remove(at: place)
+      guard let index = entries.index(forKey: token) else { return nil }
+      guard entries.values[index].end > now else {
+        entries.remove(at: index)
         return nil
       }
-      entries.values[place].end = now + lifetime
-      return entries.values[place].user
+      entries.values[index].end = now + lifetime
+      return entries.values[index].user
     }
   }
 

@@ -4,7 +4,7 @@ internal import Glibc
 /// DNS lookups through the C library's resolver, as configured in `/etc/resolv.conf`.
 public enum ServiceLookup {
   /// The maximum size of a DNS response over TCP.
-  private static let answerBytes = 65_535
+  private static let responseBytes = 65_535
   /// Names are at most 255 bytes on the wire, and at most four times as long in text, with escapes.
   private static let nameBytes = 1_025
 
@@ -15,36 +15,36 @@ public enum ServiceLookup {
     of service: String, in domain: String
   ) throws(ServiceLookupError) -> [ServiceRecord] {
     let name = "_\(service)._tcp.\(domain)"
-    var answer = [UInt8](repeating: 0, count: answerBytes)
-    let length = unsafe answer.withUnsafeMutableBufferPointer { buffer in
+    var response = [UInt8](repeating: 0, count: responseBytes)
+    let length = unsafe response.withUnsafeMutableBufferPointer { buffer in
       unsafe keelson_ask_services(name, buffer.baseAddress!, Int32(buffer.count))
     }
     guard length >= 0 else {
       let isUnknown = -length == HOST_NOT_FOUND || -length == NO_DATA
       throw ServiceLookupError(name: name, reason: isUnknown ? .unknown : .unavailable)
     }
-    return try parse(Array(answer[..<Int(length)]), of: name)
+    return try parse(Array(response[..<Int(length)]), of: name)
   }
 
   /// Parses a DNS response. Malformed input throws, and never traps.
   static func parse(
-    _ answer: [UInt8], of name: String
+    _ response: [UInt8], of name: String
   ) throws(ServiceLookupError) -> [ServiceRecord] {
     let malformed = ServiceLookupError(name: name, reason: .malformed)
-    let length = Int32(answer.count)
-    let count = unsafe answer.withUnsafeBufferPointer {
+    let length = Int32(response.count)
+    let count = unsafe response.withUnsafeBufferPointer {
       unsafe $0.baseAddress.map { unsafe keelson_answer_count($0, length) } ?? -1
     }
     guard count >= 0 else { throw malformed }
     var records: [ServiceRecord] = []
-    for place in 0..<count {
+    for index in 0..<count {
       var fields: [UInt16] = [0, 0, 0]
       var target = [CChar](repeating: 0, count: nameBytes)
-      let kind = unsafe answer.withUnsafeBufferPointer { bytes in
+      let kind = unsafe response.withUnsafeBufferPointer { bytes in
         unsafe fields.withUnsafeMutableBufferPointer { fields in
           unsafe target.withUnsafeMutableBufferPointer { target in
             unsafe keelson_service_at(
-              bytes.baseAddress!, length, place, fields.baseAddress!, target.baseAddress!)
+              bytes.baseAddress!, length, index, fields.baseAddress!, target.baseAddress!)
           }
         }
       }

@@ -94,7 +94,7 @@ struct ConfigurationFileTests {
     #expect(read.text("name") == "file")
     #expect(read.number("max-txn-ops") == 128)
     #expect(read.list("cors") == ["*"])
-    #expect(read.overruledFlags == ["cors", "max-txn-ops", "name"])
+    #expect(read.overriddenFlags == ["cors", "max-txn-ops", "name"])
     #expect(read.notices.map(\.flag) == ["proxy"])
     #expect { try FlagValues(["--config-file", "/nowhere.yaml"], environment: [:]) } throws: {
       "\($0)" == "--config-file /nowhere.yaml: No such file or directory"

@@ -151,15 +151,15 @@ struct EtcdFlagTests {
   func complete() {
     for line in Self.flags.split(separator: "\n") {
       let words = line.split(separator: " ", maxSplits: 1).map(String.init)
-      let fallback = words.count > 1 ? words[1] : ""
+      let defaultValue = words.count > 1 ? words[1] : ""
       guard let flag = FlagDefinition.all.first(where: { $0.name == words[0] }) else {
         Issue.record("--\(words[0]) is not known")
         continue
       }
       if Self.otherDefaults[flag.name] == nil {
-        #expect(flag.fallback == fallback, "--\(flag.name)")
+        #expect(flag.defaultValue == defaultValue, "--\(flag.name)")
       } else {
-        #expect(flag.fallback != fallback, "--\(flag.name) has etcd's default after all")
+        #expect(flag.defaultValue != defaultValue, "--\(flag.name) has etcd's default after all")
       }
     }
   }
@@ -203,7 +203,7 @@ struct EtcdFlagTests {
     for flag in FlagDefinition.all {
       switch flag.effect {
       case .works: #expect(flag.group != .other, "--\(flag.name)")
-      case .noted(let reason), .refused(let reason):
+      case .ignored(let reason), .refused(let reason):
         #expect(reason.count > 10 && flag.help.contains(reason), "--\(flag.name)")
       }
     }

@@ -211,7 +211,7 @@ struct FlagTests {
     let urls = try [
       "http://0.0.0.0:1", "http://127.0.0.1:2", "https://0.0.0.0:1", "http://[::1]:1",
     ].map { try ListenURL($0, flag: "f") }
-    let listeners = Listening.all(urls)
+    let listeners = ListenerGroup.all(urls)
     #expect(
       listeners.map(\.address) == [
         .tcp(host: "127.0.0.1", port: 2), .tcp(host: "::1", port: 1),

@@ -49,7 +49,7 @@ struct KubernetesFilesTests {
 
     // Somebody has revoked what the administrator had, and given him another token.
     var revoked = authority
-    revoked.administratorBegin = Int64(Date().timeIntervalSince1970)
+    revoked.administratorNotBefore = Int64(Date().timeIntervalSince1970)
     let renewed = try prepare(revoked, port: 7443)
     #expect(renewed[0] == moved[0] && renewed[1] != moved[1])
     #expect(try prepare(revoked, port: 7443) == renewed)
@@ -83,7 +83,7 @@ struct KubernetesFilesTests {
   func futureRevocation() throws {
     defer { try? FileManager.default.removeItem(atPath: files.folder) }
     var authority = try Self.authority()
-    authority.administratorBegin = Int64(Date().timeIntervalSince1970) + 86_400
+    authority.administratorNotBefore = Int64(Date().timeIntervalSince1970) + 86_400
     try files.prepare(authority, hosts: [], url: "https://10.0.0.1:6443")
     let first = try text("admin.kubeconfig")
     try files.prepare(authority, hosts: [], url: "https://10.0.0.1:6443")

@@ -24,12 +24,12 @@ struct SystemdNotifierTests {
 
       setenv("NOTIFY_SOCKET", path, 1)
       defer { unsetenv("NOTIFY_SOCKET") }
-      SystemdNotifier.tell("READY=1")
+      SystemdNotifier.notify("READY=1")
       var received = [UInt8](repeating: 0, count: 64)
       let count = recv(socket, &received, received.count, Int32(MSG_DONTWAIT))
       #expect(String(decoding: received.prefix(max(0, count)), as: UTF8.self) == "READY=1")
     }
     // Nobody listens: nothing happens.
-    SystemdNotifier.tell("READY=1")
+    SystemdNotifier.notify("READY=1")
   }
 }

@@ -39,7 +39,7 @@ struct LogSyncTests {
       ].joined(separator: "\n"))
     // date -u -d 2026-12-22T02:47:00Z +%s
     let start = 1_797_907_620.0
-    #expect(syncs.untold == 3 && syncs.times.count == 2)
+    #expect(syncs.unlogged == 3 && syncs.times.count == 2)
     #expect(abs(syncs.times[0].lowerBound - start - 0.5) < 0.001)
     func held(_ from: Double, _ to: Double) -> Bool {
       syncs.count(keeping: [start + from..<start + to], above: 0.025) == 1
@@ -57,7 +57,7 @@ struct LogSyncTests {
       var finding = NeighbourFinding(neighbour: .list)
       finding.gets.add(milliseconds * 1_000_000)
       finding.puts.add(1_000_000)
-      finding.sequel = .answered(seconds: 0)
+      finding.recovery = .answered(seconds: 0)
       finding.syncs = SyncCounts(metrics: metrics([1, 2, 3, 3]))
       let now = NIODeadline.now()
       if milliseconds > 25 { finding.note(slow: [now - .milliseconds(milliseconds)..<now]) }

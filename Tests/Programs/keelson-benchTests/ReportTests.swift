@@ -25,7 +25,7 @@ struct ReportTests {
   func endless() {
     var histogram = Histogram()
     for _ in 0..<98 { histogram.add(1_000) }
-    histogram.addEndless(1)
+    histogram.addIncomplete(1)
     #expect(histogram.quantile(0.98) < 1.1 && histogram.quantile(0.99) == .infinity)
   }
 
@@ -40,8 +40,8 @@ struct ReportTests {
     let lines = report.bars.split(separator: "\n")
     #expect(lines.contains { $0.hasPrefix("| server CPU per put") && $0.contains("1/5.00 | met") })
     #expect(lines.contains { $0.contains("2.90×") && $0.contains("not met") })
-    #expect(lines.count == Bar.all.count + 2)
-    #expect(Set(Bar.all.map(\.id)).count == Bar.all.count)
+    #expect(lines.count == PerformanceTarget.all.count + 2)
+    #expect(Set(PerformanceTarget.all.map(\.id)).count == PerformanceTarget.all.count)
   }
 
   @Test("a document has its sections, tables and plots in order")
@@ -103,7 +103,7 @@ struct ReportTests {
 
   @Test("the bars have names that differ, though many say that they are the same")
   func names() {
-    let names = Report.names(of: Bar.all.map(\.what))
+    let names = Report.names(of: PerformanceTarget.all.map(\.what))
     #expect(Set(names).count == names.count)
   }
 

@@ -58,27 +58,27 @@ struct RequestTests {
   }
 
   @Test("answers are read as far as the loads look at them")
-  func answers() throws {
-    let answer = Etcdserverpb_RangeResponse.with {
+  func responses() throws {
+    let response = Etcdserverpb_RangeResponse.with {
       $0.header.clusterID = .max
       $0.header.revision = 41
       $0.count = 2
       $0.kvs = [.with { $0.key = Data(key) }, .with { $0.key = Data(value) }]
     }
-    let bytes: Bytes = try answer.serializedBytes()
-    #expect(Answers.revision(bytes) == 41)
-    #expect(Answers.number(4, bytes) == 2)
-    #expect(Answers.occurrences(of: 2, bytes) == 2)
-    #expect(Answers.contains(value, bytes) && !Answers.contains(Bytes("nothing".utf8), bytes))
-    #expect(Answers.revision([]) == nil && Answers.number(4, [1, 2, 3]) == nil)
-    let part = Etcdserverpb_RangeStreamResponse.with { $0.rangeResponse = answer }
-    #expect(Answers.streamedRecords(try part.serializedBytes()) == 2)
+    let bytes: Bytes = try response.serializedBytes()
+    #expect(Responses.revision(bytes) == 41)
+    #expect(Responses.number(4, bytes) == 2)
+    #expect(Responses.occurrences(of: 2, bytes) == 2)
+    #expect(Responses.contains(value, bytes) && !Responses.contains(Bytes("nothing".utf8), bytes))
+    #expect(Responses.revision([]) == nil && Responses.number(4, [1, 2, 3]) == nil)
+    let part = Etcdserverpb_RangeStreamResponse.with { $0.rangeResponse = response }
+    #expect(Responses.streamedRecords(try part.serializedBytes()) == 2)
   }
 }
 
 @Suite("Traffic")
 struct TrafficTests {
-  private func answer(revision: Int64, succeeded: Bool = true) throws -> Bytes {
+  private func response(revision: Int64, succeeded: Bool = true) throws -> Bytes {
     try Etcdserverpb_TxnResponse.with {
       $0.header.revision = revision
       $0.succeeded = succeeded
@@ -91,11 +91,11 @@ struct TrafficTests {
     for revision: Int64 in [0, 5, 9] {
       let request = try Etcdserverpb_TxnRequest(serializedBytes: traffic.request(0).message)
       #expect(request.compare.map(\.modRevision) == [revision])
-      #expect(traffic.isRight(try answer(revision: revision == 0 ? 5 : 9), 0))
+      #expect(traffic.isCorrect(try response(revision: revision == 0 ? 5 : 9), 0))
     }
     #expect(traffic.writes == 3)
     _ = traffic.request(0)
-    #expect(!traffic.isRight(try answer(revision: 10, succeeded: false), 0))
+    #expect(!traffic.isCorrect(try response(revision: 10, succeeded: false), 0))
     #expect(traffic.writes == 3)
   }
 
@@ -108,7 +108,7 @@ struct TrafficTests {
       #expect(request.success.map { $0.requestDeleteRange.key.isEmpty } == [turn % 2 == 0])
       #expect(request.compare.map(\.modRevision) == [turn % 2 == 0 ? 0 : Int64(turn) + 10])
       keys += request.compare.map(\.key)
-      #expect(traffic.isRight(try answer(revision: Int64(turn) + 11), 0))
+      #expect(traffic.isCorrect(try response(revision: Int64(turn) + 11), 0))
     }
     #expect(keys[0] == keys[1] && keys[2] == keys[3] && keys[0] != keys[2])
   }
@@ -117,6 +117,6 @@ struct TrafficTests {
   func reads() {
     let traffic = ReadTraffic([([1], [2])], clients: 1)
     #expect(traffic.request(0).message == [1])
-    #expect(traffic.isRight([2], 0) && !traffic.isRight([3], 0))
+    #expect(traffic.isCorrect([2], 0) && !traffic.isCorrect([3], 0))
   }
 }

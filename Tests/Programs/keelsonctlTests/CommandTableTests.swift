@@ -110,8 +110,8 @@ struct CommandTableTests {
     ])
   func strangers(words: [String], word: String, parent: String, similar: [String]) {
     #expect(
-      CommandTree.stranger(in: words)
-        == CommandTree.Stranger(word: word, parent: parent, similar: similar))
+      CommandTree.unknownSubcommand(in: words)
+        == CommandTree.UnknownCommand(word: word, parent: parent, similar: similar))
   }
 
   @Test("help for what is there is none")
@@ -119,9 +119,9 @@ struct CommandTableTests {
     for words in [
       ["--help"], ["lease", "grant", "--help"], ["help"], ["help", "lease"], ["get", "x", "-h"],
       ["lock", "l", "--", "leese", "--help"], ["leese"],
-    ] { #expect(CommandTree.stranger(in: words) == nil, "\(words)") }
+    ] { #expect(CommandTree.unknownSubcommand(in: words) == nil, "\(words)") }
     let lines = ParseFailure.lines(
-      for: CommandTree.Stranger(word: "leese", parent: "keelsonctl", similar: ["lease"]))
+      for: CommandTree.UnknownCommand(word: "leese", parent: "keelsonctl", similar: ["lease"]))
     #expect(
       lines == [
         "unknown command \"leese\" for \"keelsonctl\"", "", "Did you mean this?", "\tlease", "",

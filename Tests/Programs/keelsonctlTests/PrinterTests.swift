@@ -38,12 +38,12 @@ struct PrinterTests {
   }
 
   private func text(
-    _ answer: Answer, _ format: OutputFormat, hex: Bool = false
+    _ answer: CommandResult, _ format: OutputFormat, hex: Bool = false
   ) throws -> String {
     String(decoding: try format.render(answer, isHexadecimal: hex), as: UTF8.self)
   }
 
-  private var put: Answer {
+  private var put: CommandResult {
     .put(
       .with {
         $0.header = Self.header
@@ -80,7 +80,7 @@ struct PrinterTests {
       $0.kvs = [Self.record("foo", "bar3", 2, 7, 6), Self.record("foo1", "x", 8, 8, 1)]
       $0.count = 2
     }
-    let range = Answer.range(message, .keysAndValues)
+    let range = CommandResult.range(message, .keysAndValues)
     #expect(try text(range, .simple) == "foo\nbar3\nfoo1\nx\n")
     #expect(try text(.range(message, .valuesOnly), .simple) == "bar3\nx\n")
     #expect(
@@ -101,7 +101,7 @@ struct PrinterTests {
   @Test("a transaction with every kind of answer")
   func transaction() throws {
     let inner = Etcdserverpb_ResponseHeader.with { $0.revision = 9 }
-    let answer = Answer.transaction(
+    let answer = CommandResult.transaction(
       .with {
         $0.header = Self.header
         $0.succeeded = true
@@ -129,7 +129,7 @@ struct PrinterTests {
 
   @Test("events of a watch")
   func watch() throws {
-    let answer = Answer.watch(
+    let answer = CommandResult.watch(
       .with {
         $0.header = Self.header
         $0.events = [
@@ -156,7 +156,7 @@ struct PrinterTests {
   @Test("leases")
   func leases() throws {
     let lease: Int64 = 0x61af_a203_4393_5720
-    let grant = Answer.leaseGrant(
+    let grant = CommandResult.leaseGrant(
       .with {
         $0.header = Self.header
         $0.id = lease
@@ -166,7 +166,7 @@ struct PrinterTests {
     #expect(
       try text(grant, .json)
         == "{\(Self.inlineHeader),\"ID\":7039022877505705760,\"TTL\":100,\"Error\":\"\"}\n")
-    let time = Answer.leaseTimeToLive(
+    let time = CommandResult.leaseTimeToLive(
       .with {
         $0.header = Self.header
         $0.id = lease
@@ -181,13 +181,13 @@ struct PrinterTests {
       try text(time, .json)
         == "{\(Self.inlineHeader),\"id\":7039022877505705760,\"ttl\":99,\"granted-ttl\":100,"
         + "\"keys\":[\"bGs=\"]}\n")
-    let gone = Answer.leaseTimeToLive(
+    let gone = CommandResult.leaseTimeToLive(
       .with {
         $0.id = lease
         $0.ttl = -1
       }, withKeys: false)
     #expect(try text(gone, .simple) == "lease 61afa20343935720 already expired\n")
-    let list = Answer.leases(
+    let list = CommandResult.leases(
       .with {
         $0.header = Self.header
         $0.leases = [.with { $0.id = lease }]
@@ -200,9 +200,9 @@ struct PrinterTests {
       try text(.leases(.init()), .json) == "{\"leases\":[]}\n")
   }
 
-  private var status: Answer {
+  private var status: CommandResult {
     .statuses([
-      Answer.Of(
+      CommandResult.Of(
         endpoint: "127.0.0.1:26500",
         content: .with {
           $0.header = Self.header
@@ -255,8 +255,8 @@ struct PrinterTests {
 
   @Test("tables have heads in the middle and cells at the right")
   func tables() throws {
-    let hashes = Answer.hashes([
-      Answer.Of(
+    let hashes = CommandResult.hashes([
+      CommandResult.Of(
         endpoint: "127.0.0.1:26500",
         content: .with {
           $0.hash = 3_157_448_614
@@ -272,7 +272,7 @@ struct PrinterTests {
         └─────────────────┴────────────┴───────────────┘
 
         """)
-    let members = Answer.members(
+    let members = CommandResult.members(
       .with {
         $0.members = [
           .with {
@@ -305,10 +305,10 @@ struct PrinterTests {
 
   @Test("health, and what is wrong")
   func health() throws {
-    let healthy = Answer.healths([
-      Answer.Of(
+    let healthy = CommandResult.healths([
+      CommandResult.Of(
         endpoint: "127.0.0.1:26500",
-        content: Answer.Health(took: .nanoseconds(4_356_722), error: nil))
+        content: CommandResult.Health(took: .nanoseconds(4_356_722), error: nil))
     ])
     #expect(
       try text(healthy, .simple)
@@ -320,8 +320,9 @@ struct PrinterTests {
       try text(healthy, .fields)
         == "\"Endpoint\" : \"127.0.0.1:26500\"\n\"Health\" : true\n\"Took\" : 4.356722ms\n"
         + "\"Error\" : \n\n")
-    let ill = Answer.healths([
-      Answer.Of(endpoint: "h:1", content: Answer.Health(took: .seconds(2), error: "a <b>"))
+    let ill = CommandResult.healths([
+      CommandResult.Of(
+        endpoint: "h:1", content: CommandResult.Health(took: .seconds(2), error: "a <b>"))
     ])
     #expect(
       try text(ill, .json)
@@ -332,8 +333,8 @@ struct PrinterTests {
 
   @Test("the hash of a snapshot file")
   func fileHash() throws {
-    let answer = Answer.fileHash(
-      Answer.FileHash(hash: 978_707_889, revision: 12, compactRevision: 5))
+    let answer = CommandResult.fileHash(
+      CommandResult.FileHash(hash: 978_707_889, revision: 12, compactRevision: 5))
     #expect(try text(answer, .simple) == "978707889, 12, 5\n")
     #expect(
       try text(answer, .json)
@@ -352,8 +353,8 @@ struct PrinterTests {
 
   @Test("a snapshot's status")
   func snapshot() throws {
-    let answer = Answer.snapshot(
-      Answer.Snapshot(
+    let answer = CommandResult.snapshot(
+      CommandResult.Snapshot(
         hash: 3_814_615_670, revision: 12, totalKeys: 1, totalBytes: 20480, version: "3.7.0"))
     #expect(try text(answer, .simple) == "e35e6a76, 12, 1, 20 kB, 3.7.0\n")
     #expect(

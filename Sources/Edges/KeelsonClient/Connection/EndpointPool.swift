@@ -68,7 +68,9 @@ final class EndpointPool: Sendable {
       let (preferred, isClosed) = state.withLock { ($0.preferred, $0.isClosed) }
       if isClosed { throw .clientClosed }
       let slot = slots[preferred]
-      if slot.restsUntil == nil, let connection = slot.openConnection { return (connection, slot) }
+      if slot.backoffUntil == nil, let connection = slot.openConnection {
+        return (connection, slot)
+      }
 
       var late: KeelsonError?
       let candidates = candidates(from: preferred).filter { index in
@@ -94,7 +96,7 @@ final class EndpointPool: Sendable {
         throw merged(failures)
       }
       if late != nil { continue }
-      let wakeUp = slots.compactMap(\.restsUntil).min() ?? .now
+      let wakeUp = slots.compactMap(\.backoffUntil).min() ?? .now
       try await deadline.sleep(max(.milliseconds(10), wakeUp - .now))
     }
   }
@@ -116,7 +118,7 @@ final class EndpointPool: Sendable {
   private func candidates(from preferred: Int) -> [Int] {
     let now = ContinuousClock.now
     let ring = slots.indices.map { (preferred + $0) % slots.count }
-    let rests = ring.map { slots[$0].restsUntil.flatMap { $0 > now ? $0 : nil } }
+    let rests = ring.map { slots[$0].backoffUntil.flatMap { $0 > now ? $0 : nil } }
     let ready = zip(ring, rests).filter { $0.1 == nil }.map(\.0)
     let resting = zip(ring, rests).compactMap { index, until in until.map { (index, $0) } }
       .sorted { $0.1 < $1.1 }.map(\.0)

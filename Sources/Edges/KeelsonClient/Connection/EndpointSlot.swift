@@ -13,7 +13,7 @@ final class EndpointSlot: Sendable {
     var former: [Former] = []
     var attempt: Task<Result<ClientConnection, KeelsonError>, Never>?
     var failures = 0
-    var restsUntil: ContinuousClock.Instant?
+    var backoffUntil: ContinuousClock.Instant?
     var isClosed = false
   }
 
@@ -36,7 +36,7 @@ final class EndpointSlot: Sendable {
   }
 
   /// The end of this endpoint's backoff; nil if it has none.
-  var restsUntil: ContinuousClock.Instant? { state.withLock { $0.restsUntil } }
+  var backoffUntil: ContinuousClock.Instant? { state.withLock { $0.backoffUntil } }
 
   /// Returns the open connection, or dials a new one.
   /// - Throws: `connectionFailed` if dialing fails; `deadlineExceeded` if it is still in progress at the deadline.
@@ -64,7 +64,7 @@ final class EndpointSlot: Sendable {
   func reportSuccess() {
     state.withLock {
       $0.failures = 0
-      $0.restsUntil = nil
+      $0.backoffUntil = nil
     }
   }
 
@@ -94,7 +94,7 @@ final class EndpointSlot: Sendable {
         if let old = state.connection { state.former.append(Former(connection: old)) }
         state.connection = connection
         state.failures = 0
-        state.restsUntil = nil
+        state.backoffUntil = nil
       case .failure: Self.noteFailure(&state)
       }
       return state.isClosed
@@ -116,6 +116,6 @@ final class EndpointSlot: Sendable {
     state.failures += 1
     let milliseconds = min(3_000, 50 << min(state.failures - 1, 6))
     let spread = Int.random(in: milliseconds / 2...milliseconds)
-    state.restsUntil = .now + .milliseconds(spread)
+    state.backoffUntil = .now + .milliseconds(spread)
   }
 }

@@ -4,7 +4,7 @@ internal import Primitives
 /// Maps the transport's statuses and errors to `KeelsonError`.
 extension KeelsonError {
   /// Server messages that are more specific than their status code.
-  private static let codesByText: [String: Code] = [
+  private static let codesByMessage: [String: Code] = [
     "etcdserver: mvcc: required revision has been compacted": .compacted,
     "etcdserver: mvcc: required revision is a future revision": .futureRevision,
     "etcdserver: requested lease not found": .leaseNotFound,
@@ -26,7 +26,7 @@ extension KeelsonError {
   /// The error for a call that ended with `status` on the connection to `endpoint`.
   init(_ status: CallStatus, endpoint: String) {
     let code =
-      Self.codesByText[status.message] ?? Self.codesByStatus[status.code] ?? .unknown
+      Self.codesByMessage[status.message] ?? Self.codesByStatus[status.code] ?? .unknown
     let message =
       switch (code, status.message.isEmpty) {
       case (.deadlineExceeded, _) where !status.message.hasPrefix("etcdserver:"):
@@ -59,7 +59,7 @@ extension KeelsonError {
 
   /// Creates the error for a message that the server put into a watch or lease response.
   init(serverText text: String, otherwise code: Code, compactRevision: Revision = .zero) {
-    self.init(Self.codesByText[text] ?? code, text, compactRevision: compactRevision)
+    self.init(Self.codesByMessage[text] ?? code, text, compactRevision: compactRevision)
   }
 
   /// The error for a connection to `endpoint` that could not be made.

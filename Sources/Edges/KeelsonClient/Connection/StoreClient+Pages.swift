@@ -13,16 +13,16 @@ extension StoreClient {
 
 extension EndpointSlot {
   fileprivate func page(_ path: String) async throws(KeelsonError) -> Bytes {
-    let answer: HTTPResponse
+    let response: HTTPResponse
     do throws(TransportError) {
-      answer = try await HTTPResponse.fetch(path, from: address.endpoint, tls: settings.tls)
+      response = try await HTTPResponse.fetch(path, from: address.endpoint, tls: settings.tls)
     } catch {
       throw KeelsonError(error, endpoint: address.text)
     }
-    guard answer.status == 200 else {
+    guard response.status == 200 else {
       throw KeelsonError(
-        .unavailable, "\(address.text) returned status \(answer.status) for \(path)")
+        .unavailable, "\(address.text) returned status \(response.status) for \(path)")
     }
-    return answer.body
+    return response.body
   }
 }

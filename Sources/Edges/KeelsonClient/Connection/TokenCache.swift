@@ -27,7 +27,7 @@ actor TokenCache {
   }
 
   /// Returns whether a rejected call may succeed after another login.
-  nonisolated func mayRetry(after error: KeelsonError) -> Bool {
+  nonisolated func canRetry(after error: KeelsonError) -> Bool {
     credentials != nil && error.isStaleLogin
   }
 
@@ -92,12 +92,12 @@ actor TokenCache {
         let bytes = try await connection.attempt(
           Method.authenticate, headers: [StoreClient.leaderRequired], message: message,
           deadline: deadline.forTransport, isRepeatable: true)
-        guard let answer = try? Etcdserverpb_AuthenticateResponse(serializedBytes: bytes) else {
+        guard let response = try? Etcdserverpb_AuthenticateResponse(serializedBytes: bytes) else {
           throw CallFailure(
             status: CallStatus(.internalError, "the Authenticate response cannot be decoded"),
             isSent: true)
         }
-        return [("token", answer.token)]
+        return [("token", response.token)]
       } catch {
         var failure = KeelsonError(error, endpoint: slot.address.text, changes: false)
         // With authentication disabled, calls need no token.

@@ -28,7 +28,7 @@ final class LeaseRenewer: Sendable {
   }
 
   private struct State {
-    var book = LeaseSchedule()
+    var schedule = LeaseSchedule()
     var workers: [Task<Void, Never>] = []
     var isStopped = false
   }
@@ -44,14 +44,14 @@ final class LeaseRenewer: Sendable {
     self.pool = pool
     self.tokens = tokens
     let assumed = configuration.requestTimeout ?? .seconds(5)
-    state = Mutex(State(book: LeaseSchedule(assumedTime: assumed)))
+    state = Mutex(State(schedule: LeaseSchedule(assumedTime: assumed)))
   }
 
   func stop() {
     let (workers, mailboxes) = state.withLock { state in
       state.isStopped = true
       defer { state.workers = [] }
-      return (state.workers, state.book.removeAll())
+      return (state.workers, state.schedule.removeAll())
     }
     for worker in workers { worker.cancel() }
     for mailbox in mailboxes { mailbox.end() }
@@ -59,15 +59,15 @@ final class LeaseRenewer: Sendable {
 
   /// Records the TTL of a lease that was just granted or renewed.
   func note(_ lease: LeaseID, seconds: Int64, from instant: Instant) {
-    state.withLock { $0.book.note(lease, seconds: seconds, from: instant) }
+    state.withLock { $0.schedule.note(lease, seconds: seconds, from: instant) }
   }
 
   private func add(_ mailbox: RenewalMailbox, to lease: LeaseID) {
     let isStopped = state.withLock { state in
       if state.isStopped { return true }
-      state.book.add(mailbox, to: lease, at: .now)
+      state.schedule.add(mailbox, to: lease, at: .now)
       if state.workers.isEmpty {
-        state.workers = [Task { await self.renew() }, Task { await self.watchTheClock() }]
+        state.workers = [Task { await self.renew() }, Task { await self.monitorExpiry() }]
       }
       return false
     }
@@ -76,8 +76,8 @@ final class LeaseRenewer: Sendable {
 
   private func remove(_ mailbox: RenewalMailbox, from lease: LeaseID) {
     let workers = state.withLock { state -> [Task<Void, Never>] in
-      state.book.remove(mailbox, from: lease)
-      guard state.book.isEmpty else { return [] }
+      state.schedule.remove(mailbox, from: lease)
+      guard state.schedule.isEmpty else { return [] }
       defer { state.workers = [] }
       return state.workers
     }
@@ -85,10 +85,10 @@ final class LeaseRenewer: Sendable {
   }
 
   /// Reports expired leases on time, even while renewals are blocked.
-  private func watchTheClock() async {
+  private func monitorExpiry() async {
     while !Task.isCancelled {
       let (ended, next) = state.withLock { state in
-        (state.book.removeExpired(at: .now), state.book.nextExpiry)
+        (state.schedule.removeExpired(at: .now), state.schedule.nextExpiry)
       }
       for (mailbox, error) in ended { mailbox.end(error) }
       let look = min(next ?? .now + Self.tick, .now + Self.tick)
@@ -99,9 +99,9 @@ final class LeaseRenewer: Sendable {
   /// Runs one keep-alive stream after another until no lease is left.
   private func renew() async {
     while !Task.isCancelled {
-      let patience = state.withLock { $0.book.patience }
+      let renewalTimeout = state.withLock { $0.schedule.renewalTimeout }
       do throws(KeelsonError) {
-        let deadline = Deadline(after: patience)
+        let deadline = Deadline(after: renewalTimeout)
         var headers = try await tokens.current(within: deadline)
         headers.append(StoreClient.leaderRequired.0, StoreClient.leaderRequired.1)
         let (connection, slot) = try await pool.connection(within: deadline)
@@ -113,7 +113,7 @@ final class LeaseRenewer: Sendable {
       } catch {
         // Retry in the next iteration. Shutting down the client cancels this task.
       }
-      state.withLock { $0.book.forgetUnanswered(at: .now) }
+      state.withLock { $0.schedule.resendOutstanding(at: .now) }
       try? await Task.sleep(for: Self.tick / 2)
     }
   }
@@ -140,7 +140,7 @@ final class LeaseRenewer: Sendable {
 
   private func send(to stream: ClientStream) async {
     while !Task.isCancelled {
-      for lease in state.withLock({ $0.book.takeDue(at: .now) }) {
+      for lease in state.withLock({ $0.schedule.takeDue(at: .now) }) {
         var request = Etcdserverpb_LeaseKeepAliveRequest()
         request.id = lease.rawValue
         guard let bytes: Bytes = try? request.serializedBytes(),
@@ -153,7 +153,7 @@ final class LeaseRenewer: Sendable {
 
   /// Returns true when a response is overdue, and false when the task is cancelled.
   private func waitForDelay() async -> Bool {
-    while !state.withLock({ $0.book.isOverdue(at: .now) }) {
+    while !state.withLock({ $0.schedule.isOverdue(at: .now) }) {
       guard (try? await Task.sleep(for: Self.tick)) != nil else { return false }
     }
     return true
@@ -162,15 +162,15 @@ final class LeaseRenewer: Sendable {
   private func receive(from stream: ClientStream, _ slot: EndpointSlot) async {
     do throws(CallStatus) {
       while let bytes = try await stream.receive() {
-        guard let answer = try? Etcdserverpb_LeaseKeepAliveResponse(serializedBytes: bytes) else {
+        guard let response = try? Etcdserverpb_LeaseKeepAliveResponse(serializedBytes: bytes) else {
           return
         }
         slot.reportSuccess()
-        accept(LeaseRenewal(answer))
+        accept(LeaseRenewal(response))
       }
     } catch {
       // Get a new token for the next stream.
-      if tokens.mayRetry(after: KeelsonError(error, endpoint: "")) { await tokens.discard() }
+      if tokens.canRetry(after: KeelsonError(error, endpoint: "")) { await tokens.discard() }
     }
   }
 
@@ -178,8 +178,8 @@ final class LeaseRenewer: Sendable {
     let isAlive = renewal.ttlSeconds > 0
     let mailboxes = state.withLock { state in
       isAlive
-        ? state.book.renew(renewal.lease, seconds: renewal.ttlSeconds)
-        : state.book.remove(renewal.lease)
+        ? state.schedule.renew(renewal.lease, seconds: renewal.ttlSeconds)
+        : state.schedule.remove(renewal.lease)
     }
     for mailbox in mailboxes {
       if isAlive { mailbox.put(renewal) } else { mailbox.end(.leaseNotFound) }

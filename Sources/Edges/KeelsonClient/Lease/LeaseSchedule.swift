@@ -18,7 +18,7 @@ struct LeaseSchedule {
     var sentAt: Instant?
 
     /// The timeout of a renewal, short enough to try other endpoints before the lease expires.
-    var patience: Duration { min(max(time / 6, .milliseconds(250)), .seconds(5)) }
+    var renewalTimeout: Duration { min(max(time / 6, .milliseconds(250)), .seconds(5)) }
   }
 
   private struct Grant {
@@ -31,18 +31,18 @@ struct LeaseSchedule {
   private var entries: [LeaseID: Entry] = [:]
   /// Leases that have no subscriber yet. They are dropped after they expire.
   private var grants: [LeaseID: Grant] = [:]
-  private var grantsMax = Self.fewestGrants
+  private var grantsMax = Self.minGrants
 
-  private static let fewestGrants = 1_024
+  private static let minGrants = 1_024
   /// Beyond this number all grants are dropped, and their TTL is assumed.
-  private static let mostGrants = 1_048_576
+  private static let maxGrants = 1_048_576
 
   init(assumedTime: Duration = .seconds(5)) { self.assumedTime = assumedTime }
 
   var isEmpty: Bool { entries.isEmpty }
 
   /// The shortest renewal timeout of all leases.
-  var patience: Duration { entries.values.map(\.patience).min() ?? .seconds(5) }
+  var renewalTimeout: Duration { entries.values.map(\.renewalTimeout).min() ?? .seconds(5) }
 
   /// When the next lease expires unless it is renewed.
   var nextExpiry: Instant? { entries.values.map(\.expiry).min() }
@@ -57,8 +57,8 @@ struct LeaseSchedule {
     }
     if grants.count >= grantsMax {
       grants = grants.filter { $0.value.expiry > instant }
-      if grants.count > Self.mostGrants { grants = [:] }
-      grantsMax = max(Self.fewestGrants, grants.count * 2)
+      if grants.count > Self.maxGrants { grants = [:] }
+      grantsMax = max(Self.minGrants, grants.count * 2)
     }
     grants[lease] = Grant(time: time, expiry: expiry)
   }
@@ -121,11 +121,13 @@ struct LeaseSchedule {
 
   /// Returns whether any renewal has timed out.
   func isOverdue(at now: Instant) -> Bool {
-    entries.values.contains { entry in entry.sentAt.map { $0 + entry.patience <= now } ?? false }
+    entries.values.contains { entry in
+      entry.sentAt.map { $0 + entry.renewalTimeout <= now } ?? false
+    }
   }
 
   /// Schedules outstanding renewals to be sent again, after the stream has failed.
-  mutating func forgetUnanswered(at now: Instant) {
+  mutating func resendOutstanding(at now: Instant) {
     for (lease, entry) in entries where entry.sentAt != nil {
       entries[lease]?.sentAt = nil
       entries[lease]?.nextRenewal = now

@@ -13,13 +13,13 @@ extension StoreClient {
     request.ttl = seconds
     request.id = lease.rawValue
     let begin = ContinuousClock.now
-    let answer: Etcdserverpb_LeaseGrantResponse = try await call(
+    let response: Etcdserverpb_LeaseGrantResponse = try await call(
       Method.leaseGrant, request, repeating: .unsent, needsLeader: true, timeout: timeout)
-    if !answer.error.isEmpty {
-      throw KeelsonError(serverText: answer.error, otherwise: .failedPrecondition)
+    if !response.error.isEmpty {
+      throw KeelsonError(serverText: response.error, otherwise: .failedPrecondition)
     }
-    renewals.note(LeaseID(answer.id), seconds: answer.ttl, from: begin)
-    return LeaseGrantResponse(answer)
+    renewals.note(LeaseID(response.id), seconds: response.ttl, from: begin)
+    return LeaseGrantResponse(response)
   }
 
   /// Revokes a lease, which deletes its keys.

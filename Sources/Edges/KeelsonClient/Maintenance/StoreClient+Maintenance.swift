@@ -39,9 +39,9 @@ extension StoreClient {
   ) async throws(KeelsonError) -> MembersResponse {
     var request = Etcdserverpb_MemberRemoveRequest()
     request.id = member.rawValue
-    let answer: Etcdserverpb_MemberRemoveResponse = try await call(
+    let response: Etcdserverpb_MemberRemoveResponse = try await call(
       Method.memberRemove, request, repeating: .unsent, timeout: timeout)
-    return MembersResponse(header: answer.header, answer.members)
+    return MembersResponse(header: response.header, response.members)
   }
 
   /// Promotes a learner that has caught up to a voting member, and returns all members.
@@ -50,9 +50,9 @@ extension StoreClient {
   ) async throws(KeelsonError) -> MembersResponse {
     var request = Etcdserverpb_MemberPromoteRequest()
     request.id = member.rawValue
-    let answer: Etcdserverpb_MemberPromoteResponse = try await call(
+    let response: Etcdserverpb_MemberPromoteResponse = try await call(
       Method.memberPromote, request, repeating: .unsent, timeout: timeout)
-    return MembersResponse(header: answer.header, answer.members)
+    return MembersResponse(header: response.header, response.members)
   }
 
   /// Replaces a member's peer URLs, and returns all members.
@@ -63,9 +63,9 @@ extension StoreClient {
     request.id = member.rawValue
     request.peerUrls = peerURLs
     // The update is idempotent.
-    let answer: Etcdserverpb_MemberUpdateResponse = try await call(
+    let response: Etcdserverpb_MemberUpdateResponse = try await call(
       Method.memberUpdate, request, repeating: .always, timeout: timeout)
-    return MembersResponse(header: answer.header, answer.members)
+    return MembersResponse(header: response.header, response.members)
   }
 
   /// Returns the status of the member.
@@ -146,14 +146,14 @@ extension StoreClient {
     timeout: Timeout = .standard
   ) async throws(KeelsonError) -> AlarmResponse {
     let standing = try await alarms(timeout: timeout)
-    var answer = AlarmResponse(Etcdserverpb_AlarmResponse())
-    answer.message.header = standing.message.header
+    var response = AlarmResponse(Etcdserverpb_AlarmResponse())
+    response.message.header = standing.message.header
     for alarm in standing.alarms {
       let one = try await disarm(alarm, timeout: timeout)
-      answer.message.header = one.message.header
-      answer.message.alarms += one.message.alarms
+      response.message.header = one.message.header
+      response.message.alarms += one.message.alarms
     }
-    return answer
+    return response
   }
 
   /// Defragments the member, which returns unused space to the file system.
@@ -172,9 +172,9 @@ extension StoreClient {
   ) async throws(KeelsonError) -> Bool {
     var request = Grpc_Health_V1_HealthCheckRequest()
     request.service = service
-    let answer: Grpc_Health_V1_HealthCheckResponse = try await call(
+    let response: Grpc_Health_V1_HealthCheckResponse = try await call(
       Method.health, request, repeating: .always, timeout: timeout)
-    return answer.status == .serving
+    return response.status == .serving
   }
 
   /// Checks the cluster's health with a linearizable read, which needs a leader and a quorum.

@@ -30,9 +30,10 @@ extension StoreClient {
     MessageStream(
       client: self, path: Method.snapshot, timeout: timeout,
       request: Etcdserverpb_SnapshotRequest()
-    ) { (answer: Etcdserverpb_SnapshotResponse) in
+    ) { (response: Etcdserverpb_SnapshotResponse) in
       SnapshotChunk(
-        bytes: Bytes(answer.blob), remainingBytes: answer.remainingBytes, version: answer.version)
+        bytes: Bytes(response.blob), remainingBytes: response.remainingBytes,
+        version: response.version)
     }
   }
 

@@ -63,9 +63,9 @@ extension StoreClient {
   ) async throws(KeelsonError) -> Revision {
     let key = name.storedBytes
     while true {
-      let answer = try await range(RangeRequest(.key(key)))
-      if answer.records.isEmpty { return answer.header.revision }
-      try await waitForDeletion(of: key, from: answer.header.revision.next)
+      let response = try await range(RangeRequest(.key(key)))
+      if response.records.isEmpty { return response.header.revision }
+      try await waitForDeletion(of: key, from: response.header.revision.next)
     }
   }
 }

@@ -97,10 +97,10 @@ private struct ServiceDirectory: Sendable {
 
   init(_ service: Bytes) { prefix = service + [UInt8(ascii: "/")] }
 
-  mutating func take(_ answer: RangeResponse) {
+  mutating func take(_ response: RangeResponse) {
     records = Dictionary(
-      answer.records.map { ($0.key, $0) }, uniquingKeysWith: { _, later in later })
-    revision = answer.header.revision
+      response.records.map { ($0.key, $0) }, uniquingKeysWith: { _, later in later })
+    revision = response.header.revision
   }
 
   /// Returns whether anything has changed.

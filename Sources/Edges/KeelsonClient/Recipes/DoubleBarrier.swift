@@ -27,7 +27,7 @@ extension StoreClient {
   ) async throws(KeelsonError) -> BarrierPass {
     let barrier = DoubleBarrier(name.storedBytes)
     let key = barrier.waiters + Bytes(lease.hexadecimal.utf8)
-    let revision = try await come(to: barrier, as: key, lease)
+    let revision = try await join(to: barrier, as: key, lease)
     var pass = BarrierPass(
       name: barrier.name, key: key, revision: revision, roundRevision: .zero)
     do throws(KeelsonError) {
@@ -45,7 +45,7 @@ extension StoreClient {
     let barrier = DoubleBarrier(pass.name)
     try await remove(pass)
     while true {
-      let state = try await look(at: barrier)
+      let state = try await readState(at: barrier)
       guard state.roundRevision == pass.roundRevision else { return }
       if try await end(state, of: barrier) { return }
       try await waitForChange(
@@ -62,21 +62,21 @@ extension StoreClient {
 
   /// Puts the participant's key between rounds, so that every key that exists when a round starts belongs to that
   /// round.
-  private func come(
+  private func join(
     to barrier: DoubleBarrier, as key: Bytes, _ lease: LeaseID
   ) async throws(KeelsonError) -> Revision {
     while true {
-      let come = try await commitToTheEnd(
+      let join = try await commitShielded(
         Transaction()
           .when(.created(barrier.ready, .equal, .zero), .created(key, .equal, .zero))
           .then(.put(PutRequest(key, Bytes(), lease: lease)))
           .otherwise(.range(RangeRequest(.key(key)))))
-      if come.succeeded { return come.header.revision }
-      if case .range(let own)? = come.results.first, !own.records.isEmpty {
+      if join.succeeded { return join.header.revision }
+      if case .range(let own)? = join.results.first, !own.records.isEmpty {
         throw KeelsonError(
           .failedPrecondition, "the lease \(lease.hexadecimal) is at the barrier already")
       }
-      let state = try await look(at: barrier)
+      let state = try await readState(at: barrier)
       if state.roundRevision == .zero { continue }
       // If all participants of the round are gone, no one else will finish it.
       if try await end(state, of: barrier) { continue }
@@ -89,12 +89,12 @@ extension StoreClient {
     of barrier: DoubleBarrier, _ pass: BarrierPass, _ participants: Int
   ) async throws(KeelsonError) -> Revision {
     while true {
-      let state = try await look(at: barrier)
-      guard let place = state.waiters.firstIndex(where: { $0.key == pass.key }) else {
+      let state = try await readState(at: barrier)
+      guard let index = state.waiters.firstIndex(where: { $0.key == pass.key }) else {
         throw .leaseNotFound
       }
       if state.roundRevision > .zero { return state.roundRevision }
-      if place >= participants {
+      if index >= participants {
         throw KeelsonError(
           .failedPrecondition, "the barrier has its \(participants) participants already")
       }
@@ -131,17 +131,19 @@ extension StoreClient {
     ).succeeded
   }
 
-  private func look(at barrier: DoubleBarrier) async throws(KeelsonError) -> DoubleBarrier.State {
+  private func readState(at barrier: DoubleBarrier) async throws(KeelsonError)
+    -> DoubleBarrier.State
+  {
     var waiters = RangeRequest(.prefix(barrier.waiters))
     waiters.keysOnly = true
     waiters.sortOrder = .ascending
     waiters.sortTarget = .created
-    let answer = try await commit(
+    let response = try await commit(
       Transaction().then(.range(RangeRequest(.key(barrier.ready))), .range(waiters)))
-    var state = DoubleBarrier.State(revision: answer.header.revision)
-    for (place, result) in answer.results.enumerated() {
+    var state = DoubleBarrier.State(revision: response.header.revision)
+    for (index, result) in response.results.enumerated() {
       guard case .range(let range) = result else { continue }
-      if place == 0 {
+      if index == 0 {
         state.roundRevision = range.records.first?.createRevision ?? .zero
       } else {
         state.waiters = range.records

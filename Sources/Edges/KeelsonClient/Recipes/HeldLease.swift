@@ -168,14 +168,14 @@ extension StoreClient {
     while !Task.isCancelled {
       do throws(KeelsonError) {
         try await waitForDeletion(of: place.key, from: known.next)
-        let answer = try await range(RangeRequest(.key(place.key)))
-        if answer.records.first?.createRevision != place.revision {
+        let response = try await range(RangeRequest(.key(place.key)))
+        if response.records.first?.createRevision != place.revision {
           return KeelsonError(
             .leaseNotFound,
             "\(String(decoding: place.key, as: UTF8.self)) is deleted, and what was held with it is lost"
           )
         }
-        known = answer.header.revision
+        known = response.header.revision
       } catch {
         // Retry. A client that cannot watch the key still detects the loss of the lease.
         try? await Task.sleep(for: .seconds(1))

@@ -43,7 +43,7 @@ extension StoreClient {
     let prefix = name.storedBytes + [UInt8(ascii: "/")]
     let key = prefix + Bytes(String(UInt64(bitPattern: lease.rawValue), radix: 16).utf8)
     // The transaction is idempotent: a retry finds the key.
-    let taken = try await commitToTheEnd(
+    let taken = try await commitShielded(
       Transaction()
         .when(.created(key, .equal, .zero))
         .then(.put(PutRequest(key, value, lease: lease)))
@@ -96,14 +96,15 @@ extension StoreClient {
     before.limit = 1
     before.maxCreateRevision = Revision(place.revision.rawValue - 1)
     while true {
-      let answer = try await commit(
+      let response = try await commit(
         Transaction().then(.range(RangeRequest(.key(place.key))), .range(before)))
-      let records = answer.results.map { result in
+      let records = response.results.map { result in
         if case .range(let range) = result { range.records.first } else { KeyValue?.none }
       }
       guard records.first??.createRevision == place.revision else { throw .leaseNotFound }
-      guard let other = records.last ?? nil else { return answer.header.revision }
-      try await waitForDeletion(ofAnyOf: [other.key, place.key], from: answer.header.revision.next)
+      guard let other = records.last ?? nil else { return response.header.revision }
+      try await waitForDeletion(
+        ofAnyOf: [other.key, place.key], from: response.header.revision.next)
     }
   }
 }

@@ -34,16 +34,16 @@ extension StoreClient {
     let key = service.storedBytes + [UInt8(ascii: "/")] + instance.storedBytes
     let put = Operation.put(PutRequest(key, value, lease: lease))
     let absence = Condition.created(key, .equal, .zero)
-    let answer = try await commit(
+    let response = try await commit(
       replacing ? Transaction().then(put) : Transaction().when(absence).then(put))
-    guard answer.succeeded else {
+    guard response.succeeded else {
       throw KeelsonError(
         .failedPrecondition,
         "\(String(decoding: key, as: UTF8.self)) is registered already; choose another instance, or"
           + " replace it")
     }
     return Registration(
-      service: service.storedBytes, key: key, lease: lease, revision: answer.header.revision)
+      service: service.storedBytes, key: key, lease: lease, revision: response.header.revision)
   }
 
   /// Unregisters an instance, unless it has been replaced.

@@ -30,17 +30,17 @@ extension StoreClient {
       let text = String(number)
       let padded = String(repeating: "0", count: Self.digits - text.utf8.count) + text
       let key = counter + Bytes("/\(padded)".utf8)
-      let answer = try await commit(
+      let response = try await commit(
         Transaction()
           .when(
             .modified(counter, .equal, last?.modRevision ?? .zero), .created(key, .equal, .zero)
           )
           .then(.put(PutRequest(counter, text)), .put(PutRequest(key, value, lease: lease)))
           .otherwise(.range(RangeRequest(.key(counter)))))
-      if answer.succeeded {
-        return SequentialKey(key: key, number: number, revision: answer.header.revision)
+      if response.succeeded {
+        return SequentialKey(key: key, number: number, revision: response.header.revision)
       }
-      guard case .range(let range)? = answer.results.first else { throw Self.occupied(key) }
+      guard case .range(let range)? = response.results.first else { throw Self.occupied(key) }
       let present = range.records.first
       // The counter is unchanged, so the transaction failed because the key exists.
       if present?.modRevision == last?.modRevision { throw Self.occupied(key) }

@@ -70,9 +70,9 @@ public struct SoftwareTransaction: Sendable {
     var request = request
     request.revision = snapshot
     do throws(KeelsonError) {
-      let answer = try await client.range(request)
-      if snapshot == .zero { snapshot = answer.header.revision }
-      return answer.records
+      let response = try await client.range(request)
+      if snapshot == .zero { snapshot = response.header.revision }
+      return response.records
     } catch {
       if error.code == .compacted { isTooOld = true }
       throw error

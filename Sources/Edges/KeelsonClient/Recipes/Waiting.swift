@@ -51,7 +51,7 @@ extension StoreClient {
 
   /// Commits a transaction, shielded from cancellation, because the caller must know what it acquired in order to
   /// release it. The wait that follows handles the cancellation.
-  func commitToTheEnd(
+  func commitShielded(
     _ transaction: Transaction, repeating repetition: Repetition = .unsent
   ) async throws(KeelsonError) -> TransactionResponse {
     if Task.isCancelled { throw .taskCancelled }

@@ -71,10 +71,10 @@ public struct TransactionResponse: Sendable, Hashable {
   public var results: [Result] {
     message.responses.map { response in
       switch response.response {
-      case .responseRange(let answer): .range(RangeResponse(answer))
-      case .responsePut(let answer): .put(PutResponse(answer))
-      case .responseDeleteRange(let answer): .delete(DeleteResponse(answer))
-      case .responseTxn(let answer): .transaction(TransactionResponse(answer))
+      case .responseRange(let response): .range(RangeResponse(response))
+      case .responsePut(let response): .put(PutResponse(response))
+      case .responseDeleteRange(let response): .delete(DeleteResponse(response))
+      case .responseTxn(let response): .transaction(TransactionResponse(response))
       case nil: .unknown
       }
     }

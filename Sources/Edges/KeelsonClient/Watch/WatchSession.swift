@@ -10,23 +10,23 @@ final class WatchSession: Sendable {
     var stream: ClientStream?
     var slot: EndpointSlot?
     /// Whether the server has confirmed the watch on this stream.
-    var stands = false
+    var isEstablished = false
     /// The start revision for the next stream; zero until the server has reported its current revision.
     var nextRevision: Revision
     /// The events received so far of a fragmented response.
-    var parts: [Mvccpb_Event] = []
-    var partBytes = 0
+    var fragments: [Mvccpb_Event] = []
+    var fragmentBytes = 0
     var hasAnnounced = false
     /// Whether the client has logged in again since the watch was last established.
     var hasLoggedInAgain = false
     var failures = 0
-    var isOver = false
+    var isFinished = false
     /// Whether a task waits for the next response.
-    var isTaken = false
+    var hasReader = false
   }
 
   /// The maximum size of a reassembled response. Beyond it, the watch fails.
-  private static let partBytesMax = 1 << 30
+  private static let fragmentBytesMax = 1 << 30
 
   private let client: StoreClient
   private let request: WatchRequest
@@ -41,7 +41,7 @@ final class WatchSession: Sendable {
   deinit { state.withLock { $0.stream }?.cancel() }
 
   func requestProgress() async {
-    let stream = state.withLock { $0.stands ? $0.stream : nil }
+    let stream = state.withLock { $0.isEstablished ? $0.stream : nil }
     var message = Etcdserverpb_WatchRequest()
     message.progressRequest = Etcdserverpb_WatchProgressRequest()
     guard let stream, let bytes: Bytes = try? message.serializedBytes() else { return }
@@ -50,24 +50,24 @@ final class WatchSession: Sendable {
 
   /// The next response for the user; nil after the end.
   func next() async throws(KeelsonError) -> WatchResponse? {
-    let wasTaken = state.withLock { state in
-      defer { state.isTaken = true }
-      return state.isTaken
+    let hadReader = state.withLock { state in
+      defer { state.hasReader = true }
+      return state.hasReader
     }
-    if wasTaken {
+    if hadReader {
       throw KeelsonError(
         .failedPrecondition, "another task takes this watch's responses; make a watch for each")
     }
-    defer { state.withLock { $0.isTaken = false } }
-    while !state.withLock({ $0.isOver }) {
+    defer { state.withLock { $0.hasReader = false } }
+    while !state.withLock({ $0.isFinished }) {
       do throws(KeelsonError) {
         let stream = try await openStream()
         if let response = try await receive(from: stream) { return response }
       } catch {
-        if client.tokens.mayRetry(after: error), !state.withLock({ $0.hasLoggedInAgain }) {
+        if client.tokens.canRetry(after: error), !state.withLock({ $0.hasLoggedInAgain }) {
           state.withLock { $0.hasLoggedInAgain = true }
           await client.tokens.discard()
-        } else if Task.isCancelled || !isWorthResuming(error) {
+        } else if Task.isCancelled || !shouldResume(error) {
           end()
           throw Task.isCancelled ? .taskCancelled : error
         }
@@ -87,9 +87,9 @@ final class WatchSession: Sendable {
     state.withLock {
       $0.stream = stream
       $0.slot = slot
-      $0.stands = false
-      $0.parts = []
-      $0.partBytes = 0
+      $0.isEstablished = false
+      $0.fragments = []
+      $0.fragmentBytes = 0
     }
     return stream
   }
@@ -120,7 +120,7 @@ final class WatchSession: Sendable {
     let outcome = state.withLock { state -> Result<WatchResponse?, KeelsonError> in
       state.failures = 0
       if message.created {
-        state.stands = true
+        state.isEstablished = true
         state.hasLoggedInAgain = false
         state.slot?.reportSuccess()
         if state.nextRevision == .zero {
@@ -131,17 +131,17 @@ final class WatchSession: Sendable {
         return .success(isWanted ? WatchResponse(message) : nil)
       }
       if message.fragment {
-        state.parts += message.events
-        state.partBytes += byteCount
-        if state.partBytes <= Self.partBytesMax { return .success(nil) }
+        state.fragments += message.events
+        state.fragmentBytes += byteCount
+        if state.fragmentBytes <= Self.fragmentBytesMax { return .success(nil) }
         return .failure(
           KeelsonError(.resourceExhausted, "the events of one revision exceed the client's bound"))
       }
       var whole = message
-      if !state.parts.isEmpty {
-        whole.events = state.parts + message.events
-        state.parts = []
-        state.partBytes = 0
+      if !state.fragments.isEmpty {
+        whole.events = state.fragments + message.events
+        state.fragments = []
+        state.fragmentBytes = 0
       }
       let last = whole.events.last.map { Revision($0.kv.modRevision) }
       let delivered = last ?? Revision(message.header.revision)
@@ -157,7 +157,7 @@ final class WatchSession: Sendable {
       defer {
         state.stream = nil
         state.slot = nil
-        state.stands = false
+        state.isEstablished = false
         state.failures += 1
       }
       return (state.stream, state.slot, state.failures)
@@ -174,7 +174,7 @@ final class WatchSession: Sendable {
 
   private func end() {
     let stream = state.withLock { state in
-      state.isOver = true
+      state.isFinished = true
       defer { state.stream = nil }
       return state.stream
     }
@@ -194,7 +194,7 @@ final class WatchSession: Sendable {
 
   /// Returns whether to resume the watch on a new stream. Connection failures are only retried once the watch has been
   /// established.
-  private func isWorthResuming(_ error: KeelsonError) -> Bool {
+  private func shouldResume(_ error: KeelsonError) -> Bool {
     switch error.code {
     case .unavailable: true
     // The stream has no deadline, so `deadlineExceeded` comes from a login.

@@ -21,7 +21,7 @@ struct Histogram: Sendable {
   }
 
   /// Adds calls that never completed, as infinite latencies.
-  mutating func addEndless(_ number: Int) {
+  mutating func addIncomplete(_ number: Int) {
     counts[counts.count - 1] += UInt32(clamping: number)
     count += number
   }

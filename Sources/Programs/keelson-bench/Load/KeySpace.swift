@@ -37,8 +37,8 @@ struct KeySpace: Sendable {
 
   private func write(_ number: Int, at position: Int, in bytes: inout Bytes) {
     var rest = number
-    for place in (0..<Self.digits).reversed() {
-      bytes[position + place] = UInt8(ascii: "0") + UInt8(rest % 10)
+    for index in (0..<Self.digits).reversed() {
+      bytes[position + index] = UInt8(ascii: "0") + UInt8(rest % 10)
       rest /= 10
     }
   }

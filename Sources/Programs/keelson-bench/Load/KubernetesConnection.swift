@@ -39,14 +39,14 @@ final class KubernetesConnection: ChannelInboundHandler, @unchecked Sendable {
 
   private let channel: any Channel
   private let token: String?
-  private var reader = KubernetesAnswerReader()
+  private var reader = KubernetesResponseReader()
   /// Called with the response, or with nil if the connection closes.
-  private var onAnswer: ((KubernetesAnswer?) -> Void)?
+  private var onResponse: ((KubernetesResponse?) -> Void)?
   /// Called with each piece of a body.
   var onPiece: (ByteBufferView) -> Void = { _ in }
 
   /// Whether a response is partly received.
-  var isAnswering: Bool { reader.isWithinAnswer }
+  var isResponding: Bool { reader.isWithinResponse }
 
   private init(_ channel: any Channel, token: String?) {
     self.channel = channel
@@ -72,23 +72,23 @@ final class KubernetesConnection: ChannelInboundHandler, @unchecked Sendable {
   }
 
   /// Sends a request, and calls `completion` with its response.
-  func send(_ request: KubernetesRequest, _ completion: @escaping (KubernetesAnswer?) -> Void) {
+  func send(_ request: KubernetesRequest, _ completion: @escaping (KubernetesResponse?) -> Void) {
     guard channel.isActive else { return completion(nil) }
-    onAnswer = completion
+    onResponse = completion
     var buffer = channel.allocator.buffer(capacity: 2_048)
     request.write(token: token, to: &buffer)
     channel.writeAndFlush(buffer, promise: nil)
   }
 
   /// Sends a request and awaits its response. Callable from any thread.
-  func ask(_ request: KubernetesRequest) async throws -> KubernetesAnswer {
-    let answer = try await channel.eventLoop.flatSubmit {
-      let promise = self.channel.eventLoop.makePromise(of: KubernetesAnswer?.self)
+  func call(_ request: KubernetesRequest) async throws -> KubernetesResponse {
+    let response = try await channel.eventLoop.flatSubmit {
+      let promise = self.channel.eventLoop.makePromise(of: KubernetesResponse?.self)
       self.send(request) { promise.succeed($0) }
       return promise.futureResult
     }.get()
-    guard let answer else { throw BenchError("the Kubernetes API has closed a connection") }
-    return answer
+    guard let response else { throw BenchError("the Kubernetes API has closed a connection") }
+    return response
   }
 
   /// Stops reading from the socket. Callable from any thread.
@@ -99,16 +99,16 @@ final class KubernetesConnection: ChannelInboundHandler, @unchecked Sendable {
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     reader.add(unwrapInboundIn(data))
-    while let answer = reader.next(onPiece) { end(answer) }
+    while let response = reader.next(onPiece) { end(response) }
   }
 
   func channelInactive(context: ChannelHandlerContext) { end(nil) }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
 
-  private func end(_ answer: KubernetesAnswer?) {
-    let completion = onAnswer
-    onAnswer = nil
-    completion?(answer)
+  private func end(_ response: KubernetesResponse?) {
+    let completion = onResponse
+    onResponse = nil
+    completion?(response)
   }
 }

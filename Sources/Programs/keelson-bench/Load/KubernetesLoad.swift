@@ -12,11 +12,11 @@ final class KubernetesLoad: @unchecked Sendable {
   private let leastBytes: Int
   /// Returns the next request; nil when the load is finished.
   private let next: () -> KubernetesRequest?
-  private var underWay = 0
+  private var inFlight = 0
   private var isStopped = false
   private var fault: String?
   private let done: EventLoopPromise<Void>
-  private(set) var answers = 0
+  private(set) var responses = 0
 
   init(
     _ connections: [KubernetesConnection], on loop: any EventLoop, status: Int = 200,
@@ -32,7 +32,7 @@ final class KubernetesLoad: @unchecked Sendable {
   }
 
   /// Callable from any thread.
-  func start() { loop.execute { for connection in self.connections { self.goOn(connection) } } }
+  func start() { loop.execute { for connection in self.connections { self.sendNext(connection) } } }
 
   /// Stops sending, and waits for the last response. Callable from any thread.
   func stop() async throws {
@@ -45,26 +45,26 @@ final class KubernetesLoad: @unchecked Sendable {
   func wait() async throws { try await done.futureResult.get() }
 
   /// Returns the number of responses so far. Callable from any thread.
-  func count() async throws -> Int { try await loop.submit { self.answers }.get() }
+  func count() async throws -> Int { try await loop.submit { self.responses }.get() }
 
-  private func goOn(_ connection: KubernetesConnection) {
+  private func sendNext(_ connection: KubernetesConnection) {
     guard !isStopped, fault == nil, let request = next() else {
-      guard underWay == 0 else { return }
+      guard inFlight == 0 else { return }
       if let fault { done.fail(BenchError(fault)) } else { done.succeed() }
       return
     }
-    underWay += 1
-    connection.send(request) { answer in
-      self.underWay -= 1
-      let answer = answer ?? KubernetesAnswer()
-      if answer.status != self.status {
-        self.fault = "the Kubernetes API returned \(answer.status), not \(self.status)"
-      } else if answer.byteCount < self.leastBytes {
-        self.fault = "the Kubernetes API returned \(answer.byteCount) bytes, which is too little"
+    inFlight += 1
+    connection.send(request) { response in
+      self.inFlight -= 1
+      let response = response ?? KubernetesResponse()
+      if response.status != self.status {
+        self.fault = "the Kubernetes API returned \(response.status), not \(self.status)"
+      } else if response.byteCount < self.leastBytes {
+        self.fault = "the Kubernetes API returned \(response.byteCount) bytes, which is too little"
       } else {
-        self.answers += 1
+        self.responses += 1
       }
-      self.goOn(connection)
+      self.sendNext(connection)
     }
   }
 }

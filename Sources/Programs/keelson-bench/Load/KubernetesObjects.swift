@@ -6,9 +6,9 @@ enum KubernetesObjects {
 
   /// Creates the namespace, and the default ServiceAccount that pods need.
   static func prepare(_ connection: KubernetesConnection) async throws {
-    _ = try await connection.ask(creation("v1", "Namespace", "load", in: "/api/v1/namespaces"))
+    _ = try await connection.call(creation("v1", "Namespace", "load", in: "/api/v1/namespaces"))
     // The member's controller may already have created the ServiceAccount.
-    _ = try await connection.ask(
+    _ = try await connection.call(
       creation("v1", "ServiceAccount", "default", in: namespace + "/serviceaccounts"))
   }
 

@@ -18,7 +18,7 @@ final class KubernetesRenewals: @unchecked Sendable {
 
   private let nodes: [Node]
   private var left: Int
-  private var underWay = 0
+  private var inFlight = 0
   private let done: EventLoopPromise<Void>
 
   private init(_ count: Int, _ nodes: [Node], on loop: any EventLoop) {
@@ -43,21 +43,21 @@ final class KubernetesRenewals: @unchecked Sendable {
   }
 
   private func send(_ request: KubernetesRequest, for node: Node) {
-    underWay += 1
+    inFlight += 1
     node.lease = []
-    node.connection.send(request) { answer in
-      self.underWay -= 1
-      if answer?.status == 200 {
+    node.connection.send(request) { response in
+      self.inFlight -= 1
+      if response?.status == 200 {
         self.renew(node)
       } else {
-        self.done.fail(BenchError("a lease is not renewed: \(answer?.status ?? 0)"))
+        self.done.fail(BenchError("a lease is not renewed: \(response?.status ?? 0)"))
       }
     }
   }
 
   private func renew(_ node: Node) {
     guard left > 0 else {
-      if underWay == 0 { done.succeed() }
+      if inFlight == 0 { done.succeed() }
       return
     }
     left -= 1

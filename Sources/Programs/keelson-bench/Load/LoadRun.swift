@@ -24,7 +24,7 @@ enum Pace: Sendable, Hashable, CustomStringConvertible {
 final class LoadRun: @unchecked Sendable {
   /// The results since the last `take()`.
   struct Counts: Sendable {
-    var answers = 0
+    var responses = 0
     /// Calls that were rejected or got no response.
     var failures = 0
     var latencies = Histogram()
@@ -86,7 +86,7 @@ final class LoadRun: @unchecked Sendable {
       self.openStreams()
       switch self.pace {
       case .closed:
-        for client in 0..<self.clients { self.goOn(client) }
+        for client in 0..<self.clients { self.sendNext(client) }
       case .open:
         self.idleClients = Array(0..<self.clients)
         self.startedAt = .now()
@@ -157,7 +157,7 @@ final class LoadRun: @unchecked Sendable {
     try await loop.submit(body).get()
   }
 
-  private func goOn(_ client: Int) {
+  private func sendNext(_ client: Int) {
     guard isRunning, remaining > 0 else { return }
     remaining -= 1
     send(client, due: .now())
@@ -203,16 +203,16 @@ final class LoadRun: @unchecked Sendable {
   private func finish(_ client: Int, _ result: Result<Bytes, CallStatus>) {
     inFlight -= 1
     switch result {
-    case .success(let answer):
-      if traffic.isRight(answer, client) {
-        counts.answers += 1
+    case .success(let response):
+      if traffic.isCorrect(response, client) {
+        counts.responses += 1
         let (due, now) = (dueTimes[client], NIODeadline.now())
         counts.latencies.add((now - due).nanoseconds)
         if now - due > slowCall { counts.slow.append(due..<now) }
       } else {
         wrong += 1
       }
-      if pace == .closed { goOn(client) } else { idleClients.append(client) }
+      if pace == .closed { sendNext(client) } else { idleClients.append(client) }
     case .failure(let status):
       errors += 1
       counts.failures += 1

@@ -114,21 +114,21 @@ enum Requests {
 }
 
 /// Extracts fields from encoded responses.
-enum Answers {
+enum Responses {
   /// Returns the revision in the header, which is field 1 of every response.
-  static func revision(_ answer: Bytes) -> Int64? {
-    guard let header = field(1, of: answer, in: 0..<answer.count)?.range else { return nil }
-    return field(3, of: answer, in: header)?.number
+  static func revision(_ response: Bytes) -> Int64? {
+    guard let header = field(1, of: response, in: 0..<response.count)?.range else { return nil }
+    return field(3, of: response, in: header)?.number
   }
 
   /// Returns the first varint with this field number.
-  static func number(_ field: UInt64, _ answer: Bytes) -> Int64? {
-    self.field(field, of: answer, in: 0..<answer.count)?.number
+  static func number(_ field: UInt64, _ response: Bytes) -> Int64? {
+    self.field(field, of: response, in: 0..<response.count)?.number
   }
 
   /// Returns the number of occurrences of a field.
-  static func occurrences(of wanted: UInt64, _ answer: Bytes) -> Int {
-    var reader = ByteReader(answer)
+  static func occurrences(of wanted: UInt64, _ response: Bytes) -> Int {
+    var reader = ByteReader(response)
     var count = 0
     while !reader.isAtEnd, let tag = try? reader.readTag() {
       if tag.field == wanted { count += 1 }
@@ -169,17 +169,17 @@ enum Methods {
   static let snapshot = "/etcdserverpb.Maintenance/Snapshot"
 }
 
-extension Answers {
+extension Responses {
   /// Returns whether a response contains these bytes anywhere.
-  static func contains(_ bytes: Bytes, _ answer: Bytes) -> Bool {
-    guard let first = bytes.first, answer.count >= bytes.count else { return bytes.isEmpty }
-    return answer.indices.dropLast(bytes.count - 1).contains { start in
-      answer[start] == first && answer[start..<start + bytes.count].elementsEqual(bytes)
+  static func contains(_ bytes: Bytes, _ response: Bytes) -> Bool {
+    guard let first = bytes.first, response.count >= bytes.count else { return bytes.isEmpty }
+    return response.indices.dropLast(bytes.count - 1).contains { start in
+      response[start] == first && response[start..<start + bytes.count].elementsEqual(bytes)
     }
   }
 }
 
-extension Answers {
+extension Responses {
   /// The number of records in one message of a RangeStream: a RangeResponse in field 1.
   static func streamedRecords(_ message: Bytes) -> Int {
     var reader = ByteReader(message)

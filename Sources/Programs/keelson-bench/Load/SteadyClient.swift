@@ -17,32 +17,32 @@ struct SteadyClient: Sendable {
   }
 
   /// Seconds after which the client gives up a request and stops.
-  private static let patience = 30.0
+  private static let timeout = 30.0
 
   /// Returns whether to send another request.
-  let isGoingOn: @Sendable () -> Bool
+  let shouldContinue: @Sendable () -> Bool
 
   /// Sends requests until stopped.
-  /// - Parameter ask: makes one attempt at the request with the given number, and throws unless the response is
+  /// - Parameter call: makes one attempt at the request with the given number, and throws unless the response is
   ///   correct.
-  func run(_ ask: (Int) async throws -> Void) async -> Finding {
+  func run(_ call: (Int) async throws -> Void) async -> Finding {
     var finding = Finding()
     var order = KeyOrder()
     var number = 0
-    while isGoingOn() {
+    while shouldContinue() {
       let begin = ProcessClock.now
       var attempts = 0
       while true {
         do {
-          try await ask(number)
+          try await call(number)
           finding.waits.add(Int64((ProcessClock.now - begin) * 1e9))
           break
         } catch {
           attempts += 1
           finding.failures += 1
           finding.problem = "\(error)"
-          if ProcessClock.now - begin > Self.patience {
-            finding.waits.addEndless(1)
+          if ProcessClock.now - begin > Self.timeout {
+            finding.waits.addIncomplete(1)
             return finding
           }
           try? await Task.sleep(for: .milliseconds(25 << min(attempts, 4)))

@@ -5,7 +5,7 @@ protocol Traffic: AnyObject {
   /// Returns the next request of a client. Each client has one call in flight.
   func request(_ client: Int) -> (method: String, message: Bytes)
   /// Returns whether the response to the client's last request is correct.
-  func isRight(_ answer: Bytes, _ client: Int) -> Bool
+  func isCorrect(_ response: Bytes, _ client: Int) -> Bool
   /// The number of successful writes, by which the store's revision must have grown.
   var writes: Int { get }
 }
@@ -26,8 +26,8 @@ final class PutTraffic: Traffic {
     (Methods.put, keys.put(order.next(below: keys.count), template: template))
   }
 
-  func isRight(_ answer: Bytes, _ client: Int) -> Bool {
-    guard Answers.revision(answer) != nil else { return false }
+  func isCorrect(_ response: Bytes, _ client: Int) -> Bool {
+    guard Responses.revision(response) != nil else { return false }
     writes += 1
     return true
   }
@@ -51,8 +51,8 @@ final class FillTraffic: Traffic {
     return (Methods.put, keys.put(next % keys.count, template: template))
   }
 
-  func isRight(_ answer: Bytes, _ client: Int) -> Bool {
-    guard Answers.revision(answer) != nil else { return false }
+  func isCorrect(_ response: Bytes, _ client: Int) -> Bool {
+    guard Responses.revision(response) != nil else { return false }
     writes += 1
     return true
   }
@@ -61,7 +61,7 @@ final class FillTraffic: Traffic {
 /// Reads chosen at random from a list, each with a fixed expected response. There must be no concurrent writes.
 final class ReadTraffic: Traffic {
   /// A request and its expected response.
-  typealias Pair = (request: Bytes, answer: Bytes)
+  typealias Pair = (request: Bytes, response: Bytes)
 
   private let method: String
   private let pairs: [Pair]
@@ -81,5 +81,7 @@ final class ReadTraffic: Traffic {
     return (method, pairs[number].request)
   }
 
-  func isRight(_ answer: Bytes, _ client: Int) -> Bool { answer == pairs[asked[client]].answer }
+  func isCorrect(_ response: Bytes, _ client: Int) -> Bool {
+    response == pairs[asked[client]].response
+  }
 }

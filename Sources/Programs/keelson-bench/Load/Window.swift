@@ -2,7 +2,7 @@
 struct Window: Sendable {
   var seconds: Double
   /// The number of correct responses.
-  var answers: Int
+  var responses: Int
   /// CPU seconds of the server.
   var serverSeconds: Double
   /// CPU seconds of the load generator.
@@ -12,11 +12,11 @@ struct Window: Sendable {
   var memory = Memory()
 
   /// The server's CPU time per call.
-  var serverMicroseconds: Double { serverSeconds / Double(answers) * 1e6 }
+  var serverMicroseconds: Double { serverSeconds / Double(responses) * 1e6 }
   /// The load generator's CPU time per call.
-  var ownMicroseconds: Double { ownSeconds / Double(answers) * 1e6 }
+  var ownMicroseconds: Double { ownSeconds / Double(responses) * 1e6 }
   /// Calls per second.
-  var rate: Double { Double(answers) / seconds }
+  var rate: Double { Double(responses) / seconds }
   /// Returns a latency quantile, in microseconds.
   func quantile(_ share: Double) -> Double { latencies.quantile(share) }
 }

@@ -53,15 +53,15 @@ struct Plot: Sendable {
     let groupHeight = Self.rowHeight * Double(series.count) + 10
     let scale = (Self.width - Self.left - 90) / highest
     var body: [String] = []
-    for (place, label) in labels.enumerated() {
-      let top = 40 + Double(place) * groupHeight
+    for (index, label) in labels.enumerated() {
+      let top = 40 + Double(index) * groupHeight
       body.append(
         text(Self.left - 10, top + groupHeight / 2 - 2, label, anchor: "end"))
-      for (number, series) in series.enumerated() where series.values[place].isFinite {
+      for (number, series) in series.enumerated() where series.values[index].isFinite {
         let y = top + Double(number) * Self.rowHeight
-        let length = max(1, series.values[place] * scale)
+        let length = max(1, series.values[index] * scale)
         body.append(box(Self.left, y, length, Self.rowHeight - 3, color(number)))
-        body.append(text(Self.left + length + 6, y + 12, series.values[place].brief))
+        body.append(text(Self.left + length + 6, y + 12, series.values[index].brief))
       }
     }
     return document(height: 50 + Double(labels.count) * groupHeight, body)
@@ -79,12 +79,12 @@ struct Plot: Sendable {
           + "y2=\"\(y.rounded(to: 1))\" stroke=\"#e5e7eb\"/>")
       body.append(text(62, y + 4, (highest * Double(part) / 4).brief, anchor: "end"))
     }
-    for (place, label) in labels.enumerated() {
-      body.append(text(80 + Double(place) * step, height - 18, label, anchor: "middle"))
+    for (index, label) in labels.enumerated() {
+      body.append(text(80 + Double(index) * step, height - 18, label, anchor: "middle"))
     }
     for (number, series) in series.enumerated() {
-      let points = series.values.enumerated().filter { $0.element.isFinite }.map { place, value in
-        (80 + Double(place) * step, bottom - value / highest * (bottom - 50))
+      let points = series.values.enumerated().filter { $0.element.isFinite }.map { index, value in
+        (80 + Double(index) * step, bottom - value / highest * (bottom - 50))
       }
       let list = points.map { "\($0.0.rounded(to: 1)),\($0.1.rounded(to: 1))" }
       body.append(

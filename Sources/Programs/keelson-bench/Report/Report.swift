@@ -51,8 +51,8 @@ struct Report: Sendable {
   }
 
   /// The targets that were measured and missed.
-  var missed: [Bar] {
-    Bar.all.filter { bar in
+  var missed: [PerformanceTarget] {
+    PerformanceTarget.all.filter { bar in
       findings[bar.id].map { !bar.isMet(ours: $0.ours, theirs: $0.theirs) } ?? false
     }
   }
@@ -64,7 +64,8 @@ struct Report: Sendable {
   private func bars(keeping old: [[String]]) -> String {
     let oldRows = Dictionary(
       zip(Self.names(of: old.map { $0.first ?? "" }), old), uniquingKeysWith: { first, _ in first })
-    let rows = zip(Bar.all, Self.names(of: Bar.all.map(\.what))).map { bar, name -> [String] in
+    let rows = zip(PerformanceTarget.all, Self.names(of: PerformanceTarget.all.map(\.what))).map {
+      bar, name -> [String] in
       guard let found = findings[bar.id] else {
         let figures = oldRows[name]?.dropFirst(2) ?? ["–", "–", "–", "not measured"]
         return [bar.what, bar.demand] + figures

@@ -4,17 +4,17 @@ internal import Synchronization
 /// Tracks the load generator's child processes, so that a signal kills them too.
 enum ChildProcesses {
   private static let capacity = 32
-  private static let places: [ProcessPlace] = (0..<capacity).map { _ in ProcessPlace() }
+  private static let slots: [ProcessSlot] = (0..<capacity).map { _ in ProcessSlot() }
 
   /// A PID, or 0. It is atomic because a signal handler may read it at any time.
-  private final class ProcessPlace: Sendable {
+  private final class ProcessSlot: Sendable {
     let pid = Atomic<pid_t>(0)
   }
 
   /// Installs handlers that kill all children and exit on SIGINT, SIGTERM or SIGHUP.
-  static func endWithUs() {
+  static func killOnSignal() {
     // Force the lazy initialization now, because it is not safe in the handler.
-    _ = places.count
+    _ = slots.count
     for number in [SIGINT, SIGTERM, SIGHUP] {
       signal(number) { number in
         ChildProcesses.killAll()
@@ -24,22 +24,22 @@ enum ChildProcesses {
   }
 
   static func killAll() {
-    for place in places {
-      let pid = place.pid.load(ordering: .relaxed)
+    for slot in slots {
+      let pid = slot.pid.load(ordering: .relaxed)
       if pid > 0 { kill(pid, SIGKILL) }
     }
   }
 
   static func add(_ pid: pid_t) {
-    for place in places where place.pid.load(ordering: .relaxed) == 0 {
-      place.pid.store(pid, ordering: .relaxed)
+    for slot in slots where slot.pid.load(ordering: .relaxed) == 0 {
+      slot.pid.store(pid, ordering: .relaxed)
       return
     }
   }
 
   static func remove(_ pid: pid_t) {
-    for place in places where place.pid.load(ordering: .relaxed) == pid {
-      place.pid.store(0, ordering: .relaxed)
+    for slot in slots where slot.pid.load(ordering: .relaxed) == pid {
+      slot.pid.store(0, ordering: .relaxed)
     }
   }
 
@@ -68,7 +68,7 @@ enum ChildProcesses {
     unsafe posix_spawn_file_actions_adddup2(&actions, 1, 2)
     var words = unsafe ([path] + arguments).map { unsafe strdup($0) } + [nil]
     defer { unsafe words.forEach { unsafe free($0) } }
-    keepDescriptors()
+    setCloseOnExec()
     var pid: pid_t = 0
     let code = unsafe posix_spawn(&pid, path, &actions, nil, &words, environ)
     guard code == 0 else {
@@ -79,7 +79,7 @@ enum ChildProcesses {
 
   /// Marks all descriptors close-on-exec. A connection that a child inherits would stay open after this process closes
   /// it.
-  private static func keepDescriptors() {
+  private static func setCloseOnExec() {
     for descriptor in 3..<Int32(4_096) { _ = fcntl(descriptor, F_SETFD, FD_CLOEXEC) }
   }
 

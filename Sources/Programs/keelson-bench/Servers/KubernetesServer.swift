@@ -88,14 +88,16 @@ struct KubernetesServer: Sendable {
 
   /// Starts the server, and waits until it is ready.
   /// - Returns: a connector with an administrator's certificate, and the startup time in seconds.
-  func start(on loop: any EventLoop) async throws -> (door: KubernetesDoor, seconds: Double) {
+  func start(on loop: any EventLoop) async throws -> (
+    connector: KubernetesConnector, seconds: Double
+  ) {
     let begin = ProcessClock.now
     for process in processes.dropLast() { try await process.start() }
     try processes.last?.launch()
-    let ready = try await KubernetesDoor.whenReady(on: loop) {
-      try KubernetesDoor(authority: authority, client: client, port: port)
+    let ready = try await KubernetesConnector.whenReady(on: loop) {
+      try KubernetesConnector(authority: authority, client: client, port: port)
     }
-    return (ready.door, ready.time - begin)
+    return (ready.connector, ready.time - begin)
   }
 
   /// Stops the processes in reverse dependency order.

@@ -21,16 +21,16 @@ struct SyncCounts: Sendable {
   /// Returns the difference from an earlier sample of the same server.
   func since(_ earlier: SyncCounts) -> SyncCounts {
     var rest = self
-    for (place, bucket) in earlier.buckets.enumerated() where place < buckets.count {
-      rest.buckets[place].count -= bucket.count
+    for (index, bucket) in earlier.buckets.enumerated() where index < buckets.count {
+      rest.buckets[index].count -= bucket.count
     }
     return rest
   }
 
   static func + (left: SyncCounts, right: SyncCounts) -> SyncCounts {
     var sum = left
-    for (place, bucket) in right.buckets.enumerated() where place < sum.buckets.count {
-      sum.buckets[place].count += bucket.count
+    for (index, bucket) in right.buckets.enumerated() where index < sum.buckets.count {
+      sum.buckets[index].count += bucket.count
     }
     return sum
   }
@@ -53,7 +53,7 @@ struct SlowSyncs: Sendable {
   /// The interval of each sync, in order. The log rounds durations down to milliseconds.
   private(set) var times: [Range<Double>] = []
   /// The number of slow syncs whose log lines were suppressed by rate limiting.
-  private(set) var untold = 0
+  private(set) var unlogged = 0
 
   private static let message = #""msg":"a sync of the log took long""#
 
@@ -64,7 +64,7 @@ struct SlowSyncs: Sendable {
         let duration = Self.text("\"took-ms\":", in: line).flatMap({ Double($0) })
       else { continue }
       times.append(end - duration / 1_000..<end)
-      untold += Self.text("\"others\":", in: line).flatMap { Int($0) } ?? 0
+      unlogged += Self.text("\"others\":", in: line).flatMap { Int($0) } ?? 0
     }
   }
 

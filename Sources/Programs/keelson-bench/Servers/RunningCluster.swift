@@ -29,29 +29,29 @@ final class RunningCluster: MeasuredTarget, @unchecked Sendable {
     members = places.map { member($0, flags: ["--initial-cluster", names]) }
   }
 
-  private func peer(_ place: Int) -> String {
-    "http://127.0.0.1:\(firstPort + Self.ports * place + 1)"
+  private func peer(_ index: Int) -> String {
+    "http://127.0.0.1:\(firstPort + Self.ports * index + 1)"
   }
 
-  private func member(_ place: Int, flags: [String]) -> RunningServer {
-    let own = "\(folder)/m\(place + 1)"
-    let port = firstPort + Self.ports * place
+  private func member(_ index: Int, flags: [String]) -> RunningServer {
+    let own = "\(folder)/m\(index + 1)"
+    let port = firstPort + Self.ports * index
     let client = "http://127.0.0.1:\(port)"
     return RunningServer(
       program, folder: own, port: port, group: group,
       arguments: [
-        "--name", "m\(place + 1)", "--data-dir", own + "/data",
+        "--name", "m\(index + 1)", "--data-dir", own + "/data",
         "--listen-client-urls", client, "--advertise-client-urls", client,
-        "--listen-peer-urls", peer(place), "--initial-advertise-peer-urls", peer(place),
+        "--listen-peer-urls", peer(index), "--initial-advertise-peer-urls", peer(index),
         "--quota-backend-bytes", "\(16 * 1024 * 1024 * 1024)",
       ] + flags)
   }
 
   /// Starts all members, and waits until each serves requests.
   func start() async throws {
-    for place in members.indices {
-      try SystemFile.makeFolder("\(folder)/m\(place + 1)")
-      try members[place].launch()
+    for index in members.indices {
+      try SystemFile.makeFolder("\(folder)/m\(index + 1)")
+      try members[index].launch()
     }
     for member in members { try await member.waitUntilServing() }
   }
@@ -96,11 +96,11 @@ final class RunningCluster: MeasuredTarget, @unchecked Sendable {
   func leader() async throws -> Int {
     let deadline = ProcessClock.now + 30
     while ProcessClock.now < deadline {
-      for (place, member) in members.enumerated() {
+      for (index, member) in members.enumerated() {
         if let status = try? await status(of: member), status.leader != 0,
           status.leader == status.header.memberID
         {
-          return place
+          return index
         }
       }
       try await Task.sleep(for: .milliseconds(20))
@@ -109,43 +109,43 @@ final class RunningCluster: MeasuredTarget, @unchecked Sendable {
   }
 
   private func status(of member: RunningServer) async throws -> Etcdserverpb_StatusResponse {
-    try await Self.ask(member, "Maintenance/Status", Etcdserverpb_StatusRequest())
+    try await Self.call(member, "Maintenance/Status", Etcdserverpb_StatusRequest())
   }
 
-  private static func ask<Answer: Message>(
+  private static func call<Answer: Message>(
     _ member: RunningServer, _ method: String, _ request: some Message
   ) async throws -> Answer {
-    let answer = try await member.ask(
+    let response = try await member.call(
       "/etcdserverpb." + method, try request.serializedBytes(), seconds: 10)
-    return try Answer(serializedBytes: answer)
+    return try Answer(serializedBytes: response)
   }
 
   /// Adds a member as a learner, and waits until it is promoted.
   func join() async throws -> Newcomer {
-    let added: Etcdserverpb_MemberAddResponse = try await Self.ask(
+    let added: Etcdserverpb_MemberAddResponse = try await Self.call(
       members[0], "Cluster/MemberAdd",
       Etcdserverpb_MemberAddRequest.with {
         $0.peerUrls = [peer(members.count)]
         $0.isLearner = true
       })
-    let place = members.count
+    let index = members.count
     let names = added.members.map { member in
-      let name = member.name.isEmpty ? "m\(place + 1)" : member.name
+      let name = member.name.isEmpty ? "m\(index + 1)" : member.name
       return "\(name)=\(member.peerUrls.first ?? "")"
     }
     let server = member(
-      place,
+      index,
       flags: [
         "--initial-cluster", names.joined(separator: ","), "--initial-cluster-state", "existing",
       ])
-    try SystemFile.makeFolder("\(folder)/m\(place + 1)")
+    try SystemFile.makeFolder("\(folder)/m\(index + 1)")
     try server.launch()
     let deadline = ProcessClock.now + 120
     let request = Etcdserverpb_MemberPromoteRequest.with { $0.id = added.member.id }
     while ProcessClock.now < deadline {
-      let answer: Etcdserverpb_MemberPromoteResponse? = try? await Self.ask(
+      let response: Etcdserverpb_MemberPromoteResponse? = try? await Self.call(
         members[0], "Cluster/MemberPromote", request)
-      if answer != nil { return Newcomer(id: added.member.id, place: place, server: server) }
+      if response != nil { return Newcomer(id: added.member.id, index: index, server: server) }
       try await Task.sleep(for: .milliseconds(100))
     }
     try? await server.stop(SIGKILL)
@@ -155,16 +155,16 @@ final class RunningCluster: MeasuredTarget, @unchecked Sendable {
   /// A member that joined.
   struct Newcomer: Sendable {
     let id: UInt64
-    let place: Int
+    let index: Int
     let server: RunningServer
   }
 
   /// Removes a member that joined, with its data.
   func remove(_ newcomer: Newcomer) async throws {
-    let _: Etcdserverpb_MemberRemoveResponse = try await Self.ask(
+    let _: Etcdserverpb_MemberRemoveResponse = try await Self.call(
       members[0], "Cluster/MemberRemove",
       Etcdserverpb_MemberRemoveRequest.with { $0.id = newcomer.id })
     try await newcomer.server.stop(SIGKILL)
-    SystemFile.removeFolder("\(folder)/m\(newcomer.place + 1)")
+    SystemFile.removeFolder("\(folder)/m\(newcomer.index + 1)")
   }
 }

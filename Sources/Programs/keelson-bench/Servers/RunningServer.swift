@@ -73,7 +73,7 @@ final class RunningServer: MeasuredTarget, @unchecked Sendable {
   func waitUntilServing() async throws {
     let begin = ProcessClock.now
     while ProcessClock.now - begin < Self.startSeconds {
-      if try await answers() { return }
+      if try await responses() { return }
       if ChildProcesses.ending(of: pid) != nil {
         pid = 0
         throw BenchError("\(name) exited during startup: see its log in \(folder)")
@@ -83,12 +83,12 @@ final class RunningServer: MeasuredTarget, @unchecked Sendable {
     throw BenchError("\(name) does not respond after \(Int(Self.startSeconds)) s")
   }
 
-  private func answers() async throws -> Bool {
+  private func responses() async throws -> Bool {
     guard let connection = try? await connect() else { return false }
-    let answer = try? await connection.unary(
+    let response = try? await connection.unary(
       Methods.range, message: Requests.range([0]), deadline: .now() + .seconds(60))
     await connection.close()
-    return answer != nil
+    return response != nil
   }
 
   func signal(_ number: Int32) throws {
@@ -130,21 +130,21 @@ final class RunningServer: MeasuredTarget, @unchecked Sendable {
   }
 
   /// Makes one call on a new connection.
-  func ask(_ method: String, _ message: Bytes, seconds: Int64 = 60) async throws -> Bytes {
+  func call(_ method: String, _ message: Bytes, seconds: Int64 = 60) async throws -> Bytes {
     let connection = try await connect()
     do throws(CallStatus) {
-      let answer = try await connection.unary(
+      let response = try await connection.unary(
         method, headers: headers, message: message, deadline: .now() + .seconds(seconds))
       await connection.close()
-      return answer
+      return response
     } catch {
       throw BenchError("\(name) refuses \(method): \(error)")
     }
   }
 
   func revision() async throws -> Int64 {
-    let answer = try await ask(Methods.range, Requests.range([0]))
-    guard let revision = Answers.revision(answer) else {
+    let response = try await call(Methods.range, Requests.range([0]))
+    guard let revision = Responses.revision(response) else {
       throw BenchError("\(name) responds without a revision")
     }
     return revision
@@ -161,9 +161,9 @@ final class RunningServer: MeasuredTarget, @unchecked Sendable {
 
   /// Checks that the server still has all keys after a restart.
   func expectAll(_ keys: KeySpace) async throws {
-    let answer = try await ask(
+    let response = try await call(
       Methods.range, Requests.range(keys.prefix, end: keys.end, countOnly: true))
-    guard Answers.number(4, answer) == Int64(keys.count) else {
+    guard Responses.number(4, response) == Int64(keys.count) else {
       throw BenchError("\(name) has lost keys in a restart")
     }
   }

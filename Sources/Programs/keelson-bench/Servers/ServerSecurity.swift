@@ -58,31 +58,31 @@ struct ServerSecurity: Sendable {
   /// Enables authentication, with root as the user of all calls.
   func prepare(_ server: RunningServer) async throws {
     if kind == .tls { return }
-    func ask(_ method: String, _ request: some Message) async throws -> Bytes {
-      try await server.ask("/etcdserverpb.Auth/" + method, try request.serializedBytes())
+    func call(_ method: String, _ request: some Message) async throws -> Bytes {
+      try await server.call("/etcdserverpb.Auth/" + method, try request.serializedBytes())
     }
-    _ = try await ask(
+    _ = try await call(
       "UserAdd",
       Etcdserverpb_AuthUserAddRequest.with {
         $0.name = "root"
         if kind == .jwt { $0.password = "root" } else { $0.options.noPassword = true }
       })
-    _ = try await ask("RoleAdd", Etcdserverpb_AuthRoleAddRequest.with { $0.name = "root" })
-    _ = try await ask(
+    _ = try await call("RoleAdd", Etcdserverpb_AuthRoleAddRequest.with { $0.name = "root" })
+    _ = try await call(
       "UserGrantRole",
       Etcdserverpb_AuthUserGrantRoleRequest.with {
         $0.user = "root"
         $0.role = "root"
       })
-    _ = try await ask("AuthEnable", Etcdserverpb_AuthEnableRequest())
+    _ = try await call("AuthEnable", Etcdserverpb_AuthEnableRequest())
     guard kind == .jwt else { return }
-    let answer = try await ask(
+    let response = try await call(
       "Authenticate",
       Etcdserverpb_AuthenticateRequest.with {
         $0.name = "root"
         $0.password = "root"
       })
-    let token = try Etcdserverpb_AuthenticateResponse(serializedBytes: answer).token
+    let token = try Etcdserverpb_AuthenticateResponse(serializedBytes: response).token
     server.headers = [("token", token)]
   }
 }

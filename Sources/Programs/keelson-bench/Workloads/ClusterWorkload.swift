@@ -14,7 +14,7 @@ struct ClusterWorkload: Workload {
   // MARK: Loads
 
   private func loads(_ bench: Bench) async throws {
-    let keys = KeySpace("cluster", count: bench.usualKeys, valueBytes: 1_024)
+    let keys = KeySpace("cluster", count: bench.defaultKeys, valueBytes: 1_024)
     func row(_ id: String, _ title: String, _ connections: Int, _ depth: Int) -> LoadRow {
       LoadRow(id, title, connections, depth, keys: keys.count, valueBytes: 1_024)
     }
@@ -72,7 +72,9 @@ private final class ClusterReadTraffic: Traffic {
 
   func request(_ client: Int) -> (method: String, message: Bytes) { part(client).request(client) }
 
-  func isRight(_ answer: Bytes, _ client: Int) -> Bool { part(client).isRight(answer, client) }
+  func isCorrect(_ response: Bytes, _ client: Int) -> Bool {
+    part(client).isCorrect(response, client)
+  }
 }
 
 extension Bench {
@@ -81,11 +83,11 @@ extension Bench {
     _ programs: [ServerProgram]? = nil, _ body: ([RunningCluster]) async throws -> Result
   ) async throws -> Result {
     let folder = try nextFolder()
-    let clusters = try (programs ?? self.programs).enumerated().map { place, program in
+    let clusters = try (programs ?? self.programs).enumerated().map { index, program in
       let own = "\(folder)/\(program.name)"
       try SystemFile.makeFolder(own)
       return RunningCluster(
-        program, count: 3, folder: own, port: clusterPort + 10 * place, group: group)
+        program, count: 3, folder: own, port: clusterPort + 10 * index, group: group)
     }
     func end() async {
       for cluster in clusters { await cluster.stop() }

@@ -32,7 +32,7 @@ struct CompactionWorkload: Workload {
 
   func run(_ bench: Bench) async throws {
     let history = bench.isQuick ? 10_000 : 300_000
-    let keys = KeySpace("compaction", count: bench.usualKeys, valueBytes: 1_024)
+    let keys = KeySpace("compaction", count: bench.defaultKeys, valueBytes: 1_024)
     var plan: [Kind] = [.quiet, .compacting, .quiet, .compacting, .quiet, .compacting, .quiet]
     if bench.isQuick { plan = [.quiet, .compacting] }
     plan += bench.isQuick ? [.snapshot] : [.snapshot, .snapshot]
@@ -70,7 +70,7 @@ struct CompactionWorkload: Workload {
     let work = Task {
       switch kind {
       case .quiet: break
-      case .compacting: _ = try await server.ask(Methods.compact, Requests.compact(revision))
+      case .compacting: _ = try await server.call(Methods.compact, Requests.compact(revision))
       case .snapshot: try await Self.saveSnapshots(server, until: ProcessClock.now + seconds)
       }
     }
@@ -79,7 +79,7 @@ struct CompactionWorkload: Workload {
     try await part.run.stop()
     part.windows[kind, default: []].append(window)
     part.order.append(window.quantile(0.99))
-    bench.say(
+    bench.log(
       "compaction: \(server.name), \(kind.rawValue): p99 \(window.quantile(0.99).rounded(to: 0)) µs"
     )
   }
@@ -123,7 +123,7 @@ struct CompactionWorkload: Workload {
     var section = Report.Section(
       title: "Puts while history is compacted, and while a snapshot is saved",
       text: """
-        \(Self.rate) puts of 1 KiB are sent each second, over \(bench.usualKeys) keys and 10 \
+        \(Self.rate) puts of 1 KiB are sent each second, over \(bench.defaultKeys) keys and 10 \
         connections. Every other window begins with the compaction of \(history) old revisions. \
         The others are quiet. At the end, the client reads snapshots, one after the other. The \
         figures are medians over the windows.

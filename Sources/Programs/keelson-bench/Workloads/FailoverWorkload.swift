@@ -38,7 +38,7 @@ struct FailoverWorkload: Sendable {
         bench.report.note("cluster-failover-most", ours: most / 1_000, theirs: .nan, unit: "s")
       }
     }
-    bench.say("failover: \(section.rows)")
+    bench.log("failover: \(section.rows)")
     bench.report.add(section)
   }
 
@@ -71,11 +71,11 @@ struct FailoverWorkload: Sendable {
     _ cluster: RunningCluster, _ keys: KeySpace, _ number: Int, _ writes: FirstWrite
   ) async {
     var order = KeyOrder(seed: UInt64(number))
-    var place = number
+    var index = number
     while !Task.isCancelled {
-      place += 1
+      index += 1
       guard
-        let connection = try? await cluster.members[place % cluster.members.count].connect()
+        let connection = try? await cluster.members[index % cluster.members.count].connect()
       else {
         try? await Task.sleep(for: .milliseconds(5))
         continue
@@ -83,9 +83,9 @@ struct FailoverWorkload: Sendable {
       while !Task.isCancelled {
         let begin = ProcessClock.now
         let request = Requests.put(keys.key(order.next(below: keys.count)), keys.value)
-        let answer = try? await connection.unary(
+        let response = try? await connection.unary(
           Methods.put, message: request, deadline: .now() + .milliseconds(500))
-        guard answer != nil else { break }
+        guard response != nil else { break }
         writes.succeeded(begunAt: begin)
       }
       await connection.close()

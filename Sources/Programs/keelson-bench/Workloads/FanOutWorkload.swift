@@ -41,7 +41,7 @@ struct FanOutWorkload: Workload {
           + [0.5, 0.99, 0.999].map { (result.latencies.quantile($0) / 1e3).rounded(to: 2) }
           + [result.serverSeconds, result.ownSeconds].map { ($0 / events * 1e6).rounded(to: 2) })
     }
-    bench.say("watch: \(section.rows)")
+    bench.log("watch: \(section.rows)")
     bench.report.add(section)
     guard results.count == 2 else { return }
     bench.report.note(
@@ -75,20 +75,20 @@ struct FanOutWorkload: Workload {
 
   /// Puts keys sequentially, each after all watches have received the previous event.
   /// - Parameter connections: the watches' connections on `loop`, which are closed afterwards.
-  /// - Parameter isGoingOn: returns whether to send the put with this number. Numbers start at -10, and negative ones
+  /// - Parameter shouldContinue: returns whether to send the put with this number. Numbers start at -10, and negative ones
   ///   are warm-up. It is called when all watches are established and caught up.
   static func deliver(
     _ server: RunningServer, _ keys: KeySpace, to watchers: Int,
-    on connections: [ClientConnection], _ loop: any EventLoop, while isGoingOn: (Int) -> Bool
+    on connections: [ClientConnection], _ loop: any EventLoop, while shouldContinue: (Int) -> Bool
   ) async throws -> Result {
     let deliveries = Deliveries()
-    let followers = try await Followers.start(
+    let watchGroup = try await WatchGroup.start(
       connections, of: server.name, prefix: keys.prefix, count: watchers
     ) { deliveries.arrived($0) }
     let writer = try await server.connect(on: loop)
     var begin = (server: 0.0, own: 0.0)
     for number in -10..<Int.max {
-      guard isGoingOn(number) else { break }
+      guard shouldContinue(number) else { break }
       if number == 0 {
         begin = (try server.cpuSeconds(), ProcessClock.own.seconds ?? 0)
       }
@@ -98,12 +98,12 @@ struct FanOutWorkload: Workload {
         deliveries.sentAt = .now()
       }.get()
       _ = try await writer.unary(Methods.put, message: request)
-      try await followers.wait(events: (number + 11) * watchers)
+      try await watchGroup.wait(events: (number + 11) * watchers)
       try await Task.sleep(for: .milliseconds(20))
     }
     let end = (try server.cpuSeconds(), ProcessClock.own.seconds ?? 0)
     await writer.close()
-    await followers.end()
+    await watchGroup.end()
     return Result(
       latencies: try await loop.submit { deliveries.latencies }.get(),
       serverSeconds: end.0 - begin.server, ownSeconds: end.1 - begin.own)

@@ -11,7 +11,7 @@ struct GetWorkload: Workload {
       text: """
         Each get reads one random key. There are no writes.
         """)
-    let keys = KeySpace("get", count: bench.usualKeys, valueBytes: 1_024)
+    let keys = KeySpace("get", count: bench.defaultKeys, valueBytes: 1_024)
     try await bench.withServers { servers in
       for server in servers { try await bench.fill(server, keys) }
       for isSerializable in [false, true] {
@@ -56,12 +56,12 @@ struct GetWorkload: Workload {
     isSerializable: Bool
   ) async throws -> ReadTraffic.Pair {
     let request = Requests.range(key, isSerializable: isSerializable)
-    let answer = try await connection.unary(
+    let response = try await connection.unary(
       Methods.range, headers: server.headers, message: request)
     // The RangeResponse must have a count of 1, and contain this key and value.
-    guard Answers.number(4, answer) == 1, Answers.contains(keys.value, answer),
-      Answers.contains(key, answer)
+    guard Responses.number(4, response) == 1, Responses.contains(keys.value, response),
+      Responses.contains(key, response)
     else { throw BenchError("\(server.name) does not return what was put") }
-    return (request, answer)
+    return (request, response)
   }
 }

@@ -7,7 +7,7 @@ internal import Synchronization
 /// Measures the cost of an event with very many watches on one key, and the latency of other clients meanwhile.
 extension GrowthWorkload {
   /// Runs the measurement, and adds its table to the report.
-  func tellMany(_ bench: Bench) async {
+  func measureFanOut(_ bench: Bench) async {
     let puts = bench.isQuick ? 20 : 30
     var section = Report.Section(
       title: "One key with very many watches",
@@ -40,10 +40,10 @@ extension GrowthWorkload {
   private final class Progress: Sendable {
     /// Whether all watches are established. The cost of creating and cancelling them is not measured.
     let hasBegun = Atomic<Bool>(false)
-    let isOver = Atomic<Bool>(false)
+    let isFinished = Atomic<Bool>(false)
 
     func waitForBegin() async throws {
-      while !hasBegun.load(ordering: .relaxed), !isOver.load(ordering: .relaxed) {
+      while !hasBegun.load(ordering: .relaxed), !isFinished.load(ordering: .relaxed) {
         try await Task.sleep(for: .milliseconds(5))
       }
     }
@@ -57,7 +57,7 @@ extension GrowthWorkload {
     let others = KeySpace("others", count: 1, valueBytes: 100)
     let loop = Self.bystanders.next()
     let progress = Progress()
-    let client = SteadyClient { !progress.isOver.load(ordering: .relaxed) }
+    let client = SteadyClient { !progress.isFinished.load(ordering: .relaxed) }
     let reader = try await server.connect(on: loop)
     let watcher = try await server.connect(on: loop)
     let gets = Task {
@@ -71,7 +71,7 @@ extension GrowthWorkload {
       try await progress.waitForBegin()
       return try await FanOutWorkload.deliver(
         server, others, to: 1, on: [watcher], loop
-      ) { _ in client.isGoingOn() }
+      ) { _ in client.shouldContinue() }
     }
     let told: Result<FanOutWorkload.Result, any Error>
     do {
@@ -80,12 +80,12 @@ extension GrowthWorkload {
           server, keys, to: watches, on: server.connect(10), bench.loop
         ) { number in
           progress.hasBegun.store(true, ordering: .relaxed)
-          if number == puts { progress.isOver.store(true, ordering: .relaxed) }
+          if number == puts { progress.isFinished.store(true, ordering: .relaxed) }
           return number < puts
         })
     } catch { told = .failure(error) }
-    progress.isOver.store(true, ordering: .relaxed)
-    let (answers, single) = (try await gets.value, try await events.value.latencies)
+    progress.isFinished.store(true, ordering: .relaxed)
+    let (responses, single) = (try await gets.value, try await events.value.latencies)
     await reader.close()
     let all = try told.get()
     func milliseconds(_ waits: Histogram, _ share: Double) -> String {
@@ -95,7 +95,7 @@ extension GrowthWorkload {
       (all.serverSeconds / Double(puts * watches) * 1e6).rounded(to: 2),
       milliseconds(all.latencies, 0.5), milliseconds(all.latencies, 1),
       milliseconds(single, 0.5), milliseconds(single, 1),
-      milliseconds(answers.waits, 0.5), milliseconds(answers.waits, 1),
+      milliseconds(responses.waits, 0.5), milliseconds(responses.waits, 1),
     ]
   }
 }

@@ -6,7 +6,7 @@ internal import Primitives
 struct GrowthWorkload: Workload {
   let id = "growth"
   /// Not run by default, because loading ten million keys is slow.
-  let isUsual = false
+  let runsByDefault = false
 
   enum Subject: String, CaseIterable {
     case keys, leases, watches
@@ -53,7 +53,7 @@ struct GrowthWorkload: Workload {
       }
     }
     if !section.rows.isEmpty { bench.report.add(section) }
-    if bench.wants("\(id)-events") { await tellMany(bench) }
+    if bench.wants("\(id)-events") { await measureFanOut(bench) }
   }
 
   /// Adds a row that is measured on a new server. A failure is reported in the row, so earlier rows are kept.
@@ -69,7 +69,7 @@ struct GrowthWorkload: Workload {
       row += ["not measured: \(error)"]
       row += [String](repeating: "–", count: section.columns.count - row.count)
     }
-    bench.say("growth: \(row.joined(separator: ", "))")
+    bench.log("growth: \(row.joined(separator: ", "))")
     section.rows.append(row)
   }
 
@@ -81,12 +81,12 @@ struct GrowthWorkload: Workload {
     let others = KeySpace("others", count: 100, valueBytes: 100)
     try await server.waitUntilIdle(seconds: 5)
     let (memory, cpu) = (server.memory.resident, try server.cpuSeconds())
-    var followers: Followers?
+    var watchGroup: WatchGroup?
     switch subject {
     case .keys: try await send(count, FillTraffic(keys, from: 0), bench, server)
     case .leases: try await send(count, GrantTraffic(), bench, server)
     case .watches:
-      followers = try await Followers.start(server, prefix: keys.prefix, count: count, on: 10)
+      watchGroup = try await WatchGroup.start(server, prefix: keys.prefix, count: count, on: 10)
     }
     try await expectIdle(server)
     let seconds = try server.cpuSeconds() - cpu
@@ -102,7 +102,7 @@ struct GrowthWorkload: Workload {
       case .watches: PutTraffic(others)
       }
     }
-    await followers?.end()
+    await watchGroup?.end()
     var restart = "–"
     if subject != .watches {
       try await server.stop(SIGTERM)

@@ -13,13 +13,14 @@ extension HeavyClients {
 
   /// Creates the objects that are listed and patched.
   func prepareObjects() async throws {
-    let connection = try await door.connect(on: loop)
+    let connection = try await connector.connect(on: loop)
     defer { connection.close() }
     try await KubernetesObjects.prepare(connection)
     for number in 0..<Self.mapCount {
-      let answer = try await connection.ask(Self.map("m\(number)", text: 100_000))
-      guard answer.status == 201 else {
-        throw BenchError("the Kubernetes API answers the creation of a ConfigMap \(answer.status)")
+      let response = try await connection.call(Self.map("m\(number)", text: 100_000))
+      guard response.status == 201 else {
+        throw BenchError(
+          "the Kubernetes API answers the creation of a ConfigMap \(response.status)")
       }
     }
   }
@@ -32,7 +33,7 @@ extension HeavyClients {
         KubernetesRequest("GET", Self.maps, acceptsGzip: true),
         KubernetesRequest("GET", Self.maps, accept: protobuf),
       ]
-      await askAll(request, lists + lists)
+      await callAll(request, lists + lists)
     case .unreadObjectList:
       let list = KubernetesRequest("GET", Self.maps, accept: protobuf)
       try await hold(request, [KubernetesRequest](repeating: list, count: 50))
@@ -53,9 +54,9 @@ extension HeavyClients {
           body: data + rest.dropLast(isOpen ? 1 : 0), missingBytes: isOpen ? 1 : 0)
       }
       if isOpen {
-        try await hold(request, changes, readsAnswers: true)
+        try await hold(request, changes, readsResponses: true)
       } else {
-        await askAll(request, changes)
+        await callAll(request, changes)
       }
     case .patch:
       let operations = (0..<10_000).map {
@@ -64,43 +65,45 @@ extension HeavyClients {
       let patch = KubernetesRequest(
         "PATCH", Self.maps + "/m999", contentType: "application/json-patch+json",
         body: "[" + operations.joined(separator: ",") + "]")
-      await askAll(request, [patch, patch, patch, patch])
+      await callAll(request, [patch, patch, patch, patch])
     case .token:
       let get = KubernetesRequest("GET", Self.maps + "/m0")
       let token = "\(round)." + String(repeating: "t", count: 30_000) + ".s"
-      await askAll(request, [KubernetesRequest](repeating: get, count: 20), door.with(token: token))
+      await callAll(
+        request, [KubernetesRequest](repeating: get, count: 20), connector.with(token: token))
     default: break
     }
   }
 
   /// Sends each request on its own connection, and records the outcome.
-  private func askAll(
-    _ request: HeavyRequest, _ messages: [KubernetesRequest], _ door: KubernetesDoor? = nil
+  private func callAll(
+    _ request: HeavyRequest, _ messages: [KubernetesRequest],
+    _ connector: KubernetesConnector? = nil
   ) async {
-    let door = door ?? self.door
+    let connector = connector ?? self.connector
     await withTaskGroup(of: Void.self) { tasks in
       for message in messages {
         tasks.addTask {
-          guard let connection = try? await door.connect(on: loop) else {
+          guard let connection = try? await connector.connect(on: loop) else {
             return counts.note(request, refused: "no connection")
           }
-          let end = loop.scheduleTask(in: .seconds(Self.patience)) { connection.close() }
-          let answer = await withTaskCancellationHandler {
-            try? await connection.ask(message)
+          let end = loop.scheduleTask(in: .seconds(Self.timeout)) { connection.close() }
+          let response = await withTaskCancellationHandler {
+            try? await connection.call(message)
           } onCancel: {
             connection.close()
           }
           end.cancel()
           connection.close()
-          if !Task.isCancelled { note(request, answer) }
+          if !Task.isCancelled { note(request, response) }
         }
       }
     }
   }
 
-  private func note(_ request: HeavyRequest, _ answer: KubernetesAnswer?) {
-    switch answer?.status {
-    case 200?, 201?: counts.noteAnswer(request)
+  private func note(_ request: HeavyRequest, _ response: KubernetesResponse?) {
+    switch response?.status {
+    case 200?, 201?: counts.recordResponse(request)
     case let status?: counts.note(request, refused: "status \(status)")
     case nil: counts.note(request, refused: "cut off")
     }
@@ -108,42 +111,42 @@ extension HeavyClients {
 
   /// Whether the client is closing the connections. Confined to the event loop.
   private final class HeldConnections: @unchecked Sendable {
-    var isOver = false
+    var isFinished = false
   }
 
   /// Sends each request on its own connection, and then stalls for a while.
   private func hold(
-    _ request: HeavyRequest, _ messages: [KubernetesRequest], readsAnswers: Bool = false
+    _ request: HeavyRequest, _ messages: [KubernetesRequest], readsResponses: Bool = false
   ) async throws {
-    let connections = try await door.connect(messages.count, on: loop)
+    let connections = try await connector.connect(messages.count, on: loop)
     defer { for connection in connections { connection.close() } }
-    if !readsAnswers {
+    if !readsResponses {
       // Complete the TLS handshake first: a connection that stops reading before that never sends its request.
       for connection in connections {
-        _ = try await connection.ask(KubernetesRequest("GET", "/readyz"))
+        _ = try await connection.call(KubernetesRequest("GET", "/readyz"))
       }
     }
     let held = HeldConnections()
     try await loop.submit {
       for (connection, message) in zip(connections, messages) {
-        if !readsAnswers { connection.stopReading() }
-        connection.send(message) { answer in
-          if held.isOver { counts.noteAnswer(request) } else { note(request, answer) }
+        if !readsResponses { connection.stopReading() }
+        connection.send(message) { response in
+          if held.isFinished { counts.recordResponse(request) } else { note(request, response) }
         }
       }
     }.get()
     try? await Task.sleep(for: Self.idleTime)
-    try await loop.submit { held.isOver = true }.get()
+    try await loop.submit { held.isFinished = true }.get()
   }
 
   private func watchObjects(_ round: Int) async throws {
-    let connections = try await door.connect(201, on: loop)
+    let connections = try await connector.connect(201, on: loop)
     defer { for connection in connections { connection.close() } }
     let writer = connections[0]
-    let followers = try await KubernetesFollowers.start(Array(connections.dropFirst()), on: loop)
-    try await followers.tell(of: 5, from: round * 5, by: writer)
-    counts.noteAnswer(.objectWatch)
+    let watchGroup = try await KubernetesWatchGroup.start(Array(connections.dropFirst()), on: loop)
+    try await watchGroup.tell(of: 5, from: round * 5, by: writer)
+    counts.recordResponse(.objectWatch)
     // Delete the Secrets, because a new watch gets an event for each existing one.
-    _ = try await writer.ask(KubernetesRequest("DELETE", KubernetesObjects.namespace + "/secrets"))
+    _ = try await writer.call(KubernetesRequest("DELETE", KubernetesObjects.namespace + "/secrets"))
   }
 }

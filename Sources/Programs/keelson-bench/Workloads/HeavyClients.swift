@@ -5,7 +5,7 @@ internal import Primitives
 /// Clients that overload one member with all kinds of heavy requests at once.
 struct HeavyClients: Sendable {
   let server: RunningServer
-  let door: KubernetesDoor
+  let connector: KubernetesConnector
   /// The event loop of all connections.
   let loop: any EventLoop
   /// The data that the member holds.
@@ -13,7 +13,7 @@ struct HeavyClients: Sendable {
   let counts = HeavyRequestCounts()
 
   /// The request timeout, in seconds.
-  static let patience: Int64 = 60
+  static let timeout: Int64 = 60
   /// How long a stalling client keeps its connections open.
   static let idleTime = Duration.seconds(10)
   /// Keys that are created and deleted again and again.
@@ -61,7 +61,7 @@ struct HeavyClients: Sendable {
       try await hold(request, Methods.watch, Requests.watch([0], end: [0]), on: 50, streams: 2)
     case .openPut:
       try await hold(
-        request, Methods.put, Self.open.putTemplate, on: 10, streams: 50, readsAnswers: true)
+        request, Methods.put, Self.open.putTemplate, on: 10, streams: 50, readsResponses: true)
     case .transaction:
       let puts = (0..<Self.packed.count).map {
         Requests.put(Self.packed.key($0), Self.packed.value)
@@ -94,7 +94,7 @@ struct HeavyClients: Sendable {
       try await NeighboursWorkload.act(
         neighbour, on: connection, to: server, in: loop, keys, 0, amounts)
       await connection.close()
-      counts.noteAnswer(request)
+      counts.recordResponse(request)
     } catch {
       await connection.close()
       throw error
@@ -103,16 +103,16 @@ struct HeavyClients: Sendable {
 
   /// Makes one call, and records the outcome.
   @discardableResult
-  private func ask(
+  private func call(
     _ request: HeavyRequest, _ connection: ClientConnection, _ method: String, _ message: Bytes,
     headers: Headers = []
   ) async -> Bytes? {
     do throws(CallStatus) {
-      let answer = try await connection.unary(
+      let response = try await connection.unary(
         method, headers: headers, message: message,
-        deadline: .now() + .seconds(Self.patience))
-      counts.noteAnswer(request)
-      return answer
+        deadline: .now() + .seconds(Self.timeout))
+      counts.recordResponse(request)
+      return response
     } catch {
       if !Task.isCancelled { counts.note(request, refused: "\(error.code)") }
       return nil
@@ -141,24 +141,24 @@ struct HeavyClients: Sendable {
     headers: Headers = []
   ) async throws {
     try await each(count) { number, connection in
-      await ask(request, connection, method, messages[number % messages.count], headers: headers)
+      await call(request, connection, method, messages[number % messages.count], headers: headers)
     }
   }
 
   /// Starts calls and leaves them unfinished.
   private func hold(
     _ request: HeavyRequest, _ method: String, _ message: Bytes, on connectionCount: Int,
-    streams: Int, readsAnswers: Bool = false
+    streams: Int, readsResponses: Bool = false
   ) async throws {
     let connections = try await server.connect(connectionCount)
     var calls: [ClientCallbackStream] = []
     for connection in connections {
-      if !readsAnswers { connection.stopReading() }
+      if !readsResponses { connection.stopReading() }
       for _ in 0..<streams {
         let call = connection.openStream(method) { _ in
         } onEnd: { status in
           if status.code == .cancelled {
-            counts.noteAnswer(request)
+            counts.recordResponse(request)
           } else {
             counts.note(request, refused: "\(status.code)")
           }
@@ -175,14 +175,14 @@ struct HeavyClients: Sendable {
   private func watch() async throws {
     let count = 5_000
     let key = Self.watched
-    let followers = try await Followers.start(server, prefix: key.prefix, count: count, on: 10)
+    let watchGroup = try await WatchGroup.start(server, prefix: key.prefix, count: count, on: 10)
     do {
-      _ = try await server.ask(Methods.put, key.putTemplate)
-      try await followers.wait(events: count)
-      await followers.end()
-      counts.noteAnswer(.watch)
+      _ = try await server.call(Methods.put, key.putTemplate)
+      try await watchGroup.wait(events: count)
+      await watchGroup.end()
+      counts.recordResponse(.watch)
     } catch {
-      await followers.end()
+      await watchGroup.end()
       throw error
     }
   }
@@ -204,11 +204,11 @@ struct HeavyClients: Sendable {
 
   private func grant() async throws {
     try await each(2_000) { _, connection in
-      let answer = await ask(
+      let response = await call(
         .lease, connection, Methods.leaseGrant, Requests.leaseGrant(seconds: 600))
       // LeaseRevoke and LeaseKeepAlive requests have the same encoding.
-      if let lease = answer.flatMap({ Answers.number(2, $0) }) {
-        await ask(.lease, connection, Methods.leaseRevoke, Requests.leaseKeepAlive(lease))
+      if let lease = response.flatMap({ Responses.number(2, $0) }) {
+        await call(.lease, connection, Methods.leaseRevoke, Requests.leaseKeepAlive(lease))
       }
     }
   }
@@ -225,7 +225,7 @@ struct HeavyClients: Sendable {
           try? await Task.sleep(for: .milliseconds(10))
         }
         stream.cancel()
-        counts.noteAnswer(.snapshot)
+        counts.recordResponse(.snapshot)
       } catch { counts.note(.snapshot, refused: "\(error.code)") }
     }
   }

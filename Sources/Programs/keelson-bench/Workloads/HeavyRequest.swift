@@ -31,15 +31,15 @@ enum HeavyRequest: String, Sendable, CaseIterable {
 /// Thread-safe counts of the outcomes of heavy requests, by kind.
 final class HeavyRequestCounts: Sendable {
   private struct Counts {
-    var answers = 0
+    var responses = 0
     /// Counts by response status or error description.
     var refusals: [String: Int] = [:]
   }
 
   private let counts = Mutex<[HeavyRequest: Counts]>([:])
 
-  func noteAnswer(_ request: HeavyRequest) {
-    counts.withLock { $0[request, default: Counts()].answers += 1 }
+  func recordResponse(_ request: HeavyRequest) {
+    counts.withLock { $0[request, default: Counts()].responses += 1 }
   }
 
   /// Records a request that was not served.
@@ -53,7 +53,7 @@ final class HeavyRequestCounts: Sendable {
     let refusals = counts.refusals.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
       .map { "\($0.value) × \($0.key)" }
     return [
-      request.rawValue, "\(counts.answers)",
+      request.rawValue, "\(counts.responses)",
       refusals.isEmpty ? "–" : refusals.joined(separator: ", "),
     ]
   }

@@ -92,7 +92,7 @@ struct ImportWorkload: Workload {
         Row(
           count: count, what: what, concurrency: concurrency, server: server.name,
           finding: finding))
-      bench.say(
+      bench.log(
         "import \(count) \(what), \(concurrency) at a time, \(server.name): "
           + "\(rows[rows.count - 1].microseconds.brief) µs an object, "
           + "\((Double(count) / seconds).rounded(to: 0))/s, peak \(usage.peakBytes >> 10) KiB")

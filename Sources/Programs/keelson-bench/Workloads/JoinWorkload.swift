@@ -42,12 +42,12 @@ struct JoinWorkload: Sendable {
     do {
       let counts = try await run.take()
       let window = Window(
-        seconds: ProcessClock.now - begin.0, answers: counts.answers,
+        seconds: ProcessClock.now - begin.0, responses: counts.responses,
         serverSeconds: try cluster.cpuSeconds() - begin.1,
         ownSeconds: (ProcessClock.own.seconds ?? 0) - begin.2, latencies: counts.latencies,
         memory: cluster.memory)
       try await run.check()
-      bench.say("join: \(window.seconds.brief) s, p99 \(window.quantile(0.99).rounded(to: 0)) µs")
+      bench.log("join: \(window.seconds.brief) s, p99 \(window.quantile(0.99).rounded(to: 0)) µs")
       try await cluster.remove(newcomer)
       return window
     } catch {
@@ -76,7 +76,7 @@ struct JoinWorkload: Sendable {
           + [0.5, 0.99, 0.999].map { share in windows.median { $0.quantile(share) }.rounded(to: 0) }
           + [windows.median { $0.serverSeconds / $0.seconds }.rounded(to: 2)])
     }
-    bench.say("join: \(section.rows)")
+    bench.log("join: \(section.rows)")
     bench.report.add(section)
     bench.report.note(
       "cluster-join",

@@ -47,8 +47,8 @@ extension KubernetesWorkload {
     for (id, title, _) in Self.requests {
       add(id, title, ours.microseconds[id] ?? .nan, theirs.microseconds[id] ?? .nan, "µs")
     }
-    for (place, moment) in Self.moments.enumerated() {
-      let memory = (ours.memory[place], theirs.memory[place])
+    for (index, moment) in Self.moments.enumerated() {
+      let memory = (ours.memory[index], theirs.memory[index])
       add(moment.0, "resident memory \(moment.1)", memory.0, memory.1, "MiB")
     }
     add(
@@ -77,8 +77,8 @@ extension KubernetesWorkload {
       section.rows.append([title] + figures.map { "\($0.brief) µs" })
       bench.report.note(id, ours: ours, theirs: elsewhere * scale, unit: "µs")
     }
-    for (place, moment) in Self.moments.enumerated() {
-      let (ours, theirs) = (found.memory[place], Elsewhere.memory[place])
+    for (index, moment) in Self.moments.enumerated() {
+      let (ours, theirs) = (found.memory[index], Elsewhere.memory[index])
       section.rows.append(
         ["resident memory \(moment.1)", "\(ours.brief) MiB", "\(theirs.brief) MiB", "–"])
       bench.report.note(moment.0, ours: ours, theirs: theirs, unit: "MiB")

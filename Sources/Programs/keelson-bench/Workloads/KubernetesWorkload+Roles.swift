@@ -30,7 +30,7 @@ extension KubernetesWorkload {
     try await target.server.waitUntilIdle(seconds: 30)
     let request = KubernetesRequest("GET", KubernetesObjects.pods + "/p7")
     func cost(token: String) async throws -> Cost {
-      let target = Target(server: target.server, door: target.door.with(token: token))
+      let target = Target(server: target.server, connector: target.connector.with(token: token))
       return try await self.cost(bench, target, connections: 16) { _ in request }
     }
     var (administrator, user) = (Cost(), Cost())

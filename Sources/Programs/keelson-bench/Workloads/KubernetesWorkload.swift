@@ -23,7 +23,7 @@ struct KubernetesWorkload: Workload {
   /// A running server and its connector.
   struct Target {
     let server: KubernetesServer
-    var door: KubernetesDoor
+    var connector: KubernetesConnector
   }
 
   func run(_ bench: Bench) async throws {
@@ -69,7 +69,7 @@ struct KubernetesWorkload: Workload {
     guard let etcd = bench.etcd else {
       throw BenchError("there is no etcd to scale kube-apiserver's figures by")
     }
-    let keys = KeySpace("get", count: bench.usualKeys, valueBytes: 1_024)
+    let keys = KeySpace("get", count: bench.defaultKeys, valueBytes: 1_024)
     return try await bench.withServers([etcd]) { servers in
       try await bench.fill(servers[0], keys)
       let windows = try await bench.alternate(servers, LoadShape(connections: 10, depth: 10)) {
@@ -86,16 +86,17 @@ struct KubernetesWorkload: Workload {
   ) async throws -> ([Findings], roles: RoleCost) {
     var targets: [Target] = []
     for server in servers {
-      let target = Target(server: server, door: try await server.start(on: bench.loop).door)
-      let connection = try await target.door.connect(on: bench.loop)
+      let target = Target(
+        server: server, connector: try await server.start(on: bench.loop).connector)
+      let connection = try await target.connector.connect(on: bench.loop)
       try await KubernetesObjects.prepare(connection)
       connection.close()
       targets.append(target)
     }
     var found = [Findings](repeating: Findings(), count: targets.count)
     func noteMemory() {
-      for (place, target) in targets.enumerated() {
-        found[place].memory.append(target.server.residentMebibytes)
+      for (index, target) in targets.enumerated() {
+        found[index].memory.append(target.server.residentMebibytes)
       }
     }
     /// Runs one load on each server in alternating rounds.
@@ -105,14 +106,14 @@ struct KubernetesWorkload: Workload {
     ) async throws {
       var costs = [Cost](repeating: Cost(), count: targets.count)
       for round in 0..<rounds {
-        for (place, target) in targets.enumerated() {
-          costs[place] += try await cost(target, round)
+        for (index, target) in targets.enumerated() {
+          costs[index] += try await cost(target, round)
         }
       }
-      for (place, cost) in costs.enumerated() {
-        found[place].microseconds[id] = cost.microseconds
+      for (index, cost) in costs.enumerated() {
+        found[index].microseconds[id] = cost.microseconds
       }
-      bench.say("kubernetes: \(id): \(costs.map(\.microseconds.brief)) µs")
+      bench.log("kubernetes: \(id): \(costs.map(\.microseconds.brief)) µs")
     }
 
     for target in targets { try await target.server.waitUntilIdle(seconds: 8) }
@@ -140,9 +141,9 @@ struct KubernetesWorkload: Workload {
       }
     }
     try await compare("kube-event", rounds: 1) { target, _ in try await eventCost(bench, target) }
-    for (place, target) in targets.enumerated() {
+    for (index, target) in targets.enumerated() {
       try await target.server.stop()
-      (targets[place].door, found[place].readySeconds) =
+      (targets[index].connector, found[index].readySeconds) =
         try await target.server.start(on: bench.loop)
     }
     // The remaining measurements only concern Keelson.
@@ -190,7 +191,7 @@ struct KubernetesWorkload: Workload {
     leastBytes: Int = 0,
     _ request: @escaping (Int) -> KubernetesRequest
   ) async throws -> Cost {
-    let connections = try await target.door.connect(count, on: bench.loop)
+    let connections = try await target.connector.connect(count, on: bench.loop)
     defer { for connection in connections { connection.close() } }
     var number = 0
     let load = KubernetesLoad(connections, on: bench.loop, status: status, leastBytes: leastBytes) {
@@ -215,7 +216,7 @@ struct KubernetesWorkload: Workload {
     of numbers: Range<Int>, _ bench: Bench, _ target: Target,
     _ request: @escaping (Int) -> KubernetesRequest
   ) async throws -> Cost {
-    let connections = try await target.door.connect(8, on: bench.loop)
+    let connections = try await target.connector.connect(8, on: bench.loop)
     defer { for connection in connections { connection.close() } }
     var rest = numbers.makeIterator()
     let before = try target.server.cpuSeconds()
@@ -229,14 +230,14 @@ struct KubernetesWorkload: Workload {
 
   /// Measures a server's CPU time per watch event, including its share of the object's creation.
   private func eventCost(_ bench: Bench, _ target: Target) async throws -> Cost {
-    let writer = try await target.door.connect(on: bench.loop)
-    let watches = try await target.door.connect(Self.watchers, on: bench.loop)
+    let writer = try await target.connector.connect(on: bench.loop)
+    let watches = try await target.connector.connect(Self.watchers, on: bench.loop)
     defer { for connection in watches + [writer] { connection.close() } }
-    let followers = try await KubernetesFollowers.start(watches, on: bench.loop)
+    let watchGroup = try await KubernetesWatchGroup.start(watches, on: bench.loop)
     let rounds = bench.isQuick ? 10 : 60
-    try await followers.tell(of: 5, from: 0, by: writer)
+    try await watchGroup.tell(of: 5, from: 0, by: writer)
     let before = try target.server.cpuSeconds()
-    try await followers.tell(of: rounds, from: 5, by: writer)
+    try await watchGroup.tell(of: rounds, from: 5, by: writer)
     return Cost(seconds: try target.server.cpuSeconds() - before, count: rounds * Self.watchers)
   }
 }

@@ -3,7 +3,7 @@ struct LatencyWorkload: Workload {
   let id = "latency"
 
   func run(_ bench: Bench) async throws {
-    let keys = KeySpace("latency", count: bench.usualKeys, valueBytes: 1_024)
+    let keys = KeySpace("latency", count: bench.defaultKeys, valueBytes: 1_024)
     let count = bench.isQuick ? 2 : 9
     let results = try await bench.withServers { servers in
       try await bench.alternate(
@@ -26,7 +26,7 @@ struct LatencyWorkload: Workload {
         (ratios.max() ?? .nan).rounded(to: 2),
       ])
       bench.report.note("latency-\(name)", ours: ratios.median, theirs: .nan, unit: "× etcd's")
-      bench.say("latency \(name): \(ratios.median.rounded(to: 2)) of etcd's")
+      bench.log("latency \(name): \(ratios.median.rounded(to: 2)) of etcd's")
     }
     bench.report.add(section)
   }

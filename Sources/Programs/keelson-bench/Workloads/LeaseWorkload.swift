@@ -46,7 +46,9 @@ final class GrantTraffic: Traffic {
 
   func request(_ client: Int) -> (method: String, message: Bytes) { (Methods.leaseGrant, grant) }
 
-  func isRight(_ answer: Bytes, _ client: Int) -> Bool { (Answers.number(2, answer) ?? 0) > 0 }
+  func isCorrect(_ response: Bytes, _ client: Int) -> Bool {
+    (Responses.number(2, response) ?? 0) > 0
+  }
 }
 
 /// Renewals of one lease for each client.
@@ -69,9 +71,9 @@ final class RenewalTraffic: Traffic {
   ) async throws -> RenewalTraffic {
     var renewals: [Bytes] = []
     for _ in 0..<clients {
-      let answer = try await connection.unary(
+      let response = try await connection.unary(
         Methods.leaseGrant, message: Requests.leaseGrant(seconds: 600))
-      guard let lease = Answers.number(2, answer) else {
+      guard let lease = Responses.number(2, response) else {
         throw BenchError("no lease was granted")
       }
       renewals.append(Requests.leaseKeepAlive(lease))
@@ -84,5 +86,5 @@ final class RenewalTraffic: Traffic {
   }
 
   /// The response for an expired lease has no TTL.
-  func isRight(_ answer: Bytes, _ client: Int) -> Bool { Answers.number(3, answer) == 600 }
+  func isCorrect(_ response: Bytes, _ client: Int) -> Bool { Responses.number(3, response) == 600 }
 }

@@ -64,7 +64,7 @@ extension Bench {
         section.rows.append(cells(row, results))
         note(row, results)
       } catch {
-        say("\(row.id): \(error)")
+        log("\(row.id): \(error)")
         section.rows.append(Self.failed(row, "error: \(error)"))
       }
     }
@@ -73,7 +73,7 @@ extension Bench {
   private func note(_ row: LoadRow, _ results: [Windows]) {
     let cpu = results.map(\.serverMicroseconds)
     let rate = results.map(\.rate)
-    say(
+    log(
       "\(row.id): CPU \(cpu.map(\.brief).joined(separator: " against ")) µs, "
         + "\(rate.map { $0.rounded(to: 0) }.joined(separator: " against "))/s")
     guard results.count == 2 else { return }

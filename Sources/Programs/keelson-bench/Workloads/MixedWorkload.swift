@@ -24,10 +24,11 @@ struct MixedWorkload: Workload {
     let row = LoadRow(
       "mixed", "mixed", 10, 10, pace: .open(perSecond: rate), keys: pods, valueBytes: 1_024)
     try await bench.withServers { servers in
-      var followers: [Followers] = []
+      var watchGroup: [WatchGroup] = []
       for server in servers {
-        followers.append(
-          try await Followers.start(server, prefix: MixedTraffic.pods, count: Self.watches, on: 10))
+        watchGroup.append(
+          try await WatchGroup.start(server, prefix: MixedTraffic.pods, count: Self.watches, on: 10)
+        )
       }
       var traffics: [MixedTraffic] = []
       await bench.measure([row], servers, into: &section) { row, _ in
@@ -35,7 +36,7 @@ struct MixedWorkload: Workload {
         traffics.append(traffic)
         return traffic
       }
-      for (follower, traffic) in zip(followers, traffics) {
+      for (follower, traffic) in zip(watchGroup, traffics) {
         let changes = try await bench.loop.submit { traffic.podChanges }.get()
         try await follower.wait(events: changes * Self.watches)
         await follower.end()
@@ -46,7 +47,7 @@ struct MixedWorkload: Workload {
 }
 
 /// Watches that count their events.
-final class Followers: @unchecked Sendable {
+final class WatchGroup: @unchecked Sendable {
   private var connections: [ClientConnection] = []
   private var streams: [ClientCallbackStream] = []
   private let counters = Mutex((created: 0, events: 0, ended: 0))
@@ -58,7 +59,7 @@ final class Followers: @unchecked Sendable {
   static func start(
     _ server: RunningServer, prefix: Bytes, count: Int, on connections: Int,
     onEvents: @escaping @Sendable (Int) -> Void = { _ in }
-  ) async throws -> Followers {
+  ) async throws -> WatchGroup {
     try await start(
       server.connect(connections), of: server.name, prefix: prefix, count: count,
       onEvents: onEvents)
@@ -68,27 +69,27 @@ final class Followers: @unchecked Sendable {
   static func start(
     _ connections: [ClientConnection], of name: String, prefix: Bytes, count: Int,
     onEvents: @escaping @Sendable (Int) -> Void = { _ in }
-  ) async throws -> Followers {
-    let followers = Followers(name)
-    followers.connections = connections
+  ) async throws -> WatchGroup {
+    let watchGroup = WatchGroup(name)
+    watchGroup.connections = connections
     let request = Requests.watch(prefix, end: Requests.end(ofPrefix: prefix))
     for number in 0..<count {
       let stream = connections[number % connections.count].openStream(Methods.watch) {
-        [weak followers] message in
-        let events = Answers.occurrences(of: 11, message)
-        followers?.counters.withLock { counters in
+        [weak watchGroup] message in
+        let events = Responses.occurrences(of: 11, message)
+        watchGroup?.counters.withLock { counters in
           if events == 0 { counters.created += 1 }
           counters.events += events
         }
         if events > 0 { onEvents(events) }
-      } onEnd: { [weak followers] _ in
-        followers?.counters.withLock { $0.ended += 1 }
+      } onEnd: { [weak watchGroup] _ in
+        watchGroup?.counters.withLock { $0.ended += 1 }
       }
       stream.send(request)
-      followers.streams.append(stream)
+      watchGroup.streams.append(stream)
     }
-    try await followers.wait("watches") { $0.created >= count }
-    return followers
+    try await watchGroup.wait("watches") { $0.created >= count }
+    return watchGroup
   }
 
   /// Waits until the watches have received exactly `events` events in total.
@@ -136,7 +137,7 @@ final class MixedTraffic: Traffic, @unchecked Sendable {
     var pods: [Int64]
     var lease: Int64 = 0
     var kind = Kind.pod
-    var place = 0
+    var index = 0
   }
 
   private let podValue = KeySpace(count: 1, valueBytes: 1_024).value
@@ -158,10 +159,10 @@ final class MixedTraffic: Traffic, @unchecked Sendable {
     turn += 1
     // 37 and 100 share no factor, so the kinds are mixed evenly.
     let draw = turn * 37 % 100
-    let place = turn / 100 % clients[client].pods.count
-    let known = clients[client].pods[place]
-    clients[client].place = place
-    let key = Self.pods + Bytes("ns-\(client % 10)/pod-\(client)-\(place)".utf8)
+    let index = turn / 100 % clients[client].pods.count
+    let known = clients[client].pods[index]
+    clients[client].index = index
+    let key = Self.pods + Bytes("ns-\(client % 10)/pod-\(client)-\(index)".utf8)
     clients[client].kind =
       draw < 40 || (draw < 95 && draw >= 70 && known == 0)
       ? .pod : draw < 70 ? .lease : draw < 95 ? .get : .list
@@ -180,19 +181,19 @@ final class MixedTraffic: Traffic, @unchecked Sendable {
       ? Requests.create(key, value) : Requests.update(key, value, at: revision)
   }
 
-  func isRight(_ answer: Bytes, _ client: Int) -> Bool {
+  func isCorrect(_ response: Bytes, _ client: Int) -> Bool {
     switch clients[client].kind {
-    case .get: return Answers.number(4, answer) == 1 && answer.count > podValue.count
-    case .list: return Answers.revision(answer) != nil
+    case .get: return Responses.number(4, response) == 1 && response.count > podValue.count
+    case .list: return Responses.revision(response) != nil
     case .pod, .lease:
-      guard Answers.number(2, answer) == 1, let revision = Answers.revision(answer) else {
+      guard Responses.number(2, response) == 1, let revision = Responses.revision(response) else {
         return false
       }
       writes += 1
       if clients[client].kind == .lease {
         clients[client].lease = revision
       } else {
-        clients[client].pods[clients[client].place] = revision
+        clients[client].pods[clients[client].index] = revision
         podChanges += 1
       }
       return true

@@ -3,7 +3,7 @@ internal import NIOCore
 /// One server's latencies and fsyncs during one kind of large request.
 struct NeighbourFinding: Sendable, CustomStringConvertible {
   /// The server's condition after the large request.
-  enum Sequel: Sendable {
+  enum Recovery: Sendable {
     /// The server served a put and a get after this many seconds.
     case answered(seconds: Double)
     /// The server did not respond, and was restarted with its data.
@@ -17,7 +17,7 @@ struct NeighbourFinding: Sendable, CustomStringConvertible {
   var gets = Histogram()
   var puts = Histogram()
   var problem: String?
-  var sequel = Sequel.gone
+  var recovery = Recovery.gone
   /// The server's fsync histogram, if available.
   var syncs: SyncCounts?
   /// The intervals of the gets and puts slower than `slowCall`, in Unix time.
@@ -25,7 +25,7 @@ struct NeighbourFinding: Sendable, CustomStringConvertible {
   /// How many of the slow calls were only slow because of fsyncs; nil if unknown.
   private(set) var held: Int?
   /// Whether there were slow syncs that the server has not logged.
-  private(set) var hasUntold = false
+  private(set) var hasUnlogged = false
 
   /// The threshold for a slow get or put, in seconds.
   static let slowCall = 0.025
@@ -54,7 +54,7 @@ struct NeighbourFinding: Sendable, CustomStringConvertible {
   /// Attributes slow calls to slow syncs.
   mutating func explain(by syncs: SlowSyncs) {
     held = syncs.count(keeping: slow, above: Self.slowCall)
-    hasUntold = syncs.untold > 0
+    hasUnlogged = syncs.unlogged > 0
   }
 
   var description: String {

@@ -54,7 +54,7 @@ struct NeighboursReport {
 
         After each of these things, the benchmark sends a put and a get. The last column says how \
         long the server took to answer them. A server that does not answer within \
-        \(Int(NeighboursWorkload.patience)) s is restarted with the same data. The next thing \
+        \(Int(NeighboursWorkload.timeout)) s is restarted with the same data. The next thing \
         begins when the server is idle, or after ten seconds.
 
         \(Self.method(runs: runs))
@@ -87,15 +87,15 @@ struct NeighboursReport {
       if runs.count > 1 { cells[1] += " (\(time(greatest)))" }
       return cells
     }
-    let sequel =
-      switch finding.sequel {
+    let recovery =
+      switch finding.recovery {
       case .answered(let seconds): seconds.brief
       case .restarted: "started anew"
       case .gone: "never"
       }
     let problem = finding.problem.map { " (\($0))" } ?? ""
     return ["\(name), \(finding.neighbour.rawValue)\(problem)", finding.seconds.brief] + times
-      + [sequel]
+      + [recovery]
   }
 
   private static func time(_ milliseconds: Double) -> String {
@@ -109,7 +109,7 @@ struct NeighboursReport {
     let ours = servers.first?.kinds.flatMap { $0 } ?? []
     let slow = ours.reduce(0) { $0 + $1.slow.count }
     let held = ours.reduce(0) { $0 + ($1.held ?? 0) }
-    let least = ours.contains(where: \.hasUntold) ? "at least " : ""
+    let least = ours.contains(where: \.hasUnlogged) ? "at least " : ""
     let words =
       slow == 0
       ? "None of its gets and puts took more than 25 ms."

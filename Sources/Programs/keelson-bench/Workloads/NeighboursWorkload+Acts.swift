@@ -80,8 +80,8 @@ extension NeighboursWorkload {
   static func lease(
     _ bench: Bench, _ server: RunningServer, _ count: Int
   ) async throws -> Int64 {
-    let answer = try await server.ask(Methods.leaseGrant, Requests.leaseGrant(seconds: 36_000))
-    guard let lease = Answers.number(2, answer) else { throw BenchError("no lease is granted") }
+    let response = try await server.call(Methods.leaseGrant, Requests.leaseGrant(seconds: 36_000))
+    guard let lease = Responses.number(2, response) else { throw BenchError("no lease is granted") }
     // Batch the puts, because etcd iterates over all keys of the lease before each single put.
     let keys = KeySpace("leased", count: count, valueBytes: 10)
     try await put(bench, server, BatchTraffic(keys, lease: lease), count: count)
@@ -108,7 +108,7 @@ final class GetOneTraffic: Traffic {
 
   func request(_ client: Int) -> (method: String, message: Bytes) { (Methods.range, message) }
 
-  func isRight(_ answer: Bytes, _ client: Int) -> Bool { Answers.number(4, answer) == 1 }
+  func isCorrect(_ response: Bytes, _ client: Int) -> Bool { Responses.number(4, response) == 1 }
 }
 
 /// Puts of new keys, many in one transaction.
@@ -131,8 +131,8 @@ private final class BatchTraffic: Traffic {
     return (Methods.transaction, Requests.transaction(of: puts))
   }
 
-  func isRight(_ answer: Bytes, _ client: Int) -> Bool {
+  func isCorrect(_ response: Bytes, _ client: Int) -> Bool {
     writes += 1
-    return Answers.revision(answer) != nil
+    return Responses.revision(response) != nil
   }
 }

@@ -30,7 +30,7 @@ struct NeighboursWorkload: Workload {
   }
 
   /// Seconds that a server may take to respond again.
-  static let patience = 10.0
+  static let timeout = 10.0
   /// The maximum number of runs per server, and the time budget for all runs.
   private static let runsMax = 3
   private static let secondsMax = 570.0
@@ -47,9 +47,9 @@ struct NeighboursWorkload: Workload {
     for round in 0..<(bench.isQuick ? 1 : Self.runsMax) {
       let spent = ProcessClock.now - begin
       if round > 0, spent * Double(round + 1) / Double(round) > Self.secondsMax { break }
-      for (place, var program) in bench.programs.enumerated() {
-        if place == 0 { program.flags = NeighbourFinding.flags }
-        runs[place].append(
+      for (index, var program) in bench.programs.enumerated() {
+        if index == 0 { program.flags = NeighbourFinding.flags }
+        runs[index].append(
           try await bench.withServers([program]) { servers in
             try await measure(bench, servers[0], amounts, group)
           })
@@ -87,14 +87,14 @@ struct NeighboursWorkload: Workload {
           try await Self.act(neighbour, on: connection, to: server, in: group, keys, lease, amounts)
           await connection.close()
         }
-        finding.sequel = await Self.sequel(of: server, bench)
+        finding.recovery = await Self.recovery(of: server, bench)
       }
-      bench.say("neighbours: \(server.name), \(finding)")
+      bench.log("neighbours: \(server.name), \(finding)")
       findings.append(finding)
     }
     if !server.program.flags.isEmpty {
       let syncs = SlowSyncs(log: server.log)
-      for place in findings.indices { findings[place].explain(by: syncs) }
+      for index in findings.indices { findings[index].explain(by: syncs) }
     }
     return findings
   }
@@ -110,7 +110,7 @@ struct NeighboursWorkload: Workload {
     do {
       connections = try await server.connect(2)
       let small = KeySpace("small", count: 100, valueBytes: 100)
-      _ = try await server.ask(Methods.put, small.put(0, template: small.putTemplate))
+      _ = try await server.call(Methods.put, small.put(0, template: small.putTemplate))
       let get = GetOneTraffic(Requests.range(small.key(0), limit: 1))
       for (connection, traffic) in zip(connections, [get, PutTraffic(small)] as [any Traffic]) {
         runs.append(
@@ -128,7 +128,7 @@ struct NeighboursWorkload: Workload {
       finding.seconds = seconds
       let least = bench.isQuick ? 0.3 : 2.0
       if seconds < least { try await Task.sleep(for: .seconds(least - seconds)) }
-      let end = ProcessClock.now + Self.patience
+      let end = ProcessClock.now + Self.timeout
       for run in runs {
         do { try await run.stop(seconds: max(0, end - ProcessClock.now)) } catch {
           finding.problem = finding.problem ?? "\(error)"
@@ -137,11 +137,11 @@ struct NeighboursWorkload: Workload {
     } catch { finding.problem = "\(error)" }
     // Closing the connections fails the outstanding calls, which are then counted.
     for connection in connections { await connection.close() }
-    for (place, run) in runs.enumerated() {
+    for (index, run) in runs.enumerated() {
       guard let counts = try? await run.take() else { continue }
       var latencies = counts.latencies
-      latencies.addEndless(counts.failures)
-      if place == 0 { finding.gets = latencies } else { finding.puts = latencies }
+      latencies.addIncomplete(counts.failures)
+      if index == 0 { finding.gets = latencies } else { finding.puts = latencies }
       finding.note(slow: counts.slow)
     }
     if let earlierSyncs, let syncs = await server.logSyncs() {
@@ -150,16 +150,17 @@ struct NeighboursWorkload: Workload {
   }
 
   /// Waits until a server serves a put and a get and is idle. Restarts it if it does not respond.
-  private static func sequel(
+  private static func recovery(
     of server: RunningServer, _ bench: Bench
-  ) async -> NeighbourFinding.Sequel {
+  ) async -> NeighbourFinding.Recovery {
     let idleSeconds = bench.isQuick ? 1.0 : 10
     let small = KeySpace("small", count: 100, valueBytes: 100)
     let begin = ProcessClock.now
-    while server.isRunning, ProcessClock.now - begin < patience {
+    while server.isRunning, ProcessClock.now - begin < timeout {
       do {
-        _ = try await server.ask(Methods.put, small.put(0, template: small.putTemplate), seconds: 5)
-        _ = try await server.ask(Methods.range, Requests.range(small.key(0)), seconds: 5)
+        _ = try await server.call(
+          Methods.put, small.put(0, template: small.putTemplate), seconds: 5)
+        _ = try await server.call(Methods.range, Requests.range(small.key(0)), seconds: 5)
         let seconds = ProcessClock.now - begin
         try await server.waitUntilIdle(seconds: idleSeconds)
         return .answered(seconds: seconds)
@@ -171,7 +172,7 @@ struct NeighboursWorkload: Workload {
       try await server.waitUntilIdle(seconds: idleSeconds)
       return .restarted
     } catch {
-      bench.say("neighbours: \(error)")
+      bench.log("neighbours: \(error)")
       return .gone
     }
   }

@@ -9,9 +9,9 @@ struct PutWorkload: Workload {
         Each put replaces a random key. 100 clients are 10 × 10, and 1,000 clients are 100 × 10.
         """)
     for (valueBytes, name) in [(1_024, "1k"), (256, "256"), (10_240, "10k")] {
-      let rows = rows(valueBytes, name, keys: bench.usualKeys)
+      let rows = rows(valueBytes, name, keys: bench.defaultKeys)
       guard rows.contains(where: { bench.wants($0.id) }) else { continue }
-      let keys = KeySpace("put", count: bench.usualKeys, valueBytes: valueBytes)
+      let keys = KeySpace("put", count: bench.defaultKeys, valueBytes: valueBytes)
       try await bench.withServers { servers in
         await bench.measure(rows, servers, into: &section) { _, _ in PutTraffic(keys) }
       }

@@ -36,11 +36,11 @@ struct RangeWorkload: Workload {
       for page in 0..<8 {
         let first = keys.key(page * (keys.count - 500) / 8)
         let request = Requests.range(first, end: keys.end, limit: 500)
-        let answer = try await connection.unary(Methods.range, message: request)
-        guard Answers.occurrences(of: 2, answer) == 500, answer.count > 500 * 1_024 else {
+        let response = try await connection.unary(Methods.range, message: request)
+        guard Responses.occurrences(of: 2, response) == 500, response.count > 500 * 1_024 else {
           throw BenchError("\(server.name) does not answer with 500 keys")
         }
-        pairs.append((request, answer))
+        pairs.append((request, response))
       }
       await connection.close()
       return ReadTraffic(pairs, clients: row.shape.connections * row.shape.depth)
@@ -63,9 +63,9 @@ struct RangeWorkload: Workload {
       for server in servers {
         results[server.name, default: []].append(
           try await listing(server) { connection in
-            let answer = try await connection.unary(
+            let response = try await connection.unary(
               Methods.range, message: Requests.range(keys.prefix, end: keys.end))
-            return Answers.occurrences(of: 2, answer) == keys.count ? Int(answer.count) : nil
+            return Responses.occurrences(of: 2, response) == keys.count ? Int(response.count) : nil
           })
       }
       // etcd has no RangeStream before 3.7.
@@ -100,7 +100,7 @@ struct RangeWorkload: Workload {
     bench.report.note(
       "list-memory", ours: both[0].map(\.addedBytes).median / 1_048_576,
       theirs: both[1].map(\.addedBytes).median / 1_048_576, unit: "MiB")
-    bench.say("list: \(section.rows)")
+    bench.log("list: \(section.rows)")
   }
 
   private func listing(
@@ -129,7 +129,7 @@ struct RangeWorkload: Workload {
     var bytes = 0
     while let message = try await stream.receive() {
       bytes += message.count
-      records += Answers.streamedRecords(message)
+      records += Responses.streamedRecords(message)
     }
     return records == keys.count ? bytes : nil
   }

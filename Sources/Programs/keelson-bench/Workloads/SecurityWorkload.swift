@@ -17,7 +17,7 @@ struct SecurityWorkload: Workload {
       let programs = bench.programs.map { program in
         ServerProgram(name: program.name, path: program.path, security: security)
       }
-      let keys = KeySpace("security", count: bench.usualKeys, valueBytes: 1_024)
+      let keys = KeySpace("security", count: bench.defaultKeys, valueBytes: 1_024)
       try await bench.withServers(programs) { servers in
         for server in servers {
           try await security.prepare(server)

@@ -80,7 +80,7 @@ struct SizeWorkload: Workload {
     }
     finding.restartAfterTerm = (times[SIGTERM] ?? []).median
     finding.restartAfterKill = (times[SIGKILL] ?? []).median
-    bench.say(
+    bench.log(
       "size \(count), \(server.name): \(finding.deviceBytes.brief) device bytes per put, "
         + "\(finding.loaded.resident >> 20) MiB, restarts \(finding.restartAfterTerm.brief) s and "
         + "\(finding.restartAfterKill.brief) s")
@@ -163,8 +163,8 @@ struct SizeWorkload: Workload {
     Plot(
       name: name, title: title, shape: .lines,
       labels: findings.compactMap { $0.first.map { "\($0.keys)" } },
-      series: bench.programs.enumerated().map { place, program in
-        .init(name: program.name, values: findings.map { value($0[place]) })
+      series: bench.programs.enumerated().map { index, program in
+        .init(name: program.name, values: findings.map { value($0[index]) })
       })
   }
 

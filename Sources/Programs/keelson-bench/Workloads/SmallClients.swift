@@ -6,7 +6,7 @@ internal import Synchronization
 /// Clients with small reads and writes on both APIs, which must be served under any load.
 struct SmallClients: Sendable {
   let endpoint: Endpoint
-  let door: KubernetesDoor
+  let connector: KubernetesConnector
   let loop: any EventLoop
   let client: SteadyClient
   private let acknowledged = LastValues()
@@ -19,10 +19,12 @@ struct SmallClients: Sendable {
   private static let keys = KeySpace("small", count: 100, valueBytes: 100)
   private static let map = KubernetesObjects.namespace + "/configmaps/small"
   /// The timeout of one attempt, in seconds.
-  private static let patience: Int64 = 5
+  private static let timeout: Int64 = 5
 
-  init(endpoint: Endpoint, door: KubernetesDoor, loop: any EventLoop, client: SteadyClient) {
-    (self.endpoint, self.door, self.loop, self.client) = (endpoint, door, loop, client)
+  init(
+    endpoint: Endpoint, connector: KubernetesConnector, loop: any EventLoop, client: SteadyClient
+  ) {
+    (self.endpoint, self.connector, self.loop, self.client) = (endpoint, connector, loop, client)
   }
 
   /// Creates the key and the ConfigMap that are read.
@@ -30,8 +32,8 @@ struct SmallClients: Sendable {
     let connection = try await ClientConnection.connect(to: endpoint, group: loop)
     _ = try await connection.unary(Methods.put, message: Self.keys.putTemplate)
     await connection.close()
-    let objects = try await door.connect(on: loop)
-    _ = try await objects.ask(
+    let objects = try await connector.connect(on: loop)
+    _ = try await objects.call(
       KubernetesObjects.creation(
         "v1", "ConfigMap", "small", in: KubernetesObjects.namespace + "/configmaps"))
     objects.close()
@@ -41,8 +43,8 @@ struct SmallClients: Sendable {
   func run() async -> [(title: String, finding: SteadyClient.Finding)] {
     async let gets = get()
     async let puts = put()
-    async let objectGets = ask { _ in KubernetesRequest("GET", Self.map) }
-    async let patches = ask { number in
+    async let objectGets = call { _ in KubernetesRequest("GET", Self.map) }
+    async let patches = call { number in
       KubernetesRequest(
         "PATCH", Self.map, contentType: "application/merge-patch+json",
         body: #"{"data":{"a":"\#(number)"}}"#)
@@ -56,8 +58,8 @@ struct SmallClients: Sendable {
   private func get() async -> SteadyClient.Finding {
     var connection: ClientConnection?
     return await client.run { _ in
-      let answer = try await ask(&connection, Methods.range, Requests.range(Self.keys.key(0)))
-      guard Answers.number(4, answer) == 1 else { throw BenchError("a key is not there") }
+      let response = try await call(&connection, Methods.range, Requests.range(Self.keys.key(0)))
+      guard Responses.number(4, response) == 1 else { throw BenchError("a key is not there") }
     }
   }
 
@@ -68,13 +70,13 @@ struct SmallClients: Sendable {
       let value = Bytes("value \(number).".utf8)
       // The key's value is unknown if this put fails.
       acknowledged.byKey.withLock { $0[key] = nil }
-      _ = try await ask(&connection, Methods.put, Requests.put(Self.keys.key(key), value))
+      _ = try await call(&connection, Methods.put, Requests.put(Self.keys.key(key), value))
       acknowledged.byKey.withLock { $0[key] = value }
     }
   }
 
   /// Makes a call, reconnecting after a failure.
-  private func ask(
+  private func call(
     _ connection: inout ClientConnection?, _ method: String, _ message: Bytes
   ) async throws -> Bytes {
     let present: ClientConnection
@@ -84,25 +86,29 @@ struct SmallClients: Sendable {
       present = try await ClientConnection.connect(to: endpoint, group: loop)
     }
     connection = nil
-    let answer = try await present.unary(
-      method, message: message, deadline: .now() + .seconds(Self.patience))
+    let response = try await present.unary(
+      method, message: message, deadline: .now() + .seconds(Self.timeout))
     connection = present
-    return answer
+    return response
   }
 
   /// Runs a client of the Kubernetes API, reconnecting after a failure.
-  private func ask(_ request: (Int) -> KubernetesRequest) async -> SteadyClient.Finding {
+  private func call(_ request: (Int) -> KubernetesRequest) async -> SteadyClient.Finding {
     var connection: KubernetesConnection?
     return await client.run { number in
       let present: KubernetesConnection
-      if let connection { present = connection } else { present = try await door.connect(on: loop) }
+      if let connection {
+        present = connection
+      } else {
+        present = try await connector.connect(on: loop)
+      }
       connection = nil
-      let end = loop.scheduleTask(in: .seconds(Self.patience)) { present.close() }
-      let answer = try await present.ask(request(number))
+      let end = loop.scheduleTask(in: .seconds(Self.timeout)) { present.close() }
+      let response = try await present.call(request(number))
       end.cancel()
-      guard answer.status == 200 else {
+      guard response.status == 200 else {
         present.close()
-        throw BenchError("the status is \(answer.status)")
+        throw BenchError("the status is \(response.status)")
       }
       connection = present
     }
@@ -112,9 +118,11 @@ struct SmallClients: Sendable {
   func expectLastValues() async throws {
     let connection = try await ClientConnection.connect(to: endpoint, group: loop)
     for (key, value) in acknowledged.byKey.withLock({ $0 }) {
-      let answer = try await connection.unary(
+      let response = try await connection.unary(
         Methods.range, message: Requests.range(Self.keys.key(key)))
-      guard Answers.contains(value, answer) else { throw BenchError("an acknowledged put is lost") }
+      guard Responses.contains(value, response) else {
+        throw BenchError("an acknowledged put is lost")
+      }
     }
     await connection.close()
   }

@@ -10,7 +10,7 @@ internal import Synchronization
 struct StressWorkload: Workload {
   let id = "stress"
   /// Not run by default, because it must run long enough to reveal memory growth.
-  let isUsual = false
+  let runsByDefault = false
 
   private static let memoryBytes = 512 << 20
   /// Seconds for which clients repeat a request by default: `Configuration.requestTimeout`, and etcdctl's
@@ -39,21 +39,21 @@ struct StressWorkload: Workload {
       group: bench.group, arguments: Array(words.dropFirst()))
     do {
       try await server.start()
-      let (door, _) = try await KubernetesDoor.whenReady(on: bench.loop) {
-        try KubernetesDoor(data: folder + "/data", port: port + 2)
+      let (connector, _) = try await KubernetesConnector.whenReady(on: bench.loop) {
+        try KubernetesConnector(data: folder + "/data", port: port + 2)
       }
       // The data exceeds the value budget, which is half of the memory.
       let keys = KeySpace("large", count: bench.isQuick ? 70_000 : 120_000, valueBytes: 4_096)
       try await NeighboursWorkload.fill(bench, server, keys)
-      let heavy = HeavyClients(server: server, door: door, loop: bench.loop, keys: keys)
+      let heavy = HeavyClients(server: server, connector: connector, loop: bench.loop, keys: keys)
       try await heavy.prepareObjects()
-      bench.say("stress: \(keys.count) keys, \(server.memory.anonymous >> 20) MiB")
+      bench.log("stress: \(keys.count) keys, \(server.memory.anonymous >> 20) MiB")
       let finding = try await press(bench, server, heavy)
       try await server.stop(SIGTERM)
       report(bench, keys, heavy.counts, finding, limit)
     } catch {
       let ending = server.isRunning ? "" : "the member has ended; "
-      bench.say(server.log.split(separator: "\n").suffix(5).joined(separator: "\n"))
+      bench.log(server.log.split(separator: "\n").suffix(5).joined(separator: "\n"))
       try? await server.stop(SIGKILL)
       throw BenchError(
         "\(ending)\(limit.kills ?? 0) processes were OOM-killed: \(error)")
@@ -73,7 +73,7 @@ struct StressWorkload: Workload {
 
   /// Tells the small clients when to stop.
   private final class Progress: Sendable {
-    let isOver = Atomic<Bool>(false)
+    let isFinished = Atomic<Bool>(false)
   }
 
   private func press(
@@ -83,8 +83,8 @@ struct StressWorkload: Workload {
     let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
     let progress = Progress()
     let clients = SmallClients(
-      endpoint: server.endpoint, door: heavy.door, loop: group.next(),
-      client: SteadyClient { !progress.isOver.load(ordering: .relaxed) })
+      endpoint: server.endpoint, connector: heavy.connector, loop: group.next(),
+      client: SteadyClient { !progress.isFinished.load(ordering: .relaxed) })
     try await clients.prepare()
     var finding = Finding()
     let begin = ProcessClock.now
@@ -97,12 +97,12 @@ struct StressWorkload: Workload {
       finding.seconds = ProcessClock.now - begin
       if finding.seconds > nextNote {
         nextNote += 30
-        bench.say(
+        bench.log(
           "stress: \(finding.seconds.rounded(to: 0)) s, \(server.memory.anonymous >> 20) MiB")
       }
       try await Task.sleep(for: .milliseconds(100))
     }
-    progress.isOver.store(true, ordering: .relaxed)
+    progress.isFinished.store(true, ordering: .relaxed)
     finding.small = await small.value
     crowd.cancel()
     await crowd.value
@@ -143,7 +143,7 @@ struct StressWorkload: Workload {
       section.rows.append(
         [title, "\(client.waits.count)", "\(client.failures)"]
           + [0.5, 0.99, 1].map { (client.waits.quantile($0) / 1e3).brief })
-      if let problem = client.problem { bench.say("stress: \(title): \(problem)") }
+      if let problem = client.problem { bench.log("stress: \(title): \(problem)") }
     }
     bench.report.add(section)
     bench.report.add(

@@ -22,11 +22,11 @@ struct TransactionWorkload: Workload {
         let rows = [(1, 1), (10, 10)].map { connections, depth in
           LoadRow(
             "txn-\(name)-\(connections)x\(depth)", title, connections, depth,
-            keys: kind == .create ? 0 : bench.usualKeys, valueBytes: 1_024)
+            keys: kind == .create ? 0 : bench.defaultKeys, valueBytes: 1_024)
         }
         await bench.measure(rows, servers, into: &section) { row, _ in
           ObjectTraffic(
-            row.id, kind, clients: row.shape.connections * row.shape.depth, keys: bench.usualKeys)
+            row.id, kind, clients: row.shape.connections * row.shape.depth, keys: bench.defaultKeys)
         }
       }
     }
@@ -51,7 +51,7 @@ final class ObjectTraffic: Traffic {
 
   private struct Client {
     var key: Bytes = []
-    var place = 0
+    var index = 0
     /// The mod revisions of the client's keys; 0 if a key does not exist.
     var revisions: [Int64]
     var isDeletion = false
@@ -77,15 +77,15 @@ final class ObjectTraffic: Traffic {
   }
 
   private func step(_ number: Int) -> Bytes {
-    clients[number].place = (clients[number].place + 1) % clients[number].revisions.count
-    let place = clients[number].place
-    let revision = clients[number].revisions[place]
+    clients[number].index = (clients[number].index + 1) % clients[number].revisions.count
+    let index = clients[number].index
+    let revision = clients[number].revisions[index]
     switch steps {
     case .create:
       created += 1
       return Requests.create(prefix + Bytes("\(created)".utf8), value)
     case .update:
-      let key = prefix + Bytes("\(number)/\(place)".utf8)
+      let key = prefix + Bytes("\(number)/\(index)".utf8)
       return revision == 0
         ? Requests.create(key, value) : Requests.update(key, value, at: revision)
     case .createAndDelete:
@@ -97,11 +97,11 @@ final class ObjectTraffic: Traffic {
     }
   }
 
-  func isRight(_ answer: Bytes, _ client: Int) -> Bool {
-    guard Answers.number(2, answer) == 1, let revision = Answers.revision(answer) else {
+  func isCorrect(_ response: Bytes, _ client: Int) -> Bool {
+    guard Responses.number(2, response) == 1, let revision = Responses.revision(response) else {
       return false
     }
-    clients[client].revisions[clients[client].place] = clients[client].isDeletion ? 0 : revision
+    clients[client].revisions[clients[client].index] = clients[client].isDeletion ? 0 : revision
     writes += 1
     return true
   }

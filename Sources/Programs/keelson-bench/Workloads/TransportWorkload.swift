@@ -1,6 +1,6 @@
 internal import Primitives
 
-/// What a small unary call costs: one Range of one small key, again and again.
+/// Measures the cost of a small unary call: a repeated Range of one small key.
 struct TransportWorkload: Workload {
   let id = "transport"
 

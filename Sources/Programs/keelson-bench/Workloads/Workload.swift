@@ -3,13 +3,13 @@ protocol Workload: Sendable {
   /// The ID for `--only`, and the prefix of its rows' IDs.
   var id: String { get }
   /// Whether the workload runs without `--only`.
-  var isUsual: Bool { get }
+  var runsByDefault: Bool { get }
   /// - Throws: if there are no results. The report then shows the error.
   func run(_ bench: Bench) async throws
 }
 
 extension Workload {
-  var isUsual: Bool { true }
+  var runsByDefault: Bool { true }
 }
 
 extension Bench {

@@ -13,7 +13,7 @@ struct CommittedEntries {
   mutating func forget(_ member: MemberID) { seen[member] = nil }
 
   /// Checks a member after one of its steps.
-  mutating func look(
+  mutating func inspect(
     at id: MemberID, commit: LogIndex, term: Term, log: @autoclosure () -> TermRuns
   ) -> Violation? {
     let before = seen[id] ?? .zero

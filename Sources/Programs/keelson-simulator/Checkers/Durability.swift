@@ -11,7 +11,7 @@ struct Durability {
   mutating func acknowledge(_ revision: Revision) { acknowledged = max(acknowledged, revision) }
 
   /// Checks the leader's store after all faults are healed.
-  func look(at store: Store, _ history: RevisionHistory) -> Violation? {
+  func inspect(at store: Store, _ history: RevisionHistory) -> Violation? {
     let owed = max(acknowledged, history.last)
     guard store.currentRevision < owed else { return nil }
     return Violation(

@@ -9,7 +9,7 @@ struct ElectionSafety {
   private(set) var elections = 0
 
   /// Checks a member after one of its steps.
-  mutating func look(
+  mutating func inspect(
     at id: MemberID, role: RaftNode.Role, term: Term, log: TermRuns, committed: CommittedEntries
   ) -> Violation? {
     guard role == .leader, leaders[term] != id else { return nil }

@@ -21,19 +21,19 @@ struct LeaseLifetimes {
   /// The leases granted to clients, in order.
   private(set) var known: [LeaseID] = []
 
-  mutating func granted(_ lease: LeaseID, seconds: Int64, askedAt time: MonotonicTime) {
+  mutating func granted(_ lease: LeaseID, seconds: Int64, requestedAt time: MonotonicTime) {
     if lifetimes.updateValue(Lifetime(seconds: seconds, renewedAt: time), forKey: lease) == nil {
       known.append(lease)
     }
   }
 
-  mutating func renewed(_ lease: LeaseID, askedAt time: MonotonicTime) {
+  mutating func renewed(_ lease: LeaseID, requestedAt time: MonotonicTime) {
     guard let incarnation = lifetimes[lease] else { return }
     lifetimes[lease]?.renewedAt = max(incarnation.renewedAt, time)
   }
 
   /// Returns whether 70% of a lease's TTL has elapsed, which is when a lazy client renews it.
-  func isWorn(_ lease: LeaseID, now: MonotonicTime) -> Bool {
+  func isNearExpiry(_ lease: LeaseID, now: MonotonicTime) -> Bool {
     guard let incarnation = lifetimes[lease] else { return false }
     return (now - incarnation.renewedAt).saturatingNanoseconds > incarnation.seconds * 700_000_000
   }
@@ -45,7 +45,7 @@ struct LeaseLifetimes {
   mutating func forget(_ member: MemberID) { seen[member] = nil }
 
   /// Checks the leases that have disappeared from a member's store.
-  mutating func look(
+  mutating func inspect(
     at member: MemberID, _ store: Store, now: MonotonicTime
   ) -> Violation? {
     var violation: Violation?

@@ -21,7 +21,7 @@ struct LogMatching {
   mutating func forget(_ member: MemberID) { seen[member] = nil }
 
   /// Checks the entries of a member's log that have changed since the last call.
-  mutating func look(at replica: Replica, _ id: MemberID) -> Violation? {
+  mutating func inspect(at replica: Replica, _ id: MemberID) -> Violation? {
     let terms = replica.logTerms
     let last = terms.last
     guard last != seen[id] else { return nil }

@@ -36,7 +36,7 @@ struct FaultPlan {
 
   private var bag: [Fault] = []
   /// The longest time between two faults.
-  let mostMilliseconds: Int
+  let maxIntervalMilliseconds: Int
   /// Whether leaders are crashed or isolated right after their election.
   let strikesNewLeaders: Bool
 
@@ -48,7 +48,7 @@ struct FaultPlan {
     }
     // Always include healing, or partitions would never end.
     bag += Array(repeating: .healing, count: max(2, bag.count / 5))
-    mostMilliseconds = [150, 600, 600, 1_500][Int(entropy.next(below: 4))]
+    maxIntervalMilliseconds = [150, 600, 600, 1_500][Int(entropy.next(below: 4))]
     strikesNewLeaders = entropy.next(below: 3) == 0
   }
 

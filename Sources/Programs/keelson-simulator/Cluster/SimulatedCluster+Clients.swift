@@ -40,7 +40,7 @@ struct Request {
 /// leases. Each client has one request in flight, at any member.
 extension SimulatedCluster {
   func act(_ number: Int) {
-    if isQuiet || number == Self.nobody { return }
+    if isQuiet || number == Self.oneOffClient { return }
     guard let member = wanted() else {
       return queue.plan(.client(number), at: now + .milliseconds(50))
     }
@@ -88,7 +88,7 @@ extension SimulatedCluster {
     case 7...9 where !leases.known.isEmpty:
       let lease = leases.known[below(leases.known.count)]
       // Half of the leases are only renewed late in their TTL.
-      if lease.rawValue % 2 == 0, !leases.isWorn(lease, now: now) {
+      if lease.rawValue % 2 == 0, !leases.isNearExpiry(lease, now: now) {
         return (.read(key: key), .read(id))
       }
       return (.renew(lease), .renewLease(id, lease))
@@ -107,17 +107,17 @@ extension SimulatedCluster {
   }
 
   /// The client number of one-off requests, which are not followed by another request.
-  private static let nobody = -1
+  private static let oneOffClient = -1
 
   /// Renews leases just before the leader proposes a lease checkpoint, and sometimes fails the leader soon afterwards.
   func renewMeanwhile(at member: SimulatedMember) {
-    let worn = leases.known.filter { leases.isWorn($0, now: now) }
+    let worn = leases.known.filter { leases.isNearExpiry($0, now: now) }
     if isQuiet || worn.isEmpty { return }
     var renewals: [ReplicaRequest] = []
     for lease in worn {
       nextRequest += 1
       let id = RequestID(rawValue: nextRequest)
-      requests[id] = Request(client: Self.nobody, kind: .renew(lease), sentAt: now)
+      requests[id] = Request(client: Self.oneOffClient, kind: .renew(lease), sentAt: now)
       queue.plan(.overdue(id), at: now + .seconds(2))
       renewals.append(.renewLease(id, lease))
     }
@@ -176,14 +176,14 @@ extension SimulatedCluster {
   // MARK: Responses
 
   /// Times out a request, whose outcome stays unknown.
-  func giveUp(_ id: RequestID) {
+  func timeOut(_ id: RequestID) {
     guard let request = requests.removeValue(forKey: id) else { return }
     mark(.unknownOutcome)
     if let operation = request.operation(.unknown, endedAt: nil) { operations.append(operation) }
     queue.plan(.client(request.client), at: now)
   }
 
-  func answered(
+  func handleResponse(
     _ id: RequestID, _ result: Result<ReplicaAnswer, ProposalError>, _ member: SimulatedMember
   ) {
     if isForwarded(id, result) { return }
@@ -196,9 +196,9 @@ extension SimulatedCluster {
     case (.write(let key, let value, _), .success(.command(.store(.transaction(let answer))))):
       outcome = learn(key, value, answer)
     case (.grant(let lease, let seconds), .success):
-      leases.granted(lease, seconds: seconds, askedAt: request.sentAt)
+      leases.granted(lease, seconds: seconds, requestedAt: request.sentAt)
     case (.renew(let lease), .success(.leaseRenewed)):
-      leases.renewed(lease, askedAt: request.sentAt)
+      leases.renewed(lease, requestedAt: request.sentAt)
     case (_, .failure(.leaderChanged)):
       mark(.leaderChanged)
       outcome = .unknown
@@ -215,14 +215,14 @@ extension SimulatedCluster {
   private func read(_ key: Bytes, _ member: SimulatedMember) -> ClientOperation.Outcome? {
     guard let store = member.replica?.store else { return nil }
     if member.replica?.role != .leader { mark(.followerRead) }
-    guard let (version, revision) = look(up: key, in: store) else { return nil }
+    guard let (version, revision) = lookUp(key, in: store) else { return nil }
     known[key] = .some(version)
     durability.acknowledge(revision)
     return .read(version, at: revision)
   }
 
-  private func look(
-    up key: Bytes, in store: Store
+  private func lookUp(
+    _ key: Bytes, in store: Store
   ) -> (RevisionHistory.Version?, at: Revision)? {
     do {
       let result = try store.range(RangeOperation(KeyRange(key)))
@@ -240,7 +240,7 @@ extension SimulatedCluster {
   private func readStale(_ member: SimulatedMember) {
     guard let store = member.replica?.store else { return }
     let key = anyKey
-    guard let (version, revision) = look(up: key, in: store) else { return }
+    guard let (version, revision) = lookUp(key, in: store) else { return }
     operations.append(
       ClientOperation(.read(key), begin: 0, outcome: .read(version, at: revision)))
   }

@@ -62,7 +62,7 @@ extension SimulatedCluster {
     let victims = voters.prefix((voters.count - 1) / 2).map(member)
     guard victims.allSatisfy(canLose) else { return false }
     mark(.newDisksOfMinority)
-    calmDown()
+    stopFaults()
     for victim in victims { giveNewDisk(to: victim, downMilliseconds: below(100)) }
     unwarnedFounders = victims.filter { !$0.joins }.map(\.id)
     return true
@@ -86,11 +86,11 @@ extension SimulatedCluster {
     }
     if victims.isEmpty { return false }
     rollback = Rollback(member: victims[below(victims.count)].id, since: now)
-    calmDown()
+    stopFaults()
     return true
   }
 
-  private func calmDown() {
+  private func stopFaults() {
     network.heal()
     network.weather = .calm
     overtaking.stage = .none
@@ -120,7 +120,7 @@ extension SimulatedCluster {
     }
     // Wait for the messages in flight to arrive.
     guard rollback.since + .seconds(1) < now else { return }
-    guard canLose(victim), victim.hasOlderImage, leader.id != victim.id, isLevel(replica) else {
+    guard canLose(victim), victim.hasOlderImage, leader.id != victim.id, isCaughtUp(replica) else {
       if rollback.since + .seconds(3) < now { self.rollback = nil }
       return
     }
@@ -134,7 +134,7 @@ extension SimulatedCluster {
     self.rollback?.since = now
   }
 
-  private func isLevel(_ replica: Replica) -> Bool {
+  private func isCaughtUp(_ replica: Replica) -> Bool {
     replica.cluster.members.allSatisfy {
       guard let other = member($0.id).replica else { return false }
       return other.appliedIndex.rawValue + 10 >= replica.appliedIndex.rawValue

@@ -6,7 +6,7 @@ import Simulation
 
 /// Fault injection.
 extension SimulatedCluster {
-  func harm() {
+  func injectRandomFault() {
     let fault = plan.next(entropy)
     guard inject(fault, victim()) else { return }
     count(\.faults)

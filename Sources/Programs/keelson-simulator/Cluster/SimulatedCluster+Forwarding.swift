@@ -8,7 +8,7 @@ import Simulation
 /// network loses a call or its response, the follower eventually gets an error.
 struct ForwardedCalls {
   /// One proposal of a forwarded call.
-  struct Place {
+  struct Pending {
     var call: Call
     var number: UInt64
   }
@@ -23,7 +23,7 @@ struct ForwardedCalls {
   }
 
   /// The forwarded proposals by their request ID on the leader.
-  var places: [RequestID: Place] = [:]
+  var proposals: [RequestID: Pending] = [:]
 }
 
 extension SimulatedCluster {
@@ -33,8 +33,8 @@ extension SimulatedCluster {
       from: member.id, incarnation: member.incarnation, to: leader, proposals: proposals)
     let arrivals = arrivals(from: member.id, to: leader)
     // A connection never duplicates a call.
-    guard let incomingSnapshot = arrivals.first else { return lose(call) }
-    queue.plan(.forwarded(call), at: incomingSnapshot)
+    guard let arrival = arrivals.first else { return lose(call) }
+    queue.plan(.forwarded(call), at: arrival)
   }
 
   /// Delivers a call to the member that was leader when it was sent.
@@ -49,7 +49,7 @@ extension SimulatedCluster {
       }
       nextRequest += 1
       let id = RequestID(rawValue: nextRequest)
-      forwardedCalls.places[id] = .init(call: call, number: proposal.number)
+      forwardedCalls.proposals[id] = .init(call: call, number: proposal.number)
       requests.append(
         .propose(Proposal(id: id, command: command, by: author, payload: proposal.payload)))
     }
@@ -61,17 +61,17 @@ extension SimulatedCluster {
   func isForwarded(
     _ id: RequestID, _ result: Result<ReplicaAnswer, ProposalError>
   ) -> Bool {
-    guard let place = forwardedCalls.places.removeValue(forKey: id) else { return false }
-    let call = place.call
+    guard let pending = forwardedCalls.proposals.removeValue(forKey: id) else { return false }
+    let call = pending.call
     let back = SimulatedNetwork.Link(from: call.to, to: call.from)
     guard case .failure(let error) = result, error.isRefusal else { return true }
-    guard let incomingSnapshot = network.arrivals(on: back, now: now).first else {
+    guard let arrival = network.arrivals(on: back, now: now).first else {
       lose(call)
       return true
     }
     queue.plan(
-      .forwardRefused([(place.number, error)], call.from, incarnation: call.incarnation),
-      at: incomingSnapshot)
+      .forwardRefused([(pending.number, error)], call.from, incarnation: call.incarnation),
+      at: arrival)
     return true
   }
 

@@ -27,9 +27,11 @@ extension SimulatedCluster {
   func finish() {
     let before = report.operations - report.refusals
     run(until: now + .seconds(3))
-    for _ in 0..<24 where violation == nil && lack() != nil { run(until: now + .milliseconds(500)) }
-    if let lack = lack(excusingSlowEngines: true) {
-      return fail(.progress, "\(lack): \(recoveryStatus)")
+    for _ in 0..<24 where violation == nil && recoveryProblem() != nil {
+      run(until: now + .milliseconds(500))
+    }
+    if let recoveryProblem = recoveryProblem(excusingSlowEngines: true) {
+      return fail(.progress, "\(recoveryProblem): \(recoveryStatus)")
     }
     if report.operations - report.refusals < before + 50 {
       return fail(.progress, "clients get no responses")
@@ -37,14 +39,14 @@ extension SimulatedCluster {
     isQuiet = true
     run(until: now + .seconds(3))
     // A lease may be expiring right now, and a slow engine may have a long backlog.
-    for _ in 0..<500 where violation == nil && !isLevel { run(until: now + .milliseconds(20)) }
+    for _ in 0..<500 where violation == nil && !isCaughtUp { run(until: now + .milliseconds(20)) }
     if violation == nil { checkEnd() }
   }
 
   /// Describes why the cluster has not recovered yet; nil if it has.
   /// - Parameter excusingSlowEngines: whether a member may lag because its engine throttles it. Clients can outpace
   ///   such a member, so it only has to catch up once they stop.
-  private func lack(excusingSlowEngines: Bool = false) -> String? {
+  private func recoveryProblem(excusingSlowEngines: Bool = false) -> String? {
     guard let leader, let replica = leader.replica else { return "there is no leader" }
     if let (id, _) = membership.weakened.first { return "\(id) has not been repaired or replaced" }
     if let (id, _) = membership.move { return "\(id) has not moved" }
@@ -84,7 +86,7 @@ extension SimulatedCluster {
   }
 
   /// Whether all members have applied the same entries.
-  private var isLevel: Bool {
+  private var isCaughtUp: Bool {
     guard let replica = leader?.replica else { return false }
     return replica.cluster.members.allSatisfy {
       member($0.id).replica?.appliedIndex == replica.appliedIndex
@@ -110,17 +112,17 @@ extension SimulatedCluster {
         fail(.progress, "\(known.id) does not reach the applied index \(replica.appliedIndex)")
         continue
       }
-      check(logs.look(at: its, known.id))
+      check(logs.inspect(at: its, known.id))
       check(machines.compareState(of: known.id, its))
       check(machines.compareBytes(of: known.id, its.store))
     }
     let history = machines.history
-    check(durability.look(at: replica.store, history))
+    check(durability.inspect(at: replica.store, history))
     let surroundings = LinearizabilityChecker.BackgroundWrites(history: history)
     check(LinearizabilityChecker.check(operations, in: surroundings).first)
-    for place in watchers.indices {
-      for _ in 0..<8 { pull(place) }
-      check(watchers[place].checker.take(progressAt: history.last, in: history))
+    for watcher in watchers.indices {
+      for _ in 0..<8 { pull(watcher) }
+      check(watchers[watcher].checker.take(progressAt: history.last, in: history))
     }
   }
 }

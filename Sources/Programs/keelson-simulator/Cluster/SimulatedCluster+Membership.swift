@@ -23,7 +23,7 @@ struct Membership {
   /// A member that restarts at a new address when the cluster has recorded it.
   var move: (id: MemberID, address: String)?
   /// When the last membership change was requested.
-  var askedAt = MonotonicTime(nanoseconds: 0)
+  var requestedAt = MonotonicTime(nanoseconds: 0)
 
   init(voters: Int, learners: Int) {
     self.voters = voters
@@ -35,7 +35,7 @@ struct Membership {
 /// destroy data. No data is destroyed until all machines are repaired, so a quorum always has every acknowledged write.
 extension SimulatedCluster {
   /// The maximum number of machines in a run.
-  private static let mostMachines = 14
+  private static let maxMachines = 14
 
   func operate() {
     unwarnedFounders.removeAll {
@@ -154,7 +154,7 @@ extension SimulatedCluster {
   }
 
   private func ask(_ leader: SimulatedMember, _ change: MembershipChange) {
-    membership.askedAt = now
+    membership.requestedAt = now
     nextRequest += 1
     let request = propose(.membership(change), RequestID(rawValue: nextRequest))
     step(leader, .requests([request], leader.time(now)))
@@ -162,9 +162,9 @@ extension SimulatedCluster {
 
   /// Removes a member, which the operator then replaces.
   func replaceMember() -> Bool {
-    guard let leader, let cluster = leader.replica?.cluster, isWhole(cluster),
+    guard let leader, let cluster = leader.replica?.cluster, isHealthy(cluster),
       cluster.members.count > 1, leader.replica?.acceptsMembershipChange == true,
-      members.count < Self.mostMachines
+      members.count < Self.maxMachines
     else { return false }
     let any = cluster.members[below(cluster.members.count)].id
     ask(leader, .remove(below(3) == 0 ? leader.id : any))
@@ -178,7 +178,7 @@ extension SimulatedCluster {
     let downTime = below(6) == 0 ? 20_000 : 500 + below(3_000)
     crash(victim, losingPower: below(2) == 0, downMilliseconds: downTime)
     membership.absent = victim.id
-    if members.count < Self.mostMachines {
+    if members.count < Self.maxMachines {
       membership.voters = min(7, membership.voters + 1 + below(2))
     }
     return true
@@ -209,7 +209,8 @@ extension SimulatedCluster {
   /// Called when a follower has appended a membership change. Sometimes mutes the leader for a few election timeouts,
   /// so that the followers do not learn that the change is committed.
   func muteLeader(of replica: Replica) {
-    guard !isCalm, replica.role != .leader, replica.leader != .none, below(3) == 0 else { return }
+    guard !areFaultsSuspended, replica.role != .leader, replica.leader != .none, below(3) == 0
+    else { return }
     mark(.unheardChange)
     silence(member(replica.leader))
     let timeouts = 1 + below(5)
@@ -217,8 +218,8 @@ extension SimulatedCluster {
   }
 
   /// Returns whether all members are healthy, and no membership change is pending.
-  private func isWhole(_ cluster: ClusterState) -> Bool {
-    membership.weakened.isEmpty && membership.askedAt + .seconds(3) < now
+  private func isHealthy(_ cluster: ClusterState) -> Bool {
+    membership.weakened.isEmpty && membership.requestedAt + .seconds(3) < now
       && cluster.members.allSatisfy {
         Int($0.id.rawValue) <= members.count
           && (!$0.isLearner || membership.staying.contains($0.id)) && member($0.id).health == .sound
@@ -233,8 +234,8 @@ extension SimulatedCluster {
   /// Returns whether a machine can safely lose data: all members are healthy, the cluster has recorded each member's
   /// instance, and the others have a quorum without it.
   func canLose(_ victim: SimulatedMember) -> Bool {
-    guard let cluster = leader?.replica?.cluster, isWhole(cluster),
-      cluster.member(victim.id) != nil, members.count < Self.mostMachines
+    guard let cluster = leader?.replica?.cluster, isHealthy(cluster),
+      cluster.member(victim.id) != nil, members.count < Self.maxMachines
     else { return false }
     return cluster.members.allSatisfy { $0.takesPart && $0.instance == member($0.id).instance }
       && DamageRepair.repair(for: victim.id, in: cluster) == .askOthers

@@ -99,9 +99,9 @@ extension SimulatedCluster {
       isTaken = false
     }
     let back = SimulatedNetwork.Link(from: transfer.to, to: transfer.from)
-    for incomingSnapshot in network.arrivals(on: back, now: now) {
+    for arrival in network.arrivals(on: back, now: now) {
       queue.plan(
-        .chunkTaken(transfer, number: chunk.number, isTaken: isTaken), at: incomingSnapshot)
+        .chunkTaken(transfer, number: chunk.number, isTaken: isTaken), at: arrival)
     }
   }
 
@@ -184,7 +184,7 @@ extension SimulatedCluster {
     }
     do {
       let (replica, engine) = try state.takePlace(of: last)
-      member.goOn(with: replica, plantedBug: plantedBug)
+      member.resume(with: replica, plantedBug: plantedBug)
       member.peers?.update(replica)
       // A reader can keep the old engine in use, possibly until the next start.
       if below(2) == 0 { member.directory.engines.remove(engine) }

@@ -12,7 +12,7 @@ import WriteAheadLog
 /// A whole cluster in one thread: real replicas, logs and stores on simulated machines, with a lossy network and
 /// clients. The seed determines the entire run.
 final class SimulatedCluster {
-  enum Happening {
+  enum Event {
     case message(Message, PeerIntroduction)
     case greeting(PeerIntroduction, to: MemberID)
     case refusedAsRemoved(MemberID, by: MemberID)
@@ -47,7 +47,7 @@ final class SimulatedCluster {
   let hasForgers: Bool
   let plan: FaultPlan
   var network: SimulatedNetwork
-  var queue = EventQueue<Happening>()
+  var queue = EventQueue<Event>()
   var now = MonotonicTime(nanoseconds: 1_000_000_000)
   /// Every machine of the run so far. IDs are never reused.
   var members: [SimulatedMember] = []
@@ -129,7 +129,7 @@ final class SimulatedCluster {
   }
 
   /// Whether fault injection is suspended.
-  var isCalm: Bool { isHealing || rollback != nil || !unwarnedFounders.isEmpty }
+  var areFaultsSuspended: Bool { isHealing || rollback != nil || !unwarnedFounders.isEmpty }
 
   func member(_ id: MemberID) -> SimulatedMember { members[Int(id.rawValue) - 1] }
   func below(_ bound: Int) -> Int { Int(entropy.next(below: UInt64(bound))) }
@@ -182,19 +182,19 @@ final class SimulatedCluster {
     now = max(now, end)
   }
 
-  private func take(_ happening: Happening) {
-    switch happening {
+  private func take(_ event: Event) {
+    switch event {
     case .message(let message, let sender):
-      if !wait(message.to, happening) { receive(message, from: sender, at: member(message.to)) }
+      if !wait(message.to, event) { receive(message, from: sender, at: member(message.to)) }
     case .greeting(let sender, let id):
-      if !wait(id, happening) { receive(nil, from: sender, at: member(id)) }
+      if !wait(id, event) { receive(nil, from: sender, at: member(id)) }
     case .refusedAsRemoved(let id, let other):
-      if !wait(id, happening) { step(member(id), .removalKnown(by: other)) }
+      if !wait(id, event) { step(member(id), .removalKnown(by: other)) }
     case .chunk(let chunk, let transfer):
-      if wait(transfer.to, happening) { return }
+      if wait(transfer.to, event) { return }
       take(chunk, transfer)
     case .snapshotArrived(let incomingSnapshot, let id, let incarnation):
-      if wait(id, happening) { return }
+      if wait(id, event) { return }
       snapshotArrived(incomingSnapshot, member(id), incarnation: incarnation)
     case .chunkTaken(let transfer, let number, let isTaken):
       chunkTaken(transfer, number: number, isTaken: isTaken)
@@ -202,9 +202,9 @@ final class SimulatedCluster {
       chunkOverdue(transfer, number: number, attempt: attempt)
     case .tick(let id, let incarnation):
       guard member(id).incarnation == incarnation, member(id).isUp else { return }
-      if wait(id, happening) { return }
+      if wait(id, event) { return }
       let period = settings.tick.saturatingNanoseconds
-      queue.plan(happening, at: now + .nanoseconds(period - period / 1_000 * member(id).drift))
+      queue.plan(event, at: now + .nanoseconds(period - period / 1_000 * member(id).drift))
       tick(member(id))
     case .burst(let id):
       if rollback != nil { return }
@@ -217,32 +217,32 @@ final class SimulatedCluster {
       step(member, .engineFlushed(through: index))
     case .restart(let id): if !member(id).isUp { start(member(id)) }
     case .strike(let id, let incarnation):
-      if !isCalm, member(id).incarnation == incarnation { strike(member(id)) }
+      if !areFaultsSuspended, member(id).incarnation == incarnation { strike(member(id)) }
     case .end(let id, let incarnation, let downTime):
-      if isCalm { return }
+      if areFaultsSuspended { return }
       network.heal()
       if member(id).incarnation == incarnation {
         crash(member(id), losingPower: false, downMilliseconds: downTime)
       }
     case .client(let number): act(number)
     case .request(let request, let id, let incarnation):
-      if wait(id, happening) { return }
+      if wait(id, event) { return }
       if member(id).incarnation == incarnation {
         step(member(id), .requests([request], member(id).time(now)))
       }
-    case .overdue(let id): giveUp(id)
+    case .overdue(let id): timeOut(id)
     case .forwarded(let call):
-      if !wait(call.to, happening) { take(call) }
+      if !wait(call.to, event) { take(call) }
     case .forwardRefused(let refusals, let id, let incarnation):
-      if wait(id, happening) { return }
+      if wait(id, event) { return }
       if member(id).incarnation == incarnation { step(member(id), .forwardRefused(refusals)) }
     case .watch:
-      for place in watchers.indices { pull(place) }
+      for watcher in watchers.indices { pull(watcher) }
       queue.plan(.watch, at: now + .milliseconds(5 + below(60)))
     case .fault:
       if isHealing { return }
-      if !isCalm { harm() }
-      queue.plan(.fault, at: now + .milliseconds(20 + below(plan.mostMilliseconds)))
+      if !areFaultsSuspended { injectRandomFault() }
+      queue.plan(.fault, at: now + .milliseconds(20 + below(plan.maxIntervalMilliseconds)))
     case .heal: network.heal()
     case .operate:
       operate()
@@ -251,9 +251,9 @@ final class SimulatedCluster {
   }
 
   /// Defers an event while its member is paused or blocked on its disk. Returns whether it did.
-  private func wait(_ id: MemberID, _ happening: Happening) -> Bool {
+  private func wait(_ id: MemberID, _ event: Event) -> Bool {
     guard member(id).busyUntil > now else { return false }
-    queue.plan(happening, at: member(id).busyUntil)
+    queue.plan(event, at: member(id).busyUntil)
     return true
   }
 
@@ -274,11 +274,11 @@ final class SimulatedCluster {
   /// Runs the checks that are too expensive for every step.
   private func compare(_ member: SimulatedMember) {
     guard let replica = member.replica else { return }
-    if member.ticks % 16 == 0 { check(logs.look(at: replica, member.id)) }
+    if member.ticks % 16 == 0 { check(logs.inspect(at: replica, member.id)) }
     if member.ticks % 128 == 0 { check(machines.compareBytes(of: member.id, replica.store)) }
     guard member.comparedIndex < replica.appliedIndex else { return }
     member.comparedIndex = replica.appliedIndex
-    check(leases.look(at: member.id, replica.store, now: now))
+    check(leases.inspect(at: member.id, replica.store, now: now))
   }
 
   // MARK: Members
@@ -295,7 +295,7 @@ final class SimulatedCluster {
     committed.forget(member.id)
     logs.forget(member.id)
     leases.forget(member.id)
-    if !isCalm, below(member.health == .sound ? 6 : 2) == 0 {
+    if !areFaultsSuspended, below(member.health == .sound ? 6 : 2) == 0 {
       member.disk.inject(faultAtStart())
     }
     switch member.open(entropy, plantedBug: plantedBug, note: { mark($0) }) {
@@ -339,12 +339,12 @@ final class SimulatedCluster {
     replica.wallTime = WallTime(nanoseconds: Int64(clamping: member.time(now).nanoseconds))
     body(replica, &effects)
     count(\.steps)
-    look(at: replica, member.id)
+    inspect(at: replica, member.id)
     if !wasLeader, replica.role == .leader, !isHealing { elected(member) }
     if !hadWaitingEntries, replica.hasWaitingEntries { mark(.slowEngine) }
     if !knewChange, replica.hasUnappliedMembership { muteLeader(of: replica) }
     for effect in effects {
-      carryOut(effect, member)
+      execute(effect, member)
       if member.replica !== replica { return }
     }
     if replica.appliedIndex > applied { check(machines.compareState(of: member.id, replica)) }
@@ -355,29 +355,29 @@ final class SimulatedCluster {
     }
     // A step that used the disk takes time, occasionally a lot.
     if member.disk.calls != calls {
-      let isSlow = !isCalm && (member.slowUntil > now || below(300) == 0)
+      let isSlow = !areFaultsSuspended && (member.slowUntil > now || below(300) == 0)
       if isSlow { count(\.slowWrites) }
       member.busyUntil = max(
         member.busyUntil, now + .microseconds(isSlow ? below(150_000) : 50 + below(600)))
     }
   }
 
-  private func look(at replica: Replica, _ id: MemberID) {
+  private func inspect(at replica: Replica, _ id: MemberID) {
     check(
-      elections.look(
+      elections.inspect(
         at: id, role: replica.role, term: replica.term, log: replica.logTerms, committed: committed)
     )
     check(
-      committed.look(
+      committed.inspect(
         at: id, commit: replica.commitIndex, term: replica.term, log: replica.logTerms))
   }
 
-  private func carryOut(_ effect: ReplicaEffect, _ member: SimulatedMember) {
+  private func execute(_ effect: ReplicaEffect, _ member: SimulatedMember) {
     switch effect {
     case .send(let messages): send(messages, from: member)
     case .sendSnapshot(let to): beginTransfer(from: member, to: to)
     case .installSnapshot: installSnapshot(member)
-    case .answer(let id, let result): answered(id, result, member)
+    case .answer(let id, let result): handleResponse(id, result, member)
     case .publish(let revision):
       compareHistory(member)
       while member.hub?.publish(through: revision) == false {}

@@ -191,7 +191,7 @@ final class SimulatedMember {
       #if DEBUG || PLANTED_BUGS
         hub = WatchHub(source: stored.store, plantedBug: plantedBug)
       #endif
-      goOn(with: replica, plantedBug: plantedBug)
+      resume(with: replica, plantedBug: plantedBug)
       return .running
     } catch StorageError.damaged(let reason) {
       return .damaged(reason)
@@ -204,7 +204,7 @@ final class SimulatedMember {
     }
   }
 
-  func goOn(with replica: Replica, plantedBug: PlantedBug?) {
+  func resume(with replica: Replica, plantedBug: PlantedBug?) {
     #if DEBUG || PLANTED_BUGS
       replica.plantedBug = plantedBug
     #endif
@@ -240,7 +240,7 @@ final class SimulatedMember {
   /// Stops the process. A power loss also discards unsynced writes.
   func close(losingPower: Bool, _ entropy: SeededEntropy) {
     let hasOthers = replica.map { $0.cluster.members.count { !$0.isLearner } > 1 } ?? false
-    let isWhole = health == .sound && replica?.isRecovering == false && hasOthers
+    let isHealthy = health == .sound && replica?.isRecovering == false && hasOthers
     replica = nil
     hub?.close()
     hub = nil
@@ -253,7 +253,7 @@ final class SimulatedMember {
     disk.inject(nil)
     if losingPower { disk.crash(seed: entropy.next()) } else { disk.detach() }
     engines.crash { entropy.next(below: $0) }
-    images = (images.now, isWhole ? (disk.image(), engines.image()) : nil)
+    images = (images.now, isHealthy ? (disk.image(), engines.image()) : nil)
   }
 
   // MARK: The engine

@@ -11,7 +11,7 @@ struct ClusterDiscovery: Sendable {
   let logger: Logger
 
   /// The timeout of a request to one peer, and the number of attempts.
-  private static let patience = Duration.seconds(2)
+  private static let timeout = Duration.seconds(2)
   private static let attempts = 20
 
   /// Finds the cluster to join, or checks that a new cluster can be bootstrapped.
@@ -29,8 +29,8 @@ struct ClusterDiscovery: Sendable {
       configuration.initialMembers = []
     }
     if configuration.mayBootstrap {
-      for answer in await answers(of: others) {
-        guard try configuration.rejoin(answer) else { continue }
+      for response in await responses(of: others) {
+        guard try configuration.rejoin(response) else { continue }
         return logger.warning(
           "this member has no data: it starts without a vote, and gets a snapshot from the others",
           metadata: ["data-dir": "\(configuration.dataDirectory)"])
@@ -93,7 +93,7 @@ struct ClusterDiscovery: Sendable {
     for attempt in 1...Self.attempts {
       for url in others {
         do {
-          try configuration.join(try await ask(url))
+          try configuration.join(try await fetchCluster(url))
           return logger.info("joining a cluster", metadata: ["peer": "\(url)"])
         } catch {
           problem = error
@@ -108,16 +108,16 @@ struct ClusterDiscovery: Sendable {
 
   /// Returns the responses of the reachable peers. Unreachable peers are skipped, because a member without data waits
   /// for them later.
-  private func answers(of urls: [String]) async -> [Bytes] {
+  private func responses(of urls: [String]) async -> [Bytes] {
     await withTaskGroup(of: Bytes?.self) { group in
-      for url in urls { group.addTask { try? await ask(url) } }
-      return await group.reduce(into: []) { answers, answer in
-        if let answer { answers.append(answer) }
+      for url in urls { group.addTask { try? await fetchCluster(url) } }
+      return await group.reduce(into: []) { responses, response in
+        if let response { responses.append(response) }
       }
     }
   }
 
-  private func ask(_ url: String) async throws -> Bytes {
-    try await ClusterProbe.cluster(at: url, tls: settings.peers.clientTLS, timeout: Self.patience)
+  private func fetchCluster(_ url: String) async throws -> Bytes {
+    try await ClusterProbe.cluster(at: url, tls: settings.peers.clientTLS, timeout: Self.timeout)
   }
 }

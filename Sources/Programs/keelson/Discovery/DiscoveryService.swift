@@ -32,45 +32,45 @@ struct DiscoveryService: Sendable {
     let client = try StoreClient(store)
     let key = folder + "members/\(id)"
     let value = own.peerURLs.map { "\(own.name)=\($0)" }.joined(separator: ",")
-    var turn = 0
+    var polls = 0
     while true {
       let found: String
       do {
-        let (size, entries) = try await look(client, adding: key, value)
+        let (size, entries) = try await register(client, adding: key, value)
         if entries.count == size {
           await client.shutdown()
           return try members(entries, own)
         }
         found = "\(entries.count) of \(size): " + entries.map(\.valueText).joined(separator: " ")
-      } catch let error as KeelsonError where Self.mayPass(error) {
+      } catch let error as KeelsonError where Self.isTransient(error) {
         found = "\(error)"
       } catch {
         await client.shutdown()
         throw error
       }
-      if turn % Self.reportPauses == 0 {
+      if polls % Self.reportPauses == 0 {
         logger.info(
           "waiting until all members have registered under --discovery-token",
           metadata: ["found": "\(found)"])
       }
-      turn += 1
+      polls += 1
       try await Task.sleep(for: Self.pause)
     }
   }
 
   /// Registers this member if there is room. Returns the cluster size and the earliest registrations up to that size.
-  private func look(
+  private func register(
     _ client: StoreClient, adding key: String, _ value: String
   ) async throws -> (size: Int, entries: [KeyValue]) {
-    guard let noted = try await client.get(sizeKey) else {
+    guard let sizeRecord = try await client.get(sizeKey) else {
       throw FlagError(
         description:
           "discovery: size key not found: the cluster size is not set; put it"
           + " at \(sizeKey) of --discovery-endpoints")
     }
-    guard let size = Int(noted.valueText), size > 0 else {
+    guard let size = Int(sizeRecord.valueText), size > 0 else {
       throw FlagError(
-        description: "discovery: size key is bad: \(sizeKey) holds \"\(noted.valueText)\"")
+        description: "discovery: size key is bad: \(sizeKey) holds \"\(sizeRecord.valueText)\"")
     }
     var entries = try await entries(client)
     let own = entries.first { $0.keyText == key }
@@ -110,7 +110,7 @@ struct DiscoveryService: Sendable {
   }
 
   /// Returns whether an error is transient. The discovery store may be starting at the same time.
-  private static func mayPass(_ error: KeelsonError) -> Bool {
+  private static func isTransient(_ error: KeelsonError) -> Bool {
     [.connectionFailed, .unavailable, .deadlineExceeded].contains(error.code)
   }
 }

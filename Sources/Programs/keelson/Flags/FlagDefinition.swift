@@ -10,7 +10,7 @@ struct FlagDefinition: Sendable {
     /// The flag is implemented.
     case works
     /// The flag is accepted but ignored. Setting it logs this reason.
-    case noted(String)
+    case ignored(String)
     /// Any value other than the default fails startup with this reason.
     case refused(String)
   }
@@ -19,7 +19,7 @@ struct FlagDefinition: Sendable {
   let name: String
   let kind: Kind
   /// The default value, in command-line syntax.
-  let fallback: String
+  let defaultValue: String
   let effect: Effect
   let help: String
   /// The heading under which `--help` lists the flag.
@@ -54,7 +54,7 @@ struct FlagDefinition: Sendable {
   ]
 
   /// Whether repeating the flag appends a value instead of replacing it.
-  var isAdded: Bool { Self.added.contains(name) }
+  var isRepeatable: Bool { Self.added.contains(name) }
 
   /// Looks up a flag by its name or its `experimental-` alias.
   static func named(_ name: String) -> FlagDefinition? {

@@ -9,25 +9,25 @@ extension FlagDefinition {
     "Keelson exports no traces. Slow requests are logged (--warning-unary-request-duration)"
 
   private static func works(
-    _ name: String, _ kind: Kind, _ fallback: String, _ group: Group, _ help: String
+    _ name: String, _ kind: Kind, _ defaultValue: String, _ group: Group, _ help: String
   ) -> FlagDefinition {
     FlagDefinition(
-      name: name, kind: kind, fallback: fallback, effect: .works, help: help, group: group)
+      name: name, kind: kind, defaultValue: defaultValue, effect: .works, help: help, group: group)
   }
 
-  private static func noted(
-    _ name: String, _ kind: Kind, _ fallback: String, _ reason: String
+  private static func ignored(
+    _ name: String, _ kind: Kind, _ defaultValue: String, _ reason: String
   ) -> FlagDefinition {
     FlagDefinition(
-      name: name, kind: kind, fallback: fallback, effect: .noted(reason),
+      name: name, kind: kind, defaultValue: defaultValue, effect: .ignored(reason),
       help: "No effect: \(reason).", group: .other)
   }
 
   private static func refused(
-    _ name: String, _ kind: Kind, _ fallback: String, _ reason: String
+    _ name: String, _ kind: Kind, _ defaultValue: String, _ reason: String
   ) -> FlagDefinition {
     FlagDefinition(
-      name: name, kind: kind, fallback: fallback, effect: .refused(reason),
+      name: name, kind: kind, defaultValue: defaultValue, effect: .refused(reason),
       help: "Refused: \(reason).", group: .other)
   }
 
@@ -412,57 +412,57 @@ extension FlagDefinition {
   ]
 
   private static let compatibility = [
-    noted("metrics", .text, "basic", "all metrics are always served"),
-    noted("logger", .text, "zap", "there is one logger, with zap's fields"),
-    noted(
+    ignored("metrics", .text, "basic", "all metrics are always served"),
+    ignored("logger", .text, "zap", "there is one logger, with zap's fields"),
+    ignored(
       "initial-election-tick-advance", .boolean, "true",
       "a member that starts waits a whole election timeout"),
-    noted("max-snapshots", .number, "5", "there are no snapshot files"),
-    noted("max-wals", .number, "5", "log files are reused as soon as possible"),
-    noted("memory-mlock", .boolean, "false", "no file is mapped into memory"),
-    noted("backend-bbolt-freelist-type", .text, "map", ownEngine),
-    noted("backend-batch-interval", .duration, "", ownEngine),
-    noted("backend-batch-limit", .number, "0", ownEngine),
-    noted("bootstrap-defrag-threshold-megabytes", .number, "", ownEngine),
-    noted("socket-reuse-port", .boolean, "false", "other processes cannot share the ports"),
-    noted("socket-reuse-address", .boolean, "false", "it is always on"),
-    noted(
+    ignored("max-snapshots", .number, "5", "there are no snapshot files"),
+    ignored("max-wals", .number, "5", "log files are reused as soon as possible"),
+    ignored("memory-mlock", .boolean, "false", "no file is mapped into memory"),
+    ignored("backend-bbolt-freelist-type", .text, "map", ownEngine),
+    ignored("backend-batch-interval", .duration, "", ownEngine),
+    ignored("backend-batch-limit", .number, "0", ownEngine),
+    ignored("bootstrap-defrag-threshold-megabytes", .number, "", ownEngine),
+    ignored("socket-reuse-port", .boolean, "false", "other processes cannot share the ports"),
+    ignored("socket-reuse-address", .boolean, "false", "it is always on"),
+    ignored(
       "raft-read-timeout", .duration, "5s",
       "connections between members have fixed timeouts"),
-    noted(
+    ignored(
       "raft-write-timeout", .duration, "5s",
       "connections between members have fixed timeouts"),
-    noted("pre-vote", .boolean, "true", "it is always on"),
-    noted("v2-deprecation", .text, "write-only", "there is no v2 store"),
-    noted("compaction-batch-limit", .number, "1000", "compaction paces itself"),
-    noted("compaction-sleep-interval", .duration, "", "compaction paces itself"),
-    noted("warning-apply-duration", .duration, "100ms", "use --warning-unary-request-duration"),
-    noted("downgrade-check-time", .duration, "", "there are no downgrades"),
-    noted("client-cert-file", .text, "", "the server does not connect to itself"),
-    noted("client-key-file", .text, "", "the server does not connect to itself"),
-    noted("enable-pprof", .boolean, "false", "there is no Go runtime to profile; use perf(1)"),
-    noted("experimental-compact-hash-check-enabled", .boolean, "false", noGate),
-    noted("experimental-enable-lease-checkpoint", .boolean, "false", noGate),
-    noted("experimental-enable-lease-checkpoint-persist", .boolean, "false", noGate),
-    noted("experimental-txn-mode-write-with-shared-buffer", .boolean, "true", noGate),
-    noted("experimental-stop-grpc-service-on-defrag", .boolean, "false", noGate),
-    noted("experimental-set-member-localaddr", .boolean, "false", noGate),
-    noted("disable-log-sampling", .boolean, "false", "the log is always complete"),
-    noted("enable-v2", .boolean, "false", noV2),
-    noted("experimental-enable-v2v3", .text, "", noV2),
+    ignored("pre-vote", .boolean, "true", "it is always on"),
+    ignored("v2-deprecation", .text, "write-only", "there is no v2 store"),
+    ignored("compaction-batch-limit", .number, "1000", "compaction paces itself"),
+    ignored("compaction-sleep-interval", .duration, "", "compaction paces itself"),
+    ignored("warning-apply-duration", .duration, "100ms", "use --warning-unary-request-duration"),
+    ignored("downgrade-check-time", .duration, "", "there are no downgrades"),
+    ignored("client-cert-file", .text, "", "the server does not connect to itself"),
+    ignored("client-key-file", .text, "", "the server does not connect to itself"),
+    ignored("enable-pprof", .boolean, "false", "there is no Go runtime to profile; use perf(1)"),
+    ignored("experimental-compact-hash-check-enabled", .boolean, "false", noGate),
+    ignored("experimental-enable-lease-checkpoint", .boolean, "false", noGate),
+    ignored("experimental-enable-lease-checkpoint-persist", .boolean, "false", noGate),
+    ignored("experimental-txn-mode-write-with-shared-buffer", .boolean, "true", noGate),
+    ignored("experimental-stop-grpc-service-on-defrag", .boolean, "false", noGate),
+    ignored("experimental-set-member-localaddr", .boolean, "false", noGate),
+    ignored("disable-log-sampling", .boolean, "false", "the log is always complete"),
+    ignored("enable-v2", .boolean, "false", noV2),
+    ignored("experimental-enable-v2v3", .text, "", noV2),
     refused("proxy", .text, "off", noV2),
-    noted("proxy-failure-wait", .number, "5000", noV2),
-    noted("proxy-refresh-interval", .number, "30000", noV2),
-    noted("proxy-dial-timeout", .number, "1000", noV2),
-    noted("proxy-write-timeout", .number, "5000", noV2),
-    noted("proxy-read-timeout", .number, "0", noV2),
+    ignored("proxy-failure-wait", .number, "5000", noV2),
+    ignored("proxy-refresh-interval", .number, "30000", noV2),
+    ignored("proxy-dial-timeout", .number, "1000", noV2),
+    ignored("proxy-write-timeout", .number, "5000", noV2),
+    ignored("proxy-read-timeout", .number, "0", noV2),
     refused("enable-distributed-tracing", .boolean, "false", noTracing),
-    noted("distributed-tracing-address", .text, "localhost:4317", noTracing),
-    noted("distributed-tracing-service-name", .text, "etcd", noTracing),
-    noted("distributed-tracing-instance-id", .text, "", noTracing),
-    noted("distributed-tracing-sampling-rate", .number, "0", noTracing),
+    ignored("distributed-tracing-address", .text, "localhost:4317", noTracing),
+    ignored("distributed-tracing-service-name", .text, "etcd", noTracing),
+    ignored("distributed-tracing-instance-id", .text, "", noTracing),
+    ignored("distributed-tracing-sampling-rate", .number, "0", noTracing),
     refused("discovery", .text, "", noDiscovery),
-    noted("discovery-fallback", .text, "exit", noDiscovery),
+    ignored("discovery-fallback", .text, "exit", noDiscovery),
     refused("discovery-proxy", .text, "", noDiscovery),
   ]
 }

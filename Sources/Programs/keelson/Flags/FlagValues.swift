@@ -18,7 +18,7 @@ struct FlagValues: Sendable {
   /// Sorted `ETCD_*` and `KEELSON_*` variables that match no flag, and may be misspelled.
   private(set) var unknownVariables: [String] = []
   /// Flags from the command line or the environment that are ignored because of a configuration file.
-  private(set) var overruledFlags: [String] = []
+  private(set) var overriddenFlags: [String] = []
   private var fileNotices: [(flag: String, reason: String)] = []
 
   /// Parses a command line, without the program name.
@@ -36,7 +36,7 @@ struct FlagValues: Sendable {
     while let argument = rest.popFirst() { try read(argument, &rest) }
     if let path = given["config-file"], !path.isEmpty, !wantsHelp, !wantsVersion {
       let file = try ConfigurationFile(path: path)
-      overruledFlags = given.keys.filter { $0 != "config-file" }.sorted()
+      overriddenFlags = given.keys.filter { $0 != "config-file" }.sorted()
       given = ["config-file": path]
       for (flag, value) in file.values { given[flag] = value }
       fileNotices = file.notices
@@ -81,7 +81,7 @@ struct FlagValues: Sendable {
 
   private mutating func take(_ value: String, for flag: FlagDefinition) {
     let isFirst = repeated.insert(flag.name).inserted
-    if !isFirst, flag.isAdded, let former = given[flag.name] {
+    if !isFirst, flag.isRepeatable, let former = given[flag.name] {
       given[flag.name] = former + "," + value
     } else {
       given[flag.name] = value
@@ -109,8 +109,8 @@ struct FlagValues: Sendable {
   }
 
   private static func isDefault(_ value: String, of flag: FlagDefinition) -> Bool {
-    if case .boolean = flag.kind { return boolean(value) == boolean(flag.fallback) }
-    return value == flag.fallback
+    if case .boolean = flag.kind { return boolean(value) == boolean(flag.defaultValue) }
+    return value == flag.defaultValue
   }
 
   private static func expectation(_ kind: FlagDefinition.Kind) -> String {
@@ -145,7 +145,7 @@ struct FlagValues: Sendable {
     guard let flag = FlagDefinition.all.first(where: { $0.name == name }) else {
       fatalError("no flag --\(name) is defined")
     }
-    return flag.fallback
+    return flag.defaultValue
   }
 
   /// Splits a flag's value at commas, trims spaces and drops empty items.
@@ -167,7 +167,7 @@ struct FlagValues: Sendable {
   var notices: [(flag: String, reason: String)] {
     fileNotices
       + FlagDefinition.all.compactMap { flag in
-        guard case .noted(let reason) = flag.effect, let value = given[flag.name],
+        guard case .ignored(let reason) = flag.effect, let value = given[flag.name],
           !Self.isDefault(value, of: flag)
         else { return nil }
         return ("--\(flag.name)", reason)

@@ -34,9 +34,9 @@ enum HelpText {
   }
 
   private static func line(_ flag: FlagDefinition) -> String {
-    let usesDefault = !flag.fallback.isEmpty && flag.group != .other
+    let usesDefault = !flag.defaultValue.isEmpty && flag.group != .other
     return row(
-      "--\(flag.name)", flag.help + (usesDefault ? " Default: \(flag.fallback)." : ""))
+      "--\(flag.name)", flag.help + (usesDefault ? " Default: \(flag.defaultValue)." : ""))
   }
 
   private static func row(_ name: String, _ help: String) -> String {

@@ -25,24 +25,24 @@ struct ListenURL: Hashable, Sendable {
 
   /// The host to put in a certificate; nil for a Unix socket or a wildcard address.
   var host: String? {
-    guard case .tcp(let host, _) = address, !isEveryAddress else { return nil }
+    guard case .tcp(let host, _) = address, !isWildcard else { return nil }
     return host
   }
 
   /// The URL for a client on this machine: a wildcard address is replaced with `localhost`.
   var reachable: String {
-    guard case .tcp(_, let port) = address, isEveryAddress else { return text }
+    guard case .tcp(_, let port) = address, isWildcard else { return text }
     return "\(isSecure ? "https" : "http")://localhost:\(port)"
   }
 
-  fileprivate var isEveryAddress: Bool {
+  fileprivate var isWildcard: Bool {
     guard case .tcp(let host, _) = address else { return false }
     return host == "0.0.0.0" || host == "::"
   }
 }
 
 /// The URLs that share one address, and so one listener. With both schemes, it detects TLS from a client's first bytes.
-struct Listening: Sendable {
+struct ListenerGroup: Sendable {
   let address: ListenAddress
   fileprivate(set) var urls: [ListenURL]
 
@@ -51,16 +51,16 @@ struct Listening: Sendable {
 
   /// Groups URLs by address. Specific addresses come before wildcard addresses, because binding only works in that
   /// order.
-  static func all(_ urls: [ListenURL]) -> [Listening] {
-    var listeners: [Listening] = []
+  static func all(_ urls: [ListenURL]) -> [ListenerGroup] {
+    var listeners: [ListenerGroup] = []
     for url in urls {
       if let place = listeners.firstIndex(where: { $0.address == url.address }) {
         listeners[place].urls.append(url)
       } else {
-        listeners.append(Listening(address: url.address, urls: [url]))
+        listeners.append(ListenerGroup(address: url.address, urls: [url]))
       }
     }
-    return listeners.filter { !$0.urls[0].isEveryAddress }
-      + listeners.filter { $0.urls[0].isEveryAddress }
+    return listeners.filter { !$0.urls[0].isWildcard }
+      + listeners.filter { $0.urls[0].isWildcard }
   }
 }

@@ -75,7 +75,7 @@ struct PeerSettings: Sendable {
       "peer-client-cert-auth", "peer-trusted-ca-file", "peer-client-cert-file", "peer-crl-file",
       "peer-cert-allowed-cn", "peer-cert-allowed-hostname",
     ]
-    where TLSFlags.asks(values, flag) {
+    where TLSFlags.isEnabled(values, flag) {
       throw FlagError(
         description: "--\(flag) needs --peer-cert-file; --peer-auto-tls does not authenticate peers"
       )

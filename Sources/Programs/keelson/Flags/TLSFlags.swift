@@ -21,7 +21,7 @@ enum TLSFlags {
       for flag in [
         "client-cert-auth", "trusted-ca-file", "client-crl-file", "client-cert-allowed-hostname",
       ]
-      where isNeeded && values.flag("auto-tls") && asks(values, flag) {
+      where isNeeded && values.flag("auto-tls") && isEnabled(values, flag) {
         throw FlagError(
           description: "--\(flag) needs --cert-file; --auto-tls does not authenticate clients")
       }
@@ -29,7 +29,7 @@ enum TLSFlags {
     }
     if authority.isEmpty, isNeeded {
       for flag in ["client-cert-auth", "client-crl-file", "client-cert-allowed-hostname"]
-      where asks(values, flag) {
+      where isEnabled(values, flag) {
         throw FlagError(description: "--\(flag) needs --trusted-ca-file")
       }
     }
@@ -48,7 +48,7 @@ enum TLSFlags {
   }
 
   /// Returns whether a flag is set to a value other than empty or `false`.
-  static func asks(_ values: FlagValues, _ flag: String) -> Bool {
+  static func isEnabled(_ values: FlagValues, _ flag: String) -> Bool {
     values.isGiven(flag) && values.text(flag) != "false" && !values.text(flag).isEmpty
   }
 
@@ -56,7 +56,7 @@ enum TLSFlags {
   static func checkUse(
     of flag: String, on urls: [ListenURL], _ values: FlagValues, at addresses: String
   ) throws(FlagError) {
-    guard asks(values, flag), !urls.contains(where: \.isSecure) else { return }
+    guard isEnabled(values, flag), !urls.contains(where: \.isSecure) else { return }
     throw FlagError(
       description:
         "--\(flag) cannot be enforced: --\(addresses) has no https URL, and certificates require TLS"

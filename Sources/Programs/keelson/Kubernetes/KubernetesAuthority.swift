@@ -17,7 +17,7 @@ struct KubernetesAuthority: Sendable {
   /// The administrator's bearer token.
   var token: String
   /// Administrator certificates with a notBefore earlier than this Unix time are revoked.
-  var administratorBegin: Int64 = 0
+  var administratorNotBefore: Int64 = 0
 
   private static let key = StoredCA.key
   /// Ten years.
@@ -46,7 +46,7 @@ struct KubernetesAuthority: Sendable {
   private mutating func readRevocations(in member: Member) throws {
     let found = try member.store.range(RangeOperation(KeyRange(StoredRevocations.key)))
     let revocations = found.records.first.flatMap { StoredRevocations($0.value) }
-    administratorBegin = revocations?.earliestBegin(of: StoredCA.administrator) ?? 0
+    administratorNotBefore = revocations?.earliestBegin(of: StoredCA.administrator) ?? 0
   }
 
   /// Returns the mod revisions of the keys that `stored` reads, for detecting changes.

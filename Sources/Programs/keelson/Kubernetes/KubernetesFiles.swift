@@ -13,12 +13,12 @@ struct KubernetesFiles: Sendable {
 
   private static let usualSeconds: Int64 = 365 * 86_400
   /// A certificate that expires sooner is reissued, unless the new one would expire as soon.
-  private static let leastSecondsLeft: Int64 = 30 * 86_400
+  private static let renewBeforeSeconds: Int64 = 30 * 86_400
   /// Certificates expire at least this long before their CA.
   private static let marginSeconds: Int64 = 60
   /// The in-cluster names of the server, and the ClusterIP of the `kubernetes` Service, which is the first of the
   /// service CIDR.
-  private static let usualNames = [
+  private static let defaultNames = [
     "localhost", "127.0.0.1", "::1", "kubernetes", "kubernetes.default", "kubernetes.default.svc",
     "kubernetes.default.svc.cluster.local", "10.96.0.1",
   ]
@@ -56,11 +56,11 @@ struct KubernetesFiles: Sendable {
       throw InvalidAuthorityError(validity: validity)
     }
     // Use at most half of a new certificate's lifetime, to avoid reissuing constantly in the CA's last month.
-    let least = min(Self.leastSecondsLeft, seconds / 2)
+    let least = min(Self.renewBeforeSeconds, seconds / 2)
     var isAnyMade = false
     let isNew = stored("ca.crt") != authority.pair.certificate
     var names: [String] = []
-    for name in hosts + Self.usualNames where !names.contains(name) { names.append(name) }
+    for name in hosts + Self.defaultNames where !names.contains(name) { names.append(name) }
     if isNew || !isGood(stored("server.crt"), least, for: names) || stored("server.key") == nil {
       let serving = try CertificateIssuer.issue(
         CertificateDescription(
@@ -108,7 +108,7 @@ struct KubernetesFiles: Sendable {
       let text = lines.first(where: { $0.hasPrefix(label) })?.dropFirst(label.count),
       let certificate = Base64.decoded(String(text))
     else { return false }
-    return isGood(certificate, least, earliest: authority.administratorBegin)
+    return isGood(certificate, least, earliest: authority.administratorNotBefore)
   }
 
   private func writeAdministrator(
@@ -117,7 +117,7 @@ struct KubernetesFiles: Sendable {
     var description = CertificateDescription(
       commonName: StoredCA.administrator, organization: "system:masters", usage: [.client],
       validSeconds: seconds)
-    description.earliestBegin = authority.administratorBegin
+    description.earliestBegin = authority.administratorNotBefore
     let client = try CertificateIssuer.issue(description, by: authority.pair)
     let file = Kubeconfig(
       server: url, authority: authority.pair.certificate, user: StoredCA.administrator,

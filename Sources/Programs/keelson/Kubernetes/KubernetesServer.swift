@@ -155,7 +155,7 @@ final class KubernetesServer: Sendable {
     configuration.onConnectionProblem = { [logger] problem in
       logger.warning("a connection was closed", metadata: ["reason": "\(problem)"])
     }
-    for point in Listening.all(urls) {
+    for point in ListenerGroup.all(urls) {
       let bound = try await server.bind(to: point.address, configuration: configuration)
       logger.info(
         "serving the Kubernetes API",

@@ -15,14 +15,14 @@ struct AutomaticTLS: Sendable {
   var options: TLSConfiguration
 
   /// At the start, a certificate that expires within 30 days is replaced.
-  private static let leastSecondsLeft: Int64 = 30 * 86_400
+  private static let renewBeforeSeconds: Int64 = 30 * 86_400
   private static let names = ["localhost", "127.0.0.1", "::1"]
 
   var certificateFile: String { folder + "/cert.pem" }
 
   /// Issues the certificate, unless there is one that is valid now and does not expire soon.
   func prepare() throws(CertificateError) -> TLSConfiguration {
-    try renew(unlessValidFor: Self.leastSecondsLeft)
+    try renew(unlessValidFor: Self.renewBeforeSeconds)
     return configuration
   }
 

@@ -50,14 +50,14 @@ struct BarrierHolding: AsyncParsableCommand {
       _ = try await session.client.holdBarrier(name)
       return Output.write("OK\n")
     }
-    let line = try await HeldLeaseSession(session.client, seconds: ttl)
+    let held = try await HeldLeaseSession(session.client, seconds: ttl)
     do {
-      _ = try await session.client.holdBarrier(name, lease: line.lease)
+      _ = try await session.client.holdBarrier(name, lease: held.lease)
     } catch {
-      await line.close()
+      await held.close()
       throw error
     }
-    try await line.run(command) { await line.close() }
+    try await held.run(command) { await held.close() }
   }
 }
 
@@ -149,17 +149,17 @@ struct BarrierEnter: AsyncParsableCommand {
       throw Failure.badArguments("barrier enter needs --participants, from 1 to 10000")
     }
     let session = try Session.ofLines(global)
-    let line = try await HeldLeaseSession(session.client, seconds: ttl)
+    let held = try await HeldLeaseSession(session.client, seconds: ttl)
     let (count, client) = (participants, session.client)
-    let pass = try await line.unlessInterrupted { () async throws(KeelsonError) in
-      try await client.enterBarrier(name, participants: count, lease: line.lease)
+    let pass = try await held.unlessInterrupted { () async throws(KeelsonError) in
+      try await client.enterBarrier(name, participants: count, lease: held.lease)
     }
     let variables = ["KEELSON_BARRIER_REV": pass.roundRevision.description]
-    try await line.run(Array(words.dropFirst()), adding: variables) {
-      try await line.unlessInterrupted { () async throws(KeelsonError) in
+    try await held.run(Array(words.dropFirst()), adding: variables) {
+      try await held.unlessInterrupted { () async throws(KeelsonError) in
         try await client.leaveBarrier(pass)
       }
-      await line.close()
+      await held.close()
     }
   }
 }

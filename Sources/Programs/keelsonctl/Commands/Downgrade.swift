@@ -43,8 +43,8 @@ struct DowngradeValidate: AsyncParsableCommand {
   func run() async throws {
     let version = try target.version()
     let session = try Session(global)
-    let answer = try await session.client.downgrade(.validate, to: version)
-    try session.print(.downgrade(answer.message, "validate"))
+    let response = try await session.client.downgrade(.validate, to: version)
+    try session.print(.downgrade(response.message, "validate"))
   }
 }
 
@@ -64,8 +64,8 @@ struct DowngradeEnable: AsyncParsableCommand {
   func run() async throws {
     let version = try target.version()
     let session = try Session(global)
-    let answer = try await session.client.downgrade(.enable, to: version)
-    try session.print(.downgrade(answer.message, "enable"))
+    let response = try await session.client.downgrade(.enable, to: version)
+    try session.print(.downgrade(response.message, "enable"))
   }
 }
 
@@ -86,7 +86,7 @@ struct DowngradeCancel: AsyncParsableCommand {
 
   func run() async throws {
     let session = try Session(global)
-    let answer = try await session.client.downgrade(.cancel)
-    try session.print(.downgrade(answer.message, "cancel"))
+    let response = try await session.client.downgrade(.cancel)
+    try session.print(.downgrade(response.message, "cancel"))
   }
 }

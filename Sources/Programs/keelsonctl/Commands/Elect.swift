@@ -47,12 +47,12 @@ struct Elect: AsyncParsableCommand {
   }
 
   private func campaign(_ name: Bytes, _ session: Session) async throws {
-    let line = try await HeldLeaseSession(session.client, seconds: Self.seconds)
-    let place = try await line.waitForTurn(name, value: ArgumentText.bytes(words[1]))
-    let answer = try await session.client.range(RangeRequest(.key(place.key)))
-    try session.print(.range(answer.message, .keysAndValues))
-    switch await line.hold(place) {
-    case .interrupted: await line.close()
+    let held = try await HeldLeaseSession(session.client, seconds: Self.seconds)
+    let place = try await held.waitForTurn(name, value: ArgumentText.bytes(words[1]))
+    let response = try await session.client.range(RangeRequest(.key(place.key)))
+    try session.print(.range(response.message, .keysAndValues))
+    switch await held.hold(place) {
+    case .interrupted: await held.close()
     case .expired: throw Failure(.error, "elect: session expired")
     }
   }

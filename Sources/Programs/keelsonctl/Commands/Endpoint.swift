@@ -43,14 +43,14 @@ struct EndpointHealth: AsyncParsableCommand {
     let endpoints = try await session.endpoints(ofCluster: cluster.cluster)
     let healths = await concurrently(endpoints) { endpoint in
       let begin = ContinuousClock.now
-      var health = Answer.Health(took: .zero, error: nil)
+      var health = CommandResult.Health(took: .zero, error: nil)
       do {
         health.took = try await settings.client(of: [endpoint]).checkHealth()
       } catch {
         health.took = ContinuousClock.now - begin
         health.error = Failure(error).message
       }
-      return Answer.Of(endpoint: endpoint, content: health)
+      return CommandResult.Of(endpoint: endpoint, content: health)
     }
     try session.print(.healths(healths))
     let failed = healths.filter { $0.content.error != nil }
@@ -135,13 +135,13 @@ enum EachEndpoint {
   static func ask<Content: Sendable>(
     _ endpoints: [String], _ settings: Settings, failing: String,
     _ body: (StoreClient) async throws(KeelsonError) -> Content
-  ) async throws(Failure) -> (answered: [Answer.Of<Content>], failure: Failure?) {
-    var answered: [Answer.Of<Content>] = []
+  ) async throws(Failure) -> (answered: [CommandResult.Of<Content>], failure: Failure?) {
+    var answered: [CommandResult.Of<Content>] = []
     var failure: Failure?
     for endpoint in endpoints {
       let client = try settings.client(of: [endpoint])
       do throws(KeelsonError) {
-        answered.append(Answer.Of(endpoint: endpoint, content: try await body(client)))
+        answered.append(CommandResult.Of(endpoint: endpoint, content: try await body(client)))
       } catch {
         Output.writeError("\(failing) \(endpoint) (\(error.message))\n")
         failure = Failure(error)

@@ -148,7 +148,7 @@ struct Get: AsyncParsableCommand {
     if printValueOnly, format != .simple {
       throw Failure.badArguments("print-value-only is only for `--write-out=simple`")
     }
-    let style: Answer.RangeStyle = printValueOnly ? .valuesOnly : .keysAndValues
+    let style: CommandResult.RangeStyle = printValueOnly ? .valuesOnly : .keysAndValues
     guard stream else {
       try session.print(.range(try await session.client.range(request).message, style))
       return

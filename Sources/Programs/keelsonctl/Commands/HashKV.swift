@@ -43,7 +43,7 @@ struct HashKV: AsyncParsableCommand {
     }
     try session.print(
       .fileHash(
-        Answer.FileHash(
+        CommandResult.FileHash(
           hash: found.hash, revision: found.revision.rawValue,
           compactRevision: found.compacted == .zero ? -1 : found.compacted.rawValue)))
   }

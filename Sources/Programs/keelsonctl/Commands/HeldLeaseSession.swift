@@ -106,7 +106,7 @@ struct HeldLeaseSession: Sendable {
       var signal = await interrupted.value
       while !Task.isCancelled {
         // A signal from the terminal has already reached the subprocess.
-        if !signal.isForAll { running.signal(signal.number) }
+        if !signal.isFromTerminal { running.signal(signal.number) }
         signal = await interruption.wait()
       }
     }

@@ -27,12 +27,12 @@ struct LeaseGrant: AsyncParsableCommand {
       throw Failure.badArguments("bad TTL (\(error.message))")
     }
     let session = try Session(global)
-    let answer: LeaseGrantResponse
+    let response: LeaseGrantResponse
     do throws(KeelsonError) {
-      answer = try await session.client.grantLease(seconds: seconds)
+      response = try await session.client.grantLease(seconds: seconds)
     } catch {
       throw Failure(.error, "failed to grant lease (\(error.message))")
     }
-    try session.print(.leaseGrant(answer.message))
+    try session.print(.leaseGrant(response.message))
   }
 }

@@ -22,12 +22,12 @@ struct LeaseRevoke: AsyncParsableCommand {
     }
     let lease = try LeaseArgument.lease(words[0], "bad lease ID arg (%), expecting ID in Hex")
     let session = try Session(global)
-    let answer: LeaseRevokeResponse
+    let response: LeaseRevokeResponse
     do throws(KeelsonError) {
-      answer = try await session.client.revokeLease(lease)
+      response = try await session.client.revokeLease(lease)
     } catch {
       throw Failure(.error, "failed to revoke lease (\(error.message))")
     }
-    try session.print(.leaseRevoke(answer.message, lease: lease))
+    try session.print(.leaseRevoke(response.message, lease: lease))
   }
 }

@@ -25,7 +25,7 @@ struct LeaseTimeToLive: AsyncParsableCommand {
     }
     let lease = try LeaseArgument.lease(words[0], "bad lease ID arg (%), expecting ID in Hex")
     let session = try Session(global)
-    let answer = try await session.client.timeToLive(of: lease, includingKeys: keys)
-    try session.print(.leaseTimeToLive(answer.message, withKeys: keys))
+    let response = try await session.client.timeToLive(of: lease, includingKeys: keys)
+    try session.print(.leaseTimeToLive(response.message, withKeys: keys))
   }
 }

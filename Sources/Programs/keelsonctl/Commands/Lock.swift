@@ -38,34 +38,34 @@ struct Lock: AsyncParsableCommand {
         "lock takes a lock name argument and an optional command to execute")
     }
     let session = try Session(global)
-    let line = try await HeldLeaseSession(session.client, seconds: ttl)
-    let place = try await line.waitForTurn(ArgumentText.bytes(name))
+    let held = try await HeldLeaseSession(session.client, seconds: ttl)
+    let place = try await held.waitForTurn(ArgumentText.bytes(name))
     let command = Array(words.dropFirst())
     if command.isEmpty {
-      try await hold(place, line, session)
+      try await hold(place, held, session)
     } else {
-      try await run(command, place, line)
+      try await run(command, place, held)
     }
   }
 
-  private func hold(_ place: QueuePlace, _ line: HeldLeaseSession, _ session: Session) async throws
+  private func hold(_ place: QueuePlace, _ held: HeldLeaseSession, _ session: Session) async throws
   {
-    let answer = try await session.client.range(RangeRequest(.key(place.key)))
-    guard !answer.records.isEmpty else { throw Failure(.error, "lock lost on init") }
-    try session.print(.range(answer.message, .keysAndValues))
-    switch await line.hold(place) {
-    case .interrupted: await line.close()
+    let response = try await session.client.range(RangeRequest(.key(place.key)))
+    guard !response.records.isEmpty else { throw Failure(.error, "lock lost on init") }
+    try session.print(.range(response.message, .keysAndValues))
+    switch await held.hold(place) {
+    case .interrupted: await held.close()
     case .expired: throw Failure(.error, "session expired")
     }
   }
 
-  private func run(_ command: [String], _ place: QueuePlace, _ line: HeldLeaseSession) async throws
+  private func run(_ command: [String], _ place: QueuePlace, _ held: HeldLeaseSession) async throws
   {
     let variables = [
       "ETCD_LOCK_KEY": String(decoding: place.key, as: UTF8.self),
       "ETCD_LOCK_REV": place.heldRevision.description,
     ]
-    try await line.run(command, adding: variables, holding: place) { await line.close() }
+    try await held.run(command, adding: variables, holding: place) { await held.close() }
   }
 }
 

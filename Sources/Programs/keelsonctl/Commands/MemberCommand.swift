@@ -43,8 +43,8 @@ struct MemberList: AsyncParsableCommand {
         .badFeature, "unknown consistency flag " + GoSyntax.quoted(Array(consistency.utf8)))
     }
     let session = try Session(global, tables: true)
-    let answer = try await session.client.members(isSerializable: consistency == "s")
-    try session.print(.members(answer.message))
+    let response = try await session.client.members(isSerializable: consistency == "s")
+    try session.print(.members(response.message))
   }
 }
 
@@ -70,7 +70,7 @@ struct MemberUpdate: AsyncParsableCommand {
     let member = try MemberArguments.member(words)
     let urls = try MemberArguments.peerURLs(peerUrls)
     let session = try Session(global)
-    let answer = try await session.client.updateMember(member, peerURLs: urls)
-    try session.print(.memberChange(answer.message, member: member, done: "updated in"))
+    let response = try await session.client.updateMember(member, peerURLs: urls)
+    try session.print(.memberChange(response.message, member: member, done: "updated in"))
   }
 }

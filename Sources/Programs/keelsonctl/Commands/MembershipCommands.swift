@@ -69,9 +69,9 @@ struct MemberAdd: AsyncParsableCommand {
         "--promote-when-ready needs --learner: other members can vote immediately")
     }
     let session = try Session(global)
-    let answer = try await session.client.addMember(
+    let response = try await session.client.addMember(
       peerURLs: urls, isLearner: learner, promotesWhenReady: promoteWhenReady)
-    try session.print(.memberAdd(answer.message, name: name))
+    try session.print(.memberAdd(response.message, name: name))
   }
 }
 
@@ -93,8 +93,8 @@ struct MemberRemove: AsyncParsableCommand {
   func run() async throws {
     let member = try MemberArguments.member(words)
     let session = try Session(global)
-    let answer = try await session.client.removeMember(member)
-    try session.print(.memberChange(answer.message, member: member, done: "removed from"))
+    let response = try await session.client.removeMember(member)
+    try session.print(.memberChange(response.message, member: member, done: "removed from"))
   }
 }
 
@@ -116,7 +116,7 @@ struct MemberPromote: AsyncParsableCommand {
   func run() async throws {
     let member = try MemberArguments.member(words)
     let session = try Session(global)
-    let answer = try await session.client.promoteMember(member)
-    try session.print(.memberChange(answer.message, member: member, done: "promoted in"))
+    let response = try await session.client.promoteMember(member)
+    try session.print(.memberChange(response.message, member: member, done: "promoted in"))
   }
 }

@@ -124,7 +124,7 @@ struct MigrateFrom: AsyncParsableCommand {
 
   private func copy(with migration: Migration) async throws {
     if !withoutUsers { try await migration.copyUsers() }
-    try await migration.bringUp()
+    try await migration.synchronize()
     guard cutOver else {
       try await migration.follow { _ in false }
       return

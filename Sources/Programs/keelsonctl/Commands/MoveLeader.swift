@@ -32,9 +32,9 @@ struct MoveLeader: AsyncParsableCommand {
       let client = try session.settings.client(of: [endpoint])
       let status = try await client.status()
       guard status.header.member == status.leader else { continue }
-      let answer = try await client.moveLeader(to: MemberID(target))
+      let response = try await client.moveLeader(to: MemberID(target))
       return try session.print(
-        .movedLeader(answer.message, from: status.leader, to: MemberID(target)))
+        .movedLeader(response.message, from: status.leader, to: MemberID(target)))
     }
     throw Failure.badArguments(
       "no leader endpoint given at [\(session.settings.endpoints.joined(separator: " "))]")

@@ -37,8 +37,8 @@ struct RoleAdd: AsyncParsableCommand {
         "role add command requires role name as its argument")
     }
     let session = try Session(global)
-    let answer = try await session.client.addRole(words[0])
-    try session.print(.authChange(answer.message, "Role \(words[0]) created"))
+    let response = try await session.client.addRole(words[0])
+    try session.print(.authChange(response.message, "Role \(words[0]) created"))
   }
 }
 
@@ -63,8 +63,8 @@ struct RoleDelete: AsyncParsableCommand {
         "role delete command requires role name as its argument")
     }
     let session = try Session(global)
-    let answer = try await session.client.deleteRole(words[0])
-    try session.print(.authChange(answer.message, "Role \(words[0]) deleted"))
+    let response = try await session.client.deleteRole(words[0])
+    try session.print(.authChange(response.message, "Role \(words[0]) deleted"))
   }
 }
 
@@ -157,8 +157,8 @@ struct RoleGrantPermission: AsyncParsableCommand {
     }
     let keys = try range.selection(words.dropFirst(2))
     let session = try Session(global)
-    let answer = try await session.client.grant(Permission(kind, keys), to: words[0])
-    try session.print(.authChange(answer.message, "Role \(words[0]) updated"))
+    let response = try await session.client.grant(Permission(kind, keys), to: words[0])
+    try session.print(.authChange(response.message, "Role \(words[0]) updated"))
   }
 }
 
@@ -186,7 +186,7 @@ struct RoleRevokePermission: AsyncParsableCommand {
     }
     let keys = try range.selection(words.dropFirst())
     let session = try Session(global)
-    let answer = try await session.client.revokePermission(on: keys, from: words[0])
+    let response = try await session.client.revokePermission(on: keys, from: words[0])
     let key = String(decoding: keys.key, as: UTF8.self)
     let text =
       switch keys.rangeEnd {
@@ -195,7 +195,7 @@ struct RoleRevokePermission: AsyncParsableCommand {
       default: "range [\(key), \(String(decoding: keys.rangeEnd, as: UTF8.self)))"
       }
     try session.print(
-      .authChange(answer.message, "Permission of \(text) is revoked from role \(words[0])"))
+      .authChange(response.message, "Permission of \(text) is revoked from role \(words[0])"))
   }
 }
 

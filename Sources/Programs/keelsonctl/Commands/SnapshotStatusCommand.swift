@@ -33,7 +33,7 @@ struct SnapshotStatusCommand: AsyncParsableCommand {
     }
     try session.print(
       .snapshot(
-        Answer.Snapshot(
+        CommandResult.Snapshot(
           hash: status.hash, revision: status.revision.rawValue,
           totalKeys: Int64(status.totalKeys), totalBytes: status.totalSize,
           version: status.version)))

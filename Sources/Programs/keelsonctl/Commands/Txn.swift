@@ -41,7 +41,7 @@ struct Txn: AsyncParsableCommand {
     let transaction = try TransactionText.transaction(
       announce: { if interactive { Output.write($0 + "\n") } },
       nextLine: { () throws(Failure) in try lines.next() })
-    let answer = try await session.client.commit(transaction)
-    try session.print(.transaction(answer.message))
+    let response = try await session.client.commit(transaction)
+    try session.print(.transaction(response.message))
   }
 }

@@ -49,8 +49,8 @@ struct UserAdd: AsyncParsableCommand {
     }
     let session = try Session(global)
     let (name, password) = try nameAndPassword(words[0])
-    let answer = try await session.client.addUser(name, password: password)
-    try session.print(.authChange(answer.message, "User \(name) created"))
+    let response = try await session.client.addUser(name, password: password)
+    try session.print(.authChange(response.message, "User \(name) created"))
   }
 
   /// Prompts for the password unless it was given. A password on the command line is visible to other local users.
@@ -87,8 +87,8 @@ struct UserDelete: AsyncParsableCommand {
         "user delete command requires user name as its argument")
     }
     let session = try Session(global)
-    let answer = try await session.client.deleteUser(words[0])
-    try session.print(.authChange(answer.message, "User \(words[0]) deleted"))
+    let response = try await session.client.deleteUser(words[0])
+    try session.print(.authChange(response.message, "User \(words[0]) deleted"))
   }
 }
 
@@ -178,8 +178,8 @@ struct UserPassword: AsyncParsableCommand {
     }
     let session = try Session(global)
     let password = try PasswordPrompt.newPassword(for: words[0], interactive: interactive)
-    let answer = try await session.client.changePassword(of: words[0], to: password)
-    try session.print(.authChange(answer.message, "Password updated"))
+    let response = try await session.client.changePassword(of: words[0], to: password)
+    try session.print(.authChange(response.message, "Password updated"))
   }
 }
 
@@ -204,9 +204,9 @@ struct UserGrantRole: AsyncParsableCommand {
         "user grant command requires user name and role name as its argument")
     }
     let session = try Session(global)
-    let answer = try await session.client.grantRole(words[1], to: words[0])
+    let response = try await session.client.grantRole(words[1], to: words[0])
     try session.print(
-      .authChange(answer.message, "Role \(words[1]) is granted to user \(words[0])"))
+      .authChange(response.message, "Role \(words[1]) is granted to user \(words[0])"))
   }
 }
 
@@ -231,8 +231,8 @@ struct UserRevokeRole: AsyncParsableCommand {
         "user revoke-role requires user name and role name as its argument")
     }
     let session = try Session(global)
-    let answer = try await session.client.revokeRole(words[1], from: words[0])
+    let response = try await session.client.revokeRole(words[1], from: words[0])
     try session.print(
-      .authChange(answer.message, "Role \(words[1]) is revoked from user \(words[0])"))
+      .authChange(response.message, "Role \(words[1]) is revoked from user \(words[0])"))
   }
 }

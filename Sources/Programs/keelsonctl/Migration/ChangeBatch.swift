@@ -43,7 +43,7 @@ struct ChangeBatch {
   }
 
   /// Returns whether a change fits: the batch must stay within the server's limits, and must not write a key twice.
-  func takes(_ change: Change) -> Bool {
+  func canAdd(_ change: Change) -> Bool {
     operations.isEmpty
       || operations.count + change.operations.count <= operationsMax
         && byteCount + change.byteCount <= bytesMax && keys.isDisjoint(with: change.keys)

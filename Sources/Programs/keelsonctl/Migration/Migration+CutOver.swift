@@ -76,7 +76,7 @@ extension Migration {
       let verdict = try await compare()
       // The comparison is only valid if the source did not change in the meantime.
       if try await sourceRevision() == position { return verdict }
-      meter.say("the source was written to while it was compared: waiting again")
+      progress.log("the source was written to while it was compared: waiting again")
     }
   }
 
@@ -85,7 +85,7 @@ extension Migration {
   ) async throws {
     var last = (revision: Revision.zero, since: ContinuousClock.now)
     var nextLook = ContinuousClock.now
-    meter.say(
+    progress.log(
       "stop all clients of the source; waiting until nobody has written to it for \(GoSyntax.text(quiet))"
     )
     try await follow { position in
@@ -107,7 +107,7 @@ extension Migration {
   /// Grants the source's leases in the destination with their full TTL, and attaches their keys. This happens last,
   /// because a lease copied earlier could expire in the destination while its owner renews it at the source.
   private func copyLeases() async throws {
-    var (granted, hung) = (0, 0)
+    var (granted, attached) = (0, 0)
     for lease in try await source.leases().leases {
       let there = try await source.timeToLive(of: lease, includingKeys: true)
       guard there.remainingSeconds > 0 else { continue }
@@ -115,18 +115,18 @@ extension Migration {
       if here.exists {
         // The lease is from an earlier attempt, so its TTL is stale. Detach its keys first, or revoking it would delete
         // them.
-        try await hang(here.keys, on: .none)
+        try await attach(here.keys, on: .none)
         try await destination.revokeLease(lease)
       }
       _ = try await destination.grantLease(seconds: there.grantedSeconds, lease: lease)
       granted += 1
-      hung += there.keys.count
-      try await hang(there.keys, on: lease)
+      attached += there.keys.count
+      try await attach(there.keys, on: lease)
     }
-    if granted > 0 { meter.say("granted \(granted) leases, with \(hung) keys on them") }
+    if granted > 0 { progress.log("granted \(granted) leases, with \(attached) keys on them") }
   }
 
-  private func hang(_ keys: [Bytes], on lease: LeaseID) async throws {
+  private func attach(_ keys: [Bytes], on lease: LeaseID) async throws {
     var changes: [Operation] = []
     var bytes = 0
     for key in keys {
@@ -196,7 +196,7 @@ extension Migration {
 private struct RecordIterator {
   private var pages: StorePages
   private var records: [KeyValue] = []
-  private var place = 0
+  private var index = 0
   private let reserved: ReservedKeys
 
   var revision: Revision { pages.revision }
@@ -207,11 +207,11 @@ private struct RecordIterator {
   }
 
   mutating func next() async throws(KeelsonError) -> KeyValue? {
-    while place == records.count {
+    while index == records.count {
       guard let page = try await pages.next() else { return nil }
-      (records, place) = (page.records.filter { !reserved.contains($0.key) }, 0)
+      (records, index) = (page.records.filter { !reserved.contains($0.key) }, 0)
     }
-    defer { place += 1 }
-    return records[place]
+    defer { index += 1 }
+    return records[index]
   }
 }

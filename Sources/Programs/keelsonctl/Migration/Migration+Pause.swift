@@ -14,7 +14,7 @@ extension Migration {
       try await destination.commit(pause)
     } catch {
       guard error.code == .permissionDenied else { throw error }
-      meter.say(
+      progress.log(
         "if the destination serves the Kubernetes API, its controllers keep running: only root can pause them"
       )
       return try await body()

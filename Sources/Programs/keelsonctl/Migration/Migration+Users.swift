@@ -15,7 +15,8 @@ extension Migration {
       guard [.permissionDenied, .unauthenticated, .authenticationFailed].contains(error.code) else {
         throw error
       }
-      meter.say("users and roles are not copied: the source denies listing them (\(error.message))")
+      progress.log(
+        "users and roles are not copied: the source denies listing them (\(error.message))")
       return
     }
     if roles.isEmpty, users.isEmpty { return }
@@ -41,7 +42,7 @@ extension Migration {
       }
     }
     if added.isEmpty { return }
-    meter.say(
+    progress.log(
       "made \(added.count) users, with random passwords: set each with 'keelsonctl user passwd', "
         + "then enable authentication with 'keelsonctl auth enable'")
   }

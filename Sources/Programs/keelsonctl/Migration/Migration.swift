@@ -10,14 +10,14 @@ final class Migration {
   /// The approximate size of a transaction on the destination, below any server's request limit.
   static let transactionBytes = 1 << 20
   /// How long to retry while the destination is unavailable.
-  private static let patience = Duration.seconds(60)
+  private static let retryTimeout = Duration.seconds(60)
   /// The maximum number of attempts if the source keeps compacting the revision being copied.
   private static let attemptsMax = 20
 
   let source: StoreClient
   let destination: StoreClient
   let operationsMax: Int
-  let meter = MigrationMeter()
+  let progress = MigrationProgress()
   /// The last revision of the source that has been applied to the destination.
   private(set) var position = Revision.zero
   /// Whether the destination may already have keys, which must then be compared.
@@ -41,18 +41,18 @@ final class Migration {
           + "which deletes keys that the source does not have")
     }
     reconciles = overwrites
-    meter.say(
+    progress.log(
       "source: revision \(there.header.revision), \(there.count) keys; "
         + "destination: revision \(here.header.revision), \(here.count) keys")
-    meter.expect(keys: there.count)
+    progress.expect(keys: there.count)
     reserved = try await ReservedKeys(source: source, destination: destination)
     var request = RangeRequest(.prefix(ReservedKeys.prefix))
     request.keysOnly = true
     let skipped = try await source.range(request).records.count { reserved.contains($0.key) }
     if skipped > 0 {
-      meter.say("not copied: \(skipped) keys of the source under /keelson/, which is reserved")
+      progress.log("not copied: \(skipped) keys of the source under /keelson/, which is reserved")
     }
-    if let warning = reserved.warning { meter.say(warning) }
+    if let warning = reserved.warning { progress.log(warning) }
   }
 
   private func count(_ store: StoreClient, _ keys: KeySelection = .all) async throws(KeelsonError)
@@ -71,13 +71,13 @@ final class Migration {
 
   /// Makes the destination equal to the source at one revision. If the source compacts that revision during the copy,
   /// restarts at a later one and writes only the differences.
-  func bringUp() async throws {
+  func synchronize() async throws {
     for _ in 0..<Self.attemptsMax {
       do {
         try await copyAll()
         return
       } catch let error as KeelsonError where error.code == .compacted {
-        meter.say(
+        progress.log(
           "the source has compacted its revision \(position) away: comparing with a later one")
         reconciles = true
       }
@@ -89,7 +89,7 @@ final class Migration {
 
   private func copyAll() async throws {
     var pages = StorePages(source, bytes: Self.pageBytes)
-    meter.beginCopy()
+    progress.beginCopy()
     while let page = try await pages.next() {
       position = pages.revision
       var changes: [Operation] = []
@@ -99,12 +99,12 @@ final class Migration {
         changes = page.records.map { .put(PutRequest($0.key, $0.value)) }
       }
       try await write(changes)
-      meter.copied(keys: page.records.count, bytes: page.byteCount)
+      progress.copied(keys: page.records.count, bytes: page.byteCount)
     }
     position = pages.revision
     // The destination now has keys, so a restarted copy must compare them.
     reconciles = true
-    meter.endCopy(at: position)
+    progress.endCopy(at: position)
   }
 
   /// Returns the operations that make the destination equal to a page within the page's key range.
@@ -148,14 +148,16 @@ final class Migration {
 
   /// Commits with retries. The transaction must be idempotent: unconditional puts and deletions.
   func commit(_ transaction: Transaction) async throws {
-    let deadline = ContinuousClock.now + Self.patience
+    let deadline = ContinuousClock.now + Self.retryTimeout
     while true {
       do throws(KeelsonError) {
         try await destination.commit(transaction)
         return
       } catch {
-        let mayPass: Set<KeelsonError.Code> = [.unavailable, .connectionFailed, .deadlineExceeded]
-        guard mayPass.contains(error.code), ContinuousClock.now < deadline else {
+        let transientCodes: Set<KeelsonError.Code> = [
+          .unavailable, .connectionFailed, .deadlineExceeded,
+        ]
+        guard transientCodes.contains(error.code), ContinuousClock.now < deadline else {
           throw Failure(
             .error,
             "the destination rejected a write: \(error.message); when it has recovered, run the"
@@ -178,9 +180,9 @@ final class Migration {
         try await followOnce(until: isDone)
         return
       } catch let error as KeelsonError where error.code == .compacted {
-        meter.say(
+        progress.log(
           "the source has compacted its revision \(position) away: comparing with a later one")
-        try await bringUp()
+        try await synchronize()
       }
     }
   }
@@ -205,7 +207,7 @@ final class Migration {
       case .nothing: break
       case .end: return
       }
-      meter.followed(to: position)
+      progress.followed(to: position)
       if try await isDone(position) { return }
     }
   }
@@ -214,13 +216,13 @@ final class Migration {
   private func apply(_ response: WatchResponse) async throws {
     var batch = ChangeBatch(operationsMax: operationsMax, bytesMax: Self.transactionBytes)
     for change in ChangeBatch.revisions(of: response) {
-      if !batch.takes(change) {
+      if !batch.canAdd(change) {
         try await write(&batch)
       }
       batch.add(change)
     }
     try await write(&batch)
-    meter.count(events: response.events.count)
+    progress.count(events: response.events.count)
   }
 
   private func write(_ batch: inout ChangeBatch) async throws {

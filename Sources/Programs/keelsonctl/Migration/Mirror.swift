@@ -16,8 +16,8 @@ final class Mirror: Sendable {
   let written = Atomic<Int>(0)
   private struct State {
     /// Whether the destination has ever responded.
-    var hasAnswered = false
-    var isAway = false
+    var hasResponded = false
+    var isUnavailable = false
     var nextRevision: Revision?
   }
   private let state = Mutex(State())
@@ -73,7 +73,7 @@ final class Mirror: Sendable {
     request.limit = 10_000
     while true {
       let asked = request
-      let found = try await patiently { () async throws(KeelsonError) in
+      let found = try await retrying { () async throws(KeelsonError) in
         try await self.destination.range(asked)
       }
       for record in found.records
@@ -119,33 +119,33 @@ final class Mirror: Sendable {
 
   /// Commits with retries. The transaction must be idempotent: unconditional puts and deletions.
   private func write(_ transaction: Transaction) async throws(KeelsonError) {
-    _ = try await patiently { () async throws(KeelsonError) in
+    _ = try await retrying { () async throws(KeelsonError) in
       try await self.destination.commit(transaction)
     }
   }
 
   /// Retries transient errors indefinitely once the destination has responded. Before that, an error more likely means
   /// a wrong address.
-  private func patiently<Answer>(
-    _ call: () async throws(KeelsonError) -> Answer
-  ) async throws(KeelsonError) -> Answer {
+  private func retrying<Response>(
+    _ call: () async throws(KeelsonError) -> Response
+  ) async throws(KeelsonError) -> Response {
     while true {
       do throws(KeelsonError) {
-        let answer = try await call()
-        let wasAway = state.withLock { state in
-          defer { (state.hasAnswered, state.isAway) = (true, false) }
-          return state.isAway
+        let response = try await call()
+        let wasUnavailable = state.withLock { state in
+          defer { (state.hasResponded, state.isUnavailable) = (true, false) }
+          return state.isUnavailable
         }
-        if wasAway { Output.writeError("the destination is back\n") }
-        return answer
+        if wasUnavailable { Output.writeError("the destination is back\n") }
+        return response
       } catch {
         let passing: Set<KeelsonError.Code> = [.unavailable, .connectionFailed, .deadlineExceeded]
-        let (hasAnswered, wasAway) = state.withLock { state in
-          defer { state.isAway = true }
-          return (state.hasAnswered, state.isAway)
+        let (hasResponded, wasUnavailable) = state.withLock { state in
+          defer { state.isUnavailable = true }
+          return (state.hasResponded, state.isUnavailable)
         }
-        guard hasAnswered, passing.contains(error.code) else { throw error }
-        if !wasAway { Output.writeError("waiting for the destination: \(error.message)\n") }
+        guard hasResponded, passing.contains(error.code) else { throw error }
+        if !wasUnavailable { Output.writeError("waiting for the destination: \(error.message)\n") }
       }
       do { try await Task.sleep(for: Self.pause) } catch {
         throw KeelsonError(.cancelled, "the copy was cancelled")

@@ -38,10 +38,10 @@ struct StorePages {
     guard let first = next else { return nil }
     var request = RangeRequest(KeySelection(key: first, rangeEnd: end), revision: revision)
     request.limit = limit
-    let answer = try await store.range(request)
-    if revision == .zero { revision = answer.header.revision }
-    var page = StorePage(records: answer.records, keys: request.keys)
-    if answer.hasMore, let last = page.records.last {
+    let response = try await store.range(request)
+    if revision == .zero { revision = response.header.revision }
+    var page = StorePage(records: response.records, keys: request.keys)
+    if response.hasMore, let last = page.records.last {
       // Continue at the successor of the last key.
       next = last.key + [0]
       page.keys.rangeEnd = last.key + [0]

@@ -24,11 +24,11 @@ struct KeelsonStore: WritableObjectStore {
     var request = RangeRequest(keys, revision: revision)
     request.limit = Int64(limit)
     do throws(KeelsonError) {
-      let answer = try await client.range(request)
+      let response = try await client.range(request)
       return RecordPage(
-        records: answer.records.map(StoredRecord.init), hasMore: answer.hasMore,
+        records: response.records.map(StoredRecord.init), hasMore: response.hasMore,
         // The header of a later page has the newest revision, but paging must stay at the first page's.
-        revision: revision == .zero ? answer.header.revision : revision)
+        revision: revision == .zero ? response.header.revision : revision)
     } catch {
       throw StoreFailure(error)
     }
@@ -42,8 +42,8 @@ struct KeelsonStore: WritableObjectStore {
       transaction.success = part.map { key in
         .range(RangeRequest(key.last == UInt8(ascii: "/") ? .prefix(key) : .key(key)))
       }
-      let answer: TransactionResponse
-      do throws(KeelsonError) { answer = try await client.commit(transaction) } catch {
+      let response: TransactionResponse
+      do throws(KeelsonError) { response = try await client.commit(transaction) } catch {
         var failure = StoreFailure(error)
         if error.code == .permissionDenied {
           let names = part.map { String(decoding: $0, as: UTF8.self) }
@@ -52,7 +52,7 @@ struct KeelsonStore: WritableObjectStore {
         }
         throw failure
       }
-      for case .range(let found) in answer.results {
+      for case .range(let found) in response.results {
         records += found.records.map(StoredRecord.init)
       }
     }
@@ -76,12 +76,12 @@ struct KeelsonStore: WritableObjectStore {
     transaction.failure = changes.conditions.prefix(1).map {
       .range(RangeRequest(.key($0.key)))
     }
-    let answer: TransactionResponse
-    do throws(KeelsonError) { answer = try await client.commit(transaction) } catch {
+    let response: TransactionResponse
+    do throws(KeelsonError) { response = try await client.commit(transaction) } catch {
       throw StoreFailure(error)
     }
-    if answer.succeeded { return .written(answer.header.revision) }
-    guard case .range(let found)? = answer.results.first else {
+    if response.succeeded { return .written(response.header.revision) }
+    guard case .range(let found)? = response.results.first else {
       throw StoreFailure("the server's transaction response is incomplete", isFinal: true)
     }
     return .conflict(found.records.first.map(StoredRecord.init))
@@ -93,7 +93,7 @@ extension KeelsonStore {
   func content<Content>(
     at key: Bytes, _ read: (Bytes) -> Content?
   ) async throws(Failure) -> (value: Content, revision: Revision)? {
-    let found = try await reaching { () async throws(StoreFailure) in
+    let found = try await mappingFailure { () async throws(StoreFailure) in
       try await record(key, revision: .zero)
     }
     guard let found else { return nil }

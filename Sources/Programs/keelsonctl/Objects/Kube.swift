@@ -18,7 +18,7 @@ struct Kube: AsyncParsableCommand {
 }
 
 /// Runs `body`, and converts a `StoreFailure` to a `Failure`.
-func reaching<Result>(
+func mappingFailure<Result>(
   _ body: () async throws(StoreFailure) -> Result
 ) async throws(Failure) -> Result {
   do throws(StoreFailure) {

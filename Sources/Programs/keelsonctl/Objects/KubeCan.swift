@@ -50,7 +50,7 @@ struct KubeCan: AsyncParsableCommand {
     let store = KeelsonStore(client: session.client)
     let request = try await request(words[1], words[2], store)
     let requester = requester(words[0])
-    let (roles, nodes) = try await reaching { () async throws(StoreFailure) in
+    let (roles, nodes) = try await mappingFailure { () async throws(StoreFailure) in
       (
         try await Self.index(RBACIndex.self, of: store),
         requester.node == nil ? NodeIndex() : try await Self.index(NodeIndex.self, of: store)
@@ -104,7 +104,7 @@ struct KubeCan: AsyncParsableCommand {
   ) async throws(Failure) -> ResourceType? {
     if word == "*" { return nil }
     if let type = ResourceTable.kubernetes.type(named: word) { return type }
-    let table = try await reaching { () async throws(StoreFailure) in
+    let table = try await mappingFailure { () async throws(StoreFailure) in
       try await ObjectReader(store).table()
     }
     return table.type(named: word)

@@ -67,7 +67,7 @@ struct KubeDelete: AsyncParsableCommand {
     try scope.check()
     let session = try Session(global)
     let store = KeelsonStore(client: session.client)
-    let catalogue = ObjectReader(store)
+    let objectReader = ObjectReader(store)
     var deletion = ObjectDeletion(in: store, now: { WallClock.seconds })
     deletion.isDryRun = dryRun
     deletion.isForced = force
@@ -77,12 +77,12 @@ struct KubeDelete: AsyncParsableCommand {
       guard words.isEmpty, !all, filter.isEmpty else {
         throw Failure.badArguments("objects are named either by files or by kinds, not by both")
       }
-      for target in try await targets(ofFiles: catalogue, &failures) {
+      for target in try await targets(ofFiles: objectReader, &failures) {
         count += 1
         try await delete(target, deletion, &failures)
       }
     } else {
-      let query = try await KubeQuery(words, command: "delete", in: catalogue)
+      let query = try await KubeQuery(words, command: "delete", in: objectReader)
       try check(query, filter)
       for request in query.requests {
         let namespace = scope.namespace(of: request.type)
@@ -92,8 +92,8 @@ struct KubeDelete: AsyncParsableCommand {
             Target(type: request.type, namespace: namespace, name: name), deletion, &failures)
         }
         if !request.names.isEmpty { continue }
-        var pages = catalogue.pages(request.type, namespace: namespace)
-        while let page = try await reaching({ () async throws(StoreFailure) in
+        var pages = objectReader.pages(request.type, namespace: namespace)
+        while let page = try await mappingFailure({ () async throws(StoreFailure) in
           try await pages.next()
         }) {
           for object in filter.matching(page) {
@@ -126,7 +126,7 @@ struct KubeDelete: AsyncParsableCommand {
   private func delete(
     _ target: Target, _ deletion: ObjectDeletion<KeelsonStore>, _ failures: inout [String]
   ) async throws(Failure) {
-    let outcome = try await reaching { () async throws(StoreFailure) in
+    let outcome = try await mappingFailure { () async throws(StoreFailure) in
       try await deletion.delete(target.type, namespace: target.namespace, name: target.name)
     }
     let kind = target.type.singular + (target.type.group.isEmpty ? "" : ".\(target.type.group)")
@@ -159,7 +159,7 @@ struct KubeDelete: AsyncParsableCommand {
   /// Returns the objects in the manifests, with namespaces last so that their contents are deleted first. Unknown kinds
   /// are added to `failures`.
   private func targets(
-    ofFiles catalogue: ObjectReader<KeelsonStore>, _ failures: inout [String]
+    ofFiles objectReader: ObjectReader<KeelsonStore>, _ failures: inout [String]
   ) async throws(Failure) -> [Target] {
     let names = filename.flatMap { $0.split(separator: ",").map(String.init) }
     var table = ResourceTable.kubernetes
@@ -169,7 +169,9 @@ struct KubeDelete: AsyncParsableCommand {
       var type = table.type(apiVersion: identity.apiVersion, kind: identity.kind)
       if type == nil, !hasAll {
         hasAll = true
-        table = try await reaching { () async throws(StoreFailure) in try await catalogue.table() }
+        table = try await mappingFailure { () async throws(StoreFailure) in
+          try await objectReader.table()
+        }
         type = table.type(apiVersion: identity.apiVersion, kind: identity.kind)
       }
       guard let type else {

@@ -33,8 +33,8 @@ struct KubeDescribe: AsyncParsableCommand {
     let filter = try selectors.filter()
     try scope.check()
     let session = try Session(global)
-    let catalogue = ObjectReader(KeelsonStore(client: session.client))
-    let query = try await KubeQuery(words, command: "describe", in: catalogue)
+    let objectReader = ObjectReader(KeelsonStore(client: session.client))
+    let query = try await KubeQuery(words, command: "describe", in: objectReader)
     if !filter.isEmpty, query.hasNames {
       throw Failure.badArguments("names cannot be combined with selectors")
     }
@@ -47,19 +47,21 @@ struct KubeDescribe: AsyncParsableCommand {
       try filter.check(request.type, query.table.schema)
       let namespace = scope.namespace(of: request.type)
       for name in request.names {
-        let object = try await reaching { () async throws(StoreFailure) in
-          try await catalogue.object(request.type, namespace: namespace, name: name)
+        let object = try await mappingFailure { () async throws(StoreFailure) in
+          try await objectReader.object(request.type, namespace: namespace, name: name)
         }
         if let object {
-          try await describe(object, catalogue, &count)
+          try await describe(object, objectReader, &count)
           continue
         }
         let before = count
-        try await describe(request.type, namespace, catalogue, &count) { $0.name.hasPrefix(name) }
+        try await describe(request.type, namespace, objectReader, &count) {
+          $0.name.hasPrefix(name)
+        }
         if count == before { missing.append("\(request.type.qualifiedName) \"\(name)\" not found") }
       }
       if request.names.isEmpty {
-        try await describe(request.type, namespace, catalogue, &count) {
+        try await describe(request.type, namespace, objectReader, &count) {
           !filter.matching([$0]).isEmpty
         }
       }
@@ -69,23 +71,24 @@ struct KubeDescribe: AsyncParsableCommand {
   }
 
   private func describe(
-    _ type: ResourceType, _ namespace: String?, _ catalogue: ObjectReader<KeelsonStore>,
-    _ count: inout Int, where isMeant: (StoredObject) -> Bool
+    _ type: ResourceType, _ namespace: String?, _ objectReader: ObjectReader<KeelsonStore>,
+    _ count: inout Int, where matches: (StoredObject) -> Bool
   ) async throws(Failure) {
-    var pages = catalogue.pages(type, namespace: namespace)
-    while let page = try await reaching({ () async throws(StoreFailure) in try await pages.next() })
-    {
-      for object in page where isMeant(object) { try await describe(object, catalogue, &count) }
+    var pages = objectReader.pages(type, namespace: namespace)
+    while let page = try await mappingFailure({ () async throws(StoreFailure) in
+      try await pages.next()
+    }) {
+      for object in page where matches(object) { try await describe(object, objectReader, &count) }
     }
   }
 
   private func describe(
-    _ object: StoredObject, _ catalogue: ObjectReader<KeelsonStore>, _ count: inout Int
+    _ object: StoredObject, _ objectReader: ObjectReader<KeelsonStore>, _ count: inout Int
   ) async throws(Failure) {
     var events: [Value] = []
     if showEvents {
-      events = try await reaching { () async throws(StoreFailure) in
-        try await catalogue.events(about: object)
+      events = try await mappingFailure { () async throws(StoreFailure) in
+        try await objectReader.events(about: object)
       }
     }
     var description = ObjectDescription(now: WallClock.seconds)

@@ -40,7 +40,7 @@ struct KubeExplain: AsyncParsableCommand {
     var found = Self.split(words[0], table)
     if found == nil {
       let session = try Session(global)
-      table = try await reaching { () async throws(StoreFailure) in
+      table = try await mappingFailure { () async throws(StoreFailure) in
         try await ObjectReader(KeelsonStore(client: session.client)).table()
       }
       found = Self.split(words[0], table)

@@ -105,8 +105,8 @@ struct KubeGet: AsyncParsableCommand {
     let time = try at.map { try PastTime($0) }
     let session = try Session(global)
     let revision = try await time?.revision(in: session.client) ?? Revision(revision ?? 0)
-    let catalogue = ObjectReader(KeelsonStore(client: session.client))
-    let query = try await KubeQuery(words, command: "get", in: catalogue)
+    let objectReader = ObjectReader(KeelsonStore(client: session.client))
+    let query = try await KubeQuery(words, command: "get", in: objectReader)
     try check(query, filter)
     var options = ObjectPrinter.Options(style: style, table: tableStyle(query, style))
     options.showsTitles = !noHeaders
@@ -116,12 +116,13 @@ struct KubeGet: AsyncParsableCommand {
     options.showsEvents = outputWatchEvents && isWatch
     if isWatch {
       var watch = ObjectWatch(
-        client: session.client, catalogue: catalogue, request: query.requests[0], filter: filter,
+        client: session.client, objectReader: objectReader, request: query.requests[0],
+        filter: filter,
         namespace: scope.namespace(of: query.requests[0].type), printer: ObjectPrinter(options))
       try await watch.run(from: revision, listsFirst: !watchOnly)
       return
     }
-    try await show(query, filter, catalogue, ObjectPrinter(options), at: revision)
+    try await show(query, filter, objectReader, ObjectPrinter(options), at: revision)
   }
 
   private func orderOfObjects() throws(Failure) -> ObjectOrder? {
@@ -161,7 +162,7 @@ struct KubeGet: AsyncParsableCommand {
   }
 
   private func show(
-    _ query: KubeQuery, _ filter: ObjectFilter, _ catalogue: ObjectReader<KeelsonStore>,
+    _ query: KubeQuery, _ filter: ObjectFilter, _ objectReader: ObjectReader<KeelsonStore>,
     _ printer: ObjectPrinter, at revision: Revision
   ) async throws {
     var printer = printer
@@ -172,8 +173,8 @@ struct KubeGet: AsyncParsableCommand {
     for request in query.requests {
       let namespace = scope.namespace(of: request.type)
       if request.names.isEmpty {
-        var pages = catalogue.pages(request.type, namespace: namespace, revision: revision)
-        while let page = try await reaching({ () async throws(StoreFailure) in
+        var pages = objectReader.pages(request.type, namespace: namespace, revision: revision)
+        while let page = try await mappingFailure({ () async throws(StoreFailure) in
           try await pages.next()
         }) {
           try printer.add(filter.matching(page))
@@ -182,8 +183,8 @@ struct KubeGet: AsyncParsableCommand {
         revision = pages.revision
       }
       for name in request.names {
-        let object = try await reaching { [revision] () async throws(StoreFailure) in
-          try await catalogue.object(
+        let object = try await mappingFailure { [revision] () async throws(StoreFailure) in
+          try await objectReader.object(
             request.type, namespace: namespace, name: name, revision: revision)
         }
         if let object {

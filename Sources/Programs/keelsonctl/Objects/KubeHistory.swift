@@ -53,8 +53,8 @@ struct KubeHistory: AsyncParsableCommand {
       throw Failure.badArguments("names cannot be combined with --all-namespaces")
     }
     let session = try Session(global)
-    let catalogue = ObjectReader(KeelsonStore(client: session.client))
-    let query = try await KubeQuery(words, command: "history", in: catalogue)
+    let objectReader = ObjectReader(KeelsonStore(client: session.client))
+    let query = try await KubeQuery(words, command: "history", in: objectReader)
     guard query.isOne, let request = query.requests.first, let name = request.names.first else {
       throw Failure.badArguments("kube history command needs the kind and the name of one object")
     }

@@ -118,13 +118,15 @@ struct KubeQuery {
   ///
   /// CRDs are only read if some kind is not built in.
   init(
-    _ words: [String], command: String, in catalogue: ObjectReader<KeelsonStore>
+    _ words: [String], command: String, in objectReader: ObjectReader<KeelsonStore>
   ) async throws(Failure) {
     let asked = try Self.split(words, command: command)
     table = .kubernetes
     let known = table
     if asked.contains(where: { known.type(named: $0.kind) == nil }) {
-      table = try await reaching { () async throws(StoreFailure) in try await catalogue.table() }
+      table = try await mappingFailure { () async throws(StoreFailure) in
+        try await objectReader.table()
+      }
     }
     requests = []
     for (kind, names) in asked {

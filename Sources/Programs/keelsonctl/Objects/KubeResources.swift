@@ -68,10 +68,10 @@ struct KubeResources: AsyncParsableCommand {
       throw Failure.badArguments("--sort-by takes name or kind")
     }
     let session = try Session(global)
-    let table = try await reaching { () async throws(StoreFailure) in
+    let table = try await mappingFailure { () async throws(StoreFailure) in
       try await ObjectReader(KeelsonStore(client: session.client)).table()
     }
-    let types = ordered(table.types.filter(isMeant))
+    let types = ordered(table.types.filter(matches))
     if output == "name" {
       Output.write(types.map { TerminalText.printable($0.qualifiedName) + "\n" }.joined())
       return
@@ -91,7 +91,7 @@ struct KubeResources: AsyncParsableCommand {
     Output.write(layout.lines(rows, withTitles: !noHeaders))
   }
 
-  private func isMeant(_ type: ResourceType) -> Bool {
+  private func matches(_ type: ResourceType) -> Bool {
     func has(_ wanted: String?, _ present: [String]) -> Bool {
       (wanted ?? "").split(separator: ",").allSatisfy { present.contains(String($0)) }
     }

@@ -35,7 +35,7 @@ struct KubeRevoke: AsyncParsableCommand {
     let store = KeelsonStore(client: try Session(global).client)
     while true {
       let transaction = try await change(for: name, in: store)
-      let outcome = try await reaching { () async throws(StoreFailure) in
+      let outcome = try await mappingFailure { () async throws(StoreFailure) in
         try await store.commit(transaction)
       }
       // Retry after a conflict with a concurrent write.

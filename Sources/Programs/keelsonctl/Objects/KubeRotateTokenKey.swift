@@ -46,7 +46,7 @@ struct KubeRotateTokenKey: AsyncParsableCommand {
       let all = try keys(with: new, stored?.value.privateKeys ?? [])
       let change = RecordTransaction(
         StoredTokenKeys.key, changedAt: stored?.revision ?? .zero, value: all.encoded)
-      let outcome = try await reaching { () async throws(StoreFailure) in
+      let outcome = try await mappingFailure { () async throws(StoreFailure) in
         try await store.commit(change)
       }
       // Retry after a conflict with a concurrent write.

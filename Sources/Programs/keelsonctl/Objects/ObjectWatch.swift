@@ -7,7 +7,7 @@ internal import Serialization
 /// Shows the objects of a kind, and then each that changes, until the program is interrupted.
 struct ObjectWatch {
   let client: StoreClient
-  let catalogue: ObjectReader<KeelsonStore>
+  let objectReader: ObjectReader<KeelsonStore>
   let request: KubeQuery.Request
   let filter: ObjectFilter
   let namespace: String?
@@ -38,9 +38,10 @@ struct ObjectWatch {
 
   /// Prints the existing objects, and returns the revision of the list.
   private mutating func list(at revision: Revision) async throws -> Revision {
-    var pages = catalogue.pages(request.type, namespace: namespace, revision: revision)
-    while let page = try await reaching({ () async throws(StoreFailure) in try await pages.next() })
-    {
+    var pages = objectReader.pages(request.type, namespace: namespace, revision: revision)
+    while let page = try await mappingFailure({ () async throws(StoreFailure) in
+      try await pages.next()
+    }) {
       for object in filter.matching(page) where isNamed(object) {
         try printer.add(object, event: "ADDED")
       }

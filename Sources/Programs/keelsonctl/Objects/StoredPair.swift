@@ -39,7 +39,7 @@ struct StoredPair {
   static func find(
     _ key: Bytes, isPrefix: Bool, revision: Revision, in store: KeelsonStore
   ) async throws(Failure) -> [StoredPair] {
-    try await reaching { () async throws(StoreFailure) in
+    try await mappingFailure { () async throws(StoreFailure) in
       guard isPrefix else {
         let record = try await store.record(key, revision: revision)
         return record.map { [StoredPair(key: $0.key, value: $0.value)] } ?? []

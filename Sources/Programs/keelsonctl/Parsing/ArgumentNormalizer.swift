@@ -35,7 +35,7 @@ enum ArgumentNormalizer {
         deferred.append(argument)
         // --prefix takes a value in some commands.
         if argument == "--prefix", let next = arguments[position...].first, !next.hasPrefix("-"),
-          CommandTree.stranger(among: [next]) != nil
+          CommandTree.unknownSubcommand(among: [next]) != nil
         {
           deferred.append(next)
           position += 1
@@ -47,15 +47,15 @@ enum ArgumentNormalizer {
         flag.value = nil
       }
       if FlagTable.globalSwitches.contains(flag.name) {
-        let isOn = try flag.truth()
+        let isOn = try flag.boolean()
         globals.append((isOn ? "--" : "--no-") + flag.name)
       } else if FlagTable.invertedSwitches.contains(flag.name) {
-        own.append((try flag.truth() ? "--" : "--no-") + flag.name)
+        own.append((try flag.boolean() ? "--" : "--no-") + flag.name)
       } else if flag.name == "interactive", command == "user" {
         // `--interactive` defaults to true for `user`, and to false for other commands.
-        own.append(try flag.truth() ? "--interactive" : "--no-interactive")
+        own.append(try flag.boolean() ? "--interactive" : "--no-interactive")
       } else if FlagTable.switches.contains(flag.name), !isOption(flag, of: command) {
-        if try flag.truth() { own.append("--" + flag.name) }
+        if try flag.boolean() { own.append("--" + flag.name) }
       } else if FlagTable.globalOptions.contains(flag.name) || FlagTable.options.contains(flag.name)
         || isOption(flag, of: command)
       {
@@ -110,19 +110,19 @@ enum ArgumentNormalizer {
       }
     }
 
-    func truth() throws(Failure) -> Bool {
+    func boolean() throws(Failure) -> Bool {
       guard let value else { return true }
       // kubectl distinguishes client-side from server-side dry runs. Here they are the same.
-      if name == "dry-run", let truth = ["client": true, "server": true, "none": false][value] {
-        return truth
+      if name == "dry-run", let boolean = ["client": true, "server": true, "none": false][value] {
+        return boolean
       }
-      guard let truth = GoSyntax.boolean(value) else {
+      guard let boolean = GoSyntax.boolean(value) else {
         throw Failure(
           .error,
           "invalid argument \"\(value)\" for \"--\(name)\" flag: "
             + "true or false is expected")
       }
-      return truth
+      return boolean
     }
   }
 }

@@ -4,7 +4,7 @@ internal import Primitives
 /// Walks the command tree to detect unknown subcommands, for which the parser would only print the parent's help.
 enum CommandTree {
   /// An unknown subcommand.
-  struct Stranger: Equatable {
+  struct UnknownCommand: Equatable {
     var word: String
     /// The parent command, such as `keelsonctl lease`.
     var parent: String
@@ -13,7 +13,7 @@ enum CommandTree {
   }
 
   /// Returns the first unknown subcommand if help was requested. Otherwise the parser reports it.
-  static func stranger(in arguments: [String]) -> Stranger? {
+  static func unknownSubcommand(in arguments: [String]) -> UnknownCommand? {
     let words = arguments.prefix { $0 != "--" }
     let asksByFlag = words.contains("--help") || words.contains("-h")
     var rest = words.filter { !$0.hasPrefix("-") }[...]
@@ -22,15 +22,15 @@ enum CommandTree {
     } else if !asksByFlag {
       return nil
     }
-    return stranger(among: rest)
+    return unknownSubcommand(among: rest)
   }
 
   /// Returns the first unknown subcommand, starting at the root.
-  static func stranger(among words: some Sequence<String>) -> Stranger? {
+  static func unknownSubcommand(among words: some Sequence<String>) -> UnknownCommand? {
     let end = walk(words)
-    return end.stranger.map { word in
+    return end.unknownSubcommand.map { word in
       let inner = end.command.configuration.subcommands
-      return Stranger(word: word, parent: end.path, similar: similar(to: word, among: inner))
+      return UnknownCommand(word: word, parent: end.path, similar: similar(to: word, among: inner))
     }
   }
 
@@ -54,7 +54,7 @@ enum CommandTree {
   /// Follows words from the root to a command, stopping at the first unknown subcommand.
   private static func walk(
     _ words: some Sequence<String>
-  ) -> (command: any ParsableCommand.Type, path: String, stranger: String?) {
+  ) -> (command: any ParsableCommand.Type, path: String, unknownSubcommand: String?) {
     var command: any ParsableCommand.Type = Keelsonctl.self
     var path = "keelsonctl"
     for word in words {

@@ -35,17 +35,21 @@ enum ParseFailure {
   }
 
   /// Returns the message for an unknown command, with suggestions.
-  static func lines(for stranger: CommandTree.Stranger) -> [String] {
-    var lines = ["unknown command \"\(stranger.word)\" for \"\(stranger.parent)\""]
-    if !stranger.similar.isEmpty {
-      lines += ["", "Did you mean this?"] + stranger.similar.map { "\t" + $0 } + [""]
+  static func lines(for unknownSubcommand: CommandTree.UnknownCommand) -> [String] {
+    var lines = [
+      "unknown command \"\(unknownSubcommand.word)\" for \"\(unknownSubcommand.parent)\""
+    ]
+    if !unknownSubcommand.similar.isEmpty {
+      lines += ["", "Did you mean this?"] + unknownSubcommand.similar.map { "\t" + $0 } + [""]
     }
-    return lines + ["Run '\(stranger.parent) --help' for usage."]
+    return lines + ["Run '\(unknownSubcommand.parent) --help' for usage."]
   }
 
   private static func unknownCommand(_ word: String, _ arguments: [String]) -> [String] {
-    if let stranger = CommandTree.stranger(among: arguments.filter { !$0.hasPrefix("-") }) {
-      return lines(for: stranger)
+    if let unknownSubcommand = CommandTree.unknownSubcommand(
+      among: arguments.filter { !$0.hasPrefix("-") })
+    {
+      return lines(for: unknownSubcommand)
     }
     var path = ["keelsonctl"]
     for argument in arguments {
@@ -53,7 +57,7 @@ enum ParseFailure {
       path.append(argument)
     }
     return lines(
-      for: CommandTree.Stranger(word: word, parent: path.joined(separator: " "), similar: []))
+      for: CommandTree.UnknownCommand(word: word, parent: path.joined(separator: " "), similar: []))
   }
 
   /// Returns the single-quoted string that follows `marker`.

@@ -30,8 +30,8 @@ struct Settings {
       throw Failure(.badFeature, "unsupported output format")
     }
     self.format = format
-    isHexadecimal = try sources.truth("hex", hex) ?? false
-    isDebugging = try sources.truth("debug", options.debug) ?? false
+    isHexadecimal = try sources.boolean("hex", hex) ?? false
+    isDebugging = try sources.boolean("debug", options.debug) ?? false
     commandTimeout =
       try sources.duration("command-timeout", options.commandTimeout) ?? .seconds(5)
     let records = try Self.records(options, sources)
@@ -40,7 +40,7 @@ struct Settings {
     var tls = try Self.tls(options, sources)
     // SRV records can be forged, so secure discovery requires a certificate for the domain, as in etcdctl.
     if let records, !records.acceptsPlain { tls.serverName = records.domain }
-    let isPlain = try sources.truth("insecure-transport", options.insecureTransport) ?? true
+    let isPlain = try sources.boolean("insecure-transport", options.insecureTransport) ?? true
     configuration = Configuration(tls: tls)
     configuration.encryptsWithoutScheme =
       tls.authorityFile != nil || tls.certificateFile != nil || !isPlain
@@ -65,7 +65,7 @@ struct Settings {
   private static func records(
     _ options: ConnectionOptions, _ sources: Sources
   ) throws(Failure) -> EndpointRecords? {
-    let acceptsPlain = try sources.truth("insecure-discovery", options.insecureDiscovery) ?? true
+    let acceptsPlain = try sources.boolean("insecure-discovery", options.insecureDiscovery) ?? true
     let suffix = sources.text("discovery-srv-name", options.discoverySrvName)
     // An explicit --endpoints overrides a discovery domain from the environment.
     if options.endpoints != nil, options.discoverySrv == nil { return nil }
@@ -147,7 +147,7 @@ struct Settings {
     tls.certificateFile = sources.text("cert", options.cert)
     tls.keyFile = sources.text("key", options.key)
     tls.skipsVerification =
-      try sources.truth("insecure-skip-tls-verify", options.insecureSkipTlsVerify) ?? false
+      try sources.boolean("insecure-skip-tls-verify", options.insecureSkipTlsVerify) ?? false
     if (tls.certificateFile == nil) != (tls.keyFile == nil) {
       throw .badArguments(
         "KeyFile and CertFile must both be present[key: \(tls.keyFile ?? ""), "
@@ -169,12 +169,12 @@ private struct Sources {
       .first { !$0.isEmpty }
   }
 
-  func truth(_ name: String, _ flag: Bool?) throws(Failure) -> Bool? {
+  func boolean(_ name: String, _ flag: Bool?) throws(Failure) -> Bool? {
     guard let text = text(name, flag.map { $0 ? "true" : "false" }) else { return nil }
-    guard let truth = GoSyntax.boolean(text) else {
+    guard let boolean = GoSyntax.boolean(text) else {
       throw invalid(text, name, "true or false is expected")
     }
-    return truth
+    return boolean
   }
 
   func duration(_ name: String, _ flag: String?) throws(Failure) -> Duration? {

@@ -5,8 +5,8 @@ internal import Primitives
 
 /// Formats the responses about users and roles in the simple format.
 enum AuthText {
-  static func lines(_ answer: Answer) -> [String] {
-    switch answer {
+  static func lines(_ result: CommandResult) -> [String] {
+    switch result {
     case .authChange(_, let text): [text]
     case .authStatus(let status):
       ["Authentication Status: \(status.enabled)", "AuthRevision: \(status.authRevision)"]
@@ -50,9 +50,9 @@ enum AuthText {
 
 extension JSONPrinter {
   /// Formats the responses about users and roles as JSON.
-  static func authText(_ answer: Answer) -> String {
+  static func authText(_ result: CommandResult) -> String {
     var json = JSONObject()
-    switch answer {
+    switch result {
     case .authChange(let change, _): json.raw("header", object(change.header).text)
     case .authStatus(let status):
       json.raw("header", object(status.header).text)

@@ -7,14 +7,14 @@ internal import Primitives
 struct FieldsPrinter {
   private var out = ""
 
-  static func text(_ answer: Answer) -> String {
+  static func text(_ result: CommandResult) -> String {
     var printer = FieldsPrinter()
-    printer.append(answer)
+    printer.append(result)
     return printer.out
   }
 
-  private mutating func append(_ answer: Answer) {
-    switch answer {
+  private mutating func append(_ result: CommandResult) {
+    switch result {
     case .put(let put):
       header(put.header)
       if put.hasPrevKv { record(put.prevKv, "Prev") }
@@ -28,16 +28,16 @@ struct FieldsPrinter {
         if event.hasPrevKv { record(event.prevKv, "Prev") }
         record(event.kv, "")
       }
-    case .leaseGrant, .leaseRevoke, .leaseRenewal, .leaseTimeToLive, .leases: appendLeases(answer)
+    case .leaseGrant, .leaseRevoke, .leaseRenewal, .leaseTimeToLive, .leases: appendLeases(result)
     case .members(let members), .memberChange(let members, member: _, done: _): append(members)
-    case .memberAdd(let answer, name: _):
-      header(answer.header)
-      field("ID", answer.member.id)
-      for url in answer.member.peerUrls { quoted("PeerURL", url) }
-    case .movedLeader(let answer, from: _, to: _): header(answer.header)
-    case .downgrade(let answer, _):
-      header(answer.header)
-      quoted("Version", answer.version)
+    case .memberAdd(let result, name: _):
+      header(result.header)
+      field("ID", result.member.id)
+      for url in result.member.peerUrls { quoted("PeerURL", url) }
+    case .movedLeader(let result, from: _, to: _): header(result.header)
+    case .downgrade(let result, _):
+      header(result.header)
+      quoted("Version", result.version)
     case .alarms(let alarms):
       header(alarms.header)
       for alarm in alarms.alarms {
@@ -45,13 +45,13 @@ struct FieldsPrinter {
         field("AlarmType", alarm.alarm.label)
         out += "\n"
       }
-    case .authChange, .authStatus, .user, .users, .role, .roles: appendAuth(answer)
-    case .statuses, .healths, .hashes, .snapshot, .fileHash: appendReport(answer)
+    case .authChange, .authStatus, .user, .users, .role, .roles: appendAuth(result)
+    case .statuses, .healths, .hashes, .snapshot, .fileHash: appendReport(result)
     }
   }
 
-  private mutating func appendLeases(_ answer: Answer) {
-    switch answer {
+  private mutating func appendLeases(_ result: CommandResult) {
+    switch result {
     case .leaseGrant(let grant):
       header(grant.header)
       field("ID", grant.id)
@@ -61,12 +61,12 @@ struct FieldsPrinter {
       header(renewal.header)
       field("ID", renewal.id)
       field("TTL", renewal.ttl)
-    case .leaseTimeToLive(let answer, withKeys: _):
-      header(answer.header)
-      field("ID", answer.id)
-      field("TTL", answer.ttl)
-      field("GrantedTTL", answer.grantedTtl)
-      for key in answer.keys { quoted("Key", key) }
+    case .leaseTimeToLive(let result, withKeys: _):
+      header(result.header)
+      field("ID", result.id)
+      field("TTL", result.ttl)
+      field("GrantedTTL", result.grantedTtl)
+      for key in result.keys { quoted("Key", key) }
     case .leases(let leases):
       header(leases.header)
       for lease in leases.leases { field("ID", lease.id) }
@@ -74,8 +74,8 @@ struct FieldsPrinter {
     }
   }
 
-  private mutating func appendAuth(_ answer: Answer) {
-    switch answer {
+  private mutating func appendAuth(_ result: CommandResult) {
+    switch result {
     case .authChange(let change, _): header(change.header)
     case .role(let role, name: _):
       header(role.header)
@@ -95,8 +95,8 @@ struct FieldsPrinter {
   }
 
   /// Appends the status, health or hash of endpoints or snapshot files.
-  private mutating func appendReport(_ answer: Answer) {
-    switch answer {
+  private mutating func appendReport(_ result: CommandResult) {
+    switch result {
     case .statuses(let statuses): for status in statuses { append(status) }
     case .healths(let healths):
       for health in healths {
@@ -167,7 +167,7 @@ struct FieldsPrinter {
     }
   }
 
-  private mutating func append(_ status: Answer.Of<Etcdserverpb_StatusResponse>) {
+  private mutating func append(_ status: CommandResult.Of<Etcdserverpb_StatusResponse>) {
     let content = status.content
     header(content.header)
     quoted("Version", content.version)

@@ -85,12 +85,12 @@ extension JSONPrinter {
     return json
   }
 
-  static func object(_ answer: Etcdserverpb_LeaseTimeToLiveResponse) -> JSONObject {
-    var json = object(answer.header)
-    json.number("id", answer.id, always: true)
-    json.number("ttl", answer.ttl, always: true)
-    json.number("granted-ttl", answer.grantedTtl, always: true)
-    let keys = answer.keys.map { "\"" + $0.base64EncodedString() + "\"" }
+  static func object(_ result: Etcdserverpb_LeaseTimeToLiveResponse) -> JSONObject {
+    var json = object(result.header)
+    json.number("id", result.id, always: true)
+    json.number("ttl", result.ttl, always: true)
+    json.number("granted-ttl", result.grantedTtl, always: true)
+    let keys = result.keys.map { "\"" + $0.base64EncodedString() + "\"" }
     json.raw("keys", keys.isEmpty ? "null" : "[" + keys.joined(separator: ",") + "]")
     return json
   }

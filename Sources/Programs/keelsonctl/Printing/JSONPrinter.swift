@@ -3,8 +3,8 @@ internal import KeelsonClient
 
 /// Formats results as one line of JSON with etcdctl's field names. Keys and values are base64.
 enum JSONPrinter {
-  static func text(_ answer: Answer) -> String {
-    switch answer {
+  static func text(_ result: CommandResult) -> String {
+    switch result {
     case .put(let put): return object(put).text
     case .range(let range, _): return object(range).text
     case .delete(let delete): return object(delete).text
@@ -25,7 +25,7 @@ enum JSONPrinter {
       json.number("ID", renewal.id, always: true)
       json.number("TTL", renewal.ttl, always: true)
       return json.text
-    case .leaseTimeToLive(let answer, withKeys: _): return object(answer).text
+    case .leaseTimeToLive(let result, withKeys: _): return object(result).text
     case .leases(let leases):
       var json = object(leases.header)
       json.raw(
@@ -33,20 +33,20 @@ enum JSONPrinter {
       return json.text
     case .members(let members), .memberChange(let members, member: _, done: _):
       return object(members).text
-    case .memberAdd(let answer, name: _):
+    case .memberAdd(let result, name: _):
       var json = JSONObject()
-      json.raw("header", object(answer.header).text)
-      json.raw("member", object(answer.member).text)
-      json.list("members", answer.members.map { object($0).text })
+      json.raw("header", object(result.header).text)
+      json.raw("member", object(result.member).text)
+      json.list("members", result.members.map { object($0).text })
       return json.text
-    case .movedLeader(let answer, from: _, to: _):
+    case .movedLeader(let result, from: _, to: _):
       var json = JSONObject()
-      json.raw("header", object(answer.header).text)
+      json.raw("header", object(result.header).text)
       return json.text
-    case .downgrade(let answer, _):
+    case .downgrade(let result, _):
       var json = JSONObject()
-      json.raw("header", object(answer.header).text)
-      json.string("version", answer.version)
+      json.raw("header", object(result.header).text)
+      json.string("version", result.version)
       return json.text
     case .alarms(let alarms):
       var json = JSONObject()
@@ -60,14 +60,14 @@ enum JSONPrinter {
           return one.text
         })
       return json.text
-    case .authChange, .authStatus, .user, .users, .role, .roles: return authText(answer)
-    case .statuses, .healths, .hashes, .snapshot, .fileHash: return report(answer)
+    case .authChange, .authStatus, .user, .users, .role, .roles: return authText(result)
+    case .statuses, .healths, .hashes, .snapshot, .fileHash: return report(result)
     }
   }
 
   /// Formats the status, health or hash of endpoints or snapshot files.
-  private static func report(_ answer: Answer) -> String {
-    switch answer {
+  private static func report(_ result: CommandResult) -> String {
+    switch result {
     case .statuses(let statuses):
       return list(statuses.map { paired($0.endpoint, "Status", object($0.content)) })
     case .healths(let healths): return list(healths.map(health))
@@ -102,7 +102,7 @@ enum JSONPrinter {
     return json.text
   }
 
-  private static func health(_ health: Answer.Of<Answer.Health>) -> String {
+  private static func health(_ health: CommandResult.Of<CommandResult.Health>) -> String {
     var json = JSONObject()
     json.string("endpoint", health.endpoint, always: true)
     json.flag("health", health.content.error == nil, always: true)

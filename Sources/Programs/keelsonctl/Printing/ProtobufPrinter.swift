@@ -4,8 +4,8 @@ internal import SwiftProtobuf
 /// Prints results as the protobuf message that the server sent.
 enum ProtobufPrinter {
   /// Returns nil for results that are not a single message.
-  static func message(_ answer: Answer) -> (any Message)? {
-    switch answer {
+  static func message(_ result: CommandResult) -> (any Message)? {
+    switch result {
     case .put(let message): message
     case .range(let message, _): message
     case .delete(let message): message

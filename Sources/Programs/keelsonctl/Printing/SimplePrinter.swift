@@ -8,14 +8,14 @@ struct SimplePrinter {
   /// Whether keys and values are shown as `\x` escapes.
   var isHexadecimal: Bool
 
-  func render(_ answer: Answer) -> Bytes {
+  func render(_ result: CommandResult) -> Bytes {
     var out: Bytes = []
-    append(answer, to: &out)
+    append(result, to: &out)
     return out
   }
 
-  private func append(_ answer: Answer, to out: inout Bytes) {
-    switch answer {
+  private func append(_ result: CommandResult, to out: inout Bytes) {
+    switch result {
     case .put(let put): append(put, to: &out)
     case .range(let range, let style): append(range, style, to: &out)
     case .delete(let delete): append(delete, to: &out)
@@ -26,7 +26,7 @@ struct SimplePrinter {
     case .leaseRevoke(_, lease: let lease): line("lease \(lease) revoked", to: &out)
     case .leaseRenewal(let renewal):
       line("lease \(LeaseID(renewal.id)) keepalived with TTL(\(renewal.ttl))", to: &out)
-    case .leaseTimeToLive(let answer, withKeys: let withKeys): append(answer, withKeys, to: &out)
+    case .leaseTimeToLive(let result, withKeys: let withKeys): append(result, withKeys, to: &out)
     case .leases(let leases):
       line("found \(leases.leases.count) leases", to: &out)
       for lease in leases.leases { line(LeaseID(lease.id).description, to: &out) }
@@ -35,7 +35,7 @@ struct SimplePrinter {
         line("memberID:\(alarm.memberID) alarm:\(alarm.alarm.label)", to: &out)
       }
     case .authChange, .authStatus, .user, .users, .role, .roles:
-      for text in AuthText.lines(answer) { line(text, to: &out) }
+      for text in AuthText.lines(result) { line(text, to: &out) }
     case .healths(let healths):
       // Unhealthy endpoints are reported on standard error.
       for health in healths where health.content.error == nil {
@@ -47,33 +47,33 @@ struct SimplePrinter {
       let cluster = String(members.header.clusterID, radix: 16)
       line(
         "Member \(String(member.rawValue, radix: 16)) \(done) cluster \(cluster)", to: &out)
-    case .memberAdd(let answer, let name):
-      let cluster = String(answer.header.clusterID, radix: 16)
-      line("Member \(String(answer.member.id, radix: 16)) added to cluster \(cluster)", to: &out)
+    case .memberAdd(let result, let name):
+      let cluster = String(result.header.clusterID, radix: 16)
+      line("Member \(String(result.member.id, radix: 16)) added to cluster \(cluster)", to: &out)
       line("", to: &out)
-      for text in Self.variables(of: answer, name) { line(text, to: &out) }
+      for text in Self.variables(of: result, name) { line(text, to: &out) }
     case .movedLeader(_, let former, let leader):
       let ids = [former, leader].map { String($0.rawValue, radix: 16) }
       line("Leadership transferred from \(ids[0]) to \(ids[1])", to: &out)
-    case .downgrade(let answer, let request):
-      line("Downgrade \(request) success, cluster version \(answer.version)", to: &out)
+    case .downgrade(let result, let request):
+      line("Downgrade \(request) success, cluster version \(result.version)", to: &out)
     case .members, .statuses, .hashes, .snapshot, .fileHash:
-      for row in Table(answer)?.rows ?? [] { line(row.joined(separator: ", "), to: &out) }
+      for row in Table(result)?.rows ?? [] { line(row.joined(separator: ", "), to: &out) }
     }
   }
 
   /// Returns the environment variables for starting the new member.
   private static func variables(
-    of answer: Etcdserverpb_MemberAddResponse, _ name: String
+    of result: Etcdserverpb_MemberAddResponse, _ name: String
   ) -> [String] {
-    let cluster = answer.members.flatMap { member in
-      member.peerUrls.map { "\(member.id == answer.member.id ? name : member.name)=\($0)" }
+    let cluster = result.members.flatMap { member in
+      member.peerUrls.map { "\(member.id == result.member.id ? name : member.name)=\($0)" }
     }
     return [
       "ETCD_NAME=\(GoSyntax.quoted(Array(name.utf8)))",
       "ETCD_INITIAL_CLUSTER=\(GoSyntax.quoted(Array(cluster.joined(separator: ",").utf8)))",
       "ETCD_INITIAL_ADVERTISE_PEER_URLS="
-        + GoSyntax.quoted(Array(answer.member.peerUrls.joined(separator: ",").utf8)),
+        + GoSyntax.quoted(Array(result.member.peerUrls.joined(separator: ",").utf8)),
       "ETCD_INITIAL_CLUSTER_STATE=\"existing\"",
     ]
   }
@@ -84,7 +84,7 @@ struct SimplePrinter {
   }
 
   private func append(
-    _ range: Etcdserverpb_RangeResponse, _ style: Answer.RangeStyle, to out: inout Bytes
+    _ range: Etcdserverpb_RangeResponse, _ style: CommandResult.RangeStyle, to out: inout Bytes
   ) {
     for record in range.kvs {
       if style == .keysAndValues { line(record.key, to: &out) }
@@ -120,18 +120,18 @@ struct SimplePrinter {
   }
 
   private func append(
-    _ answer: Etcdserverpb_LeaseTimeToLiveResponse, _ withKeys: Bool, to out: inout Bytes
+    _ result: Etcdserverpb_LeaseTimeToLiveResponse, _ withKeys: Bool, to out: inout Bytes
   ) {
-    guard answer.grantedTtl != 0 || answer.ttl != -1 else {
-      line("lease \(LeaseID(answer.id)) already expired", to: &out)
+    guard result.grantedTtl != 0 || result.ttl != -1 else {
+      line("lease \(LeaseID(result.id)) already expired", to: &out)
       return
     }
-    var text = "lease \(LeaseID(answer.id)) granted with TTL(\(answer.grantedTtl)s), "
-    text += "remaining(\(answer.ttl)s)"
+    var text = "lease \(LeaseID(result.id)) granted with TTL(\(result.grantedTtl)s), "
+    text += "remaining(\(result.ttl)s)"
     out += Bytes(text.utf8)
     if withKeys {
       out += Bytes(", attached keys([".utf8)
-      for (index, key) in answer.keys.enumerated() {
+      for (index, key) in result.keys.enumerated() {
         if index > 0 { out.append(UInt8(ascii: " ")) }
         out += Bytes(key)
       }

@@ -13,8 +13,8 @@ struct Table {
   }
 
   /// Returns nil for results that have no table format.
-  init?(_ answer: Answer) {
-    switch answer {
+  init?(_ result: CommandResult) {
+    switch result {
     case .statuses(let statuses): self = Self.statuses(statuses)
     case .healths(let healths):
       columns = ["ENDPOINT", "HEALTH", "TOOK", "ERROR"]
@@ -53,7 +53,8 @@ struct Table {
     }
   }
 
-  private static func statuses(_ statuses: [Answer.Of<Etcdserverpb_StatusResponse>]) -> Table {
+  private static func statuses(_ statuses: [CommandResult.Of<Etcdserverpb_StatusResponse>]) -> Table
+  {
     let columns = [
       "ENDPOINT", "ID", "VERSION", "STORAGE VERSION", "DB SIZE", "IN USE",
       "PERCENTAGE NOT IN USE", "QUOTA", "IS LEADER", "IS LEARNER", "RAFT TERM", "RAFT INDEX",

@@ -33,28 +33,28 @@ struct BoltPage {
   var isBranch: Bool { flags == Bolt.PageFlags.branch }
 
   /// Returns the leaf element at an index.
-  func element(_ place: Int) throws(SnapshotError) -> Element {
-    let start = Bolt.headerBytes + place * Bolt.elementBytes
+  func element(_ index: Int) throws(SnapshotError) -> Element {
+    let start = Bolt.headerBytes + index * Bolt.elementBytes
     var reader = try elementReader(start)
     guard let flags = try? reader.readLittleEndian(as: UInt32.self),
       let position = try? reader.readLittleEndian(as: UInt32.self),
       let keyCount = try? reader.readLittleEndian(as: UInt32.self),
       let valueCount = try? reader.readLittleEndian(as: UInt32.self)
-    else { throw outOfBounds(place) }
+    else { throw outOfBounds(index) }
     let key = start + Int(position)
     let value = key + Int(keyCount)
-    guard keyCount > 0, value + Int(valueCount) <= bytes.count else { throw outOfBounds(place) }
+    guard keyCount > 0, value + Int(valueCount) <= bytes.count else { throw outOfBounds(index) }
     return Element(
       flags: flags, key: Bytes(bytes[key..<value]),
       value: Bytes(bytes[value..<value + Int(valueCount)]))
   }
 
   /// Returns the child page at an index of a branch.
-  func child(_ place: Int) throws(SnapshotError) -> UInt64 {
-    var reader = try elementReader(Bolt.headerBytes + place * Bolt.elementBytes)
+  func child(_ index: Int) throws(SnapshotError) -> UInt64 {
+    var reader = try elementReader(Bolt.headerBytes + index * Bolt.elementBytes)
     guard (try? reader.readRange(8)) != nil,
       let child = try? reader.readLittleEndian(as: UInt64.self)
-    else { throw outOfBounds(place) }
+    else { throw outOfBounds(index) }
     return child
   }
 
@@ -63,7 +63,7 @@ struct BoltPage {
     return ByteReader(bytes, in: start..<start + Bolt.elementBytes)
   }
 
-  private func outOfBounds(_ place: Int) -> SnapshotError {
-    .corrupt(detail: "page \(number): element \(place) lies outside")
+  private func outOfBounds(_ index: Int) -> SnapshotError {
+    .corrupt(detail: "page \(number): element \(index) lies outside")
   }
 }

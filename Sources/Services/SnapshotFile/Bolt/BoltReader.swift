@@ -183,8 +183,8 @@ struct BoltWalk {
   private mutating func visitElements(
     _ page: BoltPage, _ body: (BoltPage.Element) throws -> Bool
   ) throws -> Bool {
-    for place in 0..<page.count {
-      let element = try page.element(place)
+    for index in 0..<page.count {
+      let element = try page.element(index)
       if let lastKey, !isOrdered(lastKey, before: element.key) {
         throw SnapshotError.corrupt(detail: "bucket \(label): keys are out of order")
       }

@@ -11,8 +11,8 @@ struct TreeWriter {
 
     var count: Int { pages.count }
 
-    func key(_ place: Int) -> ArraySlice<UInt8> {
-      keys[(place == 0 ? 0 : ends[place - 1])..<ends[place]]
+    func key(_ index: Int) -> ArraySlice<UInt8> {
+      keys[(index == 0 ? 0 : ends[index - 1])..<ends[index]]
     }
 
     mutating func append(_ key: ArraySlice<UInt8>, _ page: UInt64) {

@@ -6,7 +6,7 @@ internal import Primitives
 struct EtcdLog {
   private struct Location {
     var file: Int
-    var place: EtcdLogFile.Place
+    var extent: EtcdLogFile.Extent
     var isMembership: Bool
   }
 
@@ -56,7 +56,7 @@ struct EtcdLog {
         return try stop(
           file, at: offset, reason, mayBeTorn: isLast ? file.isTorn(at: offset) : false)
       case .record(let record, let next):
-        guard isSound(record, &checksum) else {
+        guard verifyChecksum(record, &checksum) else {
           return try stop(
             file, at: offset, "a record's bytes do not have its checksum",
             mayBeTorn: isLast ? file.isTorn(at: offset) : false)
@@ -71,13 +71,13 @@ struct EtcdLog {
   private mutating func stop(
     _ file: EtcdLogFile, at offset: Int64, _ reason: String, mayBeTorn: Bool
   ) throws(SnapshotError) {
-    let place = "\(file.name): offset \(offset): \(reason)"
-    guard mayBeTorn else { throw .corrupt(detail: place) }
-    tornTail = place
+    let extent = "\(file.name): offset \(offset): \(reason)"
+    guard mayBeTorn else { throw .corrupt(detail: extent) }
+    tornTail = extent
   }
 
   /// Verifies a record against the rolling checksum, and updates it.
-  private func isSound(_ record: EtcdLogFile.Record, _ checksum: inout UInt32) -> Bool {
+  private func verifyChecksum(_ record: EtcdLogFile.Record, _ checksum: inout UInt32) -> Bool {
     if record.kind == EtcdLogFile.Kind.checksum.rawValue {
       guard checksum == 0 || checksum == record.checksum else { return false }
       checksum = record.checksum
@@ -96,19 +96,19 @@ struct EtcdLog {
     case .entry:
       guard let entry = EtcdLogEntry(encoded: record.data) else {
         throw .corrupt(
-          detail: "\(name): offset \(record.place.offset): an entry that cannot be read")
+          detail: "\(name): offset \(record.extent.offset): an entry that cannot be read")
       }
       guard entry.index > base else { return }
       let position = entry.index.rawValue - base.rawValue - 1
       guard position <= UInt64(locations.count) else {
         throw .corrupt(
-          detail: "\(name): offset \(record.place.offset): entry \(entry.index) follows entry "
+          detail: "\(name): offset \(record.extent.offset): entry \(entry.index) follows entry "
             + "\(lastIndex)")
       }
       // A later leader's entries overwrite the uncommitted entries of an earlier one.
       locations.removeSubrange(Int(position)...)
       locations.append(
-        Location(file: file, place: record.place, isMembership: entry.kind != .request))
+        Location(file: file, extent: record.extent, isMembership: entry.kind != .request))
     case .hardState:
       var fields = MessageFields(record.data)
       while let (field, content) = (try? fields.next()).flatMap({ $0 }) {
@@ -118,17 +118,17 @@ struct EtcdLog {
     case nil:
       throw .unsupported(
         detail:
-          "\(name): offset \(record.place.offset): a record of the unknown kind \(record.kind)")
+          "\(name): offset \(record.extent.offset): a record of the unknown kind \(record.kind)")
     }
   }
 
   /// Reads an entry between `base` and `lastIndex`.
   func entry(_ index: LogIndex) throws(SnapshotError) -> EtcdLogEntry {
     let location = locations[Int(index.rawValue - base.rawValue - 1)]
-    let record = try files[location.file].record(at: location.place)
+    let record = try files[location.file].record(at: location.extent)
     guard let entry = EtcdLogEntry(encoded: record.data), entry.index == index else {
       throw .corrupt(
-        detail: "\(files[location.file].name): offset \(location.place.offset): entry \(index) "
+        detail: "\(files[location.file].name): offset \(location.extent.offset): entry \(index) "
           + "is not what it was")
     }
     return entry

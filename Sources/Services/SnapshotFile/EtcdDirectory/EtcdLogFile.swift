@@ -17,11 +17,11 @@ struct EtcdLogFile {
     var kind: UInt64 = 0
     var checksum: UInt32 = 0
     var data: Bytes = []
-    var place: Place
+    var extent: Extent
   }
 
   /// The location of a record in its file.
-  struct Place: Hashable {
+  struct Extent: Hashable {
     var offset: Int64
     var byteCount: Int
   }
@@ -72,20 +72,20 @@ struct EtcdLogFile {
     guard let field = try? reader.readLittleEndian(as: Int64.self), field != 0 else { return .end }
     let length = Int64(UInt64(bitPattern: field) & 0x00FF_FFFF_FFFF_FFFF)
     let padding = field < 0 ? Int64((UInt64(bitPattern: field) >> 56) & 7) : 0
-    let place = Place(offset: offset + Self.lengthBytes, byteCount: Int(length))
-    guard length > 0, length <= access.byteCount - place.offset - padding else {
+    let extent = Extent(offset: offset + Self.lengthBytes, byteCount: Int(length))
+    guard length > 0, length <= access.byteCount - extent.offset - padding else {
       return .cutOff(reason: "a record of \(length) bytes goes beyond the file's end")
     }
-    guard let record = try decode(place) else {
+    guard let record = try decode(extent) else {
       return .unreadable(reason: "a record of \(length) bytes cannot be read")
     }
-    return .record(record, next: place.offset + length + padding)
+    return .record(record, next: extent.offset + length + padding)
   }
 
   /// Rereads the record at a known location.
-  func record(at place: Place) throws(SnapshotError) -> Record {
-    guard let record = try decode(place) else {
-      throw .corrupt(detail: "\(name): the record at offset \(place.offset) cannot be read")
+  func record(at extent: Extent) throws(SnapshotError) -> Record {
+    guard let record = try decode(extent) else {
+      throw .corrupt(detail: "\(name): the record at offset \(extent.offset) cannot be read")
     }
     return record
   }
@@ -106,10 +106,10 @@ struct EtcdLogFile {
     return false
   }
 
-  private func decode(_ place: Place) throws(SnapshotError) -> Record? {
-    let bytes = try access.read(at: place.offset, count: place.byteCount)
+  private func decode(_ extent: Extent) throws(SnapshotError) -> Record? {
+    let bytes = try access.read(at: extent.offset, count: extent.byteCount)
     var fields = MessageFields(bytes)
-    var record = Record(place: place)
+    var record = Record(extent: extent)
     do throws(DecodingError) {
       while let (field, content) = try fields.next() {
         switch (field, content) {

@@ -71,16 +71,16 @@ public final class SnapshotWriter {
         return hashed(
           BoltMeta(rootPage: root, highWater: end, transaction: 2).page(0)
             + BoltMeta(rootPage: root, highWater: end, transaction: 1).page(1))
-      case .bucket(let place, var tree):
+      case .bucket(let index, var tree):
         // Release the phase's copy, so that the tree's index is uniquely referenced and is not copied on write.
         phase = .done
-        if let page = try tree.next(buckets[place].nextPair) {
-          guard tree.nextPage <= layouts[place].endPage else { throw changed(place) }
-          phase = .bucket(place, tree)
+        if let page = try tree.next(buckets[index].nextPair) {
+          guard tree.nextPage <= layouts[index].endPage else { throw changed(index) }
+          phase = .bucket(index, tree)
           return hashed(page)
         }
-        guard tree.nextPage == layouts[place].endPage else { throw changed(place) }
-        phase = startBucket(place + 1)
+        guard tree.nextPage == layouts[index].endPage else { throw changed(index) }
+        phase = startBucket(index + 1)
       case .root(var tree, var pair):
         phase = .done
         let page = try tree.next {
@@ -112,10 +112,10 @@ public final class SnapshotWriter {
     if !chunk.isEmpty { try sink(chunk) }
   }
 
-  private func startBucket(_ place: Int) -> Phase {
-    let firstPage = place == 0 ? 2 : layouts[place - 1].endPage
-    if place < buckets.count {
-      return .bucket(place, TreeWriter(firstPage: firstPage, label: buckets[place].label))
+  private func startBucket(_ index: Int) -> Phase {
+    let firstPage = index == 0 ? 2 : layouts[index - 1].endPage
+    if index < buckets.count {
+      return .bucket(index, TreeWriter(firstPage: firstPage, label: buckets[index].label))
     }
     return .root(
       TreeWriter(firstPage: firstPage, elementFlags: Bolt.bucketElement, label: "(root)"), next: 0)
@@ -126,7 +126,7 @@ public final class SnapshotWriter {
     return bytes
   }
 
-  private func changed(_ place: Int) -> SnapshotError {
-    .sourceChanged(bucket: buckets[place].label)
+  private func changed(_ index: Int) -> SnapshotError {
+    .sourceChanged(bucket: buckets[index].label)
   }
 }

@@ -2,13 +2,13 @@ internal import NIOCore
 internal import Primitives
 
 /// The status and body size of a response from the Kubernetes API.
-struct KubernetesAnswer: Equatable, Sendable {
+struct KubernetesResponse: Equatable, Sendable {
   var status = 0
   var byteCount = 0
 }
 
 /// A minimal incremental HTTP/1.1 response parser. It must be cheap, so that it does not take CPU from the server.
-struct KubernetesAnswerReader {
+struct KubernetesResponseReader {
   /// The parser's state.
   private enum Part {
     case head
@@ -22,10 +22,10 @@ struct KubernetesAnswerReader {
 
   private var input = ByteBuffer()
   private var part = Part.head
-  private var answer = KubernetesAnswer()
+  private var response = KubernetesResponse()
 
   /// Whether a response's head has been read, but not its end.
-  var isWithinAnswer: Bool { answer.status != 0 }
+  var isWithinResponse: Bool { response.status != 0 }
 
   /// Appends received bytes.
   mutating func add(_ bytes: ByteBuffer) {
@@ -40,13 +40,13 @@ struct KubernetesAnswerReader {
   /// Parses up to the end of a response.
   /// - Parameter onPiece: called with each piece of the body.
   /// - Returns: nil if more input is needed.
-  mutating func next(_ onPiece: (ByteBufferView) -> Void) -> KubernetesAnswer? {
+  mutating func next(_ onPiece: (ByteBufferView) -> Void) -> KubernetesResponse? {
     while true {
       switch part {
       case .head:
         guard let head = takeText(until: "\r\n\r\n") else { return nil }
         let lines = head.split(separator: "\r\n")
-        answer.status = lines.first.flatMap { Int($0.dropFirst(9).prefix(3)) } ?? 0
+        response.status = lines.first.flatMap { Int($0.dropFirst(9).prefix(3)) } ?? 0
         // Servers differ in the case of the header name.
         let length = lines.first { $0.prefix(16).lowercased() == "content-length: " }?.dropFirst(16)
         part = length.flatMap { Int($0) }.map { .body(left: $0) } ?? .chunkHead
@@ -70,9 +70,9 @@ struct KubernetesAnswerReader {
     }
   }
 
-  private mutating func end() -> KubernetesAnswer {
-    defer { (part, answer) = (.head, KubernetesAnswer()) }
-    return answer
+  private mutating func end() -> KubernetesResponse {
+    defer { (part, response) = (.head, KubernetesResponse()) }
+    return response
   }
 
   /// Consumes up to `count` bytes of the body, and returns how many are still missing.
@@ -80,7 +80,7 @@ struct KubernetesAnswerReader {
     let taken = min(count, input.readableBytes)
     if taken > 0 { onPiece(input.readableBytesView.prefix(taken)) }
     input.moveReaderIndex(forwardBy: taken)
-    answer.byteCount += taken
+    response.byteCount += taken
     return count - taken
   }
 

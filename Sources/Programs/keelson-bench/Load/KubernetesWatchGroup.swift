@@ -1,7 +1,7 @@
 internal import NIOCore
 
 /// Watches on Secrets that count their events, each on its own connection.
-final class KubernetesFollowers: @unchecked Sendable {
+final class KubernetesWatchGroup: @unchecked Sendable {
   private let connections: [KubernetesConnection]
   private let loop: any EventLoop
   /// The total events received by all watches. Confined to the event loop.
@@ -17,17 +17,17 @@ final class KubernetesFollowers: @unchecked Sendable {
   /// Starts the watches, and waits until all are established.
   static func start(
     _ connections: [KubernetesConnection], on loop: any EventLoop
-  ) async throws -> KubernetesFollowers {
-    let followers = KubernetesFollowers(connections, on: loop)
+  ) async throws -> KubernetesWatchGroup {
+    let watchGroup = KubernetesWatchGroup(connections, on: loop)
     try await loop.submit {
       for watch in connections {
         // Each event is a line.
-        watch.onPiece = { followers.events += $0.count { $0 == UInt8(ascii: "\n") } }
-        watch.send(KubernetesObjects.secretWatch) { _ in followers.hasEnded = true }
+        watch.onPiece = { watchGroup.events += $0.count { $0 == UInt8(ascii: "\n") } }
+        watch.send(KubernetesObjects.secretWatch) { _ in watchGroup.hasEnded = true }
       }
     }.get()
-    try await followers.wait(seconds: 120) { connections.allSatisfy(\.isAnswering) }
-    return followers
+    try await watchGroup.wait(seconds: 120) { connections.allSatisfy(\.isResponding) }
+    return watchGroup
   }
 
   /// Creates `count` Secrets, each after all watches have received the previous event.
@@ -35,8 +35,10 @@ final class KubernetesFollowers: @unchecked Sendable {
   func tell(of count: Int, from first: Int, by writer: KubernetesConnection) async throws {
     let before = try await loop.submit { self.events }.get()
     for number in 0..<count {
-      let answer = try await writer.ask(KubernetesObjects.secret(first + number))
-      guard answer.status == 201 else { throw BenchError("a Secret is refused: \(answer.status)") }
+      let response = try await writer.call(KubernetesObjects.secret(first + number))
+      guard response.status == 201 else {
+        throw BenchError("a Secret is refused: \(response.status)")
+      }
       let expected = before + (number + 1) * connections.count
       try await wait(seconds: 20) { self.events >= expected }
     }

@@ -4,7 +4,7 @@ internal import Primitives
 internal import SwiftProtobuf
 
 /// The result of a command, independent of the output format.
-enum Answer {
+enum CommandResult {
   /// The response of one endpoint.
   struct Of<Content: Sendable>: Sendable {
     var endpoint: String
@@ -94,20 +94,20 @@ extension OutputFormat {
   /// The error for a format that a command does not support.
   var unsupported: Failure { Failure(.badFeature, "\(rawValue) not supported as output format") }
 
-  func render(_ answer: Answer, isHexadecimal: Bool) throws(Failure) -> [UInt8] {
+  func render(_ result: CommandResult, isHexadecimal: Bool) throws(Failure) -> [UInt8] {
     switch self {
-    case .simple: return SimplePrinter(isHexadecimal: isHexadecimal).render(answer)
+    case .simple: return SimplePrinter(isHexadecimal: isHexadecimal).render(result)
     case .json:
-      if isHexadecimal, case .members(let members) = answer {
+      if isHexadecimal, case .members(let members) = result {
         return Array((JSONPrinter.hexadecimal(members) + "\n").utf8)
       }
-      return Array((JSONPrinter.text(answer) + "\n").utf8)
-    case .fields: return Array(FieldsPrinter.text(answer).utf8)
+      return Array((JSONPrinter.text(result) + "\n").utf8)
+    case .fields: return Array(FieldsPrinter.text(result).utf8)
     case .table:
-      guard let table = Table(answer) else { throw unsupported }
+      guard let table = Table(result) else { throw unsupported }
       return Array(table.text.utf8)
     case .protobuf:
-      guard let message = ProtobufPrinter.message(answer) else { throw unsupported }
+      guard let message = ProtobufPrinter.message(result) else { throw unsupported }
       do {
         return try message.serializedBytes()
       } catch {

@@ -3,7 +3,7 @@ internal import KeelsonClient
 internal import Primitives
 
 /// Reports a migration's progress on standard error: as one updating line on a terminal, otherwise every ten seconds.
-final class MigrationMeter {
+final class MigrationProgress {
   private let isOnTerminal = isatty(STDERR_FILENO) == 1
   private var interval: Duration { isOnTerminal ? .milliseconds(500) : .seconds(10) }
   private var nextUpdate = ContinuousClock.now
@@ -15,7 +15,7 @@ final class MigrationMeter {
   private var events = 0
 
   /// Prints a permanent line.
-  func say(_ line: String) {
+  func log(_ line: String) {
     if isShown { Output.writeError("\r\u{1B}[K") }
     isShown = false
     Output.writeError(line + "\n")
@@ -35,7 +35,7 @@ final class MigrationMeter {
   }
 
   func endCopy(at revision: Revision) {
-    say("copied \(keys) keys as of revision \(revision), \(rates)")
+    log("copied \(keys) keys as of revision \(revision), \(rates)")
     (events, begin) = (0, .now)
     nextUpdate = .now + interval
   }

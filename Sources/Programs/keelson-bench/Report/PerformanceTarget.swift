@@ -1,5 +1,5 @@
 /// A performance target for Keelson, usually relative to etcd.
-struct Bar: Sendable {
+struct PerformanceTarget: Sendable {
   /// The pass criterion.
   enum Limit: Sendable {
     /// Ours divided by theirs is at most this.
@@ -28,7 +28,7 @@ struct Bar: Sendable {
   }
 
   /// All targets, in the order of the table.
-  static let all: [Bar] = [
+  static let all: [PerformanceTarget] = [
     most("transport-1x32", "server CPU per serializable Range of a small key, 1 × 32", 6),
     most("transport-16x32", "the same, 16 × 32", 6),
     most("cpu-put-10x10", "server CPU per put, 1 KiB, 10 × 10", 5),
@@ -42,16 +42,16 @@ struct Bar: Sendable {
     most("cpu-certificate-get", "the same get of a user with a client certificate", 2),
     most("cpu-jwt-put", "the same put of a user with a signed token, without TLS", 2),
     most("cpu-jwt-get", "the same get of a user with a signed token, without TLS", 2),
-    Bar(
+    PerformanceTarget(
       id: "rate-put", what: "put throughput, 100 clients (10 × 10)", demand: "at least 3 × etcd's",
       limit: .ratioAtLeast(3)),
-    Bar(
+    PerformanceTarget(
       id: "latency-p50", what: "put latency, 1 client: p50, median ratio",
       demand: "at most 1.1", limit: .atMost(1.1)),
-    Bar(
+    PerformanceTarget(
       id: "latency-p99", what: "put latency, 1 client: p99, median ratio",
       demand: "at most 1.1", limit: .atMost(1.1)),
-    Bar(
+    PerformanceTarget(
       id: "rate-get", what: "get throughput, 100 clients (10 × 10)", demand: "at least 4 × etcd's",
       limit: .ratioAtLeast(4)),
     most("cpu-range-500", "CPU per Range of 500 keys of 1 KiB", 3),
@@ -67,33 +67,33 @@ struct Bar: Sendable {
     below("memory-restart-anonymous", "anonymous memory, after a restart"),
     most("restart-term", "restart with 1,000,000 keys, after SIGTERM", 3),
     most("restart-kill", "restart with 1,000,000 keys, after SIGKILL", 3),
-    Bar(
+    PerformanceTarget(
       id: "device-bytes", what: "bytes written to disk per put of 1 KiB, with 1,000,000 keys",
       demand: "below etcd's", limit: .ratioAtMost(1)),
-    Bar(
+    PerformanceTarget(
       id: "compaction-ratio",
       what: "p99 at 2,000 puts/s while 300,000 revisions are compacted, divided by the usual p99",
       demand: "at most 1.25", limit: .atMost(1.25)),
     most("compaction-rise", "the same: how much it rises", 3),
-    Bar(
+    PerformanceTarget(
       id: "neighbours-p99",
       what: "p99 of small gets and puts during a large request: the worst of seven kinds",
       demand: "at most 25 ms", limit: .atMost(25)),
-    Bar(
+    PerformanceTarget(
       id: "neighbours-behind",
       what: "the same: kinds of large request for which etcd's p99 is lower",
       demand: "none", limit: .atMost(0)),
-    Bar(
+    PerformanceTarget(
       id: "stress",
       what: "longest wait for a small get or put, with 512 MiB and heavy clients of all kinds",
       demand: "at most 5 s", limit: .atMost(5)),
-    Bar(
+    PerformanceTarget(
       id: "import-cpu", what: "import of 50,000 manifests: CPU of client and server per object",
       demand: "at most 200 µs", limit: .atMost(200)),
-    Bar(
+    PerformanceTarget(
       id: "import-memory", what: "the same: client's peak memory, for each further document",
       demand: "at most 64 bytes", limit: .atMost(64)),
-    Bar(
+    PerformanceTarget(
       id: "idle-cpu", what: "idle CPU", demand: "at most etcd's", limit: .ratioAtMost(1)),
     most("kube-get", "Kubernetes API, against kube-apiserver: CPU to get a pod", 15),
     most("kube-create-pod", "the same: to create a pod", 10),
@@ -105,44 +105,44 @@ struct Bar: Sendable {
     most("kube-memory-idle", "the same: resident memory when idle", 5),
     most("kube-memory-pods", "the same: with 5,000 pods", 5),
     most("kube-memory-lists", "the same: after lists of them", 5),
-    Bar(
+    PerformanceTarget(
       id: "kube-ready", what: "the Kubernetes API: from the start until ready, with 5,000 pods",
       demand: "at most 0.4 s", limit: .atMost(0.4)),
-    Bar(
+    PerformanceTarget(
       id: "kube-roles",
       what: "the Kubernetes API: CPU to get a pod as a user with roles, against an administrator's",
       demand: "at most 1.05 ×", limit: .atMost(1.05)),
-    Bar(
+    PerformanceTarget(
       id: "cluster-rate-put", what: "three members: put throughput, 100 clients (10 × 10)",
       demand: "at least 2 × etcd's", limit: .ratioAtLeast(2)),
-    Bar(
+    PerformanceTarget(
       id: "cluster-tail-put", what: "the same: p99, median ratio", demand: "at most 1.1",
       limit: .atMost(1.1)),
     most("cluster-cpu-put", "the same: CPU of all members per put", 3),
-    Bar(
+    PerformanceTarget(
       id: "cluster-rate-get", what: "three members: linearizable gets, 100 clients (10 × 10)",
       demand: "at least 3 × etcd's", limit: .ratioAtLeast(3)),
-    Bar(
+    PerformanceTarget(
       id: "cluster-failover", what: "from the leader's SIGKILL to the first write: median",
       demand: "at most 1.5 election timeouts", limit: .atMost(1.5)),
-    Bar(
+    PerformanceTarget(
       id: "cluster-failover-most", what: "the same: p98 of 50 kills",
       demand: "at most 2 election timeouts plus 0.5 s", limit: .atMost(2.5)),
-    Bar(
+    PerformanceTarget(
       id: "cluster-join",
       what: "p99 of puts while a member joins a cluster with 1 GB, divided by the usual p99",
       demand: "at most 2", limit: .atMost(2)),
   ]
 
-  private static func most(_ id: String, _ what: String, _ part: Double) -> Bar {
+  private static func most(_ id: String, _ what: String, _ part: Double) -> PerformanceTarget {
     let text = part == part.rounded() ? part.rounded(to: 0) : part.rounded(to: 1)
     let peer = id.hasPrefix("kube-") ? "kube-apiserver's" : "etcd's"
-    return Bar(
+    return PerformanceTarget(
       id: id, what: what, demand: "at most 1/\(text) of \(peer)", limit: .ratioAtMost(1 / part))
   }
 
-  private static func below(_ id: String, _ what: String) -> Bar {
-    Bar(
+  private static func below(_ id: String, _ what: String) -> PerformanceTarget {
+    PerformanceTarget(
       id: id, what: what, demand: "below etcd's resident memory after a restart",
       limit: .ratioAtMost(1))
   }

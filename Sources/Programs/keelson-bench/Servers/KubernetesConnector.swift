@@ -2,7 +2,7 @@ internal import NIOCore
 internal import NIOSSL
 
 /// The address and credentials for connecting to a local Kubernetes API.
-struct KubernetesDoor: Sendable {
+struct KubernetesConnector: Sendable {
   private let port: Int
   /// The bearer token; nil if a client certificate is used.
   private var token: String?
@@ -39,27 +39,27 @@ struct KubernetesDoor: Sendable {
   }
 
   /// Returns a copy with another user's token.
-  func with(token: String) -> KubernetesDoor {
-    var door = self
-    door.token = token
-    return door
+  func with(token: String) -> KubernetesConnector {
+    var connector = self
+    connector.token = token
+    return connector
   }
 
   /// Waits until the server is ready.
-  /// - Parameter door: returns the connector, or nil while the credentials are not available.
+  /// - Parameter connector: returns the connector, or nil while the credentials are not available.
   /// - Returns: the connector, and the monotonic time in seconds at which the server was ready.
   static func whenReady(
-    on loop: any EventLoop, _ door: () throws -> KubernetesDoor?
-  ) async throws -> (door: KubernetesDoor, time: Double) {
+    on loop: any EventLoop, _ connector: () throws -> KubernetesConnector?
+  ) async throws -> (connector: KubernetesConnector, time: Double) {
     let begin = ProcessClock.now
     while ProcessClock.now - begin < 60 {
-      if let door = try door(), let connection = try? await door.connect(on: loop) {
+      if let connector = try connector(), let connection = try? await connector.connect(on: loop) {
         defer { connection.close() }
         // Poll on one connection, because repeated handshakes would cost the server more than its startup.
-        while let answer = try? await connection.ask(KubernetesRequest("GET", "/readyz")),
+        while let response = try? await connection.call(KubernetesRequest("GET", "/readyz")),
           ProcessClock.now - begin < 60
         {
-          if answer.status == 200 { return (door, ProcessClock.now) }
+          if response.status == 200 { return (connector, ProcessClock.now) }
           try await Task.sleep(for: .milliseconds(5))
         }
       }

@@ -7,7 +7,7 @@ internal import Telemetry
 
 /// Reports the expiry of the certificates that a member presents and trusts: as a metric, and in the log at startup and
 /// daily from 30 days before. An expired CA that has a successor is logged only once.
-struct CertificateCalendar: Sendable {
+struct CertificateExpiryMonitor: Sendable {
   /// A file of certificates.
   struct Entry: Sendable, Equatable {
     /// The purpose of the file, which is a label of the metric.
@@ -16,7 +16,7 @@ struct CertificateCalendar: Sendable {
     /// Renewal advice for the operator; nil if the member renews the certificate itself.
     var advice: String?
     /// Whether the file is a bundle of independent CAs rather than one certificate chain.
-    var holdsAuthorities = false
+    var isCABundle = false
   }
 
   /// A certificate that expires soon, or has expired.
@@ -26,7 +26,7 @@ struct CertificateCalendar: Sendable {
     var secondsLeft: Int64
     var advice: String
 
-    var hasEnded: Bool { secondsLeft < 0 }
+    var isExpired: Bool { secondsLeft < 0 }
 
     var metadata: Logger.Metadata {
       [
@@ -55,31 +55,31 @@ struct CertificateCalendar: Sendable {
     let peers = settings.peers
     let shown = peers.serverTLS?.certificateFile
     func entry(
-      _ role: String, _ file: String?, _ advice: String?, holdsAuthorities: Bool = false
+      _ role: String, _ file: String?, _ advice: String?, isCABundle: Bool = false
     ) -> Entry? {
       file.map {
-        Entry(role: role, file: $0, advice: advice, holdsAuthorities: holdsAuthorities)
+        Entry(role: role, file: $0, advice: advice, isCABundle: isCABundle)
       }
     }
     let all = [
       entry("server", settings.tls?.certificateFile, Self.renewal),
       entry("server", settings.automaticTLS?.certificateFile, Self.another),
       entry(
-        "client-authority", settings.tls?.authorityFile, Self.renewal, holdsAuthorities: true),
+        "client-authority", settings.tls?.authorityFile, Self.renewal, isCABundle: true),
       entry("peer", shown, Self.renewal),
       entry("peer", peers.automaticTLS?.certificateFile, Self.another),
       entry(
         "peer-client", peers.clientTLS?.certificateFile.flatMap { $0 == shown ? nil : $0 },
         Self.renewal),
       entry(
-        "peer-authority", peers.clientTLS?.authorityFile, Self.renewal, holdsAuthorities: true),
+        "peer-authority", peers.clientTLS?.authorityFile, Self.renewal, isCABundle: true),
       entry(
         "kubernetes",
         settings.kubernetesURLs.isEmpty ? nil : settings.member.dataDirectory + "/kube/server.crt",
         nil),
       entry(
         "kubernetes-client-authority", settings.kubernetesAccess.clientAuthorityFile, Self.renewal,
-        holdsAuthorities: true),
+        isCABundle: true),
     ]
     entries = all.compactMap { $0 }
     automatic = [settings.automaticTLS, peers.automaticTLS].compactMap { $0 }
@@ -90,15 +90,15 @@ struct CertificateCalendar: Sendable {
   /// A CA is ignored if a later one has the same subject, or if it has expired while another is still valid.
   private func first(in entry: Entry, at now: Int64) -> CertificateDetails? {
     guard let all = try? CertificateDetails.file(entry.file) else { return nil }
-    guard entry.holdsAuthorities else { return all.min { $0.end < $1.end } }
+    guard entry.isCABundle else { return all.min { $0.end < $1.end } }
     let newest = all.filter { one in !all.contains { $0.name == one.name && $0.end > one.end } }
     return newest.filter { $0.end >= now }.min { $0.end < $1.end }
       ?? newest.max { $0.end < $1.end }
   }
 
   /// Returns the expired CAs in bundles that still have a valid one.
-  func outlived(at now: Int64) -> [Warning] {
-    entries.filter(\.holdsAuthorities).flatMap { entry in
+  func expiredCAs(at now: Int64) -> [Warning] {
+    entries.filter(\.isCABundle).flatMap { entry in
       let all = (try? CertificateDetails.file(entry.file)) ?? []
       if !all.contains(where: { $0.end >= now }) { return [Warning]() }
       return all.filter { $0.end < now }.map {
@@ -135,13 +135,13 @@ struct CertificateCalendar: Sendable {
       }
     }
     if !ends.isEmpty { logger.info("certificates are valid until", metadata: ends) }
-    for note in outlived(at: now) {
+    for note in expiredCAs(at: now) {
       logger.info("a CA has expired, and others are valid", metadata: note.metadata)
     }
     Task {
       while true {
         for warning in warnings(at: Int64(time(nil))) {
-          if warning.hasEnded {
+          if warning.isExpired {
             logger.error("a certificate has expired", metadata: warning.metadata)
           } else {
             logger.warning("a certificate expires soon", metadata: warning.metadata)

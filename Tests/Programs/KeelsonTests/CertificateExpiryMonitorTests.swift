@@ -6,13 +6,13 @@ import Testing
 @testable import keelson
 
 @Suite("When certificates end")
-struct CertificateCalendarTests {
+struct CertificateExpiryMonitorTests {
   private static let day: Int64 = 86_400
   private let folder = NSTemporaryDirectory() + "keelson-calendar-\(UUID().uuidString)"
 
   /// A file with authorities that end after so many days.
   private func entry(_ role: String, days: [Int64], advice: String? = "renew") throws
-    -> CertificateCalendar.Entry
+    -> CertificateExpiryMonitor.Entry
   {
     var text = Data()
     for days in days {
@@ -22,23 +22,23 @@ struct CertificateCalendarTests {
     }
     try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
     try text.write(to: URL(filePath: folder + "/" + role))
-    return CertificateCalendar.Entry(role: role, file: folder + "/" + role, advice: advice)
+    return CertificateExpiryMonitor.Entry(role: role, file: folder + "/" + role, advice: advice)
   }
 
   @Test("those that end within 30 days are told, by the first that a file holds")
   func warnings() throws {
     defer { try? FileManager.default.removeItem(atPath: folder) }
-    let calendar = CertificateCalendar([
+    let calendar = CertificateExpiryMonitor([
       try entry("peer", days: [400, 20]), try entry("server", days: [40]),
       try entry("kubernetes", days: [20], advice: nil),
-      CertificateCalendar.Entry(role: "none", file: folder + "/none", advice: "renew"),
+      CertificateExpiryMonitor.Entry(role: "none", file: folder + "/none", advice: "renew"),
     ])
     let now = Int64(Date().timeIntervalSince1970)
     let soon = calendar.warnings(at: now)
     #expect(soon.map(\.certificate.subject) == ["peer 20"])
-    #expect(soon.map(\.hasEnded) == [false])
+    #expect(soon.map(\.isExpired) == [false])
     let later = calendar.warnings(at: now + 21 * Self.day)
-    #expect(later.map(\.hasEnded) == [true, false])
+    #expect(later.map(\.isExpired) == [true, false])
   }
 
   @Test("an authority is told once when it has ended, and each day only if none lasts")
@@ -55,8 +55,8 @@ struct CertificateCalendarTests {
     }
     var entry = try self.entry("client-authority", days: [1])
     try text.write(to: URL(filePath: entry.file))
-    entry.holdsAuthorities = true
-    let calendar = CertificateCalendar([entry])
+    entry.isCABundle = true
+    let calendar = CertificateExpiryMonitor([entry])
     let now = Int64(Date().timeIntervalSince1970)
     for (day, warned, told) in [
       (1, "other", []), (11, "other", ["old and new"]), (21, nil, ["old and new", "other"]),
@@ -65,8 +65,8 @@ struct CertificateCalendarTests {
       let moment = now + day * Self.day
       let warnings = calendar.warnings(at: moment)
       #expect(warnings.map(\.certificate.subject) == (warned.map { [$0] } ?? []), "day \(day)")
-      #expect(warnings.allSatisfy { $0.hasEnded == (day == 401) }, "day \(day)")
-      #expect(calendar.outlived(at: moment).map(\.certificate.subject) == told, "day \(day)")
+      #expect(warnings.allSatisfy { $0.isExpired == (day == 401) }, "day \(day)")
+      #expect(calendar.expiredCAs(at: moment).map(\.certificate.subject) == told, "day \(day)")
     }
     let metrics = MetricRegistry()
     calendar.register(in: metrics)
@@ -78,9 +78,9 @@ struct CertificateCalendarTests {
   func metric() throws {
     defer { try? FileManager.default.removeItem(atPath: folder) }
     let metrics = MetricRegistry()
-    CertificateCalendar([
+    CertificateExpiryMonitor([
       try entry("server", days: [40]),
-      CertificateCalendar.Entry(role: "peer", file: folder + "/none", advice: nil),
+      CertificateExpiryMonitor.Entry(role: "peer", file: folder + "/none", advice: nil),
     ]).register(in: metrics)
     func end() throws -> Double {
       let sample = try #require(
@@ -105,7 +105,7 @@ struct CertificateCalendarTests {
     ]
     let settings = try ServerSettings(FlagValues(flags, environment: [:]))
     #expect(
-      CertificateCalendar(settings).entries.map { "\($0.role) \($0.file)" } == [
+      CertificateExpiryMonitor(settings).entries.map { "\($0.role) \($0.file)" } == [
         "server s", "peer p", "peer-authority a", "kubernetes d/kube/server.crt",
         "kubernetes-client-authority c",
       ])
@@ -114,6 +114,6 @@ struct CertificateCalendarTests {
         ["--listen-client-urls", "https://127.0.0.1:1", "--auto-tls", "--data-dir", "d"],
         environment: [:]))
     #expect(
-      CertificateCalendar(automatic).entries.map(\.file) == ["d/fixtures/client/cert.pem"])
+      CertificateExpiryMonitor(automatic).entries.map(\.file) == ["d/fixtures/client/cert.pem"])
   }
 }

@@ -2,9 +2,9 @@ internal import KeelsonClient
 internal import Primitives
 
 /// The leader as each member sees it, probed while a call is waiting for its response.
-struct ClusterOutlook: Equatable {
+struct LeaderProbe: Equatable {
   /// The probe result of a member, or of an endpoint whose member is unknown.
-  struct Voice: Equatable {
+  struct Status: Equatable {
     var name: String
     var member: MemberID?
     var answers: Bool
@@ -13,65 +13,65 @@ struct ClusterOutlook: Equatable {
   }
 
   /// The voting members, or the endpoints if the member list is unavailable.
-  var voices: [Voice]
+  var statuses: [Status]
   /// Whether the results are for members rather than endpoints.
   var knowsMembers = true
 
   /// Explains that the cluster has no leader. Nil if it has one, or if no member responds, because the call's own error
   /// then gives the reason.
   var reason: String? {
-    let silent = voices.filter { !$0.answers }.map(\.name)
-    if silent.count == voices.count { return nil }
+    let silent = statuses.filter { !$0.answers }.map(\.name)
+    if silent.count == statuses.count { return nil }
     let away = silent.isEmpty ? "" : ": no answer from \(silent.joined(separator: " and "))"
-    if voices.contains(where: { $0.leader == MemberID.none }) {
-      let needed = voices.count / 2 + 1
-      let isLost = voices.count - silent.count < needed
+    if statuses.contains(where: { $0.leader == MemberID.none }) {
+      let needed = statuses.count / 2 + 1
+      let isLost = statuses.count - silent.count < needed
       return "the cluster has no leader" + away
-        + (isLost ? ". It needs \(needed) of \(voices.count) members" : "")
+        + (isLost ? ". It needs \(needed) of \(statuses.count) members" : "")
     }
     return nil
   }
 
   /// The maximum number of endpoints or members to probe.
-  private static let voicesMax = 9
+  private static let membersMax = 9
 
   /// Probes the endpoints, and then the members that are not among them.
-  /// - Parameter patience: the timeout of one probe. There are at most two rounds.
-  static func ask(_ settings: Settings, patience: Duration) async -> ClusterOutlook {
-    let timeout = Timeout.after(patience)
-    let given = Array(settings.endpoints.prefix(voicesMax))
+  /// - Parameter timeout: the timeout of one probe. There are at most two rounds.
+  static func ask(_ settings: Settings, timeout: Duration) async -> LeaderProbe {
+    let timeout = Timeout.after(timeout)
+    let given = Array(settings.endpoints.prefix(membersMax))
     let answers = await concurrently(given) { endpoint in
-      async let voice = voice(of: endpoint, settings, timeout)
+      async let status = status(of: endpoint, settings, timeout)
       async let members = members(by: endpoint, settings, timeout)
-      return await (voice, members)
+      return await (status, members)
     }
     let known = answers.lazy.map(\.1).first { !$0.isEmpty } ?? []
-    let voters = known.filter { !$0.isLearner }.prefix(voicesMax)
-    if voters.isEmpty { return ClusterOutlook(voices: answers.map(\.0), knowsMembers: false) }
-    return ClusterOutlook(
-      voices: await concurrently(Array(voters)) { voter in
+    let voters = known.filter { !$0.isLearner }.prefix(membersMax)
+    if voters.isEmpty { return LeaderProbe(statuses: answers.map(\.0), knowsMembers: false) }
+    return LeaderProbe(
+      statuses: await concurrently(Array(voters)) { voter in
         let name = voter.name.isEmpty ? "\(voter.member)" : voter.name
         if let heard = answers.map(\.0).first(where: { $0.member == voter.member }) {
-          return Voice(name: name, member: voter.member, answers: true, leader: heard.leader)
+          return Status(name: name, member: voter.member, answers: true, leader: heard.leader)
         }
         guard let url = voter.clientURLs.first else {
-          return Voice(name: name, member: voter.member, answers: false)
+          return Status(name: name, member: voter.member, answers: false)
         }
-        var voice = await voice(of: url, settings, timeout)
-        (voice.name, voice.member) = ("\(name) (\(url))", voter.member)
-        return voice
+        var status = await status(of: url, settings, timeout)
+        (status.name, status.member) = ("\(name) (\(url))", voter.member)
+        return status
       })
   }
 
-  private static func voice(
+  private static func status(
     of endpoint: String, _ settings: Settings, _ timeout: Timeout
-  ) async -> Voice {
+  ) async -> Status {
     guard let client = try? settings.probe(of: endpoint) else {
-      return Voice(name: endpoint, answers: false)
+      return Status(name: endpoint, answers: false)
     }
     let said = try? await client.leader(timeout: timeout)
     await client.shutdown()
-    return Voice(
+    return Status(
       name: endpoint, member: said?.member, answers: said != nil, leader: said?.leader)
   }
 
@@ -79,8 +79,8 @@ struct ClusterOutlook: Equatable {
     by endpoint: String, _ settings: Settings, _ timeout: Timeout
   ) async -> [Member] {
     guard let client = try? settings.probe(of: endpoint) else { return [] }
-    let answer = try? await client.members(isSerializable: true, timeout: timeout)
+    let response = try? await client.members(isSerializable: true, timeout: timeout)
     await client.shutdown()
-    return answer?.members ?? []
+    return response?.members ?? []
   }
 }

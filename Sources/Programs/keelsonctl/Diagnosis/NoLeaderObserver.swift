@@ -3,7 +3,7 @@ internal import Synchronization
 
 /// Detects calls that hang because the cluster has no leader, and reports this on standard error and in the call's
 /// error.
-final class PatienceObserver: ClientObserver {
+final class NoLeaderObserver: ClientObserver {
   private struct Calls {
     /// The number of calls in flight.
     var waiting = 0
@@ -19,9 +19,9 @@ final class PatienceObserver: ClientObserver {
   private let calls = Mutex(Calls())
 
   /// The initial delay before probing the members, and the initial probe timeout.
-  private static let patience = Duration.milliseconds(400)
+  private static let timeout = Duration.milliseconds(400)
   /// The upper bound of both the delay and the probe timeout.
-  private static let longestPatience = Duration.seconds(10)
+  private static let maxTimeout = Duration.seconds(10)
 
   init(_ settings: Settings) { self.settings = settings }
 
@@ -80,7 +80,7 @@ final class PatienceObserver: ClientObserver {
   /// - Returns: true when a call has completed; false if no call is in flight any more.
   private func hasSilence(since ended: UInt64) async -> Bool {
     var triesLeft = 3
-    var (pause, patience) = (Self.patience, Self.patience)
+    var (pause, timeout) = (Self.timeout, Self.timeout)
     while true {
       try? await Task.sleep(for: pause)
       let (isOver, hasMoved) = calls.withLock { calls in
@@ -91,16 +91,16 @@ final class PatienceObserver: ClientObserver {
       if hasMoved { return true }
       // The diagnosis has already been printed.
       if triesLeft == 0 { continue }
-      let outlook = await ClusterOutlook.ask(settings, patience: patience)
+      let probe = await LeaderProbe.ask(settings, timeout: timeout)
       // Allow more time for the next probe, because the machine may be busy.
-      patience = min(patience * 2, Self.longestPatience)
-      guard let found = outlook.reason, calls.withLock({ $0.ended == ended }) else {
-        pause = min(pause * 3 / 2, Self.longestPatience)
+      timeout = min(timeout * 2, Self.maxTimeout)
+      guard let found = probe.reason, calls.withLock({ $0.ended == ended }) else {
+        pause = min(pause * 3 / 2, Self.maxTimeout)
         continue
       }
       // Retry for the member list, so that the message can name the missing members.
       triesLeft -= 1
-      if !outlook.knowsMembers, triesLeft > 0 { continue }
+      if !probe.knowsMembers, triesLeft > 0 { continue }
       triesLeft = 0
       calls.withLock { $0.reason = found }
       Output.writeError("Waiting: \(found)\n")

@@ -4,23 +4,23 @@ import Testing
 @testable import keelson_bench
 
 @Suite("Answers of the Kubernetes API")
-struct KubernetesAnswerTests {
+struct KubernetesResponseTests {
   /// Reads a text that arrives in pieces of some length.
   private func read(
     _ text: String, by length: Int
-  ) -> (answers: [KubernetesAnswer], body: String) {
-    var reader = KubernetesAnswerReader()
-    var answers: [KubernetesAnswer] = []
+  ) -> (responses: [KubernetesResponse], body: String) {
+    var reader = KubernetesResponseReader()
+    var responses: [KubernetesResponse] = []
     var body = ""
     var rest = text.utf8[...]
     while !rest.isEmpty {
       reader.add(ByteBuffer(bytes: rest.prefix(length)))
       rest = rest.dropFirst(length)
-      while let answer = reader.next({ body += String(decoding: $0, as: UTF8.self) }) {
-        answers.append(answer)
+      while let response = reader.next({ body += String(decoding: $0, as: UTF8.self) }) {
+        responses.append(response)
       }
     }
-    return (answers, body)
+    return (responses, body)
   }
 
   @Test("are told apart from what carries them, however they arrive", arguments: [1, 2, 7, 1_000])
@@ -33,14 +33,15 @@ struct KubernetesAnswerTests {
     let found = read(watch + short, by: length)
     #expect(found.body == "{\"a\":\"b\"}\n{}\n{}\n{}")
     #expect(
-      found.answers == [
-        KubernetesAnswer(status: 200, byteCount: 16), KubernetesAnswer(status: 201, byteCount: 2),
+      found.responses == [
+        KubernetesResponse(status: 200, byteCount: 16),
+        KubernetesResponse(status: 201, byteCount: 2),
       ])
   }
 
   @Test("without a body are complete with their head", arguments: ["content", "Content"])
   func empty(name: String) {
     let found = read("HTTP/1.1 200 OK\r\n\(name)-length: 0\r\n\r\n", by: 9)
-    #expect(found.answers == [KubernetesAnswer(status: 200, byteCount: 0)])
+    #expect(found.responses == [KubernetesResponse(status: 200, byteCount: 0)])
   }
 }

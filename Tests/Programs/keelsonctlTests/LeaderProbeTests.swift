@@ -1,0 +1,37 @@
+import Primitives
+import Testing
+
+@testable import keelsonctl
+
+@Suite("why an answer does not come")
+struct LeaderProbeTests {
+  private func status(_ name: String, answers: Bool = true, leader: MemberID? = nil)
+    -> LeaderProbe.Status
+  {
+    LeaderProbe.Status(name: name, answers: answers, leader: leader)
+  }
+
+  @Test("is said where members have no leader, with those who are silent")
+  func reasons() {
+    let leaderless = status("m1", leader: MemberID.none)
+    let (silent, gone) = (status("m2", answers: false), status("m3", answers: false))
+    #expect(
+      LeaderProbe(statuses: [leaderless, silent, gone]).reason
+        == "the cluster has no leader: no answer from m2 and m3. It needs 2 of 3 members"
+    )
+    #expect(
+      LeaderProbe(statuses: [leaderless, silent, status("m3", leader: MemberID.none)]).reason
+        == "the cluster has no leader: no answer from m2")
+    #expect(LeaderProbe(statuses: [leaderless]).reason == "the cluster has no leader")
+  }
+
+  @Test("is left to the call where there is a leader, or nobody to ask")
+  func nothing() {
+    let following = status("m1", leader: MemberID(7))
+    let silent = status("m2", answers: false)
+    #expect(LeaderProbe(statuses: [following, silent]).reason == nil)
+    #expect(LeaderProbe(statuses: [status("m1"), silent]).reason == nil)
+    #expect(LeaderProbe(statuses: [silent]).reason == nil)
+    #expect(LeaderProbe(statuses: []).reason == nil)
+  }
+}
