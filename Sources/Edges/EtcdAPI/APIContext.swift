@@ -81,10 +81,10 @@ final class APIContext: Sendable {
   /// Returns a response header with the current revision.
   func header() -> ResponseHeader { header(member.store.currentRevision) }
 
-  /// Authorizes and proposes a command. Calls `answer` when it is applied, or fails the call.
+  /// Authorizes and proposes a command. Calls `completion` when it is applied, or fails the call.
   func propose(
     _ command: Command, for call: ServerCall,
-    _ answer: @escaping @Sendable (CommandResult) -> Void
+    _ completion: @escaping @Sendable (CommandResult) -> Void
   ) {
     let author: CommandAuthor
     do throws(CallStatus) {
@@ -92,23 +92,23 @@ final class APIContext: Sendable {
       // Check the size only after authorization, because the error reveals the number of keys.
       let keys = try command.checkReads(in: member.store)
       if keys > Self.shortRangeKeys {
-        return proposeLong(command, by: author, for: call, keys: keys, answer)
+        return proposeLong(command, by: author, for: call, keys: keys, completion)
       }
     } catch { return call.finish(error) }
-    propose(command, by: author, for: call, answer)
+    propose(command, by: author, for: call, completion)
   }
 
   /// Proposes a command that reads many keys. Reader threads check it before the proposal, and read its results
   /// afterwards.
   private func proposeLong(
     _ command: Command, by author: CommandAuthor, for call: ServerCall, keys: Int,
-    _ answer: @escaping @Sendable (CommandResult) -> Void
+    _ completion: @escaping @Sendable (CommandResult) -> Void
   ) {
     let store = member.store
-    let abandonment = Abandonment(of: call)
+    let abandonment = CallAbandonment(of: call)
     let (isLong, isBulk) = (keys > Self.longRangeKeys, keys > Self.bulkRangeKeys)
     onReaderThread(for: call, isLong: isLong, isBulk: isBulk) {
-      if abandonment.hasHappened { return }
+      if abandonment.isAbandoned { return }
       let reads: LateReads?
       do {
         _ = try command.checkReads(in: store, mayTakeLong: true)
@@ -121,14 +121,14 @@ final class APIContext: Sendable {
         // The call may have been queued for minutes. A write that the client has abandoned must not overwrite its later
         // writes.
         if call.isFinished { return }
-        guard let reads else { return self.propose(command, by: author, for: call, answer) }
+        guard let reads else { return self.propose(command, by: author, for: call, completion) }
         self.propose(reads.command, by: author, for: call) { result in
           self.onReaderThread(for: call, isLong: isLong, isBulk: isBulk, isOwed: true) {
-            if abandonment.hasHappened { return }
+            if abandonment.isAbandoned { return }
             do throws(StoreError) {
               let whole = try reads.complete(result, from: store)
-              call.execute { answer(whole) }
-            } catch { call.execute { call.finish(.answerLost) } }
+              call.execute { completion(whole) }
+            } catch { call.execute { call.finish(.responseLost) } }
           }
         }
       }
@@ -137,13 +137,13 @@ final class APIContext: Sendable {
 
   private func propose(
     _ command: Command, by author: CommandAuthor, for call: ServerCall,
-    _ answer: @escaping @Sendable (CommandResult) -> Void
+    _ completion: @escaping @Sendable (CommandResult) -> Void
   ) {
     member.propose(command, by: author, mayTurnHere: call.isAlone) { result, steps in
       call.execute {
         if let steps { self.noteDuration(of: call, steps) }
         switch result {
-        case .success(let value): answer(value)
+        case .success(let value): completion(value)
         case .failure(let error): call.finish(CallStatus(error))
         }
       }

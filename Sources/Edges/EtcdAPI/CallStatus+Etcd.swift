@@ -44,7 +44,7 @@ extension CallStatus {
   static let leaseTimeTooLong = CallStatus(.outOfRange, "etcdserver: too large lease TTL")
   static let noSpace = CallStatus(.resourceExhausted, "etcdserver: mvcc: database space exceeded")
   static let tooManyRequests = CallStatus(.resourceExhausted, "etcdserver: too many requests")
-  static let answerTooLarge = CallStatus(
+  static let responseTooLarge = CallStatus(
     .resourceExhausted, "etcdserver: the answer is larger than \(ProtocolLimits.answerBytes) bytes")
   static let noMemory = CallStatus(
     .resourceExhausted,
@@ -85,7 +85,7 @@ extension CallStatus {
     .unauthenticated, "etcdserver: invalid auth token")
   static let timedOut = CallStatus(.unavailable, "etcdserver: request timed out")
   static let stopped = CallStatus(.unavailable, "etcdserver: server stopped")
-  static let answerLost = CallStatus(
+  static let responseLost = CallStatus(
     .unavailable,
     "etcdserver: the write is done, but the keys for its answer cannot be read")
 

@@ -52,9 +52,9 @@ public struct EtcdServices: Sendable {
     // Add auditing last, so that rejected calls are audited too, and nested calls are not.
     context.auditing?.observe(&router)
     member.observeLeader { [streams] hasLeader in
-      if !hasLeader { streams.endThoseThatRequireLeader() }
+      if !hasLeader { streams.endStreamsRequiringLeader() }
     }
-    member.observeQuarantine { [streams] in streams.endThoseThatShowHistory() }
+    member.observeQuarantine { [streams] in streams.endStreamsServingData() }
     calls = router
     recentMetrics = RecentMetrics(metrics)
     let pages = StatusPages(member: member, metrics: metrics, recentMetrics: recentMetrics)

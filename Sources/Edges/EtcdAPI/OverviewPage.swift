@@ -13,7 +13,7 @@ enum OverviewPage {
       && request.headers.all(named: "accept").contains { $0.lowercased().contains("text/html") }
   }
 
-  static func answer(_ responder: HTTPResponder) {
+  static func respond(_ responder: HTTPResponder) {
     let nonce = (0..<2).map { _ in String(UInt64.random(in: .min ... .max), radix: 36) }.joined()
     responder.respond(
       status: 200, headers: headers(nonce: nonce),

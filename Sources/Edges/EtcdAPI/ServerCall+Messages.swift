@@ -33,7 +33,7 @@ extension ServerCall {
   }
 
   /// Sends the only message and ends the call.
-  func answer(_ response: some Message) {
+  func respond(_ response: some Message) {
     send(response)
     finish()
   }

@@ -91,21 +91,21 @@ final class StatusPages: HTTPHandler {
     let excluded = Set(query.all("exclude"))
     for alarm in member.alarms {
       let name = alarm.kind.name
-      if !excluded.contains(name) { return answer(unhealthy: "ALARM \(name)", responder) }
+      if !excluded.contains(name) { return respond(unhealthy: "ALARM \(name)", responder) }
     }
     if query.first("serializable") == "true" {
-      return answer(unhealthy: readFailure().map { "RANGE ERROR:\($0)" }, responder)
+      return respond(unhealthy: readFailure().map { "RANGE ERROR:\($0)" }, responder)
     }
-    if member.status.leader == .none { return answer(unhealthy: "RAFT NO LEADER", responder) }
+    if member.status.leader == .none { return respond(unhealthy: "RAFT NO LEADER", responder) }
     if member.isQuarantined, !excluded.contains("CORRUPT") {
-      return answer(unhealthy: "RANGE ERROR:\(CallStatus.corrupt.message)", responder)
+      return respond(unhealthy: "RANGE ERROR:\(CallStatus.corrupt.message)", responder)
     }
     linearizableRead.run(for: responder) { failure in
-      self.answer(unhealthy: failure.map { "RANGE ERROR:\($0)" }, responder)
+      self.respond(unhealthy: failure.map { "RANGE ERROR:\($0)" }, responder)
     }
   }
 
-  private func answer(unhealthy reason: String?, _ responder: HTTPResponder) {
+  private func respond(unhealthy reason: String?, _ responder: HTTPResponder) {
     (reason == nil ? healthSuccesses : healthFailures).add()
     respond(
       reason == nil ? 200 : 503, "application/json",

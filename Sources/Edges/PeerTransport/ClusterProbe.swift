@@ -18,11 +18,11 @@ public enum ClusterProbe {
     do {
       let connection = try await PeerDialer.connect(at: url, tls: tls, group: nil)
       do {
-        let answer = try await connection.unary(
+        let response = try await connection.unary(
           PeerPath.members, message: [],
           deadline: .now() + .nanoseconds(timeout.nanoseconds))
         await connection.close()
-        return answer
+        return response
       } catch {
         await connection.close()
         throw error

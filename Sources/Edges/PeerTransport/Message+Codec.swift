@@ -53,10 +53,10 @@ extension ByteWriter {
       append(request.last)
       let flags = (request.isPreVote ? 1 : 0) | (request.isTransfer ? 2 : 0) as UInt8
       append(flags, request.committed, speaking: protocolNumber)
-    case .voteResponse(let answer):
+    case .voteResponse(let response):
       begin(.voteResponse, message)
-      let flags = (answer.isGranted ? 1 : 0) | (answer.isPreVote ? 2 : 0) as UInt8
-      append(flags, answer.committed, speaking: protocolNumber)
+      let flags = (response.isGranted ? 1 : 0) | (response.isPreVote ? 2 : 0) as UInt8
+      append(flags, response.committed, speaking: protocolNumber)
     case .append(let request):
       begin(.append, message)
       append(request)

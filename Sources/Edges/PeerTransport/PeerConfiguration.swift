@@ -31,9 +31,9 @@ enum PeerTimes {
   /// The timeout for connecting, and for the handshake.
   static let connectSeconds = 3.0
   /// The initial reconnect backoff, which doubles after each failure.
-  static let firstPause = Duration.milliseconds(20)
+  static let initialBackoff = Duration.milliseconds(20)
   /// The maximum backoff. `MemberConfiguration.bootstrapDelay` must be longer.
-  static let longestPause = Duration.seconds(1)
+  static let maxBackoff = Duration.seconds(1)
   static let pingInterval = Duration.seconds(1)
   /// The connection is closed if a ping gets no response within this time.
   static let pingTimeout = Duration.seconds(3)
@@ -42,7 +42,7 @@ enum PeerTimes {
   /// The minimum interval between reports that a peer is unreachable.
   static let reportInterval = Duration.milliseconds(100)
   /// How long the connections to a removed member stay open.
-  static let farewell = Duration.seconds(1)
+  static let removalGracePeriod = Duration.seconds(1)
   /// How long a snapshot transfer keeps trying to resume without progress.
-  static let statePatience = Duration.seconds(30)
+  static let snapshotResumeTimeout = Duration.seconds(30)
 }

@@ -60,7 +60,7 @@ final class PeerConnection: @unchecked Sendable {
 
   // Confined to the event loop.
   private var stream: ClientCallbackStream?
-  private var protocolNumber = PeerProtocol.spoken.lowerBound
+  private var protocolNumber = PeerProtocol.supported.lowerBound
   private var unsentBytes = 0
   private var isStalled = false
   private var pings: RepeatedTask?
@@ -106,7 +106,7 @@ final class PeerConnection: @unchecked Sendable {
   }
 
   /// Skips the current reconnect backoff, because the peer is known to be up.
-  func hurry() { pause.end() }
+  func skipBackoff() { pause.end() }
 
   /// Closes the connection permanently.
   func stop() {
@@ -228,13 +228,13 @@ final class PeerConnection: @unchecked Sendable {
   private func planExpiry() {
     loop.scheduleTask(in: .milliseconds(PeerTimes.callStep.milliseconds)) {
       let now = ContinuousClock.Instant.now
-      let (expired, goesOn) = self.shared.withLock { shared in
+      let (expired, hasPendingCalls) = self.shared.withLock { shared in
         let expired = shared.queue.removeCalls(before: now)
         shared.isExpiryDue = !shared.queue.calls.isEmpty
         return (expired, shared.isExpiryDue)
       }
       for completion in expired { completion(.failure(.timeout)) }
-      if goesOn { self.planExpiry() }
+      if hasPendingCalls { self.planExpiry() }
     }
   }
 
@@ -279,22 +279,22 @@ final class PeerConnection: @unchecked Sendable {
   private func run() async {
     var backOff = ExponentialBackoff()
     var outage = Outage(peerConnection: self)
-    var turn = 0
+    var attempt = 0
     while let urls = runningURLs() {
       guard !urls.isEmpty else {
-        try? await Task.sleep(for: PeerTimes.longestPause)
+        try? await Task.sleep(for: PeerTimes.maxBackoff)
         continue
       }
-      let url = urls[turn % urls.count]
-      turn += 1
+      let url = urls[attempt % urls.count]
+      attempt += 1
       do throws(PeerDialer.Failure) {
         let (connection, welcome) = try await dialer.connect(to: member, at: url)
         outage.ends()
         let begin = ContinuousClock.Instant.now
-        let status = await carry(connection, to: url, welcome)
+        let status = await runStream(connection, to: url, welcome)
         await connection.close()
         counters.disconnections.add()
-        if begin.duration(to: .now) > PeerTimes.longestPause { backOff.reset() }
+        if begin.duration(to: .now) > PeerTimes.maxBackoff { backOff.reset() }
         lose()
         outage.begins("the connection ended: \(status.message)")
       } catch {
@@ -318,7 +318,7 @@ final class PeerConnection: @unchecked Sendable {
   }
 
   /// Opens the message stream, and sends frames until it ends.
-  private func carry(_ connection: ClientConnection, to url: PeerURL, _ welcome: PeerWelcome) async
+  private func runStream(_ connection: ClientConnection, to url: PeerURL, _ welcome: PeerWelcome) async
     -> CallStatus
   {
     await withCheckedContinuation { continuation in
@@ -380,12 +380,12 @@ final class PeerConnection: @unchecked Sendable {
     let peerConnection: PeerConnection
     private var reasons: Set<String> = []
     /// The limit of distinct reasons logged per outage.
-    private static let reasonsTold = 4
+    private static let maxLoggedReasons = 4
 
     init(peerConnection: PeerConnection) { self.peerConnection = peerConnection }
 
     mutating func begins(_ reason: String) {
-      guard peerConnection.purpose == .prompt, reasons.count < Self.reasonsTold,
+      guard peerConnection.purpose == .prompt, reasons.count < Self.maxLoggedReasons,
         !reasons.contains(reason),
         peerConnection.runningURLs() != nil
       else { return }

@@ -9,13 +9,13 @@ final class PeerCounters: Sendable {
   let sendFailures = Counter()
   let receiveFailures = Counter()
   let disconnections = Counter()
-  let statesSent = Counter()
-  let statesFailed = Counter()
-  let statesReceived = Counter()
-  let statesRefused = Counter()
+  let snapshotsSent = Counter()
+  let snapshotsFailed = Counter()
+  let snapshotsReceived = Counter()
+  let snapshotsRefused = Counter()
   /// etcd's buckets, starting at 0.1 ms.
   let roundTrips = Histogram(firstBoundMicroseconds: 100)
-  let sendsState = Atomic<Bool>(false)
+  let isSendingSnapshot = Atomic<Bool>(false)
   /// The last round trip in nanoseconds; 0 before the first.
   let lastRoundTrip = Atomic<Int64>(0)
 }

@@ -39,15 +39,15 @@ final class PeerDialer: Sendable {
       at: url, tls: configuration.clientTLS, group: group, keepsAlive: keepsAlive)
     let hello = PeerHello(
       cluster: configuration.cluster, from: configuration.member, to: member,
-      protocols: PeerProtocol.spoken, version: configuration.version,
+      protocols: PeerProtocol.supported, version: configuration.version,
       introduction: peerHandler.introduction)
     do {
-      let answer = try await connection.unary(
+      let response = try await connection.unary(
         PeerPath.hello, message: hello.encoded(),
         deadline: .now() + .milliseconds(Int64(PeerTimes.connectSeconds * 1_000)))
-      switch try PeerWelcome.decode(answer) {
+      switch try PeerWelcome.decode(response) {
       case .success(let welcome):
-        guard PeerProtocol.spoken.contains(welcome.protocolNumber) else {
+        guard PeerProtocol.supported.contains(welcome.protocolNumber) else {
           throw Failure.refused(.incompatible(theirs: "\(welcome.protocolNumber)"))
         }
         if isOutdated(welcome.protocolNumber) { throw Failure.refused(.outdated) }
@@ -118,7 +118,7 @@ extension PeerRefusal {
     PeerRefusal(
       .incompatible,
       "the members speak no common protocol: this one speaks"
-        + " \(PeerProtocol.spoken.lowerBound) to \(PeerProtocol.spoken.upperBound), the other"
+        + " \(PeerProtocol.supported.lowerBound) to \(PeerProtocol.supported.upperBound), the other"
         + " \(theirs); upgrade members one release at a time")
   }
 }
@@ -126,15 +126,15 @@ extension PeerRefusal {
 /// Exponential backoff with a cap. Each delay is reduced by up to half at random, so that members do not retry in
 /// lockstep.
 struct ExponentialBackoff {
-  private var pause = PeerTimes.firstPause
+  private var pause = PeerTimes.initialBackoff
 
   mutating func next() -> Duration {
-    defer { pause = min(pause * 2, PeerTimes.longestPause) }
+    defer { pause = min(pause * 2, PeerTimes.maxBackoff) }
     return pause * Double.random(in: 0.5...1)
   }
 
-  mutating func reset() { pause = PeerTimes.firstPause }
+  mutating func reset() { pause = PeerTimes.initialBackoff }
 
   /// Jumps to the maximum delay, for errors that will not resolve soon.
-  mutating func exhaust() { pause = PeerTimes.longestPause }
+  mutating func exhaust() { pause = PeerTimes.maxBackoff }
 }

@@ -43,7 +43,7 @@ public enum PeerFrame {
   /// Encodes items in the receiver's protocol version, by default the newest. Cost: one buffer, into which each payload
   /// is copied once.
   public static func encode(_ items: [PeerItem], speaking protocolNumber: UInt32? = nil) -> Bytes {
-    let protocolNumber = protocolNumber ?? PeerProtocol.spoken.upperBound
+    let protocolNumber = protocolNumber ?? PeerProtocol.supported.upperBound
     var writer = ByteWriter(capacity: items.reduce(1) { $0 + $1.byteCount })
     writer.append(format)
     for item in items { append(item, to: &writer, speaking: protocolNumber) }
@@ -126,7 +126,7 @@ extension ByteReader {
   }
 
   /// Reads a length-prefixed UTF-8 string.
-  mutating func readCountedText() throws(DecodingError) -> String {
+  mutating func readCountedString() throws(DecodingError) -> String {
     let range = try readLengthDelimited()
     guard let text = String(validating: bytes[range], as: UTF8.self) else { throw .malformed }
     return text
@@ -135,6 +135,6 @@ extension ByteReader {
   mutating func readRefusal() throws(DecodingError) -> PeerRefusal {
     // Treat a code from a later release as `failed`. The message still explains it.
     let code = PeerRefusal.Code(rawValue: try readByte()) ?? .failed
-    return PeerRefusal(code, try readCountedText())
+    return PeerRefusal(code, try readCountedString())
   }
 }

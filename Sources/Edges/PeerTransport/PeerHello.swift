@@ -6,7 +6,7 @@ public import ReplicaCore
 /// The versions of the peer protocol.
 enum PeerProtocol {
   /// The versions that this release supports.
-  static let spoken: ClosedRange<UInt32> = 1...4
+  static let supported: ClosedRange<UInt32> = 1...4
 
   /// The first version in which vote requests and responses carry the last committed entry.
   static let commitsInVotes: UInt32 = 2
@@ -22,8 +22,8 @@ enum PeerProtocol {
 
   /// Returns the newest version that both sides support, if any.
   static func common(_ other: ClosedRange<UInt32>) -> UInt32? {
-    let newest = min(spoken.upperBound, other.upperBound)
-    return newest >= max(spoken.lowerBound, other.lowerBound) ? newest : nil
+    let newest = min(supported.upperBound, other.upperBound)
+    return newest >= max(supported.lowerBound, other.lowerBound) ? newest : nil
   }
 }
 
@@ -76,7 +76,7 @@ public struct PeerHello: Hashable, Sendable {
     guard let oldest = UInt32(exactly: try reader.readVarint()),
       let newest = UInt32(exactly: try reader.readVarint()), oldest <= newest
     else { throw .malformed }
-    let version = try reader.readCountedText()
+    let version = try reader.readCountedString()
     return PeerHello(
       cluster: cluster, from: from, to: to, protocols: oldest...newest, version: version,
       introduction: reader.isAtEnd ? nil : try reader.readIntroduction(of: from))
@@ -93,9 +93,9 @@ struct PeerWelcome: Hashable, Sendable {
   private static let accepted: UInt8 = 1
   private static let refused: UInt8 = 2
 
-  static func encode(_ answer: Result<PeerWelcome, PeerRefusal>) -> Bytes {
+  static func encode(_ response: Result<PeerWelcome, PeerRefusal>) -> Bytes {
     var writer = ByteWriter(capacity: 64)
-    switch answer {
+    switch response {
     case .success(let welcome):
       writer.append(accepted)
       writer.appendVarint(UInt64(welcome.protocolNumber))
@@ -114,7 +114,7 @@ struct PeerWelcome: Hashable, Sendable {
     switch try reader.readByte() {
     case accepted:
       guard let number = UInt32(exactly: try reader.readVarint()) else { throw .malformed }
-      return .success(PeerWelcome(protocolNumber: number, version: try reader.readCountedText()))
+      return .success(PeerWelcome(protocolNumber: number, version: try reader.readCountedString()))
     case refused: return .failure(try reader.readRefusal())
     default: throw .malformed
     }

@@ -23,7 +23,7 @@ extension ByteReader {
     var introduction = PeerIntroduction(
       member: member, instance: MemberInstance(rawValue: try readVarint()), recordedInstances: [])
     if try readByte() != 0 { introduction.timeline = TimelineID(rawValue: try readVarint()) }
-    for _ in 0..<(try readListCount()) { introduction.peerURLs.append(try readCountedText()) }
+    for _ in 0..<(try readListCount()) { introduction.peerURLs.append(try readCountedString()) }
     for _ in 0..<(try readListCount()) {
       introduction.recordedInstances?.append(MemberInstance(rawValue: try readVarint()))
     }

@@ -8,7 +8,7 @@ internal import Synchronization
 /// The gRPC service of the peer port: the handshake, and the streams of accepted peers.
 final class PeerService: Sendable {
   /// A certificate and host that were accepted for a member.
-  private struct Visitor: Hashable {
+  private struct AcceptedCertificate: Hashable {
     let certificate: Bytes
     let host: String
     let member: MemberID
@@ -18,9 +18,9 @@ final class PeerService: Sendable {
   private let peerHandler: any PeerHandler
   private let counters: PeerCounterTable
   private let receiver: SnapshotReceiver
-  private let visitors = Mutex<Set<Visitor>>([])
-  private static let rememberedVisitors = 1_024
-  private let greetingObserver = Mutex<(@Sendable (MemberID) -> Void)?>(nil)
+  private let acceptedCertificates = Mutex<Set<AcceptedCertificate>>([])
+  private static let maxAcceptedCertificates = 1_024
+  private let handshakeObserver = Mutex<(@Sendable (MemberID) -> Void)?>(nil)
 
   init(
     _ configuration: PeerConfiguration, peerHandler: any PeerHandler, counters: PeerCounterTable,
@@ -33,28 +33,28 @@ final class PeerService: Sendable {
   }
 
   /// Registers an observer of accepted handshakes. It runs on the call's event loop.
-  func observeGreetings(_ observer: @escaping @Sendable (MemberID) -> Void) {
-    greetingObserver.withLock { $0 = observer }
+  func observeHandshakes(_ observer: @escaping @Sendable (MemberID) -> Void) {
+    handshakeObserver.withLock { $0 = observer }
   }
 
   var calls: CallRouter {
     var calls = CallRouter()
-    calls.registerUnary(PeerPath.hello) { call, message in self.greet(call, message) }
+    calls.registerUnary(PeerPath.hello) { call, message in self.handshake(call, message) }
     calls.register(PeerPath.messages) { call in self.beginMessages(call) }
-    calls.register(PeerPath.state) { call in self.beginState(call) }
-    calls.registerUnary(PeerPath.members) { call, message in self.tellMembers(call) }
+    calls.register(PeerPath.state) { call in self.beginSnapshot(call) }
+    calls.registerUnary(PeerPath.members) { call, message in self.listMembers(call) }
     return calls
   }
 
   // MARK: Handshake
 
-  private func greet(_ call: ServerCall, _ message: Bytes) {
+  private func handshake(_ call: ServerCall, _ message: Bytes) {
     guard let hello = try? PeerHello.decode(message) else {
       call.finish(CallStatus(.invalidArgument, "the greeting cannot be read"))
       return
     }
     checkCertificate(call, of: hello.introduction) { refusal in
-      let answer: Result<PeerWelcome, PeerRefusal> =
+      let response: Result<PeerWelcome, PeerRefusal> =
         if let refusal = refusal ?? self.refusal(of: hello) {
           .failure(refusal)
         } else {
@@ -63,13 +63,13 @@ final class PeerService: Sendable {
               protocolNumber: PeerProtocol.common(hello.protocols) ?? 0,
               version: self.configuration.version))
         }
-      switch answer {
+      switch response {
       case .success:
         self.remember(call.peer, as: hello.from)
-        self.greetingObserver.withLock { $0 }?(hello.from)
+        self.handshakeObserver.withLock { $0 }?(hello.from)
       case .failure(let refusal): self.note(refusal, hello, call)
       }
-      call.finish(PeerWelcome.encode(answer))
+      call.finish(PeerWelcome.encode(response))
     }
   }
 
@@ -131,8 +131,8 @@ final class PeerService: Sendable {
     _ call: ServerCall, of member: PeerIntroduction,
     _ body: @escaping @Sendable (PeerRefusal?) -> Void
   ) {
-    guard let check = configuration.refusal, let visitor = visitor(call.peer, member.member),
-      !visitors.withLock({ $0.contains(visitor) })
+    guard let check = configuration.refusal, let cacheKey = cacheKey(call.peer, member.member),
+      !acceptedCertificates.withLock({ $0.contains(cacheKey) })
     else { return body(nil) }
     let (peer, peerURLs) = (call.peer, peerHandler.certificateURLs(of: member))
     NIOThreadPool.singleton.submit { _ in
@@ -144,17 +144,17 @@ final class PeerService: Sendable {
   /// Lets a certificate open streams for a member. Only an accepted handshake may do this, because the certificate of
   /// an unknown member is checked against no URLs.
   private func remember(_ peer: PeerIdentity, as member: MemberID) {
-    guard let visitor = visitor(peer, member) else { return }
-    visitors.withLock { visitors in
-      if visitors.count >= Self.rememberedVisitors { visitors.removeAll() }
-      visitors.insert(visitor)
+    guard let cacheKey = cacheKey(peer, member) else { return }
+    acceptedCertificates.withLock { acceptedCertificates in
+      if acceptedCertificates.count >= Self.maxAcceptedCertificates { acceptedCertificates.removeAll() }
+      acceptedCertificates.insert(cacheKey)
     }
   }
 
-  private func visitor(_ peer: PeerIdentity, _ member: MemberID) -> Visitor? {
+  private func cacheKey(_ peer: PeerIdentity, _ member: MemberID) -> AcceptedCertificate? {
     guard peer.isSecure else { return nil }
     let host = peer.remoteAddress.lastIndex(of: ":").map { peer.remoteAddress[..<$0] } ?? ""
-    return Visitor(
+    return AcceptedCertificate(
       certificate: peer.certificates.first ?? [], host: String(host), member: member)
   }
 
@@ -173,12 +173,12 @@ final class PeerService: Sendable {
       call.finish(CallStatus(.failedPrecondition, refusal.message))
       return nil
     }
-    guard PeerProtocol.spoken.contains(identity.protocolNumber) else {
+    guard PeerProtocol.supported.contains(identity.protocolNumber) else {
       call.finish(CallStatus(.failedPrecondition, "the protocol was not agreed on"))
       return nil
     }
-    if configuration.refusal != nil, let visitor = visitor(call.peer, identity.from),
-      !visitors.withLock({ $0.contains(visitor) })
+    if configuration.refusal != nil, let cacheKey = cacheKey(call.peer, identity.from),
+      !acceptedCertificates.withLock({ $0.contains(cacheKey) })
     {
       call.finish(CallStatus(.permissionDenied, "the connection did not begin with a greeting"))
       return nil
@@ -194,14 +194,14 @@ final class PeerService: Sendable {
     ).begin()
   }
 
-  private func beginState(_ call: ServerCall) {
+  private func beginSnapshot(_ call: ServerCall) {
     guard let identity = identify(call) else { return }
     SnapshotStream(
       call, from: identity.from, receiver: receiver, counters: counters.counters(of: identity.from)
     ).begin()
   }
 
-  private func tellMembers(_ call: ServerCall) {
+  private func listMembers(_ call: ServerCall) {
     checkCertificate(call, of: PeerIntroduction(member: .none)) { refusal in
       if let refusal {
         return call.finish(CallStatus(.permissionDenied, refusal.message))

@@ -7,7 +7,7 @@ extension PeerTransport {
   /// Registers the peer traffic metrics under etcd's names.
   public func register(in registry: MetricRegistry) {
     registerTraffic(in: registry)
-    registerStates(in: registry)
+    registerSnapshots(in: registry)
     registerConnections(in: registry)
   }
 
@@ -50,19 +50,19 @@ extension PeerTransport {
     }
   }
 
-  private func registerStates(in registry: MetricRegistry) {
+  private func registerSnapshots(in registry: MetricRegistry) {
     counter(
       "etcd_network_snapshot_send_success", "Snapshots sent to other members.", "To",
-      \.statesSent, in: registry)
+      \.snapshotsSent, in: registry)
     counter(
       "etcd_network_snapshot_send_failures", "Snapshots to other members that failed.", "To",
-      \.statesFailed, in: registry)
+      \.snapshotsFailed, in: registry)
     counter(
       "etcd_network_snapshot_receive_success", "Snapshots received from other members.", "From",
-      \.statesReceived, in: registry)
+      \.snapshotsReceived, in: registry)
     counter(
       "etcd_network_snapshot_receive_failures", "Snapshots from other members that failed.",
-      "From", \.statesRefused, in: registry)
+      "From", \.snapshotsRefused, in: registry)
     let counters = counters
     registry.collected(
       "etcd_network_snapshot_send_inflights_total",
@@ -70,7 +70,7 @@ extension PeerTransport {
     ) {
       counters.all.map {
         (
-          [("To", "\($0.member)")], $0.counters.sendsState.load(ordering: .relaxed) ? 1 : 0
+          [("To", "\($0.member)")], $0.counters.isSendingSnapshot.load(ordering: .relaxed) ? 1 : 0
         )
       }
     }

@@ -55,10 +55,10 @@ public final class PeerTransport: PeerMessenger {
     readers.start()
     writers.start()
     // A peer that connects is probably reachable again, so reconnect without waiting for the backoff.
-    service.observeGreetings { [weak self] member in
+    service.observeHandshakes { [weak self] member in
       guard let peer = self?.peersTable.withLock({ $0.table[member] }) else { return }
-      peer.prompt.hurry()
-      peer.bulk.hurry()
+      peer.prompt.skipBackoff()
+      peer.bulk.skipBackoff()
     }
   }
 
@@ -130,10 +130,10 @@ public final class PeerTransport: PeerMessenger {
         counters: counters.counters(of: member)
       ) { [weak self] in self?.peersTable.withLock { $0.table[member]?.urls } ?? [] }
       peers.table[member]?.state = Task {
-        sender.counters.sendsState.store(true, ordering: .relaxed)
+        sender.counters.isSendingSnapshot.store(true, ordering: .relaxed)
         let last = await sender.run()
-        sender.counters.sendsState.store(false, ordering: .relaxed)
-        if last != nil { sender.counters.statesSent.add() }
+        sender.counters.isSendingSnapshot.store(false, ordering: .relaxed)
+        if last != nil { sender.counters.snapshotsSent.add() }
         self.peersTable.withLock { $0.table[member]?.state = nil }
         completion(last)
       }
@@ -166,7 +166,7 @@ public final class PeerTransport: PeerMessenger {
     }
     if gone.isEmpty { return }
     for peer in gone.values { peer.state?.cancel() }
-    Self.group.next().scheduleTask(in: .milliseconds(PeerTimes.farewell.milliseconds)) {
+    Self.group.next().scheduleTask(in: .milliseconds(PeerTimes.removalGracePeriod.milliseconds)) {
       [weak self] in
       for (member, peer) in gone {
         Self.end(peer)

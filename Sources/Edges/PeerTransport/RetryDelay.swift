@@ -30,7 +30,7 @@ final class RetryDelay: Sendable {
     let now = ContinuousClock.Instant.now
     state.withLock { state in
       guard let sleeper = state.sleeper else { return }
-      if let last = state.lastEnd, last.duration(to: now) < PeerTimes.longestPause { return }
+      if let last = state.lastEnd, last.duration(to: now) < PeerTimes.maxBackoff { return }
       state.lastEnd = now
       sleeper.cancel()
     }

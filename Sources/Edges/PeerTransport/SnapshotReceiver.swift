@@ -35,7 +35,7 @@ final class SnapshotReceiver: Sendable {
   }
 
   /// Handles one request of a stream. Runs on the pool's thread, and may block.
-  func answer(_ request: SnapshotRequest, from member: MemberID, stream: UInt64) -> SnapshotResponse
+  func handle(_ request: SnapshotRequest, from member: MemberID, stream: UInt64) -> SnapshotResponse
   {
     let counters = counters.counters(of: member)
     do throws(PeerRefusal) {
@@ -43,15 +43,15 @@ final class SnapshotReceiver: Sendable {
       case .begin(let number, let metadata):
         return try begin(number, metadata, from: member, stream: stream)
       case .chunk(let chunk):
-        let answer = try take(chunk, stream: stream)
-        if answer == .complete { counters.statesReceived.add() }
-        return answer
+        let response = try take(chunk, stream: stream)
+        if response == .complete { counters.snapshotsReceived.add() }
+        return response
       case .abandon:
         abandon { $0.stream == stream }
         return .refused(PeerRefusal(.failed, "the sender gave up"))
       }
     } catch {
-      counters.statesRefused.add()
+      counters.snapshotsRefused.add()
       abandon { $0.stream == stream }
       return .refused(error)
     }
@@ -97,9 +97,9 @@ final class SnapshotReceiver: Sendable {
   }
 
   /// Abandons the current transfer if it matches the predicate.
-  func abandon(_ isMeant: (_ stream: (stream: UInt64, isComplete: Bool)) -> Bool) {
+  func abandon(_ matches: (_ stream: (stream: UInt64, isComplete: Bool)) -> Bool) {
     let dropped = current.withLock { current -> Transfer? in
-      guard let transfer = current, isMeant((transfer.stream, transfer.isComplete)) else {
+      guard let transfer = current, matches((transfer.stream, transfer.isComplete)) else {
         return nil
       }
       current = nil
@@ -149,10 +149,10 @@ final class SnapshotStream: @unchecked Sendable {
     }
     receiver.pool.submit { state in
       guard case .active = state else { return }
-      let answer = self.receiver.answer(request, from: self.from, stream: self.number)
+      let response = self.receiver.handle(request, from: self.from, stream: self.number)
       self.call.execute {
         self.waiting -= 1
-        self.call.send(answer.encoded())
+        self.call.send(response.encoded())
       }
     }
   }
@@ -160,7 +160,7 @@ final class SnapshotStream: @unchecked Sendable {
   /// Abandons the transfer of a broken stream, unless the sender resumes it in time.
   private func lose() {
     let (receiver, number) = (receiver, number)
-    let patience = TimeAmount.milliseconds(2 * PeerTimes.statePatience.milliseconds)
+    let patience = TimeAmount.milliseconds(2 * PeerTimes.snapshotResumeTimeout.milliseconds)
     _ = call.eventLoop?.scheduleTask(in: patience) {
       receiver.pool.submit { _ in receiver.abandon { $0.stream == number && !$0.isComplete } }
     }

@@ -70,7 +70,7 @@ struct SnapshotSender: Sendable {
         lastProgress = now
         backOff.reset()
       }
-      if now - lastProgress > PeerTimes.statePatience { return fail(reason) }
+      if now - lastProgress > PeerTimes.snapshotResumeTimeout { return fail(reason) }
       try? await Task.sleep(for: backOff.next())
     }
     return nil
@@ -144,7 +144,7 @@ struct SnapshotSender: Sendable {
   }
 
   private func fail(_ reason: String) -> LogIndex? {
-    counters.statesFailed.add()
+    counters.snapshotsFailed.add()
     note(.warning, "a snapshot could not be sent to another member", [.init("error", reason)])
     return nil
   }

@@ -46,7 +46,7 @@ struct BackupFolder: Sendable {
   }
 
   /// Checks that there is space for `byteCount` bytes, plus `reserveBytes` if the store is on the same file system.
-  func checkRoom(for byteCount: Int64, dataDirectory: String) throws(BackupFailure) {
+  func checkFreeSpace(for byteCount: Int64, dataDirectory: String) throws(BackupFailure) {
     var system = statvfs()
     guard unsafe statvfs(path, &system) == 0 else { throw Self.failure("look at", path) }
     let free = Int64(clamping: UInt64(system.f_bavail) * UInt64(system.f_frsize))

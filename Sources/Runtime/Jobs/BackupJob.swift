@@ -16,7 +16,7 @@ public final class BackupJob: Sendable {
   private let isStopping = Atomic<Bool>(false)
   private let isServerReady = Atomic<Bool>(false)
   /// How long a member with data waits for readiness before it takes a backup anyway.
-  private static let startPatience = Duration.seconds(10)
+  private static let startTimeout = Duration.seconds(10)
   private let thread = Mutex<MemberThread?>(nil)
   /// The error of the last backup, if it failed.
   private let failure = Mutex<BackupFailure?>(nil)
@@ -49,7 +49,7 @@ public final class BackupJob: Sendable {
   /// Waits until the server is ready. A store with data is backed up after a timeout, even without a leader or a
   /// timeline.
   private func awaitServer(isEmpty: Bool) {
-    let deadline = ContinuousClock.now + Self.startPatience
+    let deadline = ContinuousClock.now + Self.startTimeout
     while !isStopped() {
       let isReady = isServerReady.load(ordering: .acquiring)
       if isReady, member.timeline != nil { return }
@@ -77,7 +77,7 @@ public final class BackupJob: Sendable {
       }
       let begin = Self.now()
       do throws(BackupFailure) {
-        try carryOut(settings, at: begin)
+        try execute(settings, at: begin)
         schedule.noteSuccess(at: begin)
       } catch {
         if isStopping.load(ordering: .acquiring) { return }
@@ -92,13 +92,13 @@ public final class BackupJob: Sendable {
   }
 
   /// Runs one backup on a new thread, and waits for it.
-  private func carryOut(_ settings: BackupSettings, at begin: Int64) throws(BackupFailure) {
+  private func execute(_ settings: BackupSettings, at begin: Int64) throws(BackupFailure) {
     let thread: MemberThread
     do throws(MemberError) {
       thread = try MemberThread("keelson-backup") { [self] in
         do throws(BackupFailure) {
           try BackupRun(settings: settings, member: member, isStopping: isStopped, log: log)
-            .carryOut(at: begin, noting: record)
+            .execute(at: begin, noting: record)
         } catch {
           failure.withLock { $0 = error }
         }

@@ -68,8 +68,8 @@ struct BackupName: Hashable, Sendable {
     let text = Array(stamp.utf8)
     guard text.count == stampCount, text[8] == UInt8(ascii: "T"), text[15] == UInt8(ascii: "Z")
     else { return nil }
-    func number(_ places: Range<Int>) -> Int64? {
-      let digits = text[places]
+    func number(_ range: Range<Int>) -> Int64? {
+      let digits = text[range]
       guard digits.allSatisfy({ (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }) else {
         return nil
       }

@@ -19,7 +19,7 @@ struct BackupRun {
   private static let chunkBytes = 1 << 20
 
   /// Writes, verifies and publishes a backup, and then prunes old ones. Needs its own thread, whose priority it lowers.
-  func carryOut(at begin: Int64, noting record: BackupStatus) throws(BackupFailure) {
+  func execute(at begin: Int64, noting record: BackupStatus) throws(BackupFailure) {
     let clock = ContinuousClock()
     let started = clock.now
     let folder = settings.backupFolder
@@ -34,7 +34,7 @@ struct BackupRun {
     // Yield to requests. On Linux the priority applies to this thread only. Lowering it earlier would risk priority
     // inversion while this thread holds the store's lock.
     _ = setpriority(Int32(PRIO_PROCESS.rawValue), 0, 10)
-    try folder.checkRoom(for: pinned.writer.byteCount, dataDirectory: settings.dataDirectory)
+    try folder.checkFreeSpace(for: pinned.writer.byteCount, dataDirectory: settings.dataDirectory)
     let backup = BackupName(time: begin, revision: pinned.revision, timeline: timeline)
     let name = backup.file(of: folder.memberName)
     let file = try BackupFile(name, in: folder.path)
@@ -67,9 +67,9 @@ struct BackupRun {
 
   /// Waits until the member has applied all acknowledged writes. Returns false if no leader confirms that in time.
   private func catchUp() -> Bool {
-    let answer = Answer()
-    member.linearizableRead { result in answer.give((try? result.get()) != nil) }
-    return answer.wait(for: member.configuration.requestTimeout, unless: isStopping)
+    let outcome = PendingResult()
+    member.linearizableRead { result in outcome.fulfill((try? result.get()) != nil) }
+    return outcome.wait(for: member.configuration.requestTimeout, unless: isStopping)
   }
 
   /// Pins the store, and hashes its history at the revision that is pinned.
@@ -102,12 +102,12 @@ struct BackupRun {
 }
 
 /// A one-shot boolean result that another thread delivers.
-private final class Answer: Sendable {
+private final class PendingResult: Sendable {
   private let value = Mutex<Bool?>(nil)
   private let wake = FutexSignal()
 
-  func give(_ answer: Bool) {
-    value.withLock { $0 = answer }
+  func fulfill(_ outcome: Bool) {
+    value.withLock { $0 = outcome }
     wake.signal()
   }
 
@@ -116,7 +116,7 @@ private final class Answer: Sendable {
     let clock = ContinuousClock()
     let deadline = clock.now + limit
     while clock.now < deadline, !isStopping() {
-      if let answer = value.withLock({ $0 }) { return answer }
+      if let outcome = value.withLock({ $0 }) { return outcome }
       wake.wait(timeoutNanoseconds: 100_000_000)
     }
     return value.withLock { $0 } ?? false

@@ -10,7 +10,7 @@ package final class LineAllowance: Sendable {
     /// Lines logged in the current window.
     var count = 0
     /// Lines suppressed since the last logged one.
-    var untold = 0
+    var suppressed = 0
   }
 
   private let clock = LinuxClock()
@@ -28,12 +28,12 @@ package final class LineAllowance: Sendable {
     return state.withLock { state in
       if now - state.start >= .seconds(1) { (state.start, state.count) = (now, 0) }
       guard state.count < Self.linesMax else {
-        state.untold += 1
+        state.suppressed += 1
         return nil
       }
       state.count += 1
-      defer { state.untold = 0 }
-      return state.untold
+      defer { state.suppressed = 0 }
+      return state.suppressed
     }
   }
 }

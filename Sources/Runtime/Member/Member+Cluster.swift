@@ -66,13 +66,13 @@ extension Member {
   /// block.
   public func observeJoining(_ observer: @escaping @Sendable (_ hasJoined: Bool) -> Void) {
     shared.joiningObserver.withLock { $0 = observer }
-    if shared.hasJoined.load(ordering: .acquiring) { shared.tellOfJoining(true) }
+    if shared.hasJoined.load(ordering: .acquiring) { shared.notifyJoiningObserver(true) }
   }
 
   /// Registers an observer that is called when this member is quarantined. It runs on the replica thread and must not
   /// block.
   public func observeQuarantine(_ observer: @escaping @Sendable () -> Void) {
-    shared.doubtObserver.withLock { $0 = observer }
+    shared.quarantineObserver.withLock { $0 = observer }
   }
 
   /// The status of the connections to the peers. Empty in a single-member cluster.

@@ -81,7 +81,7 @@ extension Member {
 private final class RecordPages {
   private let view: StoreSnapshot
   private var page: [Record] = []
-  private var place = 0
+  private var index = 0
   private var from = Revision.zero
   private var isAtEnd = false
   /// The limits of a page in records and bytes. A page always ends at a transaction boundary.
@@ -91,20 +91,20 @@ private final class RecordPages {
   init(_ view: StoreSnapshot) { self.view = view }
 
   func next() throws -> Record? {
-    if place == page.count, !isAtEnd { try readPage() }
-    guard place < page.count else {
+    if index == page.count, !isAtEnd { try readPage() }
+    guard index < page.count else {
       // Free the page: the iterator that measured the records stays alive while the snapshot is sent.
       page = []
-      place = 0
+      index = 0
       return nil
     }
-    defer { place += 1 }
-    return page[place]
+    defer { index += 1 }
+    return page[index]
   }
 
   private func readPage() throws {
     page.removeAll(keepingCapacity: true)
-    place = 0
+    index = 0
     var bytes = 0
     var last = Revision.zero
     isAtEnd = true

@@ -78,7 +78,7 @@ public final class Member: Sendable {
     shared.noteAttributes()
     shared.reportQuotaAlarm(wasRaised: false)
     let periodicTasks = PeriodicTasks(shared: shared, clock: clock)
-    let engine = EngineThread(shared: shared, clock: clock, periodic: { periodicTasks.look($0) }) {
+    let engine = EngineThread(shared: shared, clock: clock, periodic: { periodicTasks.tick($0) }) {
       revision in
       Self.submit(
         .store(.compact(revision)), by: .member, at: clock.now(), within: .seconds(60), to: shared
@@ -96,8 +96,8 @@ public final class Member: Sendable {
     let deletions = DeletionThread(shared, clock)
     deletionThread = try MemberThread("keelson-delete") { deletions.run() }
     replicaThread = try MemberThread("keelson-replica") { replica.run() }
-    shared.turns.open(replica)
-    periodicTasks.look(clock.now())
+    shared.inlineRunner.open(replica)
+    periodicTasks.tick(clock.now())
     // If the thread cannot be started, each value is loaded on demand.
     valueThread =
       store.hasValuesInEngine
@@ -142,15 +142,15 @@ public final class Member: Sendable {
     mayTurnHere: Bool = false,
     completion: @escaping @Sendable (Result<CommandResult, ProposalError>, WriteTimings?) -> Void
   ) {
-    let turns = mayTurnHere && servesReadsAlone && command.isShort ? shared.turns : nil
+    let inlineRunner = mayTurnHere && servesReadsAlone && command.isShort ? shared.inlineRunner : nil
     Self.submit(
       command, by: author, at: clock.now(), within: timeout ?? configuration.requestTimeout,
-      to: shared, here: turns, completion)
+      to: shared, here: inlineRunner, completion)
   }
 
   static func submit(
     _ command: Command, by author: CommandAuthor, at now: MonotonicTime, within timeout: Duration,
-    to shared: SharedMemberState, here turns: InlineReplicaTurn? = nil,
+    to shared: SharedMemberState, here inlineRunner: InlineIterationRunner? = nil,
     _ completion: @escaping Submission.ProposalCompletion
   ) {
     let payload = command.encoded(by: author)
@@ -162,20 +162,20 @@ public final class Member: Sendable {
         Proposal(id: RequestID(rawValue: 0), command: command, by: author, payload: payload),
         completion), asked: now, deadline: now + timeout)
     if shared.delays(submission, command, bytes: payload.count) { return }
-    add(submission, to: shared, here: payload.count <= shortPayloadBytes ? turns : nil)
+    add(submission, to: shared, here: payload.count <= shortPayloadBytes ? inlineRunner : nil)
   }
 
   /// The largest command that may run inline.
   private static let shortPayloadBytes = 65_536
 
   private static func add(
-    _ submission: Submission, to shared: SharedMemberState, here turns: InlineReplicaTurn? = nil
+    _ submission: Submission, to shared: SharedMemberState, here inlineRunner: InlineIterationRunner? = nil
   ) {
-    if let refusal = shared.queue.add(submission, isSilent: turns != nil) {
+    if let refusal = shared.queue.add(submission, isSilent: inlineRunner != nil) {
       shared.counters.refused.add(1, ordering: .relaxed)
       return submission.refuse(refusal)
     }
-    if let turns, !turns.turn(.submission) { shared.queue.signal() }
+    if let inlineRunner, !inlineRunner.runIteration(.submission) { shared.queue.signal() }
   }
 
   private func add(_ kind: Submission.Kind) {
@@ -218,7 +218,7 @@ public final class Member: Sendable {
     if servesReadsAlone { return completion(.success(())) }
     if let refusal = shared.queue.add(read: completion) { return completion(.failure(refusal)) }
     if shared.awaitsReads.load(ordering: .acquiring) { return }
-    if !shared.turns.turn(.reads) { shared.queue.signal() }
+    if !shared.inlineRunner.runIteration(.reads) { shared.queue.signal() }
   }
 
   /// Runs a read on a reader thread, where it may block. Returns false, without running it, if the queue is full.
@@ -305,7 +305,7 @@ public final class Member: Sendable {
       guard closing.isOpen else { return }
       closing.isOpen = false
       replicaThread.join()
-      shared.turns.close()
+      shared.inlineRunner.close()
       shared.servesReads.store(false, ordering: .releasing)
       shared.serves.store(false, ordering: .releasing)
       shared.messenger.withLock { $0 = nil }

@@ -21,7 +21,7 @@ final class ReaderPool: Sendable {
     /// Whether a bulk read goes before the next short read.
     var isBulkDue = false
     /// The number of running long reads.
-    var longAtWork = 0
+    var runningLongReads = 0
     /// Idle threads that have not been woken yet. The list shares the lock with the queues. Otherwise a read could wake
     /// a thread that has just become busy, and wait for it while the other threads sleep.
     var idle: [FutexSignal] = []
@@ -73,7 +73,7 @@ final class ReaderPool: Sendable {
 
   private func run(_ reader: FutexSignal) {
     while true {
-      let (next, isOver) = state.withLock { state in
+      let (next, isFinished) = state.withLock { state in
         let next = take(from: &state)
         // A wake-up may be spurious, so this thread may still be in the list.
         state.idle.removeAll { $0 === reader }
@@ -82,8 +82,8 @@ final class ReaderPool: Sendable {
       }
       if let next {
         next.body()
-        if next.isLong { state.withLock { $0.longAtWork -= 1 } }
-      } else if isOver {
+        if next.isLong { state.withLock { $0.runningLongReads -= 1 } }
+      } else if isFinished {
         return
       } else {
         reader.wait(timeoutNanoseconds: nil)
@@ -94,16 +94,16 @@ final class ReaderPool: Sendable {
   /// Dequeues the next read to run.
   private func take(from state: inout State) -> (body: @Sendable () -> Void, isLong: Bool)? {
     // Give one thread to waiting long reads, which could otherwise starve.
-    let isLongDue = state.longAtWork == 0 && state[.long].count > 0
+    let isLongDue = state.runningLongReads == 0 && state[.long].count > 0
     let isBulk = state[.bulk].count > 0 && (state.isBulkDue || state[.short].count == 0)
     if !isLongDue, let body = state[isBulk ? .bulk : .short].popFirst() {
       state.isBulkDue = !isBulk
       return (body, false)
     }
-    guard state.longAtWork < readers.count - 1 || state.isClosed,
+    guard state.runningLongReads < readers.count - 1 || state.isClosed,
       let body = state[.long].popFirst()
     else { return nil }
-    state.longAtWork += 1
+    state.runningLongReads += 1
     return (body, true)
   }
 }

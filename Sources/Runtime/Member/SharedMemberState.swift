@@ -34,7 +34,7 @@ final class SharedMemberState: Sendable {
   let engineWork: EngineWork
   let delayedWrites = DelayedWrites()
   /// Runs iterations inline on the threads that queue work.
-  let turns = InlineReplicaTurn()
+  let inlineRunner = InlineIterationRunner()
   let counters = Counters()
   /// The durations of writes to the engine.
   let engineFeeds = Histogram(firstBoundMicroseconds: 1_000)
@@ -60,7 +60,7 @@ final class SharedMemberState: Sendable {
   /// See `Member.observeLeader`.
   let leaderObserver = Mutex<(@Sendable (Bool) -> Void)?>(nil)
   /// See `Member.observeQuarantine`.
-  let doubtObserver = Mutex<(@Sendable () -> Void)?>(nil)
+  let quarantineObserver = Mutex<(@Sendable () -> Void)?>(nil)
   /// See `Member.observeJoining`.
   let joiningObserver = Mutex<(@Sendable (Bool) -> Void)?>(nil)
   /// Whether the cluster has an outdated name, client URLs or feature level for this member.
@@ -119,9 +119,9 @@ final class SharedMemberState: Sendable {
     directory.sharesCAWithClients = configuration.sharesCAWithClients
     peerDirectory = Mutex(directory)
     // A member that joins has no history yet.
-    let mayCompare = cluster.members.contains { $0.id != id }
+    let canCompare = cluster.members.contains { $0.id != id }
     isQuarantined = Atomic(
-      configuration.comparesHistoryAtStart && mayCompare || cluster.hasAlarm(.corrupt, of: id))
+      configuration.comparesHistoryAtStart && canCompare || cluster.hasAlarm(.corrupt, of: id))
     self.access = access
     self.history = history
   }
@@ -183,7 +183,7 @@ final class SharedMemberState: Sendable {
   }
 
   /// Notifies the observer that the member is still waiting or, exactly once, that it has joined.
-  func tellOfJoining(_ hasJoined: Bool) {
+  func notifyJoiningObserver(_ hasJoined: Bool) {
     let observer = joiningObserver.withLock { hasJoined ? $0.take() : $0 }
     observer?(hasJoined)
   }
@@ -208,7 +208,7 @@ final class SharedMemberState: Sendable {
     readers.withLock { $0 }?.run(body, as: .long) ?? false
   }
 
-  func tellOfAccess(_ notice: TokenInvalidation) {
+  func notifyAccessObserver(_ notice: TokenInvalidation) {
     let observer = accessObserver.withLock { $0 }
     observer?(notice)
   }

@@ -16,13 +16,13 @@ final class EventLoopMailbox: @unchecked Sendable {
   /// The connections that need a flush.
   private var touched: [any Flushable] = []
   private var isDraining = false
-  private lazy var turns = LoopTurns(eventLoop)
-  private(set) lazy var writeTurns = WriteTurns(turns)
-  private(set) lazy var closingTurns = ClosingTurns(turns)
+  private lazy var slicer = TimeSlicer(eventLoop)
+  private(set) lazy var writeScheduler = WriteScheduler(slicer)
+  private(set) lazy var closeScheduler = CloseScheduler(slicer)
   let chunks = ChunkFraming()
   private(set) lazy var timers = ConnectionTimers(eventLoop)
   /// The largest queue capacity that is retained between batches.
-  private static let keptWorks = 4_096
+  private static let maxRetainedCapacity = 4_096
   private var isDrainScheduled = false
 
   /// Wrapping the closure in a struct avoids the heap-allocated reabstraction thunk of a generic collection.
@@ -76,26 +76,26 @@ final class EventLoopMailbox: @unchecked Sendable {
   }
 
   /// The length of a time slice, in steps of about a microsecond.
-  private static let stepsAtOnce = 1_024
+  private static let stepsPerSlice = 1_024
   /// The cost of flushing a connection, in steps.
   private static let stepsPerFlush = 8
 
   /// Returns whether `steps` and the pending flushes use up the time slice. Event loop only.
   func isTurnOver(after steps: Int) -> Bool {
-    steps + touched.count * Self.stepsPerFlush >= Self.stepsAtOnce && eventLoop != nil
+    steps + touched.count * Self.stepsPerFlush >= Self.stepsPerSlice && eventLoop != nil
   }
 
   // MARK: Response buffer
 
   /// The buffer of the last response, for reuse.
-  private var answerMemory = ByteBuffer()
+  private var spareResponseBuffer = ByteBuffer()
   /// The largest buffer that is reused.
-  private static let keptAnswerBytes = 65_536
+  private static let maxSpareBufferBytes = 65_536
 
   /// Returns an empty buffer of at least this capacity. Event loop only.
-  func answerBuffer(_ capacity: Int) -> ByteBuffer {
+  func responseBuffer(_ capacity: Int) -> ByteBuffer {
     var buffer = ByteBuffer()
-    swap(&buffer, &answerMemory)
+    swap(&buffer, &spareResponseBuffer)
     buffer.clear(minimumCapacity: capacity)
     return buffer
   }
@@ -103,7 +103,7 @@ final class EventLoopMailbox: @unchecked Sendable {
   /// Saves a written response's buffer for reuse. If it is still referenced, copy-on-write gives the next response new
   /// storage.
   func keep(_ buffer: ByteBuffer) {
-    if buffer.storageCapacity <= Self.keptAnswerBytes { answerMemory = buffer }
+    if buffer.storageCapacity <= Self.maxSpareBufferBytes { spareResponseBuffer = buffer }
   }
 
   /// Runs all queued closures, and then flushes the connections that they wrote to.
@@ -114,7 +114,7 @@ final class EventLoopMailbox: @unchecked Sendable {
     running = []
     incoming.withLock { swap(&$0, &works) }
     for work in works { work.run() }
-    works.removeAll(keepingCapacity: works.capacity <= Self.keptWorks)
+    works.removeAll(keepingCapacity: works.capacity <= Self.maxRetainedCapacity)
     running = works
     var connections = touched
     touched.removeAll(keepingCapacity: true)

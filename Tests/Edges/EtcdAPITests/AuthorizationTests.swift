@@ -67,7 +67,7 @@ struct AuthorizationTests {
     let server = try await AuthServer()
     try await server.addUsers(Self.users)
     let owner = ["token": try await server.logIn("both")]
-    let stranger = ["token": try await server.logIn("all")]
+    let forbidden = ["token": try await server.logIn("all")]
     let lease = Etcdserverpb_LeaseGrantRequest.with {
       $0.id = 9
       $0.ttl = 600
@@ -76,7 +76,7 @@ struct AuthorizationTests {
     let calls: [(method: String, request: Bytes, fields: [String: String], code: StatusCode)] =
       [
         ("Lease/LeaseGrant", Self.encoded(lease), owner, .ok),
-        ("KV/Put", Self.encoded(Self.put("z", lease: 9)), stranger, .ok),
+        ("KV/Put", Self.encoded(Self.put("z", lease: 9)), forbidden, .ok),
         ("KV/Put", Self.encoded(Self.put("k", lease: 9)), owner, .ok),
         (
           "Lease/LeaseRevoke", revocation, ["token": try await server.logIn("point")],

@@ -101,7 +101,7 @@ struct GatewayTests {
   func zeros() throws {
     let form = try #require(GatewayMethod.all.first { $0.path == "/v3/maintenance/status" })
     func told(_ status: Etcdserverpb_StatusResponse) throws -> String {
-      String(decoding: try form.answer(try status.serializedBytes()), as: UTF8.self)
+      String(decoding: try form.response(try status.serializedBytes()), as: UTF8.self)
     }
     #expect(
       try told(.init())

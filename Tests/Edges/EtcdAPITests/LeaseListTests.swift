@@ -96,9 +96,9 @@ struct LeaseListTests {
 
   @Test("have a bound in memory, all together")
   func memory() {
-    let memory = LeaseAnswerMemory(limit: 1_000_000)
-    func fill() -> (LeaseAnswer, isWhole: Bool) {
-      let answer = LeaseAnswer(memory)
+    let memory = LeaseResponseBudget(limit: 1_000_000)
+    func fill() -> (LeaseListResponse, isWhole: Bool) {
+      let answer = LeaseListResponse(memory)
       for _ in 0..<6_000 {
         if !answer.append({ $0.appendBytesField(5, Bytes(repeating: 1, count: 98)) }) {
           return (answer, false)

@@ -85,7 +85,7 @@ struct RecentMetricsTests {
     let request = HTTPRequest(
       method: "POST", path: "/v3/kv/range", headers: [("host", host), ("origin", origin)],
       peer: PeerIdentity(remoteAddress: "", isSecure: isSecure))
-    #expect((handler.strangeOrigin(of: request) == nil) == isAllowed)
+    #expect((handler.forbiddenOrigin(of: request) == nil) == isAllowed)
   }
 
   @Test(
@@ -117,7 +117,7 @@ struct RecentMetricsTests {
     let request = HTTPRequest(
       method: words[0], path: words[1],
       headers: origin.map { [("host", host), ("origin", $0)] } ?? [("host", host)])
-    let refused = handler.refusedHost(of: request) ?? handler.strangeOrigin(of: request)
+    let refused = handler.refusedHost(of: request) ?? handler.forbiddenOrigin(of: request)
     #expect((refused == nil) == isAllowed)
   }
 }

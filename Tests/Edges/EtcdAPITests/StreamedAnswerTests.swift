@@ -60,7 +60,7 @@ struct StreamedAnswerTests {
     let header = ResponseHeader(cluster: 7, member: .max, revision: 99, term: 3)
     let expected = Bytes.message(count: result.length(header)) { result.append(header, to: &$0) }
     expectPieces(
-      of: StreamedAnswer(result, header: header) { _, _ in false }, expected, &n, comment)
+      of: StreamedResponse(result, header: header) { _, _ in false }, expected, &n, comment)
   }
 
   private func expectPieces(
@@ -101,16 +101,16 @@ struct StreamedAnswerTests {
   @Test("holds the memory that is counted for its records, as long as it is there")
   func memory() {
     weak var memory: MemoryShare?
-    func make() -> StreamedAnswer {
+    func make() -> StreamedResponse {
       var n = SplitMix64(seed: 1)
       var result = range(&n)
       result.memory = MemoryShare(of: ResponseMemory(limit: .max))
       memory = result.memory
       let inner = TransactionResult(succeeded: true, steps: [.range(result)], revision: .zero)
       let outer = TransactionResult(succeeded: true, steps: [.transaction(inner)], revision: .zero)
-      return StreamedAnswer(outer, header: ResponseHeader(revision: .zero)) { _, _ in false }
+      return StreamedResponse(outer, header: ResponseHeader(revision: .zero)) { _, _ in false }
     }
-    var answer: StreamedAnswer? = make()
+    var answer: StreamedResponse? = make()
     #expect(memory != nil && answer != nil)
     answer = nil
     #expect(memory == nil)
@@ -124,7 +124,7 @@ struct StreamedAnswerTests {
         revision: SubRevision(main: Revision(2), sub: 0), createRevision: Revision(2), version: 1,
         lease: .none, key: [1], value: [2], previous: nil)
       let result = RangeResult(records: Array(repeating: record, count: count))
-      var answer: StreamedAnswer? = StreamedAnswer(
+      var answer: StreamedResponse? = StreamedResponse(
         result, header: ResponseHeader(revision: Revision(2))
       ) { records, body in
         #expect(records > 9_000)

@@ -89,8 +89,8 @@ struct PeerSendQueueTests {
     var backOff = ExponentialBackoff()
     var last = Duration.zero
     for _ in 0..<20 { last = backOff.next() }
-    #expect(last <= PeerTimes.longestPause && last >= PeerTimes.longestPause / 2)
+    #expect(last <= PeerTimes.maxBackoff && last >= PeerTimes.maxBackoff / 2)
     backOff.reset()
-    #expect(backOff.next() <= PeerTimes.firstPause)
+    #expect(backOff.next() <= PeerTimes.initialBackoff)
   }
 }

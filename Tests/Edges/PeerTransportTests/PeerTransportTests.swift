@@ -62,7 +62,7 @@ struct PeerTransportTests {
 
   /// A leader says that a removal is committed only when it has applied it.
   @Test("a member that is removed still hears what is said to it then, and no more after a while")
-  func farewell() async throws {
+  func removalGracePeriod() async throws {
     try await pair { first, second in
       try await waitUntil("a connection") { first.transport.peers.first?.isConnected == true }
       first.transport.update([first.description()])
@@ -94,7 +94,7 @@ struct PeerTransportTests {
       to: PeerURL(member.description().peerURLs[0])!.endpoint)
     let identity = StreamIdentity(
       cluster: ClusterID(7), from: leader, to: member.id,
-      protocolNumber: PeerProtocol.spoken.upperBound)
+      protocolNumber: PeerProtocol.supported.upperBound)
     let stream = try await connection.openStream(
       PeerPath.messages, headers: [(StreamIdentity.header, identity.text)])
     try await stream.send(PeerFrame.encode([.request(number: 1, .propose, [1])]))
@@ -193,7 +193,7 @@ struct PeerTransportTests {
       #expect(await first.ask(second.id, .propose, [2]) == .success([2]))
       let status = try #require(first.transport.peers.first)
       #expect(status.version == Version.keelson)
-      #expect(status.protocolNumber == PeerProtocol.spoken.upperBound)
+      #expect(status.protocolNumber == PeerProtocol.supported.upperBound)
     }
   }
 
@@ -217,7 +217,7 @@ struct PeerTransportTests {
     let connection = try await ClientConnection.connect(
       to: PeerURL(member.description().peerURLs[0])!.endpoint)
     let hello = PeerHello(
-      cluster: ClusterID(7), from: MemberID(2), to: MemberID(1), protocols: PeerProtocol.spoken,
+      cluster: ClusterID(7), from: MemberID(2), to: MemberID(1), protocols: PeerProtocol.supported,
       version: "")
     for _ in 0..<400 {
       let answer = try await connection.unary(PeerPath.hello, message: hello.encoded())

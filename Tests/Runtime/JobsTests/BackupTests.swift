@@ -179,7 +179,7 @@ struct BackupTests {
     try compare("empty")
     try await member.fill()
     try compare("with history")
-    _ = await member.carryOut(.store(.compact(Revision(30))))
+    _ = await member.execute(.store(.compact(Revision(30))))
     try compare("compacted")
     let early = try member.store.hashKV(at: Revision(40))
     var bytes: Bytes = []
@@ -194,9 +194,9 @@ struct BackupTests {
         "\($0)".contains(reason)
       }
     }
-    _ = await member.carryOut(.store(.deleteRange(DeleteRangeOperation(KeyRange([0], end: [0])))))
+    _ = await member.execute(.store(.deleteRange(DeleteRangeOperation(KeyRange([0], end: [0])))))
     try compare("all deleted")
-    _ = await member.carryOut(.store(.compact(member.store.currentRevision)))
+    _ = await member.execute(.store(.compact(member.store.currentRevision)))
     #expect(try compare("all compacted") == member.store.currentRevision)
   }
 }
@@ -208,14 +208,14 @@ private final class Notices: Sendable {
 }
 
 extension Member {
-  func carryOut(_ command: Command) async -> Result<CommandResult, ProposalError> {
+  func execute(_ command: Command) async -> Result<CommandResult, ProposalError> {
     await withCheckedContinuation { continuation in
       propose(command) { result, _ in continuation.resume(returning: result) }
     }
   }
 
   func put(_ key: String, _ value: String) async -> Result<CommandResult, ProposalError> {
-    await carryOut(.store(.put(PutOperation(key: Bytes(key.utf8), value: Bytes(value.utf8)))))
+    await execute(.store(.put(PutOperation(key: Bytes(key.utf8), value: Bytes(value.utf8)))))
   }
 
   /// Writes some history, deletions among it.
@@ -224,7 +224,7 @@ extension Member {
       _ = try await put("key\(number % 13)", String(repeating: "\(number)", count: number)).get()
       if number % 7 == 0 {
         let keys = KeyRange(Bytes("key\(number % 13)".utf8))
-        _ = try await carryOut(.store(.deleteRange(DeleteRangeOperation(keys)))).get()
+        _ = try await execute(.store(.deleteRange(DeleteRangeOperation(keys)))).get()
       }
     }
   }

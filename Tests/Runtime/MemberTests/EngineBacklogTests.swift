@@ -71,7 +71,7 @@ struct EngineBacklogTests {
     #expect(follower.store.unwrittenBytes < 5_000_000)
     #expect(follower.store.currentRevision < leader.store.currentRevision)
     // What waits is applied on the replica's own thread.
-    #expect(!(0..<1_000).contains { _ in follower.shared.turns.turn(.messages) })
+    #expect(!(0..<1_000).contains { _ in follower.shared.inlineRunner.runIteration(.messages) })
     release.signal()
     try await cluster.converge()
   }

@@ -150,7 +150,7 @@ struct InlineTurnTests {
       follower.shared.queue.add([
         Message(from: leader.id, to: follower.id, term: Term(term), content: content)
       ])
-      if follower.shared.turns.turn(.messages) { return true }
+      if follower.shared.inlineRunner.runIteration(.messages) { return true }
       follower.shared.queue.signal()
       try await eventually("the replica thread to take it") {
         follower.status.term.rawValue >= term ? true : nil
@@ -181,23 +181,23 @@ struct InlineTurnTests {
         pace.note(submissions: 0, hadWork: false)
       }
     }
-    #expect(!pace.allowsInlineTurn(at: start))
+    #expect(!pace.allowsInlineIteration(at: start))
     quieten()
-    #expect(pace.allowsInlineTurn(at: start))
-    pace.noteInlineTurn(from: start, to: short, isCrowded: true)
-    #expect(!pace.allowsInlineTurn(at: start))
+    #expect(pace.allowsInlineIteration(at: start))
+    pace.noteInlineIteration(from: start, to: short, isCrowded: true)
+    #expect(!pace.allowsInlineIteration(at: start))
     quieten()
     pace.note(submissions: 2, hadWork: true)
-    #expect(!pace.allowsInlineTurn(at: start))
+    #expect(!pace.allowsInlineIteration(at: start))
     quieten()
     // Found right after a turn: it came during that turn.
     pace.note(submissions: 1, hadWork: true)
     pace.note(submissions: 1, hadWork: true)
-    #expect(!pace.allowsInlineTurn(at: start))
+    #expect(!pace.allowsInlineIteration(at: start))
     quieten()
     let late = start + .milliseconds(100)
-    pace.noteInlineTurn(from: start, to: late, isCrowded: false)
-    #expect(!pace.allowsInlineTurn(at: late))
-    #expect(pace.allowsInlineTurn(at: late + .seconds(1)))
+    pace.noteInlineIteration(from: start, to: late, isCrowded: false)
+    #expect(!pace.allowsInlineIteration(at: late))
+    #expect(pace.allowsInlineIteration(at: late + .seconds(1)))
   }
 }

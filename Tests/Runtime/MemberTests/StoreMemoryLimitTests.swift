@@ -71,7 +71,7 @@ struct StoreMemoryLimitTests {
   @Test("is looked at after some thousand writes, however short")
   func looks() {
     let limit = StoreMemoryLimit()
-    let looks = (0..<100_000).filter { _ in limit.isLookDue(after: 20) }
+    let looks = (0..<100_000).filter { _ in limit.isCheckDue(after: 20) }
     #expect((8...12).contains(looks.count))
   }
 }

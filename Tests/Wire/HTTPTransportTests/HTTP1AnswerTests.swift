@@ -160,7 +160,7 @@ struct HTTP1AnswerTests {
     configuration.http = Pages()
     let acceptor = try ConnectionAcceptor(
       configuration: configuration,
-      outboxes: [ObjectIdentifier(loop): EventLoopMailbox(eventLoop: loop)],
+      mailboxes: [ObjectIdentifier(loop): EventLoopMailbox(eventLoop: loop)],
       registry: ConnectionRegistry(), budget: ResponseBudget(limit: .max))
     try acceptor.accept(channel).wait()
     try channel.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 1)).wait()

@@ -27,7 +27,7 @@ struct HTTP1RequestReaderTests {
     configuration.maxRequestBytes = 100
     let acceptor = try ConnectionAcceptor(
       configuration: configuration,
-      outboxes: [ObjectIdentifier(loop): EventLoopMailbox(eventLoop: loop)],
+      mailboxes: [ObjectIdentifier(loop): EventLoopMailbox(eventLoop: loop)],
       registry: ConnectionRegistry(), budget: ResponseBudget(limit: .max))
     try acceptor.accept(channel).wait()
     try channel.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 1)).wait()

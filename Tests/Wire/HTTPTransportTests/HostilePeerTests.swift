@@ -7,7 +7,7 @@ import Testing
 @testable import HTTPTransport
 
 /// HTTP/2's ENHANCE_YOUR_CALM.
-private let calmDown: UInt32 = 11
+private let sendEnhanceYourCalm: UInt32 = 11
 
 private func echo(_ adjust: (inout ServerConfiguration) -> Void = { _ in }) -> ServerConfiguration {
   var configuration = ServerConfiguration()
@@ -27,7 +27,7 @@ struct HostilePeerTests {
         RawClient.frame(1, 4, 2 * number + 1, request)
           + RawClient.frame(3, 0, 2 * number + 1, [0, 0, 0, 8]))
     }
-    #expect(raw.goAway?.code == calmDown && raw.goAway?.text == "too_many_resets")
+    #expect(raw.goAway?.code == sendEnhanceYourCalm && raw.goAway?.text == "too_many_resets")
     #expect(raw.server.closesAfterFlush && raw.server.openStreams == 0)
   }
 
@@ -57,7 +57,7 @@ struct HostilePeerTests {
       raw.clock.now = raw.clock.now + .seconds(1)
       raw.send(RawClient.frame(6, 0, 0, Bytes(repeating: 0, count: 8)))
     }
-    #expect(raw.goAway?.code == calmDown && raw.goAway?.text == "too_many_pings")
+    #expect(raw.goAway?.code == sendEnhanceYourCalm && raw.goAway?.text == "too_many_pings")
   }
 
   @Test("that answers no ping is dropped, one that does is kept")
@@ -183,7 +183,7 @@ struct HostilePeerTests {
     let raw = RawClient(echo())
     raw.send(RawClient.frame(1, 4, 1, RawClient.request("/test.Echo/Never")))
     for _ in 0..<(TransportLimits.resetsPerSecond + 10) { raw.send(frame) }
-    #expect(raw.goAway?.code == calmDown)
+    #expect(raw.goAway?.code == sendEnhanceYourCalm)
   }
 
   @Test("that does not read what it provokes is cut off")

@@ -18,13 +18,13 @@ struct LoopTurnsTests {
     typealias InboundIn = ByteBuffer
 
     let reads: EventLoopPromise<Int>
-    private let turns: LoopTurns
+    private let turns: TimeSlicer
     private let socket: Int32
     private var count = 0
 
     init(on loop: any EventLoop, socket: Int32) {
       reads = loop.makePromise()
-      turns = LoopTurns(loop)
+      turns = TimeSlicer(loop)
       self.socket = socket
     }
 

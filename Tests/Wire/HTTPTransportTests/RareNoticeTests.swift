@@ -7,7 +7,7 @@ import Testing
 struct RareNoticeTests {
   @Test("comes once a minute, and no more of it than there is room for")
   func bound() {
-    let notices = RareNotices()
+    let notices = NoticeThrottle()
     let start = ContinuousClock.Instant.now
     #expect(notices.isDue("a", at: start))
     #expect(!notices.isDue("a", at: start + .seconds(59)))

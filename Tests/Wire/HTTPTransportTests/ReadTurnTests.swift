@@ -58,7 +58,7 @@ struct ReadTurnTests {
     configuration.http = pages
     let acceptor = try ConnectionAcceptor(
       configuration: configuration,
-      outboxes: [ObjectIdentifier(loop): EventLoopMailbox(eventLoop: loop)],
+      mailboxes: [ObjectIdentifier(loop): EventLoopMailbox(eventLoop: loop)],
       registry: ConnectionRegistry(), budget: ResponseBudget(limit: .max))
     let channel = EmbeddedChannel(loop: loop)
     try acceptor.accept(channel).wait()

@@ -55,12 +55,12 @@ struct RequestBudgetTests {
 
   private static func end(_ stream: UInt32) -> Bytes { RawClient.frame(0, 1, stream, []) }
 
-  private static func isAnswered(_ client: RawClient, _ stream: UInt32) -> Bool {
+  private static func hasResponded(_ client: RawClient, _ stream: UInt32) -> Bool {
     client.frames.contains { $0.type == 0 && $0.stream == stream && !$0.payload.isEmpty }
   }
 
   private static func isRefused(_ client: RawClient, _ stream: UInt32) -> Bool {
-    client.frames.contains { $0.type == 1 && $0.stream == stream } && !isAnswered(client, stream)
+    client.frames.contains { $0.type == 1 && $0.stream == stream } && !hasResponded(client, stream)
   }
 
   @Test("wait until there is room, in their order")
@@ -151,15 +151,15 @@ struct RequestBudgetTests {
 
   @Test("do not wait for answers in one piece, which are refused if there are too many")
   func answers() {
-    let budget = RequestBudget(limit: 1_000_000, answerLimit: 9_000_000)
-    #expect(budget.takeForAnswer(3_000_001) == nil)
-    var answer = budget.takeForAnswer(2_000_000)
-    #expect(answer != nil && budget.takeForAnswer(2_000_000) == nil)
+    let budget = RequestBudget(limit: 1_000_000, responseLimit: 9_000_000)
+    #expect(budget.takeForResponse(3_000_001) == nil)
+    var answer = budget.takeForResponse(2_000_000)
+    #expect(answer != nil && budget.takeForResponse(2_000_000) == nil)
     // Whoever takes the answer may take his time.
     #expect(budget.ask(for: 1_000_000) {}?.isWaiting == false)
     withExtendedLifetime(answer) {}
     answer = nil
-    #expect(budget.takeForAnswer(3_000_000) != nil)
+    #expect(budget.takeForResponse(3_000_000) != nil)
   }
 
   @Test("give their room back once an answer begins that may last", arguments: [true, false])
@@ -169,7 +169,7 @@ struct RequestBudgetTests {
     client.send(Self.request(1, "/test.Echo/Many", bytes: 60_000, isCall: isCall))
     #expect(budget.heldBytes >= 60_000)
     client.send(Self.end(1))
-    #expect(Self.isAnswered(client, 1) && client.server.openStreams == 1)
+    #expect(Self.hasResponded(client, 1) && client.server.openStreams == 1)
     #expect(budget.heldBytes == 0)
   }
 
@@ -220,11 +220,11 @@ struct RequestBudgetTests {
     }
     let other = RawClient(configuration, requests: budget)
     other.send(Self.request(1, bytes: 90_000) + Self.end(1))
-    #expect(Self.isAnswered(other, 1))
+    #expect(Self.hasResponded(other, 1))
     // Who has got through leaves room for another.
     waiting.withLock { $0.removeFirst() }.finish([1])
     client.send(Self.request(7, "/test.Echo/Lock", bytes: 40_000) + Self.end(7))
-    #expect(Self.isAnswered(client, 1) && !Self.isRefused(client, 7) && budget.heldBytes == 0)
+    #expect(Self.hasResponded(client, 1) && !Self.isRefused(client, 7) && budget.heldBytes == 0)
   }
 
   @Test("that do not say how long they are give back what they did not need")
@@ -235,11 +235,11 @@ struct RequestBudgetTests {
     #expect(budget.heldBytes == ProtocolLimits.requestBytes)
     let other = RawClient(Self.configuration, requests: budget)
     other.send(Self.request(1, bytes: 60_000) + Self.end(1))
-    #expect(!Self.isAnswered(other, 1))
+    #expect(!Self.hasResponded(other, 1))
     client.send(Self.end(1))
     #expect(budget.heldBytes == 80_000)
     other.send([])
-    #expect(Self.isAnswered(other, 1) && budget.heldBytes == 20_000)
+    #expect(Self.hasResponded(other, 1) && budget.heldBytes == 20_000)
   }
 
   @Test("have no more room than they say that they need")
@@ -304,7 +304,7 @@ struct RequestBudgetTests {
     }
     #expect(Self.isRefused(idle, 1))
     client.send([])
-    #expect(Self.isAnswered(client, 1) && budget.heldBytes == 0)
+    #expect(Self.hasResponded(client, 1) && budget.heldBytes == 0)
   }
 
   @Test("that are compressed count with what they hold, and are refused without room for it")
@@ -339,12 +339,12 @@ struct RequestBudgetTests {
     let client = RawClient(Self.configuration, requests: budget)
     client.send(Self.request(1, bytes: 40_000, isCall: isCall) + Self.end(1))
     client.send(Self.request(3, bytes: 10_000, isCall: isCall) + Self.end(3))
-    #expect(!Self.isAnswered(client, 1) && !Self.isRefused(client, 1) && Self.isAnswered(client, 3))
+    #expect(!Self.hasResponded(client, 1) && !Self.isRefused(client, 1) && Self.hasResponded(client, 3))
 
     other.send(Self.data(1, Bytes(repeating: 7, count: 94_000)) + Self.end(1))
-    #expect(Self.isAnswered(other, 1))
+    #expect(Self.hasResponded(other, 1))
     client.send([])
-    #expect(Self.isAnswered(client, 1) && budget.heldBytes == 0)
+    #expect(Self.hasResponded(client, 1) && budget.heldBytes == 0)
     #expect(client.server.openStreams == 0 && client.server.assembledBytes == 0)
   }
 
@@ -364,7 +364,7 @@ struct RequestBudgetTests {
     }
     #expect(Self.isRefused(idle, 1) && Self.isRefused(idle, 3))
     client.send([])
-    #expect(Self.isAnswered(client, 1) && budget.heldBytes == 0)
+    #expect(Self.hasResponded(client, 1) && budget.heldBytes == 0)
   }
 
   @Test("are bounded if each is short, and none is ended")

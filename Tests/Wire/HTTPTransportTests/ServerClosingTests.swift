@@ -15,7 +15,7 @@ struct ServerClosingTests {
     let registry = ConnectionRegistry()
     let acceptor = try ConnectionAcceptor(
       configuration: ServerConfiguration(),
-      outboxes: [ObjectIdentifier(loop): EventLoopMailbox(eventLoop: loop)], registry: registry,
+      mailboxes: [ObjectIdentifier(loop): EventLoopMailbox(eventLoop: loop)], registry: registry,
       budget: ResponseBudget(limit: .max))
     let beginnings = ["", "GET / HTTP/1.1\r\n\r\n", "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"]
     let channels = try (0..<100).map { number in
@@ -48,7 +48,7 @@ struct ServerClosingTests {
     let registry = ConnectionRegistry()
     let mailbox = EventLoopMailbox(eventLoop: loop)
     let acceptor = try ConnectionAcceptor(
-      configuration: ServerConfiguration(), outboxes: [ObjectIdentifier(loop): mailbox],
+      configuration: ServerConfiguration(), mailboxes: [ObjectIdentifier(loop): mailbox],
       registry: registry, budget: ResponseBudget(limit: .max))
     registry.shutdown()
     let channel = EmbeddedChannel(loop: loop)

@@ -8,7 +8,7 @@ import Testing
 @Suite("a connection whose client takes everything at once")
 struct ServerTurnTests {
   /// What may go out in one turn: half a mebibyte, and what one more write gathers.
-  private static let turnBytes = 524_288 + 131_072
+  private static let sliceBytes = 524_288 + 131_072
   /// The time between two turns: in a longer one there would be several.
   private static let pause = TimeAmount.microseconds(20)
 
@@ -27,7 +27,7 @@ struct ServerTurnTests {
       var configuration = ServerConfiguration()
       configuration.calls = EchoServer.router()
       let acceptor = try ConnectionAcceptor(
-        configuration: configuration, outboxes: [:], registry: ConnectionRegistry(),
+        configuration: configuration, mailboxes: [:], registry: ConnectionRegistry(),
         budget: ResponseBudget(limit: .max))
       let handler = HTTP2ServerHandler(
         channel: channel, acceptor: acceptor, peer: PeerIdentity(remoteAddress: "test"),
@@ -82,7 +82,7 @@ struct ServerTurnTests {
     while peer.answers.count < messages.count, turns.count < 50 {
       try peer.send()
       turns.append(try peer.receive())
-      #expect(turns[turns.count - 1] <= Self.turnBytes)
+      #expect(turns[turns.count - 1] <= Self.sliceBytes)
       // Nothing more until others have had their turn.
       loop.run()
       #expect(try peer.receive() == 0)
@@ -96,7 +96,7 @@ struct ServerTurnTests {
   @Test("waits for the next turn from the end of the last one on, however long that took")
   func pauses() {
     let loop = EmbeddedEventLoop()
-    let turns = WriteTurns(LoopTurns(loop))
+    let turns = WriteScheduler(TimeSlicer(loop))
     var taken: [Int] = []
     turns.wait {
       turns.wait { taken.append(2) }
@@ -112,9 +112,9 @@ struct ServerTurnTests {
   @Test("is closed in a later turn than others, however long it takes to clear those away")
   func closings() {
     let loop = EmbeddedEventLoop()
-    let turns = ClosingTurns(LoopTurns(loop))
+    let turns = CloseScheduler(TimeSlicer(loop))
     var closed = 0
-    for _ in 0..<2 * ClosingTurns.closingsAtOnce {
+    for _ in 0..<2 * CloseScheduler.closesPerSlice {
       turns.wait {
         closed += 1
         // NIO takes a closed connection apart in a task of its own.
@@ -122,9 +122,9 @@ struct ServerTurnTests {
       }
     }
     loop.run()
-    #expect(closed == ClosingTurns.closingsAtOnce)
+    #expect(closed == CloseScheduler.closesPerSlice)
     loop.advanceTime(by: .milliseconds(2))
-    #expect(closed == 2 * ClosingTurns.closingsAtOnce)
+    #expect(closed == 2 * CloseScheduler.closesPerSlice)
   }
 
   @Test("writes in a later turn than others are closed in, however long that takes")
@@ -133,14 +133,14 @@ struct ServerTurnTests {
     let mailbox = EventLoopMailbox(eventLoop: loop)
     var isWritten = false
     var isWrittenWithClosings: Bool?
-    for _ in 0..<ClosingTurns.closingsAtOnce { mailbox.closingTurns.wait {} }
-    mailbox.closingTurns.wait {
+    for _ in 0..<CloseScheduler.closesPerSlice { mailbox.closeScheduler.wait {} }
+    mailbox.closeScheduler.wait {
       loop.advanceTime(by: .milliseconds(1))
       isWrittenWithClosings = isWritten
     }
     loop.run()
     loop.advanceTime(by: .microseconds(1))
-    mailbox.writeTurns.wait { isWritten = true }
+    mailbox.writeScheduler.wait { isWritten = true }
     loop.advanceTime(by: .milliseconds(2))
     #expect(isWrittenWithClosings == false)
     #expect(isWritten)
@@ -176,7 +176,7 @@ struct ServerTurnTests {
       }
       loop.advanceTime(by: Self.pause)
       turns.append(try peers.reduce(0) { try $0 + $1.receive() })
-      #expect(turns[turns.count - 1] <= Self.turnBytes)
+      #expect(turns[turns.count - 1] <= Self.sliceBytes)
     }
     #expect(turns.count { $0 >= 131_072 } > peers.count, "\(turns)")
     for peer in peers {

@@ -19,7 +19,7 @@ final class Authorizer: Sendable {
   /// The RBAC rules that replace etcd's permissions for some keys, even with authentication disabled.
   private let rules: (any KeyAuthoritySource)?
   private let authenticator: Authenticator
-  private let voidedTokens = InvalidatedTokens()
+  private let invalidatedTokens = InvalidatedTokens()
   private let wereRootKeysSeen = Atomic<Bool>(false)
   private let hashCost = Mutex<(generation: UInt64, cost: Int)>((.max, 0))
 
@@ -33,7 +33,7 @@ final class Authorizer: Sendable {
     store = member.store
     cluster = member.cluster
     self.authenticator = authenticator
-    member.observeAccess { [tokens = authenticator.simpleTokens, voidedTokens] notice in
+    member.observeAccess { [tokens = authenticator.simpleTokens, invalidatedTokens] notice in
       switch notice {
       case .tokenIssued(let token, let user): tokens.assign(token, to: user)
       case .changed(let void):
@@ -44,7 +44,7 @@ final class Authorizer: Sendable {
         }
         // Count the invalidation after removing the tokens, so that an old token cannot pass as newer than the
         // invalidation.
-        voidedTokens.note(void)
+        invalidatedTokens.note(void)
         streams.accessChanged()
         onChange()
       }
@@ -59,7 +59,7 @@ final class Authorizer: Sendable {
 
   /// A monotonic counter that changes with every change of users and roles. It changes again when the resulting token
   /// invalidation arrives slightly later, so that decisions made in between are repeated.
-  var generation: UInt64 { access.generation &+ voidedTokens.count }
+  var generation: UInt64 { access.generation &+ invalidatedTokens.count }
 
   /// The highest bcrypt cost of any user's password hash, cached for each generation.
   var hashCostMax: Int {
@@ -204,7 +204,7 @@ final class Authorizer: Sendable {
     /// The authorized user, or nil for an anonymous caller.
     fileprivate let user: AccessName?
     /// The token invalidation count when the caller's token was verified. Nil if it used no token.
-    fileprivate let voidings: UInt64?
+    fileprivate let invalidations: UInt64?
     fileprivate var generation: UInt64
   }
 
@@ -213,14 +213,14 @@ final class Authorizer: Sendable {
     -> OngoingPermission
   {
     // Read the counters before the check, so that the first renewal sees any concurrent change.
-    let (generation, voidings) = (generation, voidedTokens.count)
+    let (generation, invalidations) = (generation, invalidatedTokens.count)
     guard isChecking else {
-      return OngoingPermission(demand: demand, user: nil, voidings: nil, generation: generation)
+      return OngoingPermission(demand: demand, user: nil, invalidations: nil, generation: generation)
     }
     let proof = try proof(of: call)
     try check(demand, by: try subject(of: proof, for: call))
     return OngoingPermission(
-      demand: demand, user: proof?.user, voidings: proof?.isToken == true ? voidings : nil,
+      demand: demand, user: proof?.user, invalidations: proof?.isToken == true ? invalidations : nil,
       generation: generation)
   }
 
@@ -232,7 +232,7 @@ final class Authorizer: Sendable {
   {
     if ongoingPermission.generation == generation { return }
     // Ignore `undecided`: the data already read was authorized, and pending RBAC changes can apply at a later check.
-    do throws(CallStatus) { try decideAgain(&ongoingPermission, for: call) } catch {
+    do throws(CallStatus) { try reauthorize(&ongoingPermission, for: call) } catch {
       if error != .undecided { throw error }
     }
   }
@@ -246,7 +246,7 @@ final class Authorizer: Sendable {
     ongoingPermission = needed
   }
 
-  private func decideAgain(
+  private func reauthorize(
     _ ongoingPermission: inout OngoingPermission, for call: ServerCall
   ) throws(CallStatus) {
     let generation = generation
@@ -258,12 +258,12 @@ final class Authorizer: Sendable {
       ongoingPermission = try allowOngoing(ongoingPermission.demand, for: call)
       return
     }
-    if let voidings = ongoingPermission.voidings,
-      voidedTokens.includes(tokensOf: user, since: voidings)
+    if let invalidations = ongoingPermission.invalidations,
+      invalidatedTokens.includes(tokensOf: user, since: invalidations)
     {
       throw .invalidAuthToken
     }
-    let proof = VerifiedCaller(user: user, isToken: ongoingPermission.voidings != nil)
+    let proof = VerifiedCaller(user: user, isToken: ongoingPermission.invalidations != nil)
     try check(ongoingPermission.demand, by: held(access.subject(user: user), proof, for: call))
     ongoingPermission.generation = generation
   }
@@ -296,12 +296,12 @@ final class Authorizer: Sendable {
     {
       var root = OngoingPermission(
         demand: .permission(.root), user: ongoingPermission.user,
-        voidings: ongoingPermission.voidings, generation: ongoingPermission.generation)
-      try decideAgain(&root, for: call)
+        invalidations: ongoingPermission.invalidations, generation: ongoingPermission.generation)
+      try reauthorize(&root, for: call)
     }
     guard let rules else { return }
     guard rules.isUpToDate(through: revision) else { throw .undecided }
-    try decideAgain(&ongoingPermission, for: call)
+    try reauthorize(&ongoingPermission, for: call)
   }
 
   /// `undecided` while calls must wait for a refresh of the RBAC rules, and otherwise nil.

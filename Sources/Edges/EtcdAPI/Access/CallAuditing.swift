@@ -17,8 +17,8 @@ struct CallAuditing: Sendable {
   func observe(_ router: inout CallRouter) {
     for path in router.paths where path != Self.watches {
       router.observe(path) { call, message in
-        let answer = begin(call, CallNames(path, message, operationsMax: operationsMax))
-        if let answer { call.onOutcome = { answer.answer($0.httpStatus.code, $0.message) } }
+        let auditEvent = begin(call, CallNames(path, message, operationsMax: operationsMax))
+        if let auditEvent { call.onOutcome = { auditEvent.answer($0.httpStatus.code, $0.message) } }
       }
     }
   }

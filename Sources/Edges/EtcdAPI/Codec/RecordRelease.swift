@@ -5,13 +5,13 @@ struct RecordRelease: Sendable {
   private static let quickRecords = 4_096
 
   /// Runs work on the given number of records on another thread. Returns false if it cannot be queued.
-  typealias Elsewhere = @Sendable (_ records: Int, @escaping @Sendable () -> Void) -> Bool
+  typealias Offload = @Sendable (_ records: Int, @escaping @Sendable () -> Void) -> Bool
 
-  let elsewhere: Elsewhere
+  let offload: Offload
 
   /// Passes the last reference to `rest` to a reader thread, unless it holds only a few records.
   func keep(_ rest: some Sendable, records: Int) {
     guard records > Self.quickRecords else { return }
-    _ = elsewhere(records) { withExtendedLifetime(rest) {} }
+    _ = offload(records) { withExtendedLifetime(rest) {} }
   }
 }

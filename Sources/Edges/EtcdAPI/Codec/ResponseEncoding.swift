@@ -55,23 +55,23 @@ protocol EncodedResult: Sendable {
   func length(_ header: ResponseHeader) -> Int
 
   /// Appends the response with this header.
-  func append(_ header: ResponseHeader, to writer: inout some AnswerSink)
+  func append(_ header: ResponseHeader, to writer: inout some ResponseSink)
 }
 
 /// A destination for encoded responses. It may retain records instead of encoding them immediately.
-protocol AnswerSink: ByteSink {
+protocol ResponseSink: ByteSink {
   /// Appends records as fields of a response.
   mutating func append(_ records: [Record], as field: UInt64, keysOnly: Bool)
 }
 
-extension AnswerSink {
+extension ResponseSink {
   mutating func append(_ records: [Record], as field: UInt64, keysOnly: Bool) {
     for record in records { record.append(field, keysOnly: keysOnly, to: &self) }
   }
 }
 
-extension ByteWriter: AnswerSink {}
-extension MessageWriter: AnswerSink {}
+extension ByteWriter: ResponseSink {}
+extension MessageWriter: ResponseSink {}
 
 extension Record {
   /// Bytes of the record as a `mvccpb.KeyValue`, with or without its value.
@@ -127,7 +127,7 @@ extension RangeResult: EncodedResult {
   }
 
   /// Appends the result as an `etcdserverpb.RangeResponse`.
-  func append(_ header: ResponseHeader, to writer: inout some AnswerSink) {
+  func append(_ header: ResponseHeader, to writer: inout some ResponseSink) {
     header.append(to: &writer)
     appendRecords(to: &writer)
     appendSummary(to: &writer)
@@ -140,7 +140,7 @@ extension RangeResult: EncodedResult {
   }
 
   /// Appends the records alone, for a part of a result.
-  func appendRecords(to writer: inout some AnswerSink) {
+  func appendRecords(to writer: inout some ResponseSink) {
     writer.append(records, as: 2, keysOnly: keysOnly)
   }
 }
@@ -169,7 +169,7 @@ extension DeleteRangeResult: EncodedResult {
   }
 
   /// Appends the result as an `etcdserverpb.DeleteRangeResponse`.
-  func append(_ header: ResponseHeader, to writer: inout some AnswerSink) {
+  func append(_ header: ResponseHeader, to writer: inout some ResponseSink) {
     header.append(to: &writer)
     writer.appendVarintField(2, deleted)
     writer.append(previous, as: 3, keysOnly: false)
@@ -226,7 +226,7 @@ extension TransactionResult: EncodedResult {
   }
 
   /// Appends the result as an `etcdserverpb.TxnResponse`.
-  func append(_ header: ResponseHeader, to writer: inout some AnswerSink) {
+  func append(_ header: ResponseHeader, to writer: inout some ResponseSink) {
     header.append(to: &writer)
     writer.appendBoolField(2, succeeded)
     for step in steps {
@@ -258,7 +258,7 @@ extension TransactionResult.Step {
     }
   }
 
-  fileprivate func append(to writer: inout some AnswerSink) {
+  fileprivate func append(to writer: inout some ResponseSink) {
     switch self {
     case .range(let result): result.append(ResponseHeader(revision: result.revision), to: &writer)
     case .put(let result): result.append(ResponseHeader(revision: result.revision), to: &writer)
@@ -278,7 +278,7 @@ struct SingleRangeChunk: EncodedResult {
 
   func length(_ header: ResponseHeader) -> Int { nestedLength(range.length(header)) }
 
-  func append(_ header: ResponseHeader, to writer: inout some AnswerSink) {
+  func append(_ header: ResponseHeader, to writer: inout some ResponseSink) {
     writer.appendLengthDelimited(1, length: range.length(header))
     range.append(header, to: &writer)
   }

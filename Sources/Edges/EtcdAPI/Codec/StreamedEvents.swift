@@ -30,12 +30,12 @@ final class StreamedEvents: StreamedMessage, @unchecked Sendable {
   ///   - length: the encoded size of the events, from `length(of:)`.
   init(
     _ events: [WatchEvent], head: Bytes, length: Int,
-    elsewhere: @escaping RecordRelease.Elsewhere
+    offload: @escaping RecordRelease.Offload
   ) {
     count = head.count + length
     self.events = events.reversed()
     parts = [.bytes(head)]
-    release = RecordRelease(elsewhere: elsewhere)
+    release = RecordRelease(offload: offload)
   }
 
   deinit { release.keep(events, records: events.count) }

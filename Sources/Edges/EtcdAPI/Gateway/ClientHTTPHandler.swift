@@ -42,12 +42,12 @@ struct ClientHTTPHandler: HTTPHandler {
     if request.path.hasPrefix(older) { request.path = "/v3/" + request.path.dropFirst(older.count) }
     if let host = refusedHost(of: request) { return refuse(host, responder) }
     responder.commonHeaders = crossOriginHeaders(for: request)
-    if let stranger = strangeOrigin(of: request) { return refuse(origin: stranger, responder) }
+    if let forbidden = forbiddenOrigin(of: request) { return refuse(origin: forbidden, responder) }
     if request.method == "OPTIONS" { return responder.respond(status: 200) }
     if let gateway, request.path.hasPrefix("/v3/") {
       gateway.handle(request, responder: responder)
     } else if OverviewPage.isWanted(by: request) {
-      OverviewPage.answer(responder)
+      OverviewPage.respond(responder)
     } else {
       pages.handle(request, responder: responder)
     }
@@ -75,7 +75,7 @@ struct ClientHTTPHandler: HTTPHandler {
   ///
   /// CORS headers alone are not enough: browsers send form and plain-text requests from any page without a preflight,
   /// and only hide the response.
-  func strangeOrigin(of request: HTTPRequest) -> String? {
+  func forbiddenOrigin(of request: HTTPRequest) -> String? {
     if !rules.isStrict, ["GET", "HEAD", "OPTIONS"].contains(request.method) { return nil }
     return request.headers.all(named: "origin").first {
       !rules.allows(origin: $0) && !isOwn(origin: $0, request)

@@ -19,17 +19,17 @@ final class GatewayCall: @unchecked Sendable {
   private var hasSentAll = false { didSet { requests = JSONValueSplitter([]) } }
   private var isSending = false
   /// Responses awaiting conversion to JSON. A method that respects backpressure adds at most one.
-  private var answers: [Bytes] = []
+  private var responses: [Bytes] = []
   private var isEncoding = false
   private var hasBegun = false
   private var end: CallStatus?
 
   /// Responses up to this size are converted on the event loop.
-  private static let shortAnswerBytes = 65_536
+  private static let shortResponseBytes = 65_536
   /// Larger responses count as long reads, because they take more than 50 ms.
-  private static let longAnswerBytes = 1_048_576
+  private static let longResponseBytes = 1_048_576
   /// The number of requests parsed from one body before yielding the event loop.
-  private static let requestsAtOnce = 64
+  private static let requestsPerSlice = 64
   /// The retry delay when the reader queue is full.
   private static let retryDelay = TimeAmount.milliseconds(50)
 
@@ -102,7 +102,7 @@ final class GatewayCall: @unchecked Sendable {
     defer { isSending = false }
     var count = 0
     while call.wantsMessages, !hasSentAll {
-      if count == Self.requestsAtOnce {
+      if count == Self.requestsPerSlice {
         return responder.execute { self.sendRequests() }
       }
       count += 1
@@ -118,60 +118,60 @@ final class GatewayCall: @unchecked Sendable {
 
   // MARK: Responses
 
-  private var hasRoom: Bool { !isEncoding && answers.isEmpty && responder.isWritable }
+  private var hasRoom: Bool { !isEncoding && responses.isEmpty && responder.isWritable }
 
   private func take(_ message: Bytes) {
-    answers.append(message)
-    encodeAnswers()
+    responses.append(message)
+    encodeResponses()
   }
 
   private func ended(_ status: CallStatus) {
     end = status
-    encodeAnswers()
+    encodeResponses()
   }
 
-  private func encodeAnswers() {
-    while !isEncoding, !answers.isEmpty {
+  private func encodeResponses() {
+    while !isEncoding, !responses.isEmpty {
       if form.shape == .unary, end == nil { return }
-      let message = answers[0]
-      if message.count > Self.shortAnswerBytes, !context.streams.isStopping {
-        return encodeElsewhere(message)
+      let message = responses[0]
+      if message.count > Self.shortResponseBytes, !context.streams.isStopping {
+        return encodeOnReaderThread(message)
       }
-      answers.removeFirst()
+      responses.removeFirst()
       let text = encoded(message)
       write(text)
     }
-    if !isEncoding, answers.isEmpty, let end { finish(end) }
+    if !isEncoding, responses.isEmpty, let end { finish(end) }
   }
 
-  private func encodeElsewhere(_ message: Bytes) {
+  private func encodeOnReaderThread(_ message: Bytes) {
     isEncoding = true
     let encode: @Sendable () -> Void = {
       let text = self.encoded(message)
       self.responder.execute {
         self.isEncoding = false
-        self.answers.removeFirst()
+        self.responses.removeFirst()
         self.write(text)
-        self.encodeAnswers()
+        self.encodeResponses()
         if self.end == nil, self.hasRoom { self.call.becameWritable() }
       }
     }
     let member = context.member
     let isTaken =
-      message.count > Self.longAnswerBytes ? member.runLongRead(encode) : member.runBulkRead(encode)
+      message.count > Self.longResponseBytes ? member.runLongRead(encode) : member.runBulkRead(encode)
     if isTaken { return }
     call.eventLoop?.scheduleTask(in: Self.retryDelay) {
       self.isEncoding = false
-      self.encodeAnswers()
+      self.encodeResponses()
     }
   }
 
   private func encoded(_ message: Bytes) -> Result<Bytes, CallStatus> {
     // Skip the work, because shutdown waits for the reader threads.
-    if message.count > Self.shortAnswerBytes, context.streams.isStopping {
+    if message.count > Self.shortResponseBytes, context.streams.isStopping {
       return .failure(.stopped)
     }
-    do throws(CallStatus) { return .success(try form.answer(message)) } catch {
+    do throws(CallStatus) { return .success(try form.response(message)) } catch {
       return .failure(error)
     }
   }
@@ -179,31 +179,31 @@ final class GatewayCall: @unchecked Sendable {
   private func write(_ text: Result<Bytes, CallStatus>) {
     switch text {
     case .success(let text) where form.shape == .unary:
-      answerWhole(text)
+      respondUnary(text)
     case .success(let text):
       begin()
       responder.write(Bytes("{\"result\":".utf8) + text + Bytes("}\n".utf8))
     case .failure(let status):
       call.cancel()
-      answers = []
+      responses = []
       end = status
     }
   }
 
-  private static let answerHeaders: Headers = [
+  private static let responseHeaders: Headers = [
     ("content-type", "application/json"), ("grpc-metadata-content-type", "application/grpc"),
   ]
 
-  private func answerWhole(_ text: Bytes) {
+  private func respondUnary(_ text: Bytes) {
     guard let end, end.code == .ok else { return }
     responder.keepRoom(of: call)
-    responder.respond(status: 200, headers: Self.answerHeaders, body: text)
+    responder.respond(status: 200, headers: Self.responseHeaders, body: text)
   }
 
   private func begin() {
     if hasBegun { return }
     hasBegun = true
-    responder.begin(status: 200, headers: Self.answerHeaders)
+    responder.begin(status: 200, headers: Self.responseHeaders)
   }
 
   private func finish(_ status: CallStatus) {

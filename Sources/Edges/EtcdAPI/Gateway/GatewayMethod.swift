@@ -19,24 +19,24 @@ struct GatewayMethod: Sendable {
   /// Converts a request from JSON to protobuf.
   let request: @Sendable (Bytes) throws(CallStatus) -> Bytes
   /// Converts a response from protobuf to JSON.
-  let answer: @Sendable (Bytes) throws(CallStatus) -> Bytes
+  let response: @Sendable (Bytes) throws(CallStatus) -> Bytes
 
   /// - Parameters:
   ///   - path: the HTTP path without `/v3/`.
   ///   - method: the service and the method, with the package unless it is `etcdserverpb`.
   ///   - zeros: fields that are never zero in etcd, so that clients expect them to be present.
   ///   - edit: removes the fields that etcd's response does not have.
-  init<Request: Message, Answer: Message>(
-    _ path: String, _ method: String, _ requestType: Request.Type, _ answerType: Answer.Type,
+  init<Request: Message, Response: Message>(
+    _ path: String, _ method: String, _ requestType: Request.Type, _ responseType: Response.Type,
     _ shape: Shape = .unary, zeros: [String] = [],
-    edit: @escaping @Sendable (inout Answer) -> Void = { _ in }
+    edit: @escaping @Sendable (inout Response) -> Void = { _ in }
   ) {
     self.path = "/v3/" + path
     self.method = (method.contains(".") ? "/" : "/etcdserverpb.") + method
     self.shape = shape
     request = { text throws(CallStatus) in try GatewayJSON.protobuf(from: text, as: Request.self) }
-    answer = { bytes throws(CallStatus) in
-      try GatewayJSON.text(ofProtobuf: bytes, as: Answer.self, edit: edit, zeros: zeros)
+    response = { bytes throws(CallStatus) in
+      try GatewayJSON.text(ofProtobuf: bytes, as: Response.self, edit: edit, zeros: zeros)
     }
   }
 }

@@ -54,14 +54,14 @@ struct JSONStringNormalizer {
     let start = result.count
     let next = text[min(end + 1, text.count)...].first { $0 > 0x20 }
     let isName = next == UInt8(ascii: ":")
-    let mayBreak = !isName && bytesFields.contains(field)
+    let allowsLineBreaks = !isName && bytesFields.contains(field)
     while let escape = text[position..<end].firstIndex(of: Self.backslash) {
       result += text[position..<escape]
       let (character, length) = read(escape, end: end)
       position = min(escape + length, end)
       switch character {
       case 0x0A, 0x0D:
-        if !mayBreak { result += text[escape..<position] }
+        if !allowsLineBreaks { result += text[escape..<position] }
       case 0x20...0x7E where character != 0x22 && character != 0x5C:
         result.append(UInt8(character))
       default: result += text[escape..<position]
@@ -77,13 +77,13 @@ struct JSONStringNormalizer {
   }
 
   /// Returns the character of the escape at an index, or 0 if it is irrelevant, and the escape's length.
-  private func read(_ place: Int, end: Int) -> (character: UInt32, length: Int) {
-    switch place + 1 < end ? text[place + 1] : 0 {
+  private func read(_ index: Int, end: Int) -> (character: UInt32, length: Int) {
+    switch index + 1 < end ? text[index + 1] : 0 {
     case UInt8(ascii: "n"): return (0x0A, 2)
     case UInt8(ascii: "r"): return (0x0D, 2)
     case UInt8(ascii: "/"): return (0x2F, 2)
-    case UInt8(ascii: "u") where place + 6 <= end:
-      let digits = String(decoding: text[(place + 2)..<(place + 6)], as: UTF8.self)
+    case UInt8(ascii: "u") where index + 6 <= end:
+      let digits = String(decoding: text[(index + 2)..<(index + 6)], as: UTF8.self)
       return (digits.first == "+" ? 0 : UInt32(digits, radix: 16) ?? 0, 6)
     default: return (0, 2)
     }

@@ -14,12 +14,12 @@ struct MetricHistory: Sendable {
       series[name] = times.map { _ in .nan }
     }
     times.append(time)
-    for place in series.values.indices {
-      series.values[place].append(values[series[place].key] ?? .nan)
+    for index in series.values.indices {
+      series.values[index].append(values[series[index].key] ?? .nan)
     }
     guard times.count > EtcdLimits.recentSamples else { return }
     times.removeFirst()
-    for place in series.values.indices { series.values[place].removeFirst() }
+    for index in series.values.indices { series.values[index].removeFirst() }
     series = series.filter { !$0.value.allSatisfy(\.isNaN) }
   }
 

@@ -9,7 +9,7 @@ final class ElectionObserver: @unchecked Sendable {
   // `@unchecked Sendable`: confined to the call's event loop.
   private let call: ServerCall
   private let inner: NestedCalls
-  private let queueing: LockQueue
+  private let queue: LockQueue
   private let context: APIContext
   /// The latest response that could not be sent yet.
   private var waiting: V3electionpb_LeaderResponse?
@@ -18,7 +18,7 @@ final class ElectionObserver: @unchecked Sendable {
     self.call = call
     self.context = context
     inner = NestedCalls(call, methods)
-    queueing = LockQueue(name, inner, context)
+    queue = LockQueue(name, inner, context)
   }
 
   /// Finds the current leader, and watches it.
@@ -35,13 +35,13 @@ final class ElectionObserver: @unchecked Sendable {
   }
 
   private func find() {
-    inner.ask(
-      inner.methods.range, queueing.firstInLine, as: Etcdserverpb_RangeResponse.self
-    ) { answer in
-      if let leader = answer.kvs.first {
-        self.follow(leader, answer.header)
+    inner.unary(
+      inner.methods.range, queue.firstInQueue, as: Etcdserverpb_RangeResponse.self
+    ) { response in
+      if let leader = response.kvs.first {
+        self.follow(leader, response.header)
       } else {
-        self.awaitLeader(after: answer.header.revision)
+        self.awaitLeader(after: response.header.revision)
       }
     }
   }
@@ -56,15 +56,15 @@ final class ElectionObserver: @unchecked Sendable {
     inner.watch(request) { response in
       if self.hasFailed(response) { return false }
       for event in response.events {
-        if event.type == .delete { return self.findAnew() }
+        if event.type == .delete { return self.findAgain() }
         self.send(event.kv, response.header)
       }
-      return response.canceled ? self.findAnew() : true
+      return response.canceled ? self.findAgain() : true
     }
   }
 
   private func awaitLeader(after revision: Int64) {
-    let all = queueing.firstInLine
+    let all = queue.firstInQueue
     let request = Etcdserverpb_WatchCreateRequest.with {
       $0.key = all.key
       $0.rangeEnd = all.rangeEnd
@@ -73,12 +73,12 @@ final class ElectionObserver: @unchecked Sendable {
     }
     inner.watch(request) { response in
       if self.hasFailed(response) { return false }
-      return response.canceled || !response.events.isEmpty ? self.findAnew() : true
+      return response.canceled || !response.events.isEmpty ? self.findAgain() : true
     }
   }
 
   /// Looks up the leader again once the watch has ended. Returns false, which ends the watch.
-  private func findAnew() -> Bool {
+  private func findAgain() -> Bool {
     call.execute { self.find() }
     return false
   }

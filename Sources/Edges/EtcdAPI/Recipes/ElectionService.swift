@@ -19,7 +19,7 @@ struct ElectionService: Sendable {
       let inner = NestedCalls(call, methods)
       call.onCancel = { _ in inner.cancel() }
       proclaim(request.leader, Bytes(request.value), inner) { header in
-        call.answer(V3electionpb_ProclaimResponse.with { $0.header = header })
+        call.respond(V3electionpb_ProclaimResponse.with { $0.header = header })
       }
     }
     router.unary("/v3electionpb.Election/Leader") {
@@ -44,29 +44,29 @@ struct ElectionService: Sendable {
     _ request: V3electionpb_CampaignRequest, _ call: ServerCall, _ methods: NestedMethods
   ) {
     let inner = NestedCalls(call, methods)
-    let queueing = LockQueue(Bytes(request.name), inner, context)
+    let queue = LockQueue(Bytes(request.name), inner, context)
     let value = Bytes(request.value)
-    queueing.withLease(request.lease) { lease in
-      queueing.take(value: value, lease: lease) { place in
+    queue.withLease(request.lease) { lease in
+      queue.take(value: value, lease: lease) { entry in
         let leader = V3electionpb_LeaderKey.with {
           $0.name = request.name
-          $0.key = .init(copying: place.key)
-          $0.rev = place.revision
+          $0.key = .init(copying: entry.key)
+          $0.rev = entry.revision
           $0.lease = lease
         }
         let wait: @Sendable (Etcdserverpb_ResponseHeader) -> Void = { header in
-          queueing.wait(before: place) {
-            queueing.getThrough(
+          queue.wait(before: entry) {
+            queue.acquire(
               with: V3electionpb_CampaignResponse.with {
                 $0.header = header
                 $0.leader = leader
               })
           }
         }
-        if let former = place.formerValue, former != value {
-          proclaim(leader, value, inner) { _ in wait(place.header) }
+        if let former = entry.formerValue, former != value {
+          proclaim(leader, value, inner) { _ in wait(entry.header) }
         } else {
-          wait(place.header)
+          wait(entry.header)
         }
       }
     }
@@ -89,9 +89,9 @@ struct ElectionService: Sendable {
         }
       ]
     }
-    inner.ask(inner.methods.transaction, request, as: Etcdserverpb_TxnResponse.self) { answer in
-      guard answer.succeeded else { return inner.caller.finish(.notLeading) }
-      body(answer.header)
+    inner.unary(inner.methods.transaction, request, as: Etcdserverpb_TxnResponse.self) { response in
+      guard response.succeeded else { return inner.caller.finish(.notLeading) }
+      body(response.header)
     }
   }
 
@@ -99,12 +99,12 @@ struct ElectionService: Sendable {
     _ request: V3electionpb_LeaderRequest, _ call: ServerCall, _ methods: NestedMethods
   ) {
     let inner = NestedCalls(call, methods)
-    let queueing = LockQueue(Bytes(request.name), inner, context)
-    inner.ask(methods.range, queueing.firstInLine, as: Etcdserverpb_RangeResponse.self) { answer in
-      guard let first = answer.kvs.first else { return call.finish(.noLeaderElected) }
-      call.answer(
+    let queue = LockQueue(Bytes(request.name), inner, context)
+    inner.unary(methods.range, queue.firstInQueue, as: Etcdserverpb_RangeResponse.self) { response in
+      guard let first = response.kvs.first else { return call.finish(.noLeaderElected) }
+      call.respond(
         V3electionpb_LeaderResponse.with {
-          $0.header = answer.header
+          $0.header = response.header
           $0.kv = first
         })
     }
@@ -121,8 +121,8 @@ struct ElectionService: Sendable {
       $0.success = [.with { $0.requestDeleteRange = .with { $0.key = request.leader.key } }]
     }
     // If the compare fails, the caller is no longer the leader, which counts as resigned.
-    inner.ask(methods.transaction, change, as: Etcdserverpb_TxnResponse.self) { answer in
-      call.answer(V3electionpb_ResignResponse.with { $0.header = answer.header })
+    inner.unary(methods.transaction, change, as: Etcdserverpb_TxnResponse.self) { response in
+      call.respond(V3electionpb_ResignResponse.with { $0.header = response.header })
     }
   }
 }

@@ -16,7 +16,7 @@ internal import Synchronization
 /// `@unchecked Sendable`: confined to the call's event loop.
 final class LockQueue: @unchecked Sendable {
   /// An entry in the queue.
-  struct Place {
+  struct Entry {
     var key: Bytes
     /// The key's create revision, which orders the queue and serves as the holder's fencing token.
     var revision: Int64
@@ -30,11 +30,11 @@ final class LockQueue: @unchecked Sendable {
   private let inner: NestedCalls
   private let context: APIContext
   private let prefix: Bytes
-  private var place: Place?
+  private var entry: Entry?
   private var isWaiting = false
   private var isTaking = false
   private var hasLeft = false
-  private var hasGotThrough = false
+  private var hasAcquired = false
 
   init(_ name: Bytes, _ inner: NestedCalls, _ context: APIContext) {
     prefix = name + [UInt8(ascii: "/")]
@@ -49,7 +49,7 @@ final class LockQueue: @unchecked Sendable {
   /// Calls `body` with the caller's lease or, if that is 0, with a new lease of one minute.
   func withLease(_ lease: Int64, _ body: @escaping (Int64) -> Void) {
     if lease != 0 { return body(lease) }
-    inner.ask(
+    inner.unary(
       inner.methods.grantLease,
       Etcdserverpb_LeaseGrantRequest.with { $0.ttl = EtcdLimits.orphanLeaseSeconds },
       as: Etcdserverpb_LeaseGrantResponse.self
@@ -57,9 +57,9 @@ final class LockQueue: @unchecked Sendable {
   }
 
   /// Creates the queue key for a lease, or finds the existing one.
-  func take(value: Bytes, lease: Int64, _ body: @escaping (Place) -> Void) {
+  func take(value: Bytes, lease: Int64, _ body: @escaping (Entry) -> Void) {
     let key = prefix + Bytes(String(UInt64(bitPattern: lease), radix: 16).utf8)
-    let first = Etcdserverpb_RequestOp.with { $0.requestRange = firstInLine }
+    let first = Etcdserverpb_RequestOp.with { $0.requestRange = firstInQueue }
     let request = Etcdserverpb_TxnRequest.with {
       $0.compare = [
         .with {
@@ -82,24 +82,24 @@ final class LockQueue: @unchecked Sendable {
     isTaking = true
     // Also clean up if the call fails, for example because its token has expired while it waited.
     inner.caller.onEnd = { self.leave() }
-    inner.ask(inner.methods.transaction, request, as: Etcdserverpb_TxnResponse.self) { answer in
+    inner.unary(inner.methods.transaction, request, as: Etcdserverpb_TxnResponse.self) { response in
       self.isTaking = false
       if self.hasLeft {
         // Delete the key only if this call created it.
-        if answer.succeeded { self.remove(key, createdAt: answer.header.revision) }
+        if response.succeeded { self.remove(key, createdAt: response.header.revision) }
         return
       }
-      guard let place = Place(key, answer) else {
+      guard let entry = Entry(key, response) else {
         return self.inner.caller.finish(
           CallStatus(.internalError, "etcdserver: a place in the line has no answer"))
       }
-      self.place = place
-      body(place)
+      self.entry = entry
+      body(entry)
     }
   }
 
   /// Waits until all earlier keys in the queue are gone.
-  func wait(before place: Place, _ body: @escaping @Sendable () -> Void) {
+  func wait(before entry: Entry, _ body: @escaping @Sendable () -> Void) {
     if !isWaiting {
       let count = context.waitingCalls.add(1, ordering: .relaxed).newValue
       isWaiting = true
@@ -109,14 +109,14 @@ final class LockQueue: @unchecked Sendable {
     last.sortOrder = .descend
     last.sortTarget = .create
     last.limit = 1
-    last.maxCreateRevision = place.revision - 1
-    inner.ask(inner.methods.range, last, as: Etcdserverpb_RangeResponse.self) { answer in
-      guard let before = answer.kvs.first else { return body() }
+    last.maxCreateRevision = entry.revision - 1
+    inner.unary(inner.methods.range, last, as: Etcdserverpb_RangeResponse.self) { response in
+      guard let before = response.kvs.first else { return body() }
       guard self.inner.caller.awaitOthers() else {
         return self.inner.caller.finish(.tooManyRequests)
       }
-      self.awaitDeletion(of: Bytes(before.key), after: answer.header.revision) {
-        self.wait(before: place, body)
+      self.awaitDeletion(of: Bytes(before.key), after: response.header.revision) {
+        self.wait(before: entry, body)
       }
     }
   }
@@ -143,7 +143,7 @@ final class LockQueue: @unchecked Sendable {
   }
 
   /// A request for the first key in the queue.
-  var firstInLine: Etcdserverpb_RangeRequest {
+  var firstInQueue: Etcdserverpb_RangeRequest {
     var request = Etcdserverpb_RangeRequest(prefix: prefix)
     request.sortOrder = .ascend
     request.sortTarget = .create
@@ -152,19 +152,19 @@ final class LockQueue: @unchecked Sendable {
   }
 
   /// Responds to the caller, which now holds the lock and keeps its key.
-  func getThrough(with answer: some Message) {
-    hasGotThrough = true
-    inner.caller.answer(answer)
+  func acquire(with response: some Message) {
+    hasAcquired = true
+    inner.caller.respond(response)
   }
 
   /// Leaves the queue, because the call was cancelled or has failed.
   private func leave() {
-    if hasLeft || hasGotThrough { return }
+    if hasLeft || hasAcquired { return }
     hasLeft = true
     // A transaction in flight cannot be cancelled. Its key is deleted when it completes.
     if isTaking { return }
     inner.cancel()
-    if let place { remove(place.key, createdAt: place.revision) }
+    if let entry { remove(entry.key, createdAt: entry.revision) }
   }
 
   /// Deletes a queue key, unless it has been re-created.
@@ -180,16 +180,16 @@ final class LockQueue: @unchecked Sendable {
   }
 }
 
-extension LockQueue.Place {
-  fileprivate init?(_ key: Bytes, _ answer: Etcdserverpb_TxnResponse) {
-    guard answer.responses.count == 2 else { return nil }
+extension LockQueue.Entry {
+  fileprivate init?(_ key: Bytes, _ response: Etcdserverpb_TxnResponse) {
+    guard response.responses.count == 2 else { return nil }
     self.key = key
-    header = answer.header
-    let first = answer.responses[1].responseRange.kvs.first
-    if answer.succeeded {
-      revision = answer.header.revision
+    header = response.header
+    let first = response.responses[1].responseRange.kvs.first
+    if response.succeeded {
+      revision = response.header.revision
     } else {
-      guard let known = answer.responses[0].responseRange.kvs.first else { return nil }
+      guard let known = response.responses[0].responseRange.kvs.first else { return nil }
       revision = known.createRevision
       formerValue = Bytes(known.value)
     }

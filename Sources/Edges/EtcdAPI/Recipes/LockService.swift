@@ -21,26 +21,26 @@ struct LockService: Sendable {
     _ request: V3lockpb_LockRequest, _ call: ServerCall, _ methods: NestedMethods
   ) {
     let inner = NestedCalls(call, methods)
-    let queueing = LockQueue(Bytes(request.name), inner, context)
-    queueing.withLease(request.lease) { lease in
-      queueing.take(value: [], lease: lease) { place in
-        if place.isFirst { return Self.answer(queueing, place.key, place.header) }
-        queueing.wait(before: place) {
+    let queue = LockQueue(Bytes(request.name), inner, context)
+    queue.withLease(request.lease) { lease in
+      queue.take(value: [], lease: lease) { entry in
+        if entry.isFirst { return Self.respond(queue, entry.key, entry.header) }
+        queue.wait(before: entry) {
           // The lease may have expired during the wait, in which case the lock is not held.
-          let mine = Etcdserverpb_RangeRequest.with { $0.key = .init(copying: place.key) }
-          inner.ask(methods.range, mine, as: Etcdserverpb_RangeResponse.self) { answer in
-            if answer.kvs.isEmpty { return call.finish(.sessionExpired) }
-            Self.answer(queueing, place.key, answer.header)
+          let mine = Etcdserverpb_RangeRequest.with { $0.key = .init(copying: entry.key) }
+          inner.unary(methods.range, mine, as: Etcdserverpb_RangeResponse.self) { response in
+            if response.kvs.isEmpty { return call.finish(.sessionExpired) }
+            Self.respond(queue, entry.key, response.header)
           }
         }
       }
     }
   }
 
-  private static func answer(
-    _ queueing: LockQueue, _ key: Bytes, _ header: Etcdserverpb_ResponseHeader
+  private static func respond(
+    _ queue: LockQueue, _ key: Bytes, _ header: Etcdserverpb_ResponseHeader
   ) {
-    queueing.getThrough(
+    queue.acquire(
       with: V3lockpb_LockResponse.with {
         $0.header = header
         $0.key = .init(copying: key)
@@ -53,8 +53,8 @@ struct LockService: Sendable {
     let inner = NestedCalls(call, methods)
     call.onCancel = { _ in inner.cancel() }
     let deletion = Etcdserverpb_DeleteRangeRequest.with { $0.key = request.key }
-    inner.ask(methods.deleteRange, deletion, as: Etcdserverpb_DeleteRangeResponse.self) {
-      answer in call.answer(V3lockpb_UnlockResponse.with { $0.header = answer.header })
+    inner.unary(methods.deleteRange, deletion, as: Etcdserverpb_DeleteRangeResponse.self) {
+      response in call.respond(V3lockpb_UnlockResponse.with { $0.header = response.header })
     }
   }
 }

@@ -42,18 +42,18 @@ final class NestedCalls: @unchecked Sendable {
   }
 
   /// Makes a unary call. An error fails the outer call. `body` is not called after `cancel`.
-  func ask<Request: Message, Answer: Message>(
-    _ method: InProcessMethod, _ request: Request, as type: Answer.Type,
-    _ body: @escaping (Answer) -> Void
+  func unary<Request: Message, Response: Message>(
+    _ method: InProcessMethod, _ request: Request, as type: Response.Type,
+    _ body: @escaping (Response) -> Void
   ) {
     guard !isCancelled, let message = try? request.serializedBytes() as Bytes else { return }
     let call = InProcessCall(method, InProcessCall.Origin(caller))
-    var answer: Bytes?
-    call.onMessage = { answer = $0 }
+    var response: Bytes?
+    call.onMessage = { response = $0 }
     call.onEnd = { status in
       self.current = nil
-      guard status.code == .ok, let answer, let decoded = try? Answer(serializedBytes: answer)
-      else { return self.caller.finish(status.fromWithin) }
+      guard status.code == .ok, let response, let decoded = try? Response(serializedBytes: response)
+      else { return self.caller.finish(status.forOuterCall) }
       body(decoded)
     }
     current = call
@@ -80,7 +80,7 @@ final class NestedCalls: @unchecked Sendable {
     }
     call.onEnd = { status in
       self.current = nil
-      self.caller.finish(status.fromWithin)
+      self.caller.finish(status.forOuterCall)
     }
     current = call
     call.start()
@@ -99,7 +99,7 @@ final class NestedCalls: @unchecked Sendable {
 extension CallStatus {
   /// The status for the outer call. Like etcd, it keeps the message but drops the code, except for server-side and
   /// cancellation errors.
-  fileprivate var fromWithin: CallStatus {
+  fileprivate var forOuterCall: CallStatus {
     switch code {
     case .unavailable, .resourceExhausted, .cancelled, .deadlineExceeded: self
     case .ok: CallStatus(.internalError, "etcdserver: a call ended without its answer")

@@ -37,7 +37,7 @@ struct AuthService: Sendable {
 
   private func status(_ request: Etcdserverpb_AuthStatusRequest, _ call: ServerCall) {
     context.afterReadBarrier(for: call) {
-      call.answer(
+      call.respond(
         Etcdserverpb_AuthStatusResponse.with {
           $0.header = context.header().message
           $0.enabled = context.member.access.isEnabled
@@ -53,7 +53,7 @@ struct AuthService: Sendable {
   ) {
     context.propose(.access(change), for: call) { result in
       guard case .accessChanged = result else { return call.finish(.mismatched(result)) }
-      call.answer(response())
+      call.respond(response())
     }
   }
 
@@ -67,7 +67,7 @@ struct AuthService: Sendable {
     router.unary("/etcdserverpb.Auth/UserList") {
       (_: Etcdserverpb_AuthUserListRequest, call: ServerCall) in
       context.afterReadBarrier(for: call) {
-        call.answer(
+        call.respond(
           Etcdserverpb_AuthUserListResponse.with {
             $0.header = context.header().message
             $0.users = context.member.access.snapshot.userNames.map(\.description)
@@ -141,7 +141,7 @@ struct AuthService: Sendable {
         return call.finish(error)
       }
       guard let user = context.member.access.user(name) else { return call.finish(.userNotFound) }
-      call.answer(
+      call.respond(
         Etcdserverpb_AuthUserGetResponse.with {
           $0.header = context.header().message
           $0.roles = user.roles.map(\.description)
@@ -157,7 +157,7 @@ struct AuthService: Sendable {
     router.unary("/etcdserverpb.Auth/RoleList") {
       (_: Etcdserverpb_AuthRoleListRequest, call: ServerCall) in
       context.afterReadBarrier(for: call) {
-        call.answer(
+        call.respond(
           Etcdserverpb_AuthRoleListResponse.with {
             $0.header = context.header().message
             $0.roles = context.member.access.snapshot.roleNames.map(\.description)

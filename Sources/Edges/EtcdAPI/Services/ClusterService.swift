@@ -89,13 +89,13 @@ struct ClusterService: Sendable {
     }
   }
 
-  private func finish<Value: Sendable, Answer: Message>(
+  private func finish<Value: Sendable, Response: Message>(
     _ call: ServerCall, _ result: Result<Value, ProposalError>,
-    _ answer: @escaping @Sendable (Value) -> Answer
+    _ respond: @escaping @Sendable (Value) -> Response
   ) {
     call.execute {
       switch result {
-      case .success(let value): call.answer(answer(value))
+      case .success(let value): call.respond(respond(value))
       case .failure(let error): call.finish(CallStatus(error))
       }
     }
@@ -107,8 +107,8 @@ struct ClusterService: Sendable {
   }
 
   private func list(_ request: Etcdserverpb_MemberListRequest, _ call: ServerCall) {
-    let answer: @Sendable () -> Void = {
-      call.answer(
+    let respond: @Sendable () -> Void = {
+      call.respond(
         Etcdserverpb_MemberListResponse.with {
           // As in etcd, the header has no revision, because the member list is not part of the key space.
           $0.header = context.header(.zero).message
@@ -116,9 +116,9 @@ struct ClusterService: Sendable {
         })
     }
     if request.linearizable {
-      context.afterReadBarrier(for: call, answer)
+      context.afterReadBarrier(for: call, respond)
     } else {
-      answer()
+      respond()
     }
   }
 }

@@ -15,21 +15,21 @@ struct HealthService: Sendable {
       guard let state = state(of: request.service) else {
         return call.finish(CallStatus(.notFound, "unknown service"))
       }
-      call.answer(Grpc_Health_V1_HealthCheckResponse.with { $0.status = state })
+      call.respond(Grpc_Health_V1_HealthCheckResponse.with { $0.status = state })
     }
     router.register("/grpc.health.v1.Health/Watch") { call in
       guard context.streams.add(call) else { return }
       call.onRequest { message in
         guard let request = call.decoded(message, as: Grpc_Health_V1_HealthCheckRequest.self)
         else { return }
-        tell(request.service, call)
+        sendStatus(request.service, call)
       }
     }
   }
 
   /// Sends a service's status, and polls until a member that is not serving becomes ready. The stream then stays open
   /// until the member stops.
-  private func tell(
+  private func sendStatus(
     _ service: String, _ call: ServerCall,
     after last: Grpc_Health_V1_HealthCheckResponse.ServingStatus? = nil
   ) {
@@ -37,7 +37,7 @@ struct HealthService: Sendable {
     let state = state(of: service) ?? .serviceUnknown
     if state != last { call.send(Grpc_Health_V1_HealthCheckResponse.with { $0.status = state }) }
     guard state == .notServing else { return }
-    call.eventLoop?.scheduleTask(in: .milliseconds(500)) { tell(service, call, after: state) }
+    call.eventLoop?.scheduleTask(in: .milliseconds(500)) { sendStatus(service, call, after: state) }
   }
 
   private func state(of service: String) -> Grpc_Health_V1_HealthCheckResponse.ServingStatus? {

@@ -16,7 +16,7 @@ struct HistoryService: Sendable {
   }
 
   private func timeline(_ request: Google_Protobuf_Empty, _ call: ServerCall) {
-    call.answer(Google_Protobuf_UInt64Value(context.member.timeline?.rawValue ?? 0))
+    call.respond(Google_Protobuf_UInt64Value(context.member.timeline?.rawValue ?? 0))
   }
 
   private func revision(_ request: Google_Protobuf_Timestamp, _ call: ServerCall) {
@@ -25,14 +25,14 @@ struct HistoryService: Sendable {
     context.member.linearizableRead { result in
       call.execute {
         if case .failure(let error) = result { return call.finish(CallStatus(error)) }
-        call.answer(Google_Protobuf_Int64Value(context.member.revision(at: time)?.rawValue ?? 0))
+        call.respond(Google_Protobuf_Int64Value(context.member.revision(at: time)?.rawValue ?? 0))
       }
     }
   }
 
   private func time(_ request: Google_Protobuf_Int64Value, _ call: ServerCall) {
     let nanoseconds = context.member.time(of: Revision(request.value))?.nanoseconds ?? 0
-    call.answer(
+    call.respond(
       Google_Protobuf_Timestamp(
         seconds: nanoseconds / 1_000_000_000, nanos: Int32(nanoseconds % 1_000_000_000)))
   }

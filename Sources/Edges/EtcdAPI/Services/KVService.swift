@@ -62,13 +62,13 @@ struct KVService: Sendable {
     let isShort =
       records <= APIContext.shortRangeKeys
       && (inPieces || result.length(header) <= TransportLimits.wholeAnswerBytes)
-    let isElsewhere =
+    let isOffloaded =
       !isShort
       && context.runRead(ofRecords: records) {
         finish(call, result, header, inPieces: inPieces) { call.execute($0) }
       }
     // A completed operation must not fail because the readers are busy, so encode here.
-    if !isElsewhere { finish(call, result, header, inPieces: inPieces) { $0() } }
+    if !isOffloaded { finish(call, result, header, inPieces: inPieces) { $0() } }
   }
 
   /// Encodes the response, or prepares to stream it if it is large, and sends it on the event loop through `hop`.
@@ -79,9 +79,9 @@ struct KVService: Sendable {
     let length = result.length(header)
     // A response above the size limit takes this path too, and is rejected without being encoded.
     if length > (inPieces ? TransportLimits.wholeAnswerBytes : ProtocolLimits.answerBytes) {
-      let answer = StreamedAnswer(
-        result, header: header, length: length, elsewhere: context.runRead)
-      hop { call.finish(answer) }
+      let response = StreamedResponse(
+        result, header: header, length: length, offload: context.runRead)
+      hop { call.finish(response) }
     } else if length > TransportLimits.wholeAnswerBytes, !call.hasRoom(forWholeAnswer: length) {
       let text = "too much memory for \(length) bytes: ask for fewer keys, or over gRPC"
       hop { call.finish(CallStatus(.resourceExhausted, text)) }
@@ -127,7 +127,7 @@ struct KVService: Sendable {
           try context.access.check(.read(KeyRange(Bytes(message[get.key]))), for: call)
         }
       } catch { return call.finish(error) }
-      return answer(get, in: message, call)
+      return respond(get, in: message, call)
     }
     let request: (operation: RangeOperation, isSerializable: Bool)
     do throws(CallStatus) {
@@ -140,14 +140,14 @@ struct KVService: Sendable {
   /// Executes a serializable read locally, and a linearizable one after the read barrier.
   private func read(_ operation: ReadOperation, isSerializable: Bool, _ call: ServerCall) {
     if isSerializable { return read(operation, call) }
-    let asksOthers = !context.member.servesReadsAlone
+    let needsReadIndex = !context.member.servesReadsAlone
     context.afterReadBarrier(for: call) {
-      read(operation, call, confirmed: asksOthers ? .now() : nil)
+      read(operation, call, confirmed: needsReadIndex ? .now() : nil)
     }
   }
 
   /// The fast path for a single-key get, by far the most frequent read. It allocates only the response.
-  private func answer(_ get: PlainGet, in message: Bytes, _ call: ServerCall) {
+  private func respond(_ get: PlainGet, in message: Bytes, _ call: ServerCall) {
     let (record, revision) = context.member.store.get(message, in: get.key)
     if let record, record.lacksValue {
       // The value is on disk, and the event loop must not wait for the engine.
@@ -175,20 +175,20 @@ struct KVService: Sendable {
     }
     let inPieces = call.takesPieces
     if cost <= APIContext.shortRangeKeys {
-      answer(operation, call, inPieces: inPieces, on: nil)
+      respond(operation, call, inPieces: inPieces, on: nil)
       if let confirmed {
         context.noteDuration(of: call, ReadTimings(operation, confirmed: confirmed))
       }
     } else {
-      let abandonment = Abandonment(of: call)
+      let abandonment = CallAbandonment(of: call)
       context.onReaderThread(
         for: call, isLong: cost > APIContext.longRangeKeys, isBulk: cost > APIContext.bulkRangeKeys
       ) {
         // Skip cancelled calls, or clients that time out and retry would monopolize the readers.
-        if abandonment.hasHappened { return }
+        if abandonment.isAbandoned { return }
         var steps = ReadTimings(operation, confirmed: confirmed)
         steps.begun = .now()
-        answer(operation, call, inPieces: inPieces) { body in
+        respond(operation, call, inPieces: inPieces) { body in
           steps.read = .now()
           call.execute { [steps] in
             context.noteDuration(of: call, steps)
@@ -206,7 +206,7 @@ struct KVService: Sendable {
   }
 
   /// Executes a read and responds through `hop`. Without `hop`, the caller is on the event loop.
-  private func answer(
+  private func respond(
     _ operation: ReadOperation, _ call: ServerCall, inPieces: Bool, on hop: Hop?
   ) {
     let store = context.member.store
@@ -231,7 +231,7 @@ struct KVService: Sendable {
         finish(SingleRangeChunk(range: result), result.revision, records: result.records.count)
       case .transaction(let transaction):
         guard let result = try store.read(transaction, maxBytes: ProtocolLimits.answerBytes) else {
-          return refuse(.answerTooLarge)
+          return refuse(.responseTooLarge)
         }
         finish(result, result.revision, records: result.recordCount)
       }

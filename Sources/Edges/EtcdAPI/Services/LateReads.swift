@@ -10,10 +10,10 @@ internal import ReplicaCore
 struct LateReads: Sendable {
   private struct Read {
     /// The index of the count among the transaction's results.
-    let place: Int
+    let index: Int
     let range: RangeOperation
     /// For a deletion, which follows its count, the keys as read just before the proposal. Nil for a range.
-    var doomed: RangeResult?
+    var prefetched: RangeResult?
   }
 
   /// The rewritten command to propose.
@@ -51,20 +51,20 @@ struct LateReads: Sendable {
     let lastWrite = steps.lastIndex { !$0.isReadOnly } ?? -1
     var reads: [Read] = []
     var counted: [TransactionOperation.Step] = []
-    for (place, step) in steps.enumerated() {
+    for (index, step) in steps.enumerated() {
       switch step {
-      case .range(let range) where place < firstWrite || place > lastWrite:
+      case .range(let range) where index < firstWrite || index > lastWrite:
         if range.revision != .zero || store.keysRead(by: range) <= APIContext.shortRangeKeys {
           break
         }
-        reads.append(Read(place: counted.count, range: range))
+        reads.append(Read(index: counted.count, range: range))
         counted.append(.range(.count(of: range.keys)))
         continue
-      case .deleteRange(var deletion) where place == firstWrite:
+      case .deleteRange(var deletion) where index == firstWrite:
         if store.keysRead(by: deletion) <= APIContext.shortRangeKeys { break }
         // Read the keys now: after the deletion, each would be a separate read from the engine.
         let range = RangeOperation(deletion.keys)
-        reads.append(Read(place: counted.count, range: range, doomed: try store.range(range)))
+        reads.append(Read(index: counted.count, range: range, prefetched: try store.range(range)))
         counted.append(.range(.count(of: deletion.keys)))
         deletion.returnsPrevious = false
         counted.append(.deleteRange(deletion))
@@ -84,23 +84,23 @@ struct LateReads: Sendable {
     guard case .store(.transaction(var transaction)) = result else { return result }
     // Iterate backwards, because removing the count before a deletion shifts later indexes.
     for read in (transaction.succeeded ? success : failure).reversed() {
-      guard case .range(let count) = transaction.steps[read.place] else { continue }
-      if let doomed = read.doomed {
-        transaction.steps.remove(at: read.place)
-        guard case .deleteRange(var deletion) = transaction.steps[read.place] else { continue }
+      guard case .range(let count) = transaction.steps[read.index] else { continue }
+      if let prefetched = read.prefetched {
+        transaction.steps.remove(at: read.index)
+        guard case .deleteRange(var deletion) = transaction.steps[read.index] else { continue }
         // If nothing was written in between, the prefetched records are exact, even after a compaction.
         deletion.previous =
-          doomed.revision == count.revision
-          ? doomed.records
+          prefetched.revision == count.revision
+          ? prefetched.records
           : try store.records(
-            in: read.range.keys, at: count.revision, knowing: doomed.records)
-        transaction.steps[read.place] = .deleteRange(deletion)
+            in: read.range.keys, at: count.revision, knowing: prefetched.records)
+        transaction.steps[read.index] = .deleteRange(deletion)
       } else {
         var range = read.range
         range.revision = count.revision
         var found = try store.range(range)
         found.revision = count.revision
-        transaction.steps[read.place] = .range(found)
+        transaction.steps[read.index] = .range(found)
       }
     }
     if isDeletion, case .deleteRange(let deletion)? = transaction.steps.first {

@@ -12,11 +12,11 @@ internal import Telemetry
 /// `etcdserverpb.Lease`.
 struct LeaseService: Sendable {
   let context: APIContext
-  private let memory: LeaseAnswerMemory
+  private let memory: LeaseResponseBudget
 
   init(context: APIContext) {
     self.context = context
-    memory = LeaseAnswerMemory(limit: context.member.store.configuration.answerMemoryBytes)
+    memory = LeaseResponseBudget(limit: context.member.store.configuration.answerMemoryBytes)
   }
 
   func register(in router: inout CallRouter) {
@@ -41,7 +41,7 @@ struct LeaseService: Sendable {
       let nanoseconds = seconds.multipliedReportingOverflow(by: 1_000_000_000)
       context.meters.leaseTimes.observe(
         nanoseconds: nanoseconds.overflow ? .max : nanoseconds.partialValue)
-      call.answer(
+      call.respond(
         Etcdserverpb_LeaseGrantResponse.with {
           $0.header = context.header(revision).message
           $0.id = lease.rawValue
@@ -56,7 +56,7 @@ struct LeaseService: Sendable {
         return call.finish(.mismatched(result))
       }
       context.meters.leasesRevoked.add()
-      call.answer(
+      call.respond(
         Etcdserverpb_LeaseRevokeResponse.with { $0.header = context.header(revision).message })
     }
   }
@@ -88,25 +88,25 @@ struct LeaseService: Sendable {
           context.member.store.hasKeys(of: lease, moreThan: APIContext.longRangeKeys)
         } check: { () throws(AccessError) in
           try subject?.checkReads(of: lease, in: context.member.store)
-        } content: { answer in
+        } content: { response in
           let store = context.member.store
-          let add: (Bytes) -> Bool = { key in answer.append { $0.appendBytesField(5, key) } }
-          answer.append { status.append(lease, to: &$0) }
+          let add: (Bytes) -> Bool = { key in response.append { $0.appendBytesField(5, key) } }
+          response.append { status.append(lease, to: &$0) }
           // Scan many keys incrementally, so that other requests are not blocked.
           return store.hasKeys(of: lease, moreThan: APIContext.shortRangeKeys)
             ? store.everyKey(of: lease, satisfies: add) : store.keys(of: lease).allSatisfy(add)
         }
-      case .success(let status): answer(lease, status, call)
+      case .success(let status): respond(lease, status, call)
       // As in etcd, an unknown lease is not an error, but has a TTL of -1.
       case .failure(.store(.leaseNotFound)):
-        answer(lease, LeaseStatus(grantedSeconds: 0, remainingSeconds: -1), call)
+        respond(lease, LeaseStatus(grantedSeconds: 0, remainingSeconds: -1), call)
       case .failure(let error): call.execute { call.finish(CallStatus(error)) }
       }
     }
   }
 
   /// Sends a `LeaseTimeToLiveResponse` without keys. Thread-safe.
-  private func answer(_ lease: LeaseID, _ status: LeaseStatus, _ call: ServerCall) {
+  private func respond(_ lease: LeaseID, _ status: LeaseStatus, _ call: ServerCall) {
     let header = context.header()
     var writer = ByteWriter(capacity: header.fieldSize + 32)
     header.append(to: &writer)
@@ -129,9 +129,9 @@ struct LeaseService: Sendable {
         } check: {
           () throws(AccessError) in
           try subject?.checkReads(of: leases, in: context.member.store)
-        } content: { answer in
+        } content: { response in
           leases.allSatisfy { lease in
-            answer.append {
+            response.append {
               let id = UInt64(bitPattern: lease.rawValue)
               $0.appendLengthDelimited(2, length: 1 + ByteWriter.varintLength(id))
               $0.appendVarintField(1, id)
@@ -147,20 +147,20 @@ struct LeaseService: Sendable {
   private func list(
     _ call: ServerCall, isLong: @escaping @Sendable () -> Bool,
     check: @escaping @Sendable () throws(AccessError) -> Void,
-    content: @escaping @Sendable (LeaseAnswer) -> Bool
+    content: @escaping @Sendable (LeaseListResponse) -> Bool
   ) {
     let make: @Sendable () -> Void = {
       do throws(AccessError) { try check() } catch {
         return call.execute { call.finish(CallStatus(error)) }
       }
-      let answer = LeaseAnswer(memory)
+      let response = LeaseListResponse(memory)
       let isWhole =
-        answer.append { context.header().append(to: &$0) } && content(answer) && answer.end()
-      let isLongInOnePiece = !call.takesPieces && answer.count > TransportLimits.wholeAnswerBytes
-      if !isWhole || isLongInOnePiece && !call.hasRoom(forWholeAnswer: answer.count) {
+        response.append { context.header().append(to: &$0) } && content(response) && response.end()
+      let isLongInOnePiece = !call.takesPieces && response.count > TransportLimits.wholeAnswerBytes
+      if !isWhole || isLongInOnePiece && !call.hasRoom(forWholeAnswer: response.count) {
         return call.execute { call.finish(.noMemory) }
       }
-      call.execute { call.finish(answer) }
+      call.execute { call.finish(response) }
     }
     context.onReaderThread(for: call) {
       if isLong() { context.onReaderThread(for: call, isLong: true, make) } else { make() }
@@ -195,7 +195,7 @@ extension APIContext {
 }
 
 /// Limits the memory of all lease and lease key lists. Unlike range responses, they are copies.
-final class LeaseAnswerMemory: Sendable {
+final class LeaseResponseBudget: Sendable {
   private let limit: Int
   private let taken = Atomic(0)
 
@@ -204,17 +204,17 @@ final class LeaseAnswerMemory: Sendable {
   /// Reserves `count` bytes, or returns false.
   func take(_ count: Int) -> Bool {
     if taken.add(count, ordering: .relaxed).newValue <= limit { return true }
-    giveBack(count)
+    release(count)
     return false
   }
 
-  func giveBack(_ count: Int) { taken.subtract(count, ordering: .relaxed) }
+  func release(_ count: Int) { taken.subtract(count, ordering: .relaxed) }
 }
 
 /// A response stored in chunks, each of which is released once it is sent.
 ///
 /// `@unchecked Sendable`: created on one thread, and then confined to its call's event loop.
-final class LeaseAnswer: StreamedMessage, @unchecked Sendable {
+final class LeaseListResponse: StreamedMessage, @unchecked Sendable {
   private static let pieceBytes = 65_536
 
   private(set) var count = 0
@@ -222,11 +222,11 @@ final class LeaseAnswer: StreamedMessage, @unchecked Sendable {
   /// In reverse order after `end`.
   private var pieces: [Bytes] = []
   private var offset = 0
-  private let memory: LeaseAnswerMemory
+  private let memory: LeaseResponseBudget
 
-  init(_ memory: LeaseAnswerMemory) { self.memory = memory }
+  init(_ memory: LeaseResponseBudget) { self.memory = memory }
 
-  deinit { memory.giveBack(count) }
+  deinit { memory.release(count) }
 
   /// Appends a small item. Returns false if the memory limit is reached.
   @discardableResult
@@ -272,7 +272,7 @@ private final class KeepAliveStream: @unchecked Sendable {
   private var pending = 0
   private var hasEnded = false
   /// Whether a renewal is being authorized on a reader thread, which blocks later ones.
-  private var isDeciding = false
+  private var isAuthorizing = false
 
   init(_ call: ServerCall, _ context: APIContext) {
     self.call = call
@@ -294,8 +294,8 @@ private final class KeepAliveStream: @unchecked Sendable {
       if let subject = try context.subject(of: call) {
         let lease = LeaseID(id)
         let most = APIContext.shortRangeKeys
-        guard try subject.mayRenew(lease, in: context.member.store, atMost: most) else {
-          return decideElsewhere(message, lease, subject)
+        guard try subject.canRenew(lease, in: context.member.store, atMost: most) else {
+          return authorizeOnReaderThread(message, lease, subject)
         }
       }
     } catch { return refuse(message, error) }
@@ -308,26 +308,26 @@ private final class KeepAliveStream: @unchecked Sendable {
 
   /// Authorizes the renewal of another user's lease with many keys on a reader thread. It uses the long queue only for
   /// very many keys, because leases may expire while the stream waits.
-  private func decideElsewhere(
+  private func authorizeOnReaderThread(
     _ message: Bytes, _ lease: LeaseID, _ subject: Subject, isLong: Bool = false
   ) {
     pending += 1
-    isDeciding = true
+    isAuthorizing = true
     call.pauseReading()
     context.onReaderThread(for: call, isLong: isLong) { [self] in
       var refusal: CallStatus?
       var isDecided = true
       do throws(CallStatus) {
-        isDecided = try subject.mayRenew(
+        isDecided = try subject.canRenew(
           lease, in: context.member.store, atMost: isLong ? .max : APIContext.longRangeKeys)
       } catch { refusal = error }
       call.execute { [refusal, isDecided] in
         self.pending -= 1
-        self.isDeciding = false
+        self.isAuthorizing = false
         if let refusal { return self.refuse(message, refusal) }
-        if !isDecided { return self.decideElsewhere(message, lease, subject, isLong: true) }
+        if !isDecided { return self.authorizeOnReaderThread(message, lease, subject, isLong: true) }
         self.renew(lease.rawValue)
-        self.readOn()
+        self.resumeIfPossible()
         self.finishIfDone()
       }
     }
@@ -338,8 +338,8 @@ private final class KeepAliveStream: @unchecked Sendable {
       switch context.member.renewLeaseAtOnce(LeaseID(id)) {
       case .renewed(let seconds):
         context.meters.leasesRenewed.add()
-        return answer(id, seconds: seconds)
-      case .notFound: return answer(id, seconds: 0)
+        return respond(id, seconds: seconds)
+      case .notFound: return respond(id, seconds: 0)
       case .needsReplica: break
       }
     }
@@ -353,20 +353,20 @@ private final class KeepAliveStream: @unchecked Sendable {
   /// Retries a renewal after the RBAC rules have been refreshed.
   private func postpone(_ message: Bytes, _ status: CallStatus) {
     pending += 1
-    isDeciding = true
+    isAuthorizing = true
     call.pauseReading()
     context.readRules(for: call, status) {
       self.pending -= 1
-      self.isDeciding = false
+      self.isAuthorizing = false
       self.renew(message)
-      self.readOn()
+      self.resumeIfPossible()
       self.finishIfDone()
     }
   }
 
   /// Resumes reading, unless an authorization is pending or too many renewals are in flight.
-  private func readOn() {
-    if !isDeciding, pending < EtcdLimits.renewalsUnderWay { call.resumeReading() }
+  private func resumeIfPossible() {
+    if !isAuthorizing, pending < EtcdLimits.renewalsUnderWay { call.resumeReading() }
   }
 
   /// Decodes a `LeaseKeepAliveRequest`, with a fast path for the usual single field.
@@ -382,19 +382,19 @@ private final class KeepAliveStream: @unchecked Sendable {
 
   private func renewed(_ id: Int64, _ result: Result<Int64, ProposalError>) {
     pending -= 1
-    readOn()
+    resumeIfPossible()
     switch result {
     case .success(let seconds):
       context.meters.leasesRenewed.add()
-      answer(id, seconds: seconds)
+      respond(id, seconds: seconds)
     // As in etcd, an unknown lease is not an error on this stream, but has a TTL of 0.
-    case .failure(.store(.leaseNotFound)): answer(id, seconds: 0)
+    case .failure(.store(.leaseNotFound)): respond(id, seconds: 0)
     case .failure(let error): call.finish(CallStatus(error))
     }
     finishIfDone()
   }
 
-  private func answer(_ id: Int64, seconds: Int64) {
+  private func respond(_ id: Int64, seconds: Int64) {
     let header = context.header()
     let result = RenewalResult(lease: id, seconds: seconds)
     call.send(Bytes.message(count: result.length(header)) { result.append(header, to: &$0) })
@@ -407,7 +407,7 @@ private final class KeepAliveStream: @unchecked Sendable {
 
 extension Subject {
   /// Throws unless the caller may renew a lease. Returns false if deciding that would take more than `most` keys.
-  fileprivate func mayRenew(
+  fileprivate func canRenew(
     _ lease: LeaseID, in store: Store, atMost most: Int
   ) throws(CallStatus) -> Bool {
     do throws(AccessError) {

@@ -59,7 +59,7 @@ final class Login: Sendable {
     context.member.propose(command) { result, _ in
       self.call.execute {
         switch result {
-        case .success(.tokenIssued(let token)): self.answer(token)
+        case .success(.tokenIssued(let token)): self.respond(token)
         case .success(let other): self.call.finish(.mismatched(other))
         case .failure(.access(.revisionOld)): self.attempt(number + 1)
         case .failure(let error): self.call.finish(CallStatus(error))
@@ -80,12 +80,12 @@ final class Login: Sendable {
     }
     call.execute {
       let present = self.context.member.access.userAndRevision(self.user)
-      if present.revision == revision { self.answer(token) } else { self.attempt(number + 1) }
+      if present.revision == revision { self.respond(token) } else { self.attempt(number + 1) }
     }
   }
 
-  private func answer(_ token: Bytes) {
-    call.answer(
+  private func respond(_ token: Bytes) {
+    call.respond(
       Etcdserverpb_AuthenticateResponse.with {
         $0.header = context.header().message
         $0.token = String(decoding: token, as: UTF8.self)

@@ -28,7 +28,7 @@ struct MaintenanceService: Sendable {
 
   private func status(_ request: Etcdserverpb_StatusRequest, _ call: ServerCall) {
     let status = context.member.status
-    call.answer(
+    call.respond(
       Etcdserverpb_StatusResponse.with {
         $0.header = context.header(status.revision).message
         $0.version = Version.etcdAPI
@@ -62,14 +62,14 @@ struct MaintenanceService: Sendable {
       }
       // As in etcd, the request's member ID is ignored.
       let wanted = AlarmKind(request.alarm)
-      answer(context.member.alarms.filter { wanted == nil || $0.kind == wanted }, call)
+      respond(context.member.alarms.filter { wanted == nil || $0.kind == wanted }, call)
     case .activate: change(.activate, request, call)
     case .deactivate: change(.deactivate, request, call)
     case .UNRECOGNIZED:
       do throws(CallStatus) { try context.access.check(.login, for: call) } catch {
         return call.finish(error)
       }
-      answer([], call)
+      respond([], call)
     }
   }
 
@@ -79,16 +79,16 @@ struct MaintenanceService: Sendable {
     do throws(CallStatus) { try context.access.check(.maintenance(.alarm), for: call) } catch {
       return call.finish(error)
     }
-    guard let kind = AlarmKind(request.alarm) else { return answer([], call) }
+    guard let kind = AlarmKind(request.alarm) else { return respond([], call) }
     let command = Command.alarm(action, MemberID(request.memberID), kind)
     context.propose(command, for: call) { result in
       guard case .alarms(let alarms) = result else { return call.finish(.mismatched(result)) }
-      answer(alarms, call)
+      respond(alarms, call)
     }
   }
 
-  private func answer(_ alarms: [Alarm], _ call: ServerCall) {
-    call.answer(
+  private func respond(_ alarms: [Alarm], _ call: ServerCall) {
+    call.respond(
       Etcdserverpb_AlarmResponse.with {
         $0.header = context.header().message
         $0.alarms = alarms.map { alarm in
@@ -102,7 +102,7 @@ struct MaintenanceService: Sendable {
 
   private func defragment(_ request: Etcdserverpb_DefragmentRequest, _ call: ServerCall) {
     context.member.defragment()
-    call.answer(
+    call.respond(
       Etcdserverpb_DefragmentResponse.with { $0.header = context.header().message })
   }
 
@@ -110,7 +110,7 @@ struct MaintenanceService: Sendable {
     let begin = NIODeadline.now()
     hash(at: .zero, for: call) { hash in
       context.meters.hashes.observe(since: begin)
-      call.answer(
+      call.respond(
         Etcdserverpb_HashResponse.with {
           $0.header = context.header(hash.revision).message
           $0.hash = hash.hash
@@ -120,14 +120,14 @@ struct MaintenanceService: Sendable {
 
   /// Hashes the history up to a revision on a reader thread, and completes on the call's event loop.
   private func hash(
-    at revision: Revision, for call: ServerCall, _ answer: @escaping @Sendable (StoreHash) -> Void
+    at revision: Revision, for call: ServerCall, _ respond: @escaping @Sendable (StoreHash) -> Void
   ) {
-    let abandonment = Abandonment(of: call)
+    let abandonment = CallAbandonment(of: call)
     context.onReaderThread(for: call, isLong: true) {
-      if abandonment.hasHappened { return }
+      if abandonment.isAbandoned { return }
       do throws(StoreError) {
         let hash = try context.member.store.hashKV(at: revision)
-        call.execute { answer(hash) }
+        call.execute { respond(hash) }
       } catch {
         let status = CallStatus(error)
         call.execute { call.finish(status) }
@@ -139,7 +139,7 @@ struct MaintenanceService: Sendable {
     let begin = NIODeadline.now()
     hash(at: Revision(request.revision), for: call) { hash in
       context.meters.hashesOfRevisions.observe(since: begin)
-      call.answer(
+      call.respond(
         Etcdserverpb_HashKVResponse.with {
           $0.header = context.header(hash.revision).message
           $0.hash = hash.hash
@@ -173,7 +173,7 @@ struct MaintenanceService: Sendable {
         switch result {
         case .failure(let error): call.finish(CallStatus(error))
         case .success:
-          call.answer(
+          call.respond(
             Etcdserverpb_MoveLeaderResponse.with { $0.header = context.header().message })
         }
       }

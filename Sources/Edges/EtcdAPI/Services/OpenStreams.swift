@@ -53,14 +53,14 @@ final class OpenStreams: Sendable {
   }
 
   /// Ends the streams whose clients require a leader, so that they can fail over.
-  func endThoseThatRequireLeader() {
+  func endStreamsRequiringLeader() {
     for call in entries.map(\.call) {
       call.execute { if APIContext.requiresLeader(call) { call.finish(.noLeader) } }
     }
   }
 
   /// Ends the streams that serve stored data, because the member is quarantined.
-  func endThoseThatShowHistory() {
+  func endStreamsServingData() {
     for call in entries.map(\.call) {
       call.execute { if APIContext.showsHistory(call) { call.finish(.corrupt) } }
     }

@@ -33,7 +33,7 @@ enum ReadOperation: Sendable {
 }
 
 /// Lets a reader thread check whether a queued call has been cancelled.
-final class Abandonment: Sendable {
+final class CallAbandonment: Sendable {
   private let flag = Atomic<Bool>(false)
 
   /// Must be called on the call's event loop.
@@ -42,5 +42,5 @@ final class Abandonment: Sendable {
   }
 
   /// Thread-safe.
-  var hasHappened: Bool { flag.load(ordering: .relaxed) }
+  var isAbandoned: Bool { flag.load(ordering: .relaxed) }
 }

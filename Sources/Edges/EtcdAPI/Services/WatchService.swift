@@ -121,7 +121,7 @@ private final class WatchConnection: @unchecked Sendable {
       refuse(error.asCancelReason, context.member.store.currentRevision)
       return true
     }
-    let answer = context.auditing?.begin(watching: keys, call)
+    let auditEvent = context.auditing?.begin(watching: keys, call)
     var watch = WatchRequest(keys)
     watch.startRevision = Revision(request.startRevision)
     watch.noPut = request.filters.contains(.noput)
@@ -133,11 +133,11 @@ private final class WatchConnection: @unchecked Sendable {
     switch stream.create(watch) {
     case .created(let id, let revision):
       ongoingPermissions[id] = ongoingPermission
-      answer?.answer(200, "")
-      audited[id] = answer
+      auditEvent?.answer(200, "")
+      audited[id] = auditEvent
       send(id, revision) { $0.appendBoolField(3, true) }
     case .refused(let reason, let revision):
-      answer?.answer(400, reason)
+      auditEvent?.answer(400, reason)
       refuse(reason, revision)
     }
     return true
@@ -205,7 +205,7 @@ private final class WatchConnection: @unchecked Sendable {
       switch stream.next(maxBytes: Self.responseBytes, isLast: &isLast) {
       case .none: return
       case .events(let id, let revision, let events, let isFragment):
-        tell(events, of: id, revision, isFragment: isFragment, since: begin)
+        deliver(events, of: id, revision, isFragment: isFragment, since: begin)
         if isLast, deferred.isEmpty { return }
       case .progress(let id, let revision):
         send(id, revision) { _ in }
@@ -225,7 +225,7 @@ private final class WatchConnection: @unchecked Sendable {
   }
 
   /// Sends events, or cancels their watch if it is no longer authorized for them.
-  private func tell(
+  private func deliver(
     _ events: [WatchEvent], of id: Int64, _ revision: Revision, isFragment: Bool,
     since begin: NIODeadline
   ) {
@@ -237,7 +237,7 @@ private final class WatchConnection: @unchecked Sendable {
         if error != .undecided { return cancel(id, because: error) }
         // Authorize against the current rules, not only those at the events' revision.
         return readRules(through: .zero) {
-          self.tell(events, of: id, revision, isFragment: isFragment, since: begin)
+          self.deliver(events, of: id, revision, isFragment: isFragment, since: begin)
         }
       }
     }
@@ -308,7 +308,7 @@ private final class WatchConnection: @unchecked Sendable {
     if length > TransportLimits.wholeAnswerBytes {
       let head = response(id, revision) { $0.appendBoolField(7, isFragment) }
       return .streamed(
-        StreamedEvents(shown, head: head, length: length, elsewhere: context.runRead))
+        StreamedEvents(shown, head: head, length: length, offload: context.runRead))
     }
     func write() -> Bytes {
       self.response(id, revision) { writer in

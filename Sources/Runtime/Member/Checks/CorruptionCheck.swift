@@ -17,7 +17,7 @@ final class CorruptionCheck: Sendable {
     /// The last compacted revision at which all members had the same hash.
     var checked = Revision.zero
     var suspects: Set<MemberID> = []
-    var isUnderWay = false
+    var isRunning = false
   }
 
   private let shared: SharedMemberState
@@ -35,27 +35,27 @@ final class CorruptionCheck: Sendable {
   }
 
   /// Starts a comparison if one is due.
-  func look(_ now: MonotonicTime) {
+  func tick(_ now: MonotonicTime) {
     guard shared.isLeading else { return }
     let others = shared.cluster.withLock { $0.members.map(\.id) }.filter { $0 != shared.id }
     guard !others.isEmpty, let messenger = shared.peers else { return }
     let floor = shared.store.compactedRevision
     enum Due { case compaction, sweep }
     let due = state.withLock { state -> Due? in
-      if state.isUnderWay { return nil }
+      if state.isRunning { return nil }
       var due: Due?
       if interval > .zero, now >= state.next, floor > state.checked {
         due = .compaction
       } else if sweepInterval > .zero, now >= state.nextSweep {
         due = .sweep
       }
-      state.isUnderWay = due != nil
+      state.isRunning = due != nil
       return due
     }
     guard let due else { return }
     let revision = due == .compaction ? floor : shared.store.currentRevision
-    HashComparison.begin(shared, messenger, others, at: revision) { [self] answers, revision in
-      conclude(answers, at: revision, isSweep: due == .sweep)
+    HashComparison.begin(shared, messenger, others, at: revision) { [self] responses, revision in
+      conclude(responses, at: revision, isSweep: due == .sweep)
     }
   }
 
@@ -64,20 +64,20 @@ final class CorruptionCheck: Sendable {
   static func minority(_ hashes: [MemberID: Int64], of members: Int) -> Set<MemberID> {
     let counts = Dictionary(grouping: hashes, by: \.value).mapValues(\.count)
     if counts.count < 2 { return [] }
-    guard let truth = counts.first(where: { $0.value > members / 2 })?.key else {
+    guard let majorityHash = counts.first(where: { $0.value > members / 2 })?.key else {
       return Set(hashes.keys)
     }
-    return Set(hashes.filter { $0.value != truth }.keys)
+    return Set(hashes.filter { $0.value != majorityHash }.keys)
   }
 
   private func conclude(
-    _ answers: [MemberID: HashComparison.Answer], at revision: Revision, isSweep: Bool
+    _ responses: [MemberID: HashComparison.Response], at revision: Revision, isSweep: Bool
   ) {
     let members = shared.cluster.withLock { $0.members.count }
-    let hashes = HashComparison.comparable(answers, with: shared.id)
+    let hashes = HashComparison.comparable(responses, with: shared.id)
     let minority = Self.minority(hashes, of: members)
     let confirmed = state.withLock { state in
-      state.isUnderWay = false
+      state.isRunning = false
       let confirmed = minority.intersection(state.suspects)
       state.suspects = minority
       let again = clock.now() + .seconds(1)

@@ -13,7 +13,7 @@ final class CorruptionQuarantine: Sendable {
   private struct State {
     /// When the initial corruption check stops waiting for peers. Nil if corruption is actually suspected.
     var deadline: MonotonicTime?
-    var isUnderWay = false
+    var isRunning = false
   }
 
   private let shared: SharedMemberState
@@ -24,13 +24,13 @@ final class CorruptionQuarantine: Sendable {
     self.shared = shared
     self.clock = clock
     let hasCorruptAlarm = shared.cluster.withLock { $0.hasAlarm(.corrupt, of: shared.id) }
-    let onlyWishes = shared.isQuarantined.load(ordering: .relaxed) && !hasCorruptAlarm
+    let isInitialCheck = shared.isQuarantined.load(ordering: .relaxed) && !hasCorruptAlarm
     let deadline = clock.now() + shared.configuration.requestTimeout
-    state = Mutex(State(deadline: onlyWishes ? deadline : nil))
+    state = Mutex(State(deadline: isInitialCheck ? deadline : nil))
   }
 
   /// Starts a comparison if the member is quarantined and has no CORRUPT alarm.
-  func look(_ now: MonotonicTime) {
+  func tick(_ now: MonotonicTime) {
     guard shared.isQuarantined.load(ordering: .relaxed) else { return }
     let (hasCorruptAlarm, members) = shared.cluster.withLock {
       ($0.hasAlarm(.corrupt, of: shared.id), $0.members.map(\.id))
@@ -42,8 +42,8 @@ final class CorruptionQuarantine: Sendable {
     enum Step { case wait, begin, giveUp }
     let step = state.withLock { state -> Step in
       if let deadline = state.deadline, now >= deadline { return .giveUp }
-      if state.isUnderWay { return .wait }
-      state.isUnderWay = true
+      if state.isRunning { return .wait }
+      state.isRunning = true
       return .begin
     }
     switch step {
@@ -51,16 +51,16 @@ final class CorruptionQuarantine: Sendable {
     case .giveUp: lift("too few of the others have answered in time")
     case .begin:
       HashComparison.begin(shared, messenger, others, at: shared.store.currentRevision) {
-        [self] answers, revision in conclude(answers, at: revision, of: members.count)
+        [self] responses, revision in conclude(responses, at: revision, of: members.count)
       }
     }
   }
 
   private func conclude(
-    _ answers: [MemberID: HashComparison.Answer], at revision: Revision, of members: Int
+    _ responses: [MemberID: HashComparison.Response], at revision: Revision, of members: Int
   ) {
-    state.withLock { $0.isUnderWay = false }
-    let hashes = HashComparison.comparable(answers, with: shared.id)
+    state.withLock { $0.isRunning = false }
+    let hashes = HashComparison.comparable(responses, with: shared.id)
     guard let own = hashes[shared.id] else { return }
     if hashes.values.count(where: { $0 == own }) > members / 2 {
       return lift("this member's history is that of most members")
@@ -85,7 +85,7 @@ final class CorruptionQuarantine: Sendable {
 
 /// Requests the history hash at one revision from all members.
 enum HashComparison {
-  struct Answer: Hashable, Sendable {
+  struct Response: Hashable, Sendable {
     var hash: Int64
     /// The member's compacted revision.
     var floor: Int64
@@ -97,21 +97,21 @@ enum HashComparison {
   static func begin(
     _ shared: SharedMemberState, _ messenger: any PeerMessenger, _ others: [MemberID],
     at revision: Revision,
-    completion: @escaping @Sendable ([MemberID: Answer], Revision) -> Void
+    completion: @escaping @Sendable ([MemberID: Response], Revision) -> Void
   ) {
     let round = HashCollection(members: others.count + 1) { completion($0, revision) }
     let isTaken = shared.runLongRead { [shared] in
       let own = try? shared.store.hashKV(at: revision)
       round.note(
-        shared.id, own.map { Answer(hash: Int64($0.hash), floor: $0.compactRevision.rawValue) })
+        shared.id, own.map { Response(hash: Int64($0.hash), floor: $0.compactRevision.rawValue) })
     }
     if !isTaken { round.note(shared.id, nil) }
-    let question = PeerCallCodec.encode([revision.rawValue])
+    let request = PeerCallCodec.encode([revision.rawValue])
     for member in others {
-      messenger.call(member, .hash, question, timeout: timeout) { result in
+      messenger.call(member, .hash, request, timeout: timeout) { result in
         let numbers = (try? result.get()).flatMap { try? PeerCallCodec.decodeResult($0).get() }
         round.note(
-          member, numbers.flatMap { $0.count == 3 ? Answer(hash: $0[0], floor: $0[2]) : nil })
+          member, numbers.flatMap { $0.count == 3 ? Response(hash: $0[0], floor: $0[2]) : nil })
       }
     }
   }
@@ -119,10 +119,10 @@ enum HashComparison {
   /// Returns the hashes that are comparable with `member`'s: only members with the same compacted revision hash the
   /// same history.
   static func comparable(
-    _ answers: [MemberID: Answer], with member: MemberID
+    _ responses: [MemberID: Response], with member: MemberID
   ) -> [MemberID: Int64] {
-    guard let own = answers[member] else { return [:] }
-    return answers.filter { $0.value.floor == own.floor }.mapValues(\.hash)
+    guard let own = responses[member] else { return [:] }
+    return responses.filter { $0.value.floor == own.floor }.mapValues(\.hash)
   }
 }
 
@@ -130,27 +130,27 @@ enum HashComparison {
 private final class HashCollection: Sendable {
   private struct State {
     var left: Int
-    var answers: [MemberID: HashComparison.Answer] = [:]
+    var responses: [MemberID: HashComparison.Response] = [:]
   }
 
   private let state: Mutex<State>
-  private let completion: @Sendable ([MemberID: HashComparison.Answer]) -> Void
+  private let completion: @Sendable ([MemberID: HashComparison.Response]) -> Void
 
   init(
     members: Int,
-    completion: @escaping @Sendable ([MemberID: HashComparison.Answer]) -> Void
+    completion: @escaping @Sendable ([MemberID: HashComparison.Response]) -> Void
   ) {
     state = Mutex(State(left: members))
     self.completion = completion
   }
 
   /// Records a member's response, or nil if its request failed.
-  func note(_ member: MemberID, _ answer: HashComparison.Answer?) {
-    let answers = state.withLock { state in
-      state.answers[member] = answer
+  func note(_ member: MemberID, _ response: HashComparison.Response?) {
+    let responses = state.withLock { state in
+      state.responses[member] = response
       state.left -= 1
-      return state.left == 0 ? state.answers : nil
+      return state.left == 0 ? state.responses : nil
     }
-    if let answers { completion(answers) }
+    if let responses { completion(responses) }
   }
 }

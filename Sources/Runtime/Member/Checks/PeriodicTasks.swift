@@ -20,10 +20,10 @@ final class PeriodicTasks: Sendable {
     quarantine = CorruptionQuarantine(shared: shared, clock: clock)
   }
 
-  func look(_ now: MonotonicTime) {
+  func tick(_ now: MonotonicTime) {
     publishAttributes(now)
-    corruptionCheck.look(now)
-    quarantine.look(now)
+    corruptionCheck.tick(now)
+    quarantine.tick(now)
   }
 
   /// Publishes this member's name and client URLs to the cluster, if they have changed.

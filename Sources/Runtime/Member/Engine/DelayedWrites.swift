@@ -48,7 +48,7 @@ final class DelayedWrites: Sendable {
   /// - Parameter mustWait: returns whether a write of the given size must still wait.
   func takeReady(at now: MonotonicTime, _ mustWait: (Int) -> Bool) -> [Submission] {
     state.withLock { state in
-      Self.take(&state) { !mustWait($0.submission.isHalfOver(at: now) ? 0 : $0.bytes) }
+      Self.take(&state) { !mustWait($0.submission.isHalfExpired(at: now) ? 0 : $0.bytes) }
     }
   }
 
@@ -77,7 +77,7 @@ final class DelayedWrites: Sendable {
 }
 
 extension Submission {
-  fileprivate func isHalfOver(at now: MonotonicTime) -> Bool {
+  fileprivate func isHalfExpired(at now: MonotonicTime) -> Bool {
     now - marks.asked >= deadline - now
   }
 }
@@ -90,7 +90,7 @@ extension SharedMemberState {
     // The decoded command stays in memory too.
     let bytes = 2 * bytes
     guard command.mayGrow else { return false }
-    if delayedWrites.memory.isLookDue(after: bytes) { lookAtMemory() }
+    if delayedWrites.memory.isCheckDue(after: bytes) { checkMemoryLimit() }
     if delayedWrites.memory.isReached {
       counters.refused.add(1, ordering: .relaxed)
       submission.refuse(.noSpace)
@@ -112,7 +112,7 @@ extension SharedMemberState {
   /// Admits delayed writes if the engine has caught up, and rejects those that have timed out.
   func admitDelayedWrites(at now: MonotonicTime) {
     engineWork.noteBacklog(of: store)
-    lookAtMemory()
+    checkMemoryLimit()
     for submission in delayedWrites.takeOverdue(at: now) {
       counters.refused.add(1, ordering: .relaxed)
       submission.refuse(.timeout)
@@ -121,12 +121,12 @@ extension SharedMemberState {
     if waiting.isEmpty { return }
     for refusal in queue.add(waiting) {
       counters.refused.add(1, ordering: .relaxed)
-      waiting[refusal.place].refuse(refusal.error)
+      waiting[refusal.index].refuse(refusal.error)
     }
   }
 
   /// Rechecks the memory limit for keys and leases, and logs a change.
-  private func lookAtMemory() {
+  private func checkMemoryLimit() {
     guard let isReached = delayedWrites.memory.look(store) else { return }
     let line =
       "keys and leases use too much memory, so writes that can add keys or leases are refused: delete keys and "

@@ -13,7 +13,7 @@ struct DeletionThread {
   private static let rest: UInt32 = 50
 
   /// The interval between checks of the delayed writes.
-  private static let lookMilliseconds: Int64 = 100
+  private static let pollMilliseconds: Int64 = 100
 
   private let shared: SharedMemberState
   private let clock: any Clock
@@ -26,7 +26,7 @@ struct DeletionThread {
   /// Runs until `EngineWork.stop`. The final flush writes the remaining tombstones.
   func run() {
     var written = shared.store.writtenDeletions
-    var nextLook = clock.now()
+    var nextCheck = clock.now()
     while !shared.engineWork.isStopping {
       let hasMore = shared.store.writeTombstones()
       let present = shared.store.writtenDeletions
@@ -36,15 +36,15 @@ struct DeletionThread {
         shared.engineWork.noteUnwritten(by: shared.store)
       }
       let hasDelayedWrites = shared.delayedWrites.count > 0
-      if hasDelayedWrites, clock.now() >= nextLook {
+      if hasDelayedWrites, clock.now() >= nextCheck {
         shared.admitDelayedWrites(at: clock.now())
-        nextLook = clock.now() + .milliseconds(Self.lookMilliseconds)
+        nextCheck = clock.now() + .milliseconds(Self.pollMilliseconds)
       }
       if hasMore {
         usleep(Self.rest)
       } else {
         shared.engineWork.awaitDeletion(
-          milliseconds: hasDelayedWrites ? Self.lookMilliseconds : nil)
+          milliseconds: hasDelayedWrites ? Self.pollMilliseconds : nil)
       }
     }
   }

@@ -12,15 +12,15 @@ internal import Telemetry
 /// `@unchecked Sendable`: only the engine thread accesses the mutable state.
 final class EngineThread: @unchecked Sendable {
   /// The longest delay before an applied change is written to the engine.
-  private static let lookMilliseconds: Int64 = 500
+  private static let pollMilliseconds: Int64 = 500
   /// The pause after a compaction slice as a multiple of the slice's duration, and its bounds in milliseconds. The
   /// upper bound keeps history from growing faster than it is compacted on a slow disk.
-  private static let restPerSlice: Int64 = 4
-  private static let leastPause: Int64 = 1
-  private static let longestPause: Int64 = 10
+  private static let pauseFactor: Int64 = 4
+  private static let minPause: Int64 = 1
+  private static let maxPause: Int64 = 10
   /// The retry interval after the engine has rejected a write, and the total time to keep retrying.
   private static let retryInterval = Duration.seconds(2)
-  private static let patience = Duration.seconds(60)
+  private static let retryTimeout = Duration.seconds(60)
 
   private let shared: SharedMemberState
   private let clock: any Clock
@@ -49,13 +49,13 @@ final class EngineThread: @unchecked Sendable {
   /// Runs until `EngineWork.stop`, and then flushes all applied changes if the disk allows.
   func run() {
     while !shared.engineWork.isStopping {
-      if look() {
-        shared.engineWork.sleep(milliseconds: Self.lookMilliseconds)
+      if runPendingWork() {
+        shared.engineWork.sleep(milliseconds: Self.pollMilliseconds)
       } else {
         // Ignore wake-ups until the retry interval has passed.
         let retry = clock.now() + Self.retryInterval
         while clock.now() < retry, !shared.engineWork.isStopping {
-          shared.engineWork.sleep(milliseconds: Self.lookMilliseconds)
+          shared.engineWork.sleep(milliseconds: Self.pollMilliseconds)
           shared.admitDelayedWrites(at: clock.now())
         }
       }
@@ -66,7 +66,7 @@ final class EngineThread: @unchecked Sendable {
   }
 
   /// Does all pending work. Returns false if the engine failed with a possibly transient error.
-  private func look() -> Bool {
+  private func runPendingWork() -> Bool {
     let now = clock.now()
     shared.engineWork.runPreparation()
     shared.engineWork.writeMark()
@@ -197,9 +197,9 @@ final class EngineThread: @unchecked Sendable {
 
   /// Leaves the CPU and the store's lock to requests for a multiple of the slice's duration.
   private func pause(after work: Duration) {
-    let milliseconds = work.saturatingNanoseconds * Self.restPerSlice / 1_000_000
+    let milliseconds = work.saturatingNanoseconds * Self.pauseFactor / 1_000_000
     shared.engineWork.sleep(
-      milliseconds: min(max(milliseconds, Self.leastPause), Self.longestPause))
+      milliseconds: min(max(milliseconds, Self.minPause), Self.maxPause))
   }
 
   /// Reclaims the disk space of compacted history, one revision range at a time, so that flushes and shutdown need not
@@ -277,7 +277,7 @@ final class EngineThread: @unchecked Sendable {
       let now = clock.now()
       let since = refusedSince ?? now
       refusedSince = since
-      if now - since >= Self.patience {
+      if now - since >= Self.retryTimeout {
         shared.fail(
           "the engine has refused writes for a minute: \(detail); everything acknowledged is in "
             + "the log, start the member again when the disk has room")

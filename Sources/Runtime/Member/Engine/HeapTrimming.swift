@@ -65,47 +65,47 @@ struct TrimmingSchedule {
   private static let longestInterval = Duration.seconds(16)
 
   /// The store's peak size since the last trim.
-  private var mostBytes = 0
+  private var peakBytes = 0
   private var nextPortion: MonotonicTime
-  private var nextLook: MonotonicTime
+  private var nextCheck: MonotonicTime
   /// When the trim after startup is due. Nil once it is done.
-  private var tidying: MonotonicTime?
+  private var startupTrimTime: MonotonicTime?
   /// The backoff before the next check, after a trim freed less than `portionBytes`.
-  private var patience = Duration.zero
+  private var backoff = Duration.zero
 
   init(now: MonotonicTime) {
     nextPortion = now
-    nextLook = now + Self.interval
-    tidying = now + Self.afterStart
+    nextCheck = now + Self.interval
+    startupTrimTime = now + Self.afterStart
   }
 
   /// Decides whether to trim now, given the store's size in memory.
   mutating func decide(
     _ bytes: Int, now: MonotonicTime, isMemoryShort: @autoclosure () -> Bool = false
   ) -> Decision {
-    mostBytes = max(mostBytes, bytes)
-    let hasShrunk = mostBytes - bytes >= Self.portionBytes
+    peakBytes = max(peakBytes, bytes)
+    let hasShrunk = peakBytes - bytes >= Self.portionBytes
     var isDue = hasShrunk && now >= nextPortion
-    if !isDue, now >= nextLook {
-      if let time = tidying, now >= time {
+    if !isDue, now >= nextCheck {
+      if let time = startupTrimTime, now >= time {
         isDue = bytes > Self.loadedBytes
-        tidying = nil
+        startupTrimTime = nil
       }
       if !isDue { isDue = isMemoryShort() }
-      nextLook = now + Self.interval
+      nextCheck = now + Self.interval
     }
     if !isDue, hasShrunk { isDue = isMemoryShort() }
     if !isDue { return hasShrunk ? .wait : .nothing }
-    mostBytes = bytes
+    peakBytes = bytes
     return .trim
   }
 
   /// Records the duration of a trim and the memory that it freed.
   mutating func note(_ duration: Duration, freedBytes: Int, at end: MonotonicTime) {
-    patience =
+    backoff =
       freedBytes >= Self.portionBytes
-      ? .zero : min(max(patience, Self.interval) * 2, Self.longestInterval)
+      ? .zero : min(max(backoff, Self.interval) * 2, Self.longestInterval)
     nextPortion = end + max(Self.pause, duration * Self.pausePerDuration)
-    nextLook = max(nextLook, end + max(patience, duration * Self.intervalPerDuration))
+    nextCheck = max(nextCheck, end + max(backoff, duration * Self.intervalPerDuration))
   }
 }

@@ -13,7 +13,7 @@ final class PutByteCounter: Sendable {
 
   private let state: Mutex<State>
   /// Events read per lock acquisition, so that the writer waits for microseconds at most.
-  private static let eventsAtOnce = 256
+  private static let eventBatchSize = 256
 
   /// Counts only changes after `revision`.
   init(after revision: Revision) { state = Mutex(State(counted: revision)) }
@@ -25,7 +25,7 @@ final class PutByteCounter: Sendable {
       let present = store.completeRevision
       while state.counted < present {
         let slice = store.recentEvents(
-          from: state.counted.next, through: present, maxEvents: Self.eventsAtOnce)
+          from: state.counted.next, through: present, maxEvents: Self.eventBatchSize)
         // A snapshot was installed, so these changes were never in the buffer.
         guard let slice else {
           state.counted = present

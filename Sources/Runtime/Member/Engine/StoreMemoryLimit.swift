@@ -10,7 +10,7 @@ final class StoreMemoryLimit: Sendable {
   /// The approximate memory of one lease, including its expiry entry on the leader.
   private static let leaseBytes = 400
   /// Bytes that writes may add between two checks.
-  private static let lookBytes = 4 << 20
+  private static let checkIntervalBytes = 4 << 20
 
   /// The memory limit of the process.
   let memoryBytes = Atomic(ResourceLimits.present.memoryBytes)
@@ -21,10 +21,10 @@ final class StoreMemoryLimit: Sendable {
   var isReached: Bool { reached.load(ordering: .relaxed) }
 
   /// Counts a write, and returns whether the next check is due.
-  func isLookDue(after bytes: Int) -> Bool {
+  func isCheckDue(after bytes: Int) -> Bool {
     let unseen = unseenBytes.add(bytes + Self.leaseBytes, ordering: .relaxed).newValue
-    return unseen >= Self.lookBytes
-      && unseenBytes.exchange(0, ordering: .relaxed) >= Self.lookBytes
+    return unseen >= Self.checkIntervalBytes
+      && unseenBytes.exchange(0, ordering: .relaxed) >= Self.checkIntervalBytes
   }
 
   /// Rechecks the limit. Cost: some locks, and reading a small file.

@@ -13,14 +13,14 @@ enum HeapPreallocation {
   /// is lower with little memory, because each arena keeps its free space: in total a fifth of 512 MiB.
   private static let largestBlock = memoryBytes < 4 << 30 ? 256 << 10 : 32 << 20
   /// The number of arenas with very little memory, for the same reason.
-  private static let fewHeaps: Int32 = 2
+  private static let lowMemoryArenas: Int32 = 2
 
   /// Tunes malloc: large blocks come from the heap and are reused, and small blocks are coalesced when freed, not in
   /// bulk later.
   static func prepare() {
     keelson_heap_keep(Int32(largestBlock))
     keelson_heap_join_at_once()
-    if memoryBytes < 1 << 30 { keelson_heap_share(fewHeaps) }
+    if memoryBytes < 1 << 30 { keelson_heap_share(lowMemoryArenas) }
   }
 
   /// Bytes of freed small blocks that still await coalescing.

@@ -26,8 +26,8 @@ extension InitialMember {
         throw InitialClusterError(
           description: "--initial-cluster: error setting up initial cluster: \(error)")
       }
-      if let place = members.firstIndex(where: { $0.name == sides[0] }) {
-        members[place].peerURLs.append(sides[1])
+      if let index = members.firstIndex(where: { $0.name == sides[0] }) {
+        members[index].peerURLs.append(sides[1])
       } else {
         members.append(InitialMember(name: sides[0], peerURLs: [sides[1]]))
       }

@@ -13,8 +13,8 @@ extension MemberConfiguration {
   ///
   /// - Throws: if this member was not added to that cluster, has lost data that the others cannot restore, or is new
   ///   and its `initialMembers` differ from the cluster's.
-  public mutating func join(_ answer: Bytes) throws(MemberError) {
-    let cluster = try Self.cluster(answer)
+  public mutating func join(_ response: Bytes) throws(MemberError) {
+    let cluster = try Self.cluster(response)
     // A member that has lost its disk restarts with the `--initial-cluster` from when it was added, which may be
     // outdated.
     let hasRun = try cluster.joiner(self).hasRun
@@ -35,8 +35,8 @@ extension MemberConfiguration {
   /// - Returns: whether the member rejoins.
   /// - Throws: if the peers cannot restore its data, or belong to a cluster without this member, or to another cluster
   ///   than it would bootstrap. Bootstrapping would then fail or cause a split brain.
-  public mutating func rejoin(_ answer: Bytes) throws(MemberError) -> Bool {
-    let cluster = try Self.cluster(answer)
+  public mutating func rejoin(_ response: Bytes) throws(MemberError) -> Bool {
+    let cluster = try Self.cluster(response)
     // A peer that is itself still joining has an empty member list.
     if cluster.members.isEmpty { return false }
     if try cluster.joiner(self).hasRun {
@@ -54,8 +54,8 @@ extension MemberConfiguration {
         + " Otherwise check --initial-cluster and --initial-cluster-token")
   }
 
-  private static func cluster(_ answer: Bytes) throws(MemberError) -> ClusterState {
-    guard let cluster = try? ClusterState.decode(answer) else {
+  private static func cluster(_ response: Bytes) throws(MemberError) -> ClusterState {
+    guard let cluster = try? ClusterState.decode(response) else {
       throw .file(reason: "what answers at a peer URL is no member of a cluster of this release")
     }
     return cluster

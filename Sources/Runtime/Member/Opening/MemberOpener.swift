@@ -75,7 +75,7 @@ struct MemberOpener {
     let contacts: [ClusterMember]
     do throws(ReplicaError) {
       if configuration.forcesNewCluster {
-        try Self.beginAgain(settings, log, store, now: clock.now())
+        try Self.forceNewCluster(settings, log, store, now: clock.now())
       }
       replica = try Replica(configuration: settings, log: log, store: store, engine: store.engine)
       contacts = replica.cluster.members.isEmpty ? try ClusterTable.contacts(store.engine) : []
@@ -153,7 +153,7 @@ struct MemberOpener {
 
   /// Implements `--force-new-cluster`: treats the whole log as committed, removes the other members, and flushes the
   /// result before anything else runs.
-  private static func beginAgain(
+  private static func forceNewCluster(
     _ settings: ReplicaConfiguration, _ log: WriteAheadLog, _ store: Store, now: MonotonicTime
   ) throws(ReplicaError) {
     var settings = settings

@@ -6,7 +6,7 @@ internal import Synchronization
 /// Loads the chunks of a store in parallel.
 enum ParallelLoad {
   /// More threads would only contend for the disk and for memory.
-  private static let most = 4
+  private static let maxThreads = 4
 
   /// Returns a parallel loop with up to one thread per processor, including the caller's. `bytes` is the expected total
   /// allocation.
@@ -16,7 +16,7 @@ enum ParallelLoad {
     return { count, body in
       let share = Share(count: count, bytes: Int(bytes) / max(1, count), body: body)
       // If a thread cannot be started, the others do its share.
-      let helpers = (1..<max(1, min(processors, most, count))).compactMap { _ in
+      let helpers = (1..<max(1, min(processors, maxThreads, count))).compactMap { _ in
         try? MemberThread("keelson-load") { share.work() }
       }
       share.work()

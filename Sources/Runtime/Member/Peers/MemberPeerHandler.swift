@@ -30,9 +30,9 @@ final class MemberPeerHandler: PeerHandler {
 
   func receive(_ messages: [Message]) {
     let own = bootstrapGate.pass(messages.filter { $0.to == shared.id }, at: clock.now())
-    let mayTurn = own.allSatisfy(\.isAboutReads)
+    let canRunInline = own.allSatisfy(\.isAboutReads)
     shared.queue.add(own)
-    if !mayTurn || !shared.turns.turn(.messages) { shared.queue.signal() }
+    if !canRunInline || !shared.inlineRunner.runIteration(.messages) { shared.queue.signal() }
   }
 
   func unreachable(_ member: MemberID) { shared.queue.add(.unreachable(member)) }
@@ -126,22 +126,22 @@ final class MemberPeerHandler: PeerHandler {
     guard let numbers = try? PeerCallCodec.decodeNumbers(payload) else {
       return reply(.failure(Self.malformed))
     }
-    let answer: @Sendable (Result<[Int64], ProposalError>) -> Void = {
+    let respond: @Sendable (Result<[Int64], ProposalError>) -> Void = {
       reply(.success(PeerCallCodec.encode($0)))
     }
     switch (method, numbers.first) {
     case (.renewLease, let lease?):
-      add(.renewLease(LeaseID(lease)) { answer($0.map { [$0] }) })
+      add(.renewLease(LeaseID(lease)) { respond($0.map { [$0] }) })
     case (.leaseTimeToLive, let lease?):
       add(
         .leaseTimeToLive(LeaseID(lease)) {
-          answer($0.map { [$0.grantedSeconds, $0.remainingSeconds] })
+          respond($0.map { [$0.grantedSeconds, $0.remainingSeconds] })
         })
-    case (.leases, nil): add(.leases { answer($0.map { $0.map(\.rawValue) }) })
+    case (.leases, nil): add(.leases { respond($0.map { $0.map(\.rawValue) }) })
     case (.promote, let learner?):
-      membership.promote(MemberID(UInt64(bitPattern: learner))) { answer($0.map { _ in [] }) }
+      membership.promote(MemberID(UInt64(bitPattern: learner))) { respond($0.map { _ in [] }) }
     case (.moveLeader, let successor?):
-      membership.moveLeader(to: MemberID(UInt64(bitPattern: successor))) { answer($0.map { [] }) }
+      membership.moveLeader(to: MemberID(UInt64(bitPattern: successor))) { respond($0.map { [] }) }
     default:
       reply(.failure(PeerRefusal(.unknownMethod, "question \(method.rawValue) is not known here")))
     }
@@ -172,24 +172,24 @@ final class MemberPeerHandler: PeerHandler {
     let deadline = now + shared.configuration.requestTimeout
     var submissions: [Submission] = []
     submissions.reserveCapacity(payloads.count)
-    for (place, payload) in payloads.enumerated() {
+    for (index, payload) in payloads.enumerated() {
       guard let (command, author) = try? Command.decodeAuthored(payload) else {
-        outcome.note(place, .requestTooLarge)
+        outcome.note(index, .requestTooLarge)
         continue
       }
-      guard author != .member || command.isOwnBusiness(of: member) else {
-        outcome.note(place, .access(.permissionDenied))
+      guard author != .member || command.isSelfUpdate(of: member) else {
+        outcome.note(index, .access(.permissionDenied))
         continue
       }
       let proposal = Proposal(
         id: RequestID(rawValue: 0), command: command, by: author, payload: payload)
       let submission = Submission(
-        kind: .propose(proposal) { result, _ in outcome.note(place, result.refusal) },
+        kind: .propose(proposal) { result, _ in outcome.note(index, result.refusal) },
         asked: now, deadline: deadline)
       if shared.delays(submission, command, bytes: payload.count) { continue }
       submissions.append(submission)
     }
-    for (place, error) in shared.queue.add(submissions) { submissions[place].refuse(error) }
+    for (index, error) in shared.queue.add(submissions) { submissions[index].refuse(error) }
   }
 
   private func hash(
@@ -216,7 +216,7 @@ final class MemberPeerHandler: PeerHandler {
 extension Command {
   /// Returns whether a member may propose this command without an authorized user: only its own attributes, or its own
   /// CORRUPT alarm.
-  fileprivate func isOwnBusiness(of member: MemberID) -> Bool {
+  fileprivate func isSelfUpdate(of member: MemberID) -> Bool {
     switch self {
     case .memberAttributes(member, _, _, _), .alarm(.activate, member, .corrupt): true
     default: false
@@ -234,20 +234,20 @@ extension Result<CommandResult, ProposalError> {
 
 /// Collects the results of the proposals of one forwarded call.
 private final class ForwardOutcome: Sendable {
-  private let state: Mutex<(left: Int, refusals: [(place: Int, error: ProposalError)])>
-  private let completion: @Sendable ([(place: Int, error: ProposalError)]) -> Void
+  private let state: Mutex<(left: Int, refusals: [(index: Int, error: ProposalError)])>
+  private let completion: @Sendable ([(index: Int, error: ProposalError)]) -> Void
 
   init(
-    count: Int, completion: @escaping @Sendable ([(place: Int, error: ProposalError)]) -> Void
+    count: Int, completion: @escaping @Sendable ([(index: Int, error: ProposalError)]) -> Void
   ) {
     state = Mutex((count, []))
     self.completion = completion
     if count == 0 { completion([]) }
   }
 
-  func note(_ place: Int, _ refusal: ProposalError?) {
-    let refusals = state.withLock { state -> [(place: Int, error: ProposalError)]? in
-      if let refusal { state.refusals.append((place, refusal)) }
+  func note(_ index: Int, _ refusal: ProposalError?) {
+    let refusals = state.withLock { state -> [(index: Int, error: ProposalError)]? in
+      if let refusal { state.refusals.append((index, refusal)) }
       state.left -= 1
       return state.left == 0 ? state.refusals : nil
     }

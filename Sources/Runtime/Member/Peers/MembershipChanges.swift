@@ -46,11 +46,11 @@ struct MembershipChanges: Sendable {
   /// have applied a change that another member has just acknowledged.
   private func decide(
     _ refusal: @escaping @Sendable () -> ProposalError?, _ completion: @escaping Completion,
-    carryOut: @escaping @Sendable () -> Void
+    execute: @escaping @Sendable () -> Void
   ) {
     let conclude: SubmissionQueue.ReadCompletion = { catchingUp in
       switch (catchingUp, refusal()) {
-      case (.success, nil): carryOut()
+      case (.success, nil): execute()
       case (.success, let refusal?): completion(.failure(refusal))
       // `unhealthy` is more informative than the read's error. Other validation errors may be based on stale state.
       case (.failure, .unhealthy?): completion(.failure(.unhealthy))
@@ -69,7 +69,7 @@ struct MembershipChanges: Sendable {
     _ member: MemberID, by author: CommandAuthor = .member, _ completion: @escaping Completion
   ) {
     guard shared.isLeading else {
-      return askLeader(.promote, member) { completion($0.map { cluster.members }) }
+      return callLeader(.promote, member) { completion($0.map { cluster.members }) }
     }
     if let refusal = refusal(toPromote: member) { return completion(.failure(refusal)) }
     propose(.membership(.promote(member)), by: author, completion)
@@ -106,7 +106,7 @@ struct MembershipChanges: Sendable {
     }
   }
 
-  private func askLeader(
+  private func callLeader(
     _ method: PeerMethod, _ member: MemberID,
     _ completion: @escaping @Sendable (Result<Void, ProposalError>) -> Void
   ) {
@@ -114,8 +114,8 @@ struct MembershipChanges: Sendable {
     guard leader != .none, let messenger = shared.peers else {
       return completion(.failure(.noLeader))
     }
-    let question = PeerCallCodec.encode([Int64(bitPattern: member.rawValue)])
-    messenger.call(leader, method, question, timeout: shared.configuration.requestTimeout) {
+    let request = PeerCallCodec.encode([Int64(bitPattern: member.rawValue)])
+    messenger.call(leader, method, request, timeout: shared.configuration.requestTimeout) {
       result in
       switch result {
       case .success(let bytes):

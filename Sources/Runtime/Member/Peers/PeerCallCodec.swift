@@ -32,11 +32,11 @@ enum PeerCallCodec {
   }
 
   /// Encodes the index and the error of each rejected proposal of a call.
-  static func encode(refusals: [(place: Int, error: ProposalError)]) -> Bytes {
+  static func encode(refusals: [(index: Int, error: ProposalError)]) -> Bytes {
     var writer = ByteWriter(capacity: refusals.count * 4 + 4)
     writer.appendVarint(UInt64(refusals.count))
-    for (place, error) in refusals {
-      writer.appendVarint(UInt64(place))
+    for (index, error) in refusals {
+      writer.appendVarint(UInt64(index))
       writer.append(code(error))
     }
     return writer.bytes
@@ -44,11 +44,11 @@ enum PeerCallCodec {
 
   static func decodeRefusals(
     _ bytes: Bytes
-  ) throws(DecodingError) -> [(place: Int, error: ProposalError)] {
+  ) throws(DecodingError) -> [(index: Int, error: ProposalError)] {
     var reader = ByteReader(bytes)
     let count = Int(clamping: try reader.readVarint())
     guard count <= reader.remaining else { throw .truncated }
-    var refusals: [(place: Int, error: ProposalError)] = []
+    var refusals: [(index: Int, error: ProposalError)] = []
     for _ in 0..<count {
       refusals.append((Int(clamping: try reader.readVarint()), error(try reader.readByte())))
     }

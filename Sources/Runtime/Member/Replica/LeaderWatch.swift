@@ -16,7 +16,7 @@ struct LeaderWatch {
 
   private var last = MemberID.none
   private var lostAt: MonotonicTime?
-  private var hasToldOfMajority = false
+  private var hasReportedQuorumLoss = false
 
   /// Returns the change since the last call, if any. A member that never had a leader is still joining, which is
   /// reported elsewhere.
@@ -24,15 +24,15 @@ struct LeaderWatch {
     _ leader: MemberID, hasMajority: @autoclosure () -> Bool, at now: MonotonicTime
   ) -> Change? {
     guard leader == .none else {
-      defer { (last, lostAt, hasToldOfMajority) = (leader, nil, false) }
+      defer { (last, lostAt, hasReportedQuorumLoss) = (leader, nil, false) }
       if let lostAt { return .found(leader, after: now - lostAt) }
       return last == .none || last == leader ? nil : .replaced(by: leader)
     }
     if last == .none { return nil }
     let isNew = lostAt == nil
     if isNew { lostAt = now }
-    if !hasToldOfMajority, !hasMajority() {
-      hasToldOfMajority = true
+    if !hasReportedQuorumLoss, !hasMajority() {
+      hasReportedQuorumLoss = true
       return .lostMajority
     }
     return isNew ? .lostLeader(last) : nil

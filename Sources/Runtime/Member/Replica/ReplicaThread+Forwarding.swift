@@ -37,10 +37,10 @@ extension ReplicaThread {
         guard let refusals = try? PeerCallCodec.decodeRefusals(bytes) else {
           return queue.add(.forwardRefused(numbers.map { ($0, .connectionLost) }))
         }
-        let known = refusals.filter { numbers.indices.contains($0.place) }
+        let known = refusals.filter { numbers.indices.contains($0.index) }
         // Accepted proposals are completed when this member applies them.
         if !known.isEmpty {
-          queue.add(.forwardRefused(known.map { (numbers[$0.place], $0.error) }))
+          queue.add(.forwardRefused(known.map { (numbers[$0.index], $0.error) }))
         }
       case .failure(let error):
         let error = ProposalError(error)
@@ -50,7 +50,7 @@ extension ReplicaThread {
   }
 
   /// Forwards a lease request, because only the leader tracks lease expiry.
-  func ask(_ leader: MemberID, _ submission: Submission) {
+  func forwardLeaseRequest(_ leader: MemberID, _ submission: Submission) {
     guard let messenger = shared.peers, leader != .none else { return park(submission) }
     let (method, payload): (PeerMethod, Bytes)
     switch submission.kind {

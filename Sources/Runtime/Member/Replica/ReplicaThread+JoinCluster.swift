@@ -24,7 +24,7 @@ extension ReplicaThread {
   }
 
   /// Starts a linearizable read to test whether the member has joined, and periodically logs what it waits for.
-  func goOnJoining(_ now: MonotonicTime) {
+  func continueJoining(_ now: MonotonicTime) {
     if shared.hasJoined.load(ordering: .relaxed) { return }
     if replica.servesReadsAlone { return noteJoined() }
     if replica.canServe, !awaitsVote, !shared.queue.hasReads, !replica.awaitsReads {
@@ -32,8 +32,8 @@ extension ReplicaThread {
     }
     guard now >= nextReport else { return }
     nextReport = now + Self.reportInterval
-    shared.configuration.log(reportOfWaiting)
-    shared.tellOfJoining(false)
+    shared.configuration.log(waitingNotice)
+    shared.notifyJoiningObserver(false)
   }
 
   /// Marks the member as joined, after a successful linearizable read.
@@ -42,7 +42,7 @@ extension ReplicaThread {
     shared.hasState.store(true, ordering: .releasing)
     shared.hasJoined.store(true, ordering: .releasing)
     shared.publishPosition(of: replica)
-    shared.tellOfJoining(true)
+    shared.notifyJoiningObserver(true)
   }
 
   /// Whether the member is a learner that will be promoted automatically. Its clients wait for the promotion, because a
@@ -54,7 +54,7 @@ extension ReplicaThread {
 
   // MARK: Logging
 
-  private var reportOfWaiting: MemberNotice {
+  private var waitingNotice: MemberNotice {
     let prefix = "this member does not serve yet: it waits for "
     if let initialMembers = replica.awaited, !initialMembers.isEmpty {
       return MemberNotice(

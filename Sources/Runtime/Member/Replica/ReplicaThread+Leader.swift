@@ -13,7 +13,7 @@ extension ReplicaThread {
   }
 
   /// The voters that this member is not connected with.
-  private var votersAway: [ClusterMember] {
+  private var disconnectedVoters: [ClusterMember] {
     let connected = Set((shared.peers?.peers ?? []).filter(\.isConnected).map(\.member))
     return replica.cluster.members.filter {
       !$0.isLearner && $0.id != shared.id && !connected.contains($0.id)
@@ -21,14 +21,14 @@ extension ReplicaThread {
   }
 
   private var reachesMajority: Bool {
-    votersAway.count * 2 < replica.cluster.members.count { !$0.isLearner }
+    disconnectedVoters.count * 2 < replica.cluster.members.count { !$0.isLearner }
   }
 
   /// Tells an operator which survivor has the most complete log.
   var lastEntryDetail: MemberNotice.Detail { .init("last-entry", "\(replica.logTerms.last)") }
 
   private func notice(of change: LeaderWatch.Change) -> MemberNotice {
-    let away = votersAway.map { "\($0.name)=\($0.peerURLs.joined(separator: ","))" }
+    let away = disconnectedVoters.map { "\($0.name)=\($0.peerURLs.joined(separator: ","))" }
     let details =
       away.isEmpty ? [] : [MemberNotice.Detail("not-connected", away.joined(separator: " "))]
     switch change {

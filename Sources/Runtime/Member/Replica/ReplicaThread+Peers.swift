@@ -24,14 +24,14 @@ extension ReplicaThread {
   /// Advances Raft by one heartbeat interval. Missed ticks are not made up, so that a paused member does not mistake
   /// its own pause for a failed leader.
   func tick(_ now: MonotonicTime) {
-    let goesOn = needsTicks || !parked.isEmpty || removalDeadline != nil
-    nextTick = goesOn ? now + shared.configuration.tickInterval : nil
+    let keepsTicking = needsTicks || !parked.isEmpty || removalDeadline != nil
+    nextTick = keepsTicking ? now + shared.configuration.tickInterval : nil
     replica.step(.tick(now), into: &effects)
     watchLeader()
     reportLeader(now)
     noteFollowers()
     admitParked(at: now)
-    goOnJoining(now)
+    continueJoining(now)
     completeTransfers(now)
     if let removalDeadline, removalDeadline <= now {
       self.removalDeadline = nil
@@ -50,12 +50,12 @@ extension ReplicaThread {
 
   /// Notifies the observer after three election timeouts without a leader, as etcd does.
   private func watchLeader() {
-    let patience = 3 * shared.configuration.raftSettings.electionTicks
+    let timeoutTicks = 3 * shared.configuration.raftSettings.electionTicks
     if replica.leader == .none {
       leaderlessTicks += 1
-      if leaderlessTicks == patience { shared.leaderObserver.withLock { $0 }?(false) }
+      if leaderlessTicks == timeoutTicks { shared.leaderObserver.withLock { $0 }?(false) }
     } else {
-      if leaderlessTicks >= patience { shared.leaderObserver.withLock { $0 }?(true) }
+      if leaderlessTicks >= timeoutTicks { shared.leaderObserver.withLock { $0 }?(true) }
       leaderlessTicks = 0
     }
   }
@@ -78,13 +78,13 @@ extension ReplicaThread {
     }
   }
 
-  func takeNews(_ now: MonotonicTime) {
+  func processPeerEvents(_ now: MonotonicTime) {
     if !contents.messages.isEmpty {
       replica.step(.messages(contents.messages, now), into: &effects)
       beginTicks(now)
     }
-    for news in contents.news {
-      switch news {
+    for peerEvents in contents.peerEvents {
+      switch peerEvents {
       case .unreachable(let member): replica.step(.unreachable(member), into: &effects)
       case .again(let submission): park(submission)
       case .forwardRefused(let refusals):
@@ -99,18 +99,18 @@ extension ReplicaThread {
         noteRemoval(now)
       }
     }
-    if contents.messages.isEmpty, contents.news.isEmpty { return }
+    if contents.messages.isEmpty, contents.peerEvents.isEmpty { return }
     // A learner may be promoted as soon as it has caught up.
     if hasLearners { noteFollowers() }
     // The leader's next append carries the commit index too, so defer the effects to send one message to each follower.
-    if contents.news.isEmpty, replica.role == .leader, replica.canServe, parked.isEmpty,
+    if contents.peerEvents.isEmpty, replica.role == .leader, replica.canServe, parked.isEmpty,
       !contents.submissions.isEmpty
     {
       return
     }
-    carryOut()
+    executeEffects()
     // A leader may have become known.
-    if replica.canServe, !parked.isEmpty, contents.news.isEmpty { admitParked(at: now) }
+    if replica.canServe, !parked.isEmpty, contents.peerEvents.isEmpty { admitParked(at: now) }
   }
 
   private func snapshotArrived(_ incomingSnapshot: IncomingRaftSnapshot, _ now: MonotonicTime) {
@@ -151,7 +151,7 @@ extension ReplicaThread {
     if cluster.hasAlarm(.corrupt, of: shared.id) {
       shared.isQuarantined.store(true, ordering: .releasing)
       shared.publishPosition(of: replica)
-      shared.doubtObserver.withLock { $0 }?()
+      shared.quarantineObserver.withLock { $0 }?()
     }
     beginTicks(clock.now())
     if !present.contains(shared.id), gone.contains(shared.id) {
@@ -254,7 +254,7 @@ extension ReplicaThread {
     if replica.role == .leader { return }
     shared.isQuarantined.store(true, ordering: .releasing)
     shared.publishPosition(of: replica)
-    shared.doubtObserver.withLock { $0 }?()
+    shared.quarantineObserver.withLock { $0 }?()
   }
 
   // MARK: Snapshots
@@ -295,7 +295,7 @@ extension ReplicaThread {
       (replica, lastName) = try incomingSnapshot.takePlace(of: replica)
       setHook()
       replica.step(.start(clock.now()), into: &effects)
-      shared.tellOfAccess(.changed(replica.access.revision == users ? .none : .all))
+      shared.notifyAccessObserver(.changed(replica.access.revision == users ? .none : .all))
     } catch ReplicaError.notAMember {
       // This member was removed while the snapshot was in transit.
       return noteRemoval(clock.now())
@@ -316,7 +316,7 @@ extension ReplicaThread {
           .init("index", "\(metadata.last.index)"),
           .init("revision", "\(shared.store.currentRevision)"),
         ]))
-    carryOut()
+    executeEffects()
   }
 }
 

@@ -20,7 +20,7 @@ final class ReplicaThread: @unchecked Sendable {
   let clock: any Clock
   let directory: DataDirectory
   private let logSyncs: SyncDurations
-  private var marks = ReplicaTurnTimes()
+  private var marks = IterationTimes()
   var contents = SubmissionQueue.Contents()
   private var requests: [ReplicaRequest] = []
   var effects: [ReplicaEffect] = []
@@ -49,11 +49,11 @@ final class ReplicaThread: @unchecked Sendable {
   /// How long a stopping member waits for the leadership transfer and for its forwarded requests.
   private var stopDeadline: MonotonicTime?
   /// Held during each iteration.
-  let baton = Mutex<Void>(())
+  let iterationLock = Mutex<Void>(())
   /// When the replica thread wakes up by itself. Nil if it sleeps until it is signalled.
   var sleepsUntil: MonotonicTime?
   /// Whether the final iteration has run.
-  var isOver = false
+  var isFinished = false
   /// The revision up to which events remain to be published to watches, if that takes several iterations.
   private(set) var unpublished: Revision?
   /// The last revision passed to `publish`.
@@ -62,7 +62,7 @@ final class ReplicaThread: @unchecked Sendable {
 
   /// What the thread does after an iteration.
   private enum Next {
-    case turn
+    case iterate
     case sleep(nanoseconds: Int64?)
     case end
   }
@@ -86,7 +86,7 @@ final class ReplicaThread: @unchecked Sendable {
     replica.wallTime = clock.wallTime()
     replica.step(.start(now), into: &effects)
     for case .fatal(let line) in effects { throw .file(reason: line) }
-    carryOut()
+    executeEffects()
     shared.publishPosition(of: replica)
     beginTicks(now)
     beginJoining(now)
@@ -94,14 +94,14 @@ final class ReplicaThread: @unchecked Sendable {
 
   /// Installs the callback that the replica calls before each log sync.
   func setHook() {
-    replica.beforeSync = { [unowned self] effects in self.carryOutEarly(&effects) }
+    replica.beforeSync = { [unowned self] effects in self.executeEffectsEarly(&effects) }
   }
 
   /// Runs until the queue is closed and empty.
   func run() {
     while true {
-      switch baton.withLock({ _ in lastingTurn() }) {
-      case .turn: break
+      switch iterationLock.withLock({ _ in runThreadIteration() }) {
+      case .iterate: break
       case .sleep(let nanoseconds): shared.queue.wait(timeoutNanoseconds: nanoseconds)
       case .end: return
       }
@@ -109,28 +109,28 @@ final class ReplicaThread: @unchecked Sendable {
   }
 
   /// Runs one iteration on the replica thread itself, which also handles shutdown.
-  private func lastingTurn() -> Next {
-    let hadWork = turn(clock.now())
+  private func runThreadIteration() -> Next {
+    let hadWork = runIteration(clock.now())
     singleClient.note(submissions: contents.submissions.count, hadWork: hadWork)
     if contents.isClosed, contents.submissions.isEmpty, contents.reads.isEmpty,
-      mayStop(clock.now())
+      canStop(clock.now())
     {
       finish()
-      isOver = true
+      isFinished = true
       return .end
     }
     if let unpublished { publish(through: unpublished) }
-    if hadWork || !contents.submissions.isEmpty || unpublished != nil { return .turn }
+    if hadWork || !contents.submissions.isEmpty || unpublished != nil { return .iterate }
     sleepsUntil = nextDue
     guard let sleepsUntil else { return .sleep(nanoseconds: nil) }
     let nanoseconds = (sleepsUntil - clock.now()).saturatingNanoseconds
-    return nanoseconds > 0 ? .sleep(nanoseconds: nanoseconds) : .turn
+    return nanoseconds > 0 ? .sleep(nanoseconds: nanoseconds) : .iterate
   }
 
   /// Processes the queued work and the due timers. The caller must hold `iterationLock`.
   /// - Returns: whether the replica produced effects.
-  func turn(_ now: MonotonicTime) -> Bool {
-    marks = ReplicaTurnTimes(taken: now)
+  func runIteration(_ now: MonotonicTime) -> Bool {
+    marks = IterationTimes(taken: now)
     shared.queue.take(into: &contents)
     replica.wallTime = clock.wallTime()
     if let flushed = contents.flushedIndex {
@@ -141,11 +141,11 @@ final class ReplicaThread: @unchecked Sendable {
     // Admit reads before the messages: a message that completes one ReadIndex round starts the next, which then
     // includes them.
     if !contents.messages.isEmpty { admitReads(at: now) }
-    takeNews(now)
+    processPeerEvents(now)
     if let due = replica.nextTimer, due <= now { replica.step(.timer(now), into: &effects) }
     if !contents.submissions.isEmpty || !contents.reads.isEmpty { admit(at: now) }
     let hadWork = !effects.isEmpty
-    carryOut()
+    executeEffects()
     if replica.hasPeers { noteLogged() }
     requests.removeAll(keepingCapacity: true)
     noteReads()
@@ -170,7 +170,7 @@ final class ReplicaThread: @unchecked Sendable {
 
   /// Returns whether shutdown can proceed. A leader first transfers leadership, to avoid an election timeout, and
   /// pending requests get time to complete.
-  private func mayStop(_ now: MonotonicTime) -> Bool {
+  private func canStop(_ now: MonotonicTime) -> Bool {
     guard replica.hasPeers, !replica.hasFailed else { return true }
     // The remaining members may be unable to elect a leader until they learn of the removal. The replica eventually
     // gives up.
@@ -189,13 +189,13 @@ final class ReplicaThread: @unchecked Sendable {
     stopDeadline = now + .milliseconds(shared.configuration.electionTimeoutMilliseconds)
     replica.step(.prepareStop(now), into: &effects)
     replica.step(.transferLeadership(to: successor.member), into: &effects)
-    carryOut()
+    executeEffects()
     return false
   }
 
   private func finish() {
     replica.step(.prepareStop(clock.now()), into: &effects)
-    carryOut()
+    executeEffects()
     refuseWaiting()
     for submission in parked { submission.refuse(.stopped) }
     parked = []
@@ -244,7 +244,7 @@ final class ReplicaThread: @unchecked Sendable {
       requests.append(.propose(proposal))
     case .renewLease, .leaseTimeToLive, .leases:
       guard replica.role == .leader || replica.hasFailed || nextTick == nil else {
-        return ask(replica.leader, submission)
+        return forwardLeaseRequest(replica.leader, submission)
       }
       admit(submission, ofLeader: wait(for: submission))
     case .reads where awaitsVote: park(submission)
@@ -291,26 +291,26 @@ final class ReplicaThread: @unchecked Sendable {
   /// The end of the last log sync in this iteration, or the iteration's start if there was none.
   private var logged: MonotonicTime { max(marks.taken, logSyncs.lastEnd) }
 
-  func carryOut() {
+  func executeEffects() {
     if effects.isEmpty { return }
     // Publish the position first: a client may read it as soon as its write completes.
     shared.publishPosition(of: replica)
     var hasUnwrittenRecords = false
     var metadata: SnapshotMetadata?
-    var letters: [Message] = []
+    var outgoing: [Message] = []
     for effect in effects {
       switch effect {
-      case .answer(let id, let result): answer(Int(id.rawValue), result)
+      case .answer(let id, let result): completeRequest(Int(id.rawValue), result)
       case .publish(let revision): publish(through: revision)
       case .writeToEngine: hasUnwrittenRecords = true
       case .flushEngine: shared.engineWork.requestFlush()
       case .prepareLog(let work): shared.engineWork.prepare(work)
       case .clusterChanged(let cluster): clusterChanged(cluster)
-      case .accessChanged(let tokens): shared.tellOfAccess(.changed(tokens))
+      case .accessChanged(let tokens): shared.notifyAccessObserver(.changed(tokens))
       case .tokenIssued(let token, let user):
-        shared.tellOfAccess(.tokenIssued(token, user: user))
+        shared.notifyAccessObserver(.tokenIssued(token, user: user))
       case .statusChanged: break
-      case .send(let messages): letters.append(contentsOf: messages)
+      case .send(let messages): outgoing.append(contentsOf: messages)
       case .sendSnapshot(let member): sendSnapshot(to: member)
       case .forward(let leader, let proposals): forward(proposals, to: leader)
       case .installSnapshot(let new): metadata = new
@@ -322,7 +322,7 @@ final class ReplicaThread: @unchecked Sendable {
       }
     }
     effects.removeAll(keepingCapacity: true)
-    send(&letters)
+    send(&outgoing)
     if replica.hasFailed { refuseWaiting() }
     if let metadata { installSnapshot(metadata) }
     if hasUnwrittenRecords { noteUnwritten() }
@@ -330,17 +330,17 @@ final class ReplicaThread: @unchecked Sendable {
 
   /// Executes the leading effects that need not wait for the log sync: responses to applied commands, messages, and
   /// work for other threads. Stops at the first effect of another kind.
-  private func carryOutEarly(_ effects: inout [ReplicaEffect]) {
+  private func executeEffectsEarly(_ effects: inout [ReplicaEffect]) {
     var count = 0
     var hasUnwrittenRecords = false
-    var letters: [Message] = []
+    var outgoing: [Message] = []
     shared.publishPosition(of: replica)
     loop: for effect in effects {
       switch effect {
-      case .answer(let id, let result): answer(Int(id.rawValue), result)
+      case .answer(let id, let result): completeRequest(Int(id.rawValue), result)
       case .publish(let revision): publish(through: revision)
       case .writeToEngine: hasUnwrittenRecords = true
-      case .send(let messages): letters.append(contentsOf: messages)
+      case .send(let messages): outgoing.append(contentsOf: messages)
       case .prepareLog(let work): shared.engineWork.prepare(work)
       default: break loop
       }
@@ -349,7 +349,7 @@ final class ReplicaThread: @unchecked Sendable {
     effects.removeFirst(count)
     // Responses after the sync get a new timestamp.
     marks.applied = nil
-    send(&letters)
+    send(&outgoing)
     if hasUnwrittenRecords { noteUnwritten() }
   }
 
@@ -369,18 +369,18 @@ final class ReplicaThread: @unchecked Sendable {
   }
 
   /// Sends messages, skipping empty appends that a later message to the same peer makes redundant.
-  private func send(_ letters: inout [Message]) {
-    if letters.isEmpty { return }
-    var place = 0
-    while place < letters.count {
-      if letters[place].isRepeated(in: letters[(place + 1)...]) {
-        letters.remove(at: place)
+  private func send(_ outgoing: inout [Message]) {
+    if outgoing.isEmpty { return }
+    var index = 0
+    while index < outgoing.count {
+      if outgoing[index].isRepeated(in: outgoing[(index + 1)...]) {
+        outgoing.remove(at: index)
       } else {
-        place += 1
+        index += 1
       }
     }
-    shared.peers?.send(letters)
-    letters.removeAll()
+    shared.peers?.send(outgoing)
+    outgoing.removeAll()
   }
 
   /// Fails all in-flight requests. The error is a timeout, because a write may or may not be in the log.
@@ -392,7 +392,7 @@ final class ReplicaThread: @unchecked Sendable {
     }
   }
 
-  private func answer(_ slot: Int, _ result: Result<ReplicaAnswer, ProposalError>) {
+  private func completeRequest(_ slot: Int, _ result: Result<ReplicaAnswer, ProposalError>) {
     guard var submission = waiting[slot].take() else {
       invariant(false, "request \(slot) was answered twice")
       return
@@ -409,10 +409,10 @@ final class ReplicaThread: @unchecked Sendable {
     }
     let applied = marks.applied ?? clock.now()
     marks.applied = applied
-    let isOfThisTurn = submission.marks.taken == marks.taken
-    if isOfThisTurn { submission.marks.logged = logged }
+    let isOfThisIteration = submission.marks.taken == marks.taken
+    if isOfThisIteration { submission.marks.logged = logged }
     submission.complete(
-      result, (agreed: isOfThisTurn ? submission.marks.logged : marks.taken, applied: applied))
+      result, (agreed: isOfThisIteration ? submission.marks.logged : marks.taken, applied: applied))
   }
 }
 

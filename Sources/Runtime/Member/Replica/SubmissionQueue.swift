@@ -32,7 +32,7 @@ final class SubmissionQueue: Sendable {
     var longMessages = 0
     /// The highest term of any queued message, and the highest commit index of any queued heartbeat.
     var newest = (term: Term.zero, commit: LogIndex.zero)
-    var news: [PeerEvent] = []
+    var peerEvents: [PeerEvent] = []
     var flushedIndex: LogIndex?
     var hasWrittenDeletions = false
     var isClosed = false
@@ -45,7 +45,7 @@ final class SubmissionQueue: Sendable {
     var reads: [ReadCompletion] = []
     /// Peer messages in arrival order.
     var messages: [Message] = []
-    var news: [PeerEvent] = []
+    var peerEvents: [PeerEvent] = []
     /// The index up to which the engine has flushed, if it has since the last drain.
     var flushedIndex: LogIndex?
     /// Whether the tombstones of a range deletion were completed since the last drain.
@@ -76,8 +76,8 @@ final class SubmissionQueue: Sendable {
   }
 
   /// Queues requests atomically, so that they form one batch. Returns the index and the error of each rejected request.
-  func add(_ submissions: [Submission]) -> [(place: Int, error: ProposalError)] {
-    let refusals = state.withLock { state -> [(place: Int, error: ProposalError)] in
+  func add(_ submissions: [Submission]) -> [(index: Int, error: ProposalError)] {
+    let refusals = state.withLock { state -> [(index: Int, error: ProposalError)] in
       let room = state.isClosed ? 0 : max(0, bound - state.submissions.count)
       state.submissions.append(contentsOf: submissions.prefix(room))
       let error = state.isClosed ? ProposalError.stopped : .tooManyRequests
@@ -124,7 +124,7 @@ final class SubmissionQueue: Sendable {
   /// - Parameter known: the replica's term and commit index, or nil to allow no messages.
   func holdsReadsOnly(orMessagesWithin known: (term: Term, commit: LogIndex)?) -> Bool {
     state.withLock { state in
-      guard state.submissions.isEmpty, state.news.isEmpty, state.flushedIndex == nil,
+      guard state.submissions.isEmpty, state.peerEvents.isEmpty, state.flushedIndex == nil,
         !state.hasWrittenDeletions, !state.isClosed
       else { return false }
       guard let known else { return state.messages.isEmpty }
@@ -134,13 +134,13 @@ final class SubmissionQueue: Sendable {
   }
 
   /// Queues a peer event. After `close`, a retry fails with `stopped`, because the replica thread may have exited.
-  func add(_ news: PeerEvent) {
+  func add(_ peerEvents: PeerEvent) {
     let isClosed = state.withLock { state in
-      if state.isClosed, case .again = news { return true }
-      state.news.append(news)
+      if state.isClosed, case .again = peerEvents { return true }
+      state.peerEvents.append(peerEvents)
       return false
     }
-    if isClosed, case .again(let submission) = news { return submission.refuse(.stopped) }
+    if isClosed, case .again(let submission) = peerEvents { return submission.refuse(.stopped) }
     wake.signal()
   }
 
@@ -170,12 +170,12 @@ final class SubmissionQueue: Sendable {
     contents.submissions.removeAll(keepingCapacity: true)
     contents.reads.removeAll(keepingCapacity: true)
     contents.messages.removeAll(keepingCapacity: true)
-    contents.news.removeAll(keepingCapacity: true)
+    contents.peerEvents.removeAll(keepingCapacity: true)
     state.withLock { state in
       swap(&state.submissions, &contents.submissions)
       swap(&state.reads, &contents.reads)
       swap(&state.messages, &contents.messages)
-      swap(&state.news, &contents.news)
+      swap(&state.peerEvents, &contents.peerEvents)
       state.messageBytes = 0
       state.longMessages = 0
       state.newest = (.zero, .zero)

@@ -35,7 +35,7 @@ final class SyncDurations: Sendable {
     histogram.observe(nanoseconds: duration)
     nanoseconds.wrappingAdd(duration, ordering: .relaxed)
     self.end.store(end.nanoseconds, ordering: .relaxed)
-    if duration > slowNanoseconds { tell(duration) }
+    if duration > slowNanoseconds { logSlowSync(duration) }
     if duration < Self.longNanoseconds { return }
     long.withLock { long in
       if long.count == Self.longMax { long.removeFirst() }
@@ -43,10 +43,10 @@ final class SyncDurations: Sendable {
     }
   }
 
-  private func tell(_ nanoseconds: Int64) {
-    guard let untold = allowance.take() else { return }
+  private func logSlowSync(_ nanoseconds: Int64) {
+    guard let suppressed = allowance.take() else { return }
     var details = [MemberNotice.Detail("took-ms", "\(nanoseconds / 1_000_000)")]
-    if untold > 0 { details.append(.init("others", "\(untold)")) }
+    if suppressed > 0 { details.append(.init("others", "\(suppressed)")) }
     log(MemberNotice(.warning, "a sync of the log took long", details))
   }
 

@@ -34,7 +34,7 @@ public struct WriteTimings: Sendable {
 }
 
 /// The timestamps of the replica's current iteration.
-struct ReplicaTurnTimes {
+struct IterationTimes {
   /// When the queue was drained.
   var taken = MonotonicTime(nanoseconds: 0)
   /// When the first response was sent, after the batch was applied. Nil until then.

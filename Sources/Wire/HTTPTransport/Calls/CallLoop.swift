@@ -12,7 +12,7 @@ public struct CallLoop: Hashable, Sendable {
   /// Runs `body` in a later time slice, after the loop has polled its sockets and earlier waiters have run. Event loop
   /// only.
   public func executeInTurn(_ body: @escaping @Sendable () -> Void) {
-    mailbox.writeTurns.wait(body)
+    mailbox.writeScheduler.wait(body)
   }
 
   /// Returns whether long-running work should yield and continue through `executeInTurn`. Event loop only.

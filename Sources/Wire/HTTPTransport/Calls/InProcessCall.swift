@@ -50,7 +50,7 @@ public final class InProcessCall: @unchecked Sendable {
   public var hasRoom: (() -> Bool)?
 
   /// The budget reservation of a fully buffered response.
-  let answerRoom = Mutex<RequestAllowance?>(nil)
+  let responseAllowance = Mutex<RequestAllowance?>(nil)
   private let requests: RequestBudget?
   private var call: ServerCall?
   private let route: Route
@@ -158,10 +158,10 @@ public final class InProcessCall: @unchecked Sendable {
   // MARK: Callbacks from ServerCall
 
   /// Reserves budget for a buffered response of `count` bytes. Returns false if it is exhausted. Thread-safe.
-  func takeRoom(forAnswer count: Int) -> Bool {
+  func reserveBudget(forResponse count: Int) -> Bool {
     guard let requests else { return true }
-    guard let room = requests.takeForAnswer(count) else { return false }
-    answerRoom.withLock { $0 = room }
+    guard let room = requests.takeForResponse(count) else { return false }
+    responseAllowance.withLock { $0 = room }
     return true
   }
 

@@ -38,7 +38,7 @@ struct RequestMessageBuffer {
 extension ServerCall {
   /// Whether delivery to the handler is paused.
   var mustHoldBack: Bool {
-    !isFinished && (state.isPaused || state.isStarved || state.awaitsRoom)
+    !isFinished && (state.isPaused || state.isStarved || state.awaitsBudget)
   }
 
   /// Whether newly arriving bytes must be buffered.

@@ -95,9 +95,9 @@ public final class ServerCall: @unchecked Sendable {
     var isPaused = false
     var isStarved = false
     /// Whether the request waits for capacity in the request budget.
-    var awaitsRoom = false
+    var awaitsBudget = false
     var isDelivering = false
-    var compressesAnswers = false
+    var compressesResponses = false
     var readsGzip = false
     /// Bytes in `output`, prefixes included.
     var unsentBytes = 0
@@ -161,7 +161,7 @@ public final class ServerCall: @unchecked Sendable {
   /// Messages sent regardless are buffered. A call with nothing buffered is always writable.
   public var isWritable: Bool {
     guard let session, !isFinished else { return local?.isWritable ?? true }
-    if state.unsentBytes == 0 || session.mayBuffer(state.unsentBytes) { return true }
+    if state.unsentBytes == 0 || session.canBuffer(state.unsentBytes) { return true }
     state.awaitsWritable = true
     return false
   }
@@ -232,7 +232,7 @@ public final class ServerCall: @unchecked Sendable {
   /// Sends a message. It is shared, not copied, until it goes into the connection's buffer.
   public func send(_ message: Bytes) {
     assertOnLoop()
-    giveBackRoom()
+    releaseAllowance()
     guard let session, !isFinished else {
       if !isFinished { local?.take(message) }
       return
@@ -245,7 +245,7 @@ public final class ServerCall: @unchecked Sendable {
   /// A message above the clients' size limit fails the call.
   public func send(_ source: any StreamedMessage) {
     assertOnLoop()
-    giveBackRoom()
+    releaseAllowance()
     // Do not spend time encoding a large message for a client that has disconnected.
     if isFinished || refuses(source) { return }
     guard let session, !session.compresses(source.count, on: self) else {
@@ -264,7 +264,7 @@ public final class ServerCall: @unchecked Sendable {
   }
 
   /// Releases the reservation of a fully received request, because the response stream may last for hours.
-  private func giveBackRoom() { if allowance != nil, !isIncomplete { allowance = nil } }
+  private func releaseAllowance() { if allowance != nil, !isIncomplete { allowance = nil } }
 
   /// Sends the only message, of exactly `count` bytes, which `body` writes, and ends the call with
   /// OK.
@@ -299,7 +299,7 @@ public final class ServerCall: @unchecked Sendable {
   /// Reserves budget for a response above `TransportLimits.wholeAnswerBytes` that must be buffered whole, because the
   /// call is in-process. Returns false if the budget is exhausted. Thread-safe.
   public func hasRoom(forWholeAnswer count: Int) -> Bool {
-    local?.takeRoom(forAnswer: count) ?? true
+    local?.reserveBudget(forResponse: count) ?? true
   }
 
   /// Sends the only message, encoded as the connection drains, and ends the call with OK.

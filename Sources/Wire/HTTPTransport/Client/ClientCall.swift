@@ -30,15 +30,15 @@ final class ClientCall {
   /// Whether the call may be retried on another server while its outcome is unknown.
   var isRepeatable = false
   /// The connection state that counts this call as an open stream.
-  var openness: ClientConnectionState?
+  var connectionState: ClientConnectionState?
   private(set) var startedAt = NIODeadline.distantPast
   /// How long to wait for a silent server before pinging it, and then for the ping's acknowledgement.
   private(set) var patience = TimeAmount.zero
   /// When to check the server's liveness next.
-  var nextLook = NIODeadline.distantFuture
+  var nextCheck = NIODeadline.distantFuture
 
   /// The upper bound of `patience`, regardless of the deadline.
-  private static let patienceMax = TimeAmount.seconds(2)
+  private static let maxProbeDelay = TimeAmount.seconds(2)
 
   init(
     path: String, headers: Headers, deadline: NIODeadline?, maxMessageBytes: Int,
@@ -61,15 +61,15 @@ final class ClientCall {
     guard probes else { return deadline }
     // Spend at most half of the timeout on detecting a dead server, leaving half for a retry.
     patience = min(
-      .nanoseconds((deadline - instant).nanoseconds / 4), Self.patienceMax)
-    nextLook = instant + patience
-    return nextLook
+      .nanoseconds((deadline - instant).nanoseconds / 4), Self.maxProbeDelay)
+    nextCheck = instant + patience
+    return nextCheck
   }
 
   func end(_ status: CallStatus) {
     if isEnded { return }
     isEnded = true
-    openness?.endStream()
+    connectionState?.endStream()
     onEnd(status)
   }
 }

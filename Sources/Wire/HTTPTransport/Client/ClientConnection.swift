@@ -9,17 +9,17 @@ public final class ClientConnection: Sendable {
   private let channel: any Channel
   let handler: HTTP2ClientHandler
   let mailbox: EventLoopMailbox
-  let openness: ClientConnectionState
+  let connectionState: ClientConnectionState
   let maxMessageBytes: Int
 
   private init(
     channel: any Channel, handler: HTTP2ClientHandler, mailbox: EventLoopMailbox,
-    openness: ClientConnectionState, maxMessageBytes: Int
+    connectionState: ClientConnectionState, maxMessageBytes: Int
   ) {
     self.channel = channel
     self.handler = handler
     self.mailbox = mailbox
-    self.openness = openness
+    self.connectionState = connectionState
     self.maxMessageBytes = maxMessageBytes
   }
 
@@ -37,7 +37,7 @@ public final class ClientConnection: Sendable {
     }
     let loop = (group ?? MultiThreadedEventLoopGroup.singleton).any()
     let mailbox = EventLoopMailbox(eventLoop: loop)
-    let openness = ClientConnectionState()
+    let connectionState = ClientConnectionState()
     let name = TLSFiles.serverName(endpoint, configuration.tls)
     let host = name ?? endpoint.host
     let bootstrap = ClientBootstrap(group: loop)
@@ -59,7 +59,7 @@ public final class ClientConnection: Sendable {
             HTTP2ClientHandler(
               session: HTTP2ClientSession(
                 configuration: configuration, authority: endpoint.authority, mailbox: mailbox),
-              tls: configuration.tls, openness: openness, greeting: greeting)
+              tls: configuration.tls, connectionState: connectionState, greeting: greeting)
           })
       }
     }
@@ -72,15 +72,15 @@ public final class ClientConnection: Sendable {
       case .unix(let path): channel = try await gate.connect(unixDomainSocketPath: path).get()
       }
       let handler = try await ready.futureResult.get()
-      let patience = loop.scheduleTask(in: .lasting(configuration.connectSeconds)) {
+      let timeout = loop.scheduleTask(in: .lasting(configuration.connectSeconds)) {
         handler.close(
           CallStatus(.unavailable, "nobody answers: the connection is accepted, but not served"))
       }
       // Cancel the timer on the event loop, because this task may not resume until long after the timeout.
-      greeting.futureResult.whenComplete { _ in patience.cancel() }
+      greeting.futureResult.whenComplete { _ in timeout.cancel() }
       try await greeting.futureResult.get()
       return ClientConnection(
-        channel: channel, handler: handler, mailbox: mailbox, openness: openness,
+        channel: channel, handler: handler, mailbox: mailbox, connectionState: connectionState,
         maxMessageBytes: configuration.maxMessageBytes)
     } catch {
       ready.fail(error)
@@ -90,11 +90,11 @@ public final class ClientConnection: Sendable {
   }
 
   /// Whether new calls can start: the connection is not closed, and has received no GOAWAY.
-  public var isOpen: Bool { openness.isOpen }
+  public var isOpen: Bool { connectionState.isOpen }
 
   /// Whether another long-lived stream fits below the server's stream limit. Calls beyond the limit wait for others to
   /// end.
-  public var hasRoom: Bool { openness.hasRoom }
+  public var hasRoom: Bool { connectionState.hasRoom }
 
   /// Makes a unary call. Cancelling the task cancels the call.
   public func unary(
@@ -149,15 +149,15 @@ public final class ClientConnection: Sendable {
     _ path: String, _ headers: Headers, _ deadline: NIODeadline?,
     _ completion: @escaping (Result<Bytes, CallStatus>) -> Void
   ) -> ClientCall {
-    var answer: Bytes?
+    var response: Bytes?
     return ClientCall(
       path: path, headers: headers, deadline: deadline, maxMessageBytes: maxMessageBytes,
-      onMessage: { answer = $0 },
+      onMessage: { response = $0 },
       onEnd: { status in
         if status.code != .ok {
           completion(.failure(status))
-        } else if let answer {
-          completion(.success(answer))
+        } else if let response {
+          completion(.success(response))
         } else {
           completion(.failure(CallStatus(.internalError, "the server sent no message")))
         }
@@ -176,8 +176,8 @@ public final class ClientConnection: Sendable {
   public func openStream(
     _ path: String, headers: Headers = [], deadline: NIODeadline? = nil, needsRoom: Bool = false
   ) async throws(CallStatus) -> ClientStream {
-    guard isOpen else { throw CallStatus(.unavailable, openness.reason) }
-    guard openness.beginStream(needsRoom: needsRoom) else {
+    guard isOpen else { throw CallStatus(.unavailable, connectionState.reason) }
+    guard connectionState.beginStream(needsRoom: needsRoom) else {
       throw CallStatus(.resourceExhausted, "the connection has no room for another stream")
     }
     let stream = ClientStream(connection: self)
@@ -186,7 +186,7 @@ public final class ClientConnection: Sendable {
   }
 
   /// Rejects new calls. Running calls continue, and the connection closes when it is released.
-  public func retire(because reason: String) { openness.close(because: reason) }
+  public func retire(because reason: String) { connectionState.close(because: reason) }
 
   /// Stops reading from the socket, to test how a server handles stalled clients.
   public func stopReading() { _ = channel.setOption(.autoRead, value: false) }

@@ -33,7 +33,7 @@ struct ClientKeepalive {
   private var pendingSince: NIODeadline?
   private var lastPing: NIODeadline?
   /// Whether response headers have arrived since the last ping, which resets the server's ping strikes.
-  private var hasAnswered = false
+  private var hasReceivedResponse = false
 
   /// The least time between two pings.
   private let pingInterval: TimeAmount
@@ -52,7 +52,7 @@ struct ClientKeepalive {
   }
 
   /// Records that response headers have arrived.
-  mutating func answered() { hasAnswered = true }
+  mutating func answered() { hasReceivedResponse = true }
 
   /// Records that a call starts on an idle connection, where earlier silence was expected.
   mutating func expect(at instant: NIODeadline) { quietSince = max(quietSince, instant) }
@@ -66,7 +66,7 @@ struct ClientKeepalive {
 
   /// The earliest time at which the server would not count a ping as a strike.
   private var nextPing: NIODeadline {
-    hasAnswered ? .distantPast : lastPing.map { $0 + pingInterval } ?? .distantPast
+    hasReceivedResponse ? .distantPast : lastPing.map { $0 + pingInterval } ?? .distantPast
   }
 
   /// Returns the action for the connection.
@@ -98,6 +98,6 @@ struct ClientKeepalive {
   private mutating func notePing(at instant: NIODeadline) {
     pendingSince = instant
     lastPing = instant
-    hasAnswered = false
+    hasReceivedResponse = false
   }
 }

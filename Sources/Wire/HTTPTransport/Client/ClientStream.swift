@@ -45,7 +45,7 @@ public final class ClientStream: Sendable {
       onSent: { [weak self] in self?.didSend($0) },
       onMessage: { [weak self] in self?.didReceive($0) },
       onEnd: { [weak self] in self?.didEnd($0) })
-    call.openness = connection.openness
+    call.connectionState = connection.connectionState
     box.call = call
     connection.handler.session.start(call)
     if box.isCancelled { cancel() }

@@ -10,22 +10,22 @@ final class HTTP1ClientConnection: ChannelInboundHandler, @unchecked Sendable {
   typealias OutboundOut = HTTPClientRequestPart
 
   /// The connection closed before any part of a response arrived.
-  struct Unanswered: Error { var reason: any Error }
+  struct NoResponse: Error { var reason: any Error }
 
   /// The request in flight.
   private struct Exchange {
     let promise: EventLoopPromise<HTTPResponse>
     let limit: Int
     let room: (@Sendable (Int) -> Bool)?
-    var answer = HTTPResponse(status: 0)
+    var response = HTTPResponse(status: 0)
     /// Whether all of the request has been written.
     var isSent = false
     /// Whether the connection can be reused after the response.
-    var lasts = false
+    var isReusable = false
 
     /// Returns why `count` more body bytes must be rejected, or nil.
-    func complaint(about count: Int) -> String? {
-      if answer.body.count + count > limit { return "the answer is larger than \(limit) bytes" }
+    func rejection(about count: Int) -> String? {
+      if response.body.count + count > limit { return "the answer is larger than \(limit) bytes" }
       return room?(count) == false ? "there is no room for the answer" : nil
     }
   }
@@ -57,7 +57,7 @@ final class HTTP1ClientConnection: ChannelInboundHandler, @unchecked Sendable {
     idleTimer?.cancel()
     idleTimer = nil
     guard let context, end == nil else {
-      return promise.fail(Unanswered(reason: end ?? Self.closed))
+      return promise.fail(NoResponse(reason: end ?? Self.closed))
     }
     exchange = Exchange(promise: promise, limit: limit, room: request.room)
     var headers: HTTPHeaders = [
@@ -86,12 +86,12 @@ final class HTTP1ClientConnection: ChannelInboundHandler, @unchecked Sendable {
     idleTimer?.cancel()
     connections?.remove(self)
     guard let exchange = exchange.take() else { return }
-    let hasBegun = exchange.answer.status != 0
-    exchange.promise.fail(hasBegun ? reason : Unanswered(reason: reason))
+    let hasBegun = exchange.response.status != 0
+    exchange.promise.fail(hasBegun ? reason : NoResponse(reason: reason))
   }
 
   /// Returns the connection to the pool, and starts its idle timer.
-  private func rest(in connections: HTTP1Connections) {
+  private func returnToPool(in connections: HTTP1Connections) {
     idleTimer = channel.eventLoop.scheduleTask(in: .lasting(connections.idleSeconds)) {
       [weak connections] in
       // Do not close a connection that was just taken from the pool for a request.
@@ -109,27 +109,27 @@ final class HTTP1ClientConnection: ChannelInboundHandler, @unchecked Sendable {
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     switch unwrapInboundIn(data) {
     case .head(let head):
-      exchange?.answer.status = Int(head.status.code)
-      for (name, value) in head.headers { exchange?.answer.headers.append(name, value) }
-      exchange?.lasts = head.isKeepAlive && head.hasEnd
+      exchange?.response.status = Int(head.status.code)
+      for (name, value) in head.headers { exchange?.response.headers.append(name, value) }
+      exchange?.isReusable = head.isKeepAlive && head.hasEnd
     case .body(let bytes): take(bytes)
     case .end:
       guard let done = exchange.take() else { return }
-      if let connections, done.lasts, done.isSent, end == nil {
-        rest(in: connections)
+      if let connections, done.isReusable, done.isSent, end == nil {
+        returnToPool(in: connections)
       } else {
         context.close(promise: nil)
       }
-      done.promise.succeed(done.answer)
+      done.promise.succeed(done.response)
     }
   }
 
   private func take(_ bytes: ByteBuffer) {
-    if let complaint = exchange?.complaint(about: bytes.readableBytes) {
-      finish(TransportError(.closed, complaint))
+    if let rejection = exchange?.rejection(about: bytes.readableBytes) {
+      finish(TransportError(.closed, rejection))
       return close()
     }
-    exchange?.answer.body.append(contentsOf: bytes.readableBytesView)
+    exchange?.response.body.append(contentsOf: bytes.readableBytesView)
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {

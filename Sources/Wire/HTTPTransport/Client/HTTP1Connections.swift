@@ -42,8 +42,8 @@ public final class HTTP1Connections: Sendable {
   @discardableResult
   func remove(_ connection: HTTP1ClientConnection) -> Bool {
     idle.withLock { idle in
-      guard let place = idle.firstIndex(where: { $0 === connection }) else { return false }
-      idle.remove(at: place)
+      guard let index = idle.firstIndex(where: { $0 === connection }) else { return false }
+      idle.remove(at: index)
       return true
     }
   }

@@ -56,27 +56,27 @@ private struct HTTP1Dispatch: Sendable {
   let group: any EventLoopGroup
   let completion: @Sendable (Result<HTTPResponse, TransportError>) -> Void
 
-  /// - Parameter kept: a pooled connection, or nil to open a new one.
-  func send(over kept: HTTP1ClientConnection?) {
-    let loop = kept?.channel.eventLoop ?? group.any()
-    let answer = loop.makePromise(of: HTTPResponse.self)
+  /// - Parameter pooled: a pooled connection, or nil to open a new one.
+  func send(over pooled: HTTP1ClientConnection?) {
+    let loop = pooled?.channel.eventLoop ?? group.any()
+    let response = loop.makePromise(of: HTTPResponse.self)
     let timer = loop.scheduleTask(deadline: deadline) {
-      answer.fail(TransportError(.timeout, "the server did not answer in time"))
+      response.fail(TransportError(.timeout, "the server did not answer in time"))
     }
-    let connection = kept.map { loop.makeSucceededFuture($0) } ?? connect(on: loop)
+    let connection = pooled.map { loop.makeSucceededFuture($0) } ?? connect(on: loop)
     connection.whenComplete { result in
       switch result {
       // The request has already timed out.
       case .success where NIODeadline.now() >= deadline: break
-      case .success(let connection): connection.send(request, limit: limit, answer)
-      case .failure(let error): answer.fail(error)
+      case .success(let connection): connection.send(request, limit: limit, response)
+      case .failure(let error): response.fail(error)
       }
     }
-    answer.futureResult.whenComplete { result in
+    response.futureResult.whenComplete { result in
       timer.cancel()
       if case .failure(let error) = result {
         connection.whenSuccess { $0.close() }
-        if kept != nil, error is HTTP1ClientConnection.Unanswered { return send(over: nil) }
+        if pooled != nil, error is HTTP1ClientConnection.NoResponse { return send(over: nil) }
       }
       completion(result.mapError { TransportError(of: $0) })
     }

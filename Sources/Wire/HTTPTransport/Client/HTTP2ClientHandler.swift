@@ -9,7 +9,7 @@ final class HTTP2ClientHandler: ChannelInboundHandler, Flushable, @unchecked Sen
   typealias OutboundOut = ByteBuffer
 
   let session: HTTP2ClientSession
-  private let openness: ClientConnectionState
+  private let connectionState: ClientConnectionState
   private let tls: TLSConfiguration?
   private var context: ChannelHandlerContext?
   private var wake: Scheduled<Void>?
@@ -17,7 +17,7 @@ final class HTTP2ClientHandler: ChannelInboundHandler, Flushable, @unchecked Sen
   private var isClosing = false
   private var lastError: String?
   /// Whether the server has sent any bytes.
-  private var hasHeard = false
+  private var hasReceivedBytes = false
   /// Fulfilled when the server's SETTINGS arrive, because an accepted connection is not necessarily served.
   private let greeting: EventLoopPromise<Void>
   private var isGreeted = false
@@ -28,12 +28,12 @@ final class HTTP2ClientHandler: ChannelInboundHandler, Flushable, @unchecked Sen
   private static let alert: UInt8 = 21
 
   init(
-    session: HTTP2ClientSession, tls: TLSConfiguration?, openness: ClientConnectionState,
+    session: HTTP2ClientSession, tls: TLSConfiguration?, connectionState: ClientConnectionState,
     greeting: EventLoopPromise<Void>
   ) {
     self.session = session
     self.tls = tls
-    self.openness = openness
+    self.connectionState = connectionState
     self.greeting = greeting
   }
 
@@ -56,14 +56,14 @@ final class HTTP2ClientHandler: ChannelInboundHandler, Flushable, @unchecked Sen
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     if isClosing { return }
     let bytes = unwrapInboundIn(data)
-    if !hasHeard, bytes.readableBytesView.first == Self.alert {
+    if !hasReceivedBytes, bytes.readableBytesView.first == Self.alert {
       lastError = "the server speaks TLS there"
     }
-    hasHeard = true
+    hasReceivedBytes = true
     unsafe bytes.withUnsafeReadableBytes { unsafe session.receive($0) }
     if !isGreeted, session.hasSettings {
       isGreeted = true
-      openness.limitStreams(to: session.peerStreamsMax)
+      connectionState.limitStreams(to: session.peerStreamsMax)
       greeting.succeed()
     }
   }
@@ -84,8 +84,8 @@ final class HTTP2ClientHandler: ChannelInboundHandler, Flushable, @unchecked Sen
       if session.output.readableBytes >= Self.writeBytes { context.flush() }
     }
     if hasWritten { context.flush() }
-    if let goAway = session.goAway { openness.close(because: goAway.message) }
-    if session.isUnresponsive { openness.close(because: HTTP2ClientSession.unresponsive) }
+    if let goAway = session.goAway { connectionState.close(because: goAway.message) }
+    if session.isUnresponsive { connectionState.close(because: HTTP2ClientSession.unresponsive) }
     if session.isOver || (session.closesAfterFlush && context.channel.isWritable) {
       close(
         session.goAway ?? CallStatus(.unavailable, session.failure ?? "the connection is closed"))
@@ -98,7 +98,7 @@ final class HTTP2ClientHandler: ChannelInboundHandler, Flushable, @unchecked Sen
   func close(_ status: CallStatus) {
     if isClosing { return }
     isClosing = true
-    openness.close(because: status.message)
+    connectionState.close(because: status.message)
     if !isGreeted {
       isGreeted = true
       greeting.fail(TransportError(.connect, status.message))
@@ -110,7 +110,7 @@ final class HTTP2ClientHandler: ChannelInboundHandler, Flushable, @unchecked Sen
 
   func channelInactive(context: ChannelHandlerContext) {
     let hint =
-      hasHeard ? "" : " before it said anything: it may expect TLS, or a client's certificate"
+      hasReceivedBytes ? "" : " before it said anything: it may expect TLS, or a client's certificate"
     let reason = lastError ?? "the server closed the connection" + hint
     close(session.goAway ?? CallStatus(.unavailable, reason))
     session.connection = nil

@@ -13,8 +13,8 @@ final class HTTP2ClientSession: HTTP2Session {
   private let scheme: String
   private let authority: String
   /// The earliest deadline or liveness check of any call.
-  private var earliestLook: NIODeadline?
-  private var silence: ClientKeepalive
+  private var earliestCheck: NIODeadline?
+  private var keepalive: ClientKeepalive
   /// Whether the server's initial SETTINGS frame has arrived.
   private(set) var hasSettings = false
   /// Whether a ping has gone unacknowledged, so that no new call should use this connection.
@@ -32,7 +32,7 @@ final class HTTP2ClientSession: HTTP2Session {
     self.configuration = configuration
     scheme = configuration.tls == nil ? "http" : "https"
     self.authority = configuration.authority ?? authority
-    silence = ClientKeepalive(configuration, at: now())
+    keepalive = ClientKeepalive(configuration, at: now())
     super.init(
       isServer: false,
       settings: [
@@ -46,7 +46,7 @@ final class HTTP2ClientSession: HTTP2Session {
   override var openStreams: Int { calls.count }
 
   /// Whether calls can be started.
-  var takesCalls: Bool { goAway == nil && !closesAfterFlush && mayRequest }
+  var takesCalls: Bool { goAway == nil && !closesAfterFlush && canRequest }
 
   // MARK: Calls
 
@@ -58,15 +58,15 @@ final class HTTP2ClientSession: HTTP2Session {
       call.end(goAway ?? CallStatus(.unavailable, failure ?? "the connection is closed"))
       return
     }
-    if calls.isEmpty { silence.expect(at: now()) }
+    if calls.isEmpty { keepalive.expect(at: now()) }
     if let deadline = call.deadline {
       let instant = now()
       if deadline <= instant {
         call.end(CallStatus(.deadlineExceeded, "context deadline exceeded"))
         return
       }
-      let look = call.begin(at: instant, deadline, probes: configuration.probesSilentServers)
-      if earliestLook.map({ look < $0 }) ?? true { earliestLook = look }
+      let check = call.begin(at: instant, deadline, probes: configuration.probesSilentServers)
+      if earliestCheck.map({ check < $0 }) ?? true { earliestCheck = check }
     }
     guard let stream = submitHeaders(stream: nil, .fields(requestFields(call)), hasBody: true)
     else {
@@ -114,13 +114,13 @@ final class HTTP2ClientSession: HTTP2Session {
     } else {
       call.output.append(message, .identity)
     }
-    goOn(call)
+    scheduleSend(call)
   }
 
   func halfClose(_ call: ClientCall) {
     guard !call.isEnded, !call.isHalfClosed else { return }
     call.isHalfClosed = true
-    goOn(call)
+    scheduleSend(call)
   }
 
   /// Cancels a call, and resets its stream.
@@ -140,7 +140,7 @@ final class HTTP2ClientSession: HTTP2Session {
     needsFlush()
   }
 
-  private func goOn(_ call: ClientCall) {
+  private func scheduleSend(_ call: ClientCall) {
     if call.isDeferred {
       call.isDeferred = false
       resume(stream: call.streamID)
@@ -177,7 +177,7 @@ final class HTTP2ClientSession: HTTP2Session {
   }
 
   override func didReceiveHeaders(stream: Int32, isRequest: Bool, isLast: Bool) {
-    silence.answered()
+    keepalive.answered()
     guard let call = call(stream) else { return }
     let status = response.status(isFirst: !call.hasResponse)
     if response.isFinal || call.hasResponse { call.hasResponse = true }
@@ -257,7 +257,7 @@ final class HTTP2ClientSession: HTTP2Session {
 
   override func didReceiveIdleFrame() { hasSettings = true }
 
-  override func didFinishReceiving() { silence.heard(at: now()) }
+  override func didFinishReceiving() { keepalive.heard(at: now()) }
 
   override func didReceiveGoAway(code: UInt32, text: String) {
     let reason = text.isEmpty ? "the server closes the connection" : "the server says: \(text)"
@@ -266,15 +266,15 @@ final class HTTP2ClientSession: HTTP2Session {
 
   /// When `tick` must be called next.
   var nextWake: NIODeadline {
-    min(earliestLook ?? .distantFuture, silence.nextWake(isWaiting: !calls.isEmpty))
+    min(earliestCheck ?? .distantFuture, keepalive.nextWake(isWaiting: !calls.isEmpty))
   }
 
   /// Ends calls whose deadline has passed, and pings a silent server.
   func tick() {
     let instant = now()
-    if let earliest = earliestLook, earliest <= instant { lookAtCalls(instant) }
+    if let earliest = earliestCheck, earliest <= instant { checkCalls(instant) }
     // Ping only while calls are open, because servers count other pings as abuse.
-    switch silence.tick(at: instant, isWaiting: !calls.isEmpty) {
+    switch keepalive.tick(at: instant, isWaiting: !calls.isEmpty) {
     case .nothing: break
     case .ping: submitPing()
     case .giveUp: fail(Self.unresponsive)
@@ -283,32 +283,32 @@ final class HTTP2ClientSession: HTTP2Session {
 
   static let unresponsive = "the server does not answer a ping"
 
-  private func lookAtCalls(_ instant: NIODeadline) {
+  private func checkCalls(_ instant: NIODeadline) {
     var next: NIODeadline?
     for call in Array(calls.values) {
       guard let deadline = call.deadline, !call.isEnded else { continue }
       if deadline <= instant {
         cancel(call, CallStatus(.deadlineExceeded, "context deadline exceeded"))
-      } else if call.nextLook <= instant {
-        lookForServer(call, instant)
+      } else if call.nextCheck <= instant {
+        checkLiveness(call, instant)
       }
       if call.isEnded { continue }
-      let look = min(call.nextLook, deadline)
-      if next.map({ look < $0 }) ?? true { next = look }
+      let check = min(call.nextCheck, deadline)
+      if next.map({ check < $0 }) ?? true { next = check }
     }
-    earliestLook = next.map { max($0, instant + Self.deadlineStep) }
+    earliestCheck = next.map { max($0, instant + Self.deadlineStep) }
   }
 
   /// Checks the server's liveness, and fails a retryable call early if the server does not acknowledge pings.
-  private func lookForServer(_ call: ClientCall, _ instant: NIODeadline) {
-    switch silence.verdict(patience: call.patience, since: call.startedAt, at: instant) {
-    case .wait(let until): call.nextLook = until
+  private func checkLiveness(_ call: ClientCall, _ instant: NIODeadline) {
+    switch keepalive.verdict(patience: call.patience, since: call.startedAt, at: instant) {
+    case .wait(let until): call.nextCheck = until
     case .ping:
       submitPing()
-      call.nextLook = instant + call.patience
+      call.nextCheck = instant + call.patience
     case .gone:
       isUnresponsive = true
-      call.nextLook = .distantFuture
+      call.nextCheck = .distantFuture
       if call.isRepeatable { cancel(call, CallStatus(.unavailable, Self.unresponsive)) }
     }
   }

@@ -9,7 +9,7 @@ extension TransportError {
   init(of error: any Error) {
     switch error {
     case let known as TransportError: self = known
-    case let unanswered as HTTP1ClientConnection.Unanswered: self.init(of: unanswered.reason)
+    case let noResponse as HTTP1ClientConnection.NoResponse: self.init(of: noResponse.reason)
     case let failure as NIOConnectionError:
       guard let first = failure.connectionErrors.first else {
         self.init(.connect, "the name \(failure.host) leads nowhere")

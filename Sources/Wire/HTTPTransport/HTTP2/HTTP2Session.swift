@@ -48,7 +48,7 @@ class HTTP2Session {
   /// How far the last serialized frame may exceed the requested limit.
   private static let frameBytes = 16_384 + 9
   /// Above this the output buffer is not kept for reuse.
-  private static let keptOutputBytes = 65_536
+  private static let maxRetainedOutputBytes = 65_536
 
   init(
     isServer: Bool, settings: [(id: nghttp2_settings_id, value: UInt32)], connectionWindow: Int,
@@ -128,10 +128,10 @@ class HTTP2Session {
   }
 
   private static func empty(_ output: inout ByteBuffer, expecting count: Int) {
-    if count > keptOutputBytes {
+    if count > maxRetainedOutputBytes {
       // Reserve the full size, to avoid repeated doubling.
       output.clear(minimumCapacity: count + frameBytes)
-    } else if output.capacity > keptOutputBytes {
+    } else if output.capacity > maxRetainedOutputBytes {
       output = ByteBuffer()
     } else {
       output.clear()
@@ -237,7 +237,7 @@ class HTTP2Session {
   }
 
   /// Whether new requests may be made.
-  final var mayRequest: Bool {
+  final var canRequest: Bool {
     unsafe failure == nil && nghttp2_session_check_request_allowed(handle) != 0
   }
 

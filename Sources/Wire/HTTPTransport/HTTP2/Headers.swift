@@ -60,9 +60,9 @@ public struct Headers: Sendable, Hashable, ExpressibleByArrayLiteral, CustomStri
     unsafe append(name: name, value: value)
     // Names are ASCII (RFC 9110, section 5.1).
     let end = storage.count - value.count
-    for place in end - name.count..<end
-    where (UInt8(ascii: "A")...UInt8(ascii: "Z")).contains(storage[place]) {
-      storage[place] |= 0x20
+    for index in end - name.count..<end
+    where (UInt8(ascii: "A")...UInt8(ascii: "Z")).contains(storage[index]) {
+      storage[index] |= 0x20
     }
   }
 

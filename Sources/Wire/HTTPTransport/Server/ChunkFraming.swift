@@ -35,9 +35,9 @@ final class ChunkFraming {
   static func head(_ count: Int) -> String {
     let digitCount = max(1, (67 - count.leadingZeroBitCount) / 4)
     return unsafe String(unsafeUninitializedCapacity: digitCount + 2) { buffer in
-      for place in 0..<digitCount {
-        let digit = UInt8(truncatingIfNeeded: count >> (4 * (digitCount - 1 - place)) & 15)
-        unsafe buffer[place] = digit < 10 ? digit + 0x30 : digit + 0x57
+      for index in 0..<digitCount {
+        let digit = UInt8(truncatingIfNeeded: count >> (4 * (digitCount - 1 - index)) & 15)
+        unsafe buffer[index] = digit < 10 ? digit + 0x30 : digit + 0x57
       }
       unsafe buffer[digitCount] = 0x0d
       unsafe buffer[digitCount + 1] = 0x0a

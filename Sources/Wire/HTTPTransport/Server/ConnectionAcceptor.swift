@@ -9,12 +9,12 @@ final class ConnectionAcceptor: Sendable {
   let registry: ConnectionRegistry
   let budget: ResponseBudget
   let requests: RequestBudget
-  private let outboxes: [ObjectIdentifier: EventLoopMailbox]
+  private let mailboxes: [ObjectIdentifier: EventLoopMailbox]
   private let descriptors: DescriptorReserve
   let tls: ReloadingServerTLS?
 
   init(
-    configuration: ServerConfiguration, outboxes: [ObjectIdentifier: EventLoopMailbox],
+    configuration: ServerConfiguration, mailboxes: [ObjectIdentifier: EventLoopMailbox],
     registry: ConnectionRegistry, budget: ResponseBudget,
     requests: RequestBudget = RequestBudget(limit: .max)
   ) throws(TransportError) {
@@ -22,7 +22,7 @@ final class ConnectionAcceptor: Sendable {
     self.configuration = configuration
     self.budget = budget
     descriptors = DescriptorReserve(configuration.reservedDescriptors)
-    self.outboxes = outboxes
+    self.mailboxes = mailboxes
     self.registry = registry
     if let options = configuration.tls {
       tls = try ReloadingServerTLS(configuration, options)
@@ -32,7 +32,7 @@ final class ConnectionAcceptor: Sendable {
   }
 
   func mailbox(for loop: any EventLoop) -> EventLoopMailbox {
-    guard let mailbox = outboxes[ObjectIdentifier(loop)] else {
+    guard let mailbox = mailboxes[ObjectIdentifier(loop)] else {
       fatalError("a connection runs on a loop of another server")
     }
     return mailbox
@@ -101,9 +101,9 @@ final class ProtocolSelector: ChannelInboundHandler, RemovableChannelHandler, Se
       closeNow()
       return
     }
-    let patience = TimeAmount.lasting(acceptor.configuration.handshakeSeconds)
+    let timeout = TimeAmount.lasting(acceptor.configuration.handshakeSeconds)
     let channel = channel
-    timer = acceptor.mailbox(for: context.eventLoop).timers.set(for: .now() + patience) {
+    timer = acceptor.mailbox(for: context.eventLoop).timers.set(for: .now() + timeout) {
       channel.close(promise: nil)
     }
   }
@@ -119,7 +119,7 @@ final class ProtocolSelector: ChannelInboundHandler, RemovableChannelHandler, Se
     }
     let channel = channel
     // The input is already closed, so closing the output closes the channel.
-    acceptor.mailbox(for: channel.eventLoop).closingTurns.wait {
+    acceptor.mailbox(for: channel.eventLoop).closeScheduler.wait {
       channel.close(mode: .output, promise: nil)
     }
   }

@@ -27,7 +27,7 @@ final class ConnectionTimers: @unchecked Sendable {
   private let now: () -> NIODeadline
   /// The timers that have not been passed to SwiftNIO yet.
   private var far: [ObjectIdentifier: Timer] = [:]
-  private var isLooking = false
+  private var isCheckScheduled = false
 
   /// Without an event loop, timers never fire.
   init(_ eventLoop: (any EventLoop)?, now: @escaping () -> NIODeadline = { .now() }) {
@@ -42,7 +42,7 @@ final class ConnectionTimers: @unchecked Sendable {
       schedule(timer)
     } else {
       far[ObjectIdentifier(timer)] = timer
-      if !isLooking { lookLater() }
+      if !isCheckScheduled { scheduleScan() }
     }
     return timer
   }
@@ -59,17 +59,17 @@ final class ConnectionTimers: @unchecked Sendable {
     timer.scheduled = eventLoop?.scheduleTask(deadline: timer.deadline) { timer.body.take()?() }
   }
 
-  private func lookLater() {
-    isLooking = true
+  private func scheduleScan() {
+    isCheckScheduled = true
     eventLoop?.scheduleTask(in: Self.interval) {
-      self.isLooking = false
+      self.isCheckScheduled = false
       let end = self.now() + Self.interval
       let near = self.far.filter { $0.value.deadline <= end }
       for (name, timer) in near {
         self.far[name] = nil
         self.schedule(timer)
       }
-      if !self.far.isEmpty { self.lookLater() }
+      if !self.far.isEmpty { self.scheduleScan() }
     }
   }
 }

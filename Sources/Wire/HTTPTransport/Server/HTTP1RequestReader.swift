@@ -8,7 +8,7 @@ internal import Primitives
 ///
 /// Clients repeat their headers, so a header block that equals the previous one reuses its parsed list.
 @safe
-final class HTTP1RequestReader: ChannelInboundHandler, ReadTurnTaker {
+final class HTTP1RequestReader: ChannelInboundHandler, ReadConsumer {
   typealias InboundIn = ByteBuffer
   typealias InboundOut = ByteBuffer
 
@@ -28,7 +28,7 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadTurnTaker {
 
   private let handler: HTTP1ServerHandler
   private let peer: PeerIdentity
-  private let turns: ReadTurns
+  private let readScheduler: ReadScheduler
   private var context: ChannelHandlerContext?
   private var known = Fields()
   /// The outstanding bytes of the request body.
@@ -55,7 +55,7 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadTurnTaker {
   init(_ handler: HTTP1ServerHandler, _ peer: PeerIdentity) {
     self.handler = handler
     self.peer = peer
-    turns = ReadTurns(handler.channel, handler.mailbox)
+    readScheduler = ReadScheduler(handler.channel, handler.mailbox)
   }
 
   func handlerAdded(context: ChannelHandlerContext) {
@@ -69,31 +69,31 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadTurnTaker {
   }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    turns.receive(unwrapInboundIn(data), by: self)
+    readScheduler.receive(unwrapInboundIn(data), by: self)
   }
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-    if event as? ChannelEvent == .inputClosed, turns.isWaiting {
+    if event as? ChannelEvent == .inputClosed, readScheduler.isWaiting {
       hasEnded = true
     } else {
       context.fireUserInboundEventTriggered(event)
     }
   }
 
-  func didEndTurn() {
-    guard hasEnded, !turns.isWaiting else { return }
+  func didEndSlice() {
+    guard hasEnded, !readScheduler.isWaiting else { return }
     hasEnded = false
     context?.fireUserInboundEventTriggered(ChannelEvent.inputClosed)
   }
 
   /// Resumes processing buffered input, after a response has completed or budget has become available.
-  func goOn() { turns.goOn(by: self) }
+  func resume() { readScheduler.resume(by: self) }
 
-  /// Stops reading from the socket until `goOn`.
-  func pause() { turns.pause() }
+  /// Stops reading from the socket until `resume`.
+  func pause() { readScheduler.pause() }
 
   func take(_ bytes: inout ByteBuffer) -> Bool {
-    if handler.isAnswering || handler.awaitsRoom { return false }
+    if handler.isResponding || handler.awaitsBudget { return false }
     if missing > 0 {
       guard let piece = bytes.readSlice(length: min(missing, bytes.readableBytes)) else {
         return false
@@ -182,10 +182,10 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadTurnTaker {
 
   /// Returns whether the next 16 bytes are all ordinary path characters, without a delimiter.
   @inline(__always)
-  private static func isPlainPath(_ bytes: UnsafeRawBufferPointer, at place: Int) -> Bool {
-    guard place + 16 <= bytes.count else { return false }
+  private static func isPlainPath(_ bytes: UnsafeRawBufferPointer, at offset: Int) -> Bool {
+    guard offset + 16 <= bytes.count else { return false }
     func all(_ byte: Int8) -> SIMD16<Int8> { SIMD16(repeating: byte) }
-    let block = unsafe bytes.loadUnaligned(fromByteOffset: place, as: SIMD16<Int8>.self)
+    let block = unsafe bytes.loadUnaligned(fromByteOffset: offset, as: SIMD16<Int8>.self)
     // Non-ASCII bytes are negative as Int8.
     var special = block .< all(0x21)
     special .|= block .== all(0x7f)
@@ -209,12 +209,12 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadTurnTaker {
     var new = Fields()
     new.headers.reserve(512)
     var hasLength = false
-    var place = 0
-    while unsafe !Self.has("\r\n", in: bytes, at: place) {
-      guard let field = unsafe Self.field(in: bytes, at: place), new.headers.count < Self.fieldsMax,
+    var offset = 0
+    while unsafe !Self.has("\r\n", in: bytes, at: offset) {
+      guard let field = unsafe Self.field(in: bytes, at: offset), new.headers.count < Self.fieldsMax,
         field.end <= Self.headBytes
       else { return nil }
-      place = field.end
+      offset = field.end
       let name = unsafe UnsafeRawBufferPointer(rebasing: bytes[field.name])
       let value = unsafe UnsafeRawBufferPointer(rebasing: bytes[field.value])
       unsafe new.headers.append(mixedName: name, value: value)
@@ -227,10 +227,10 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadTurnTaker {
         return nil
       }
     }
-    place += 2
-    new.bytes = unsafe Bytes(UnsafeRawBufferPointer(rebasing: bytes[..<place]))
+    offset += 2
+    new.bytes = unsafe Bytes(UnsafeRawBufferPointer(rebasing: bytes[..<offset]))
     known = new
-    return place
+    return offset
   }
 
   /// Headers that change how a request is parsed or its response is sent.
@@ -242,22 +242,22 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadTurnTaker {
   private static func field(
     in bytes: UnsafeRawBufferPointer, at start: Int
   ) -> (name: Range<Int>, value: Range<Int>, end: Int)? {
-    var place = start
-    while place < bytes.count, unsafe isOfName(bytes[place]) { place += 1 }
-    let name = start..<place
-    guard !name.isEmpty, place < bytes.count, unsafe bytes[place] == UInt8(ascii: ":") else {
+    var offset = start
+    while offset < bytes.count, unsafe isOfName(bytes[offset]) { offset += 1 }
+    let name = start..<offset
+    guard !name.isEmpty, offset < bytes.count, unsafe bytes[offset] == UInt8(ascii: ":") else {
       return nil
     }
-    place += 1
-    while place < bytes.count, unsafe bytes[place] == 0x20 { place += 1 }
-    let valueStart = place
-    while place < bytes.count, unsafe bytes[place] >= 0x20, unsafe bytes[place] < 0x7f {
-      place += 1
+    offset += 1
+    while offset < bytes.count, unsafe bytes[offset] == 0x20 { offset += 1 }
+    let valueStart = offset
+    while offset < bytes.count, unsafe bytes[offset] >= 0x20, unsafe bytes[offset] < 0x7f {
+      offset += 1
     }
-    guard unsafe has("\r\n", in: bytes, at: place), unsafe bytes[place - 1] != 0x20 else {
+    guard unsafe has("\r\n", in: bytes, at: offset), unsafe bytes[offset - 1] != 0x20 else {
       return nil
     }
-    return (name, valueStart..<place, place + 2)
+    return (name, valueStart..<offset, offset + 2)
   }
 
   @inline(__always)
@@ -271,8 +271,8 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadTurnTaker {
   private static func length(_ text: UnsafeRawBufferPointer) -> Int? {
     guard (1...9).contains(text.count) else { return nil }
     var length = 0
-    for place in 0..<text.count {
-      let byte = unsafe text[place]
+    for offset in 0..<text.count {
+      let byte = unsafe text[offset]
       guard byte >= UInt8(ascii: "0"), byte <= UInt8(ascii: "9") else { return nil }
       length = length * 10 + Int(byte - UInt8(ascii: "0"))
     }
@@ -281,12 +281,12 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadTurnTaker {
 
   @inline(__always)
   private static func has(
-    _ text: StaticString, in bytes: UnsafeRawBufferPointer, at place: Int
+    _ text: StaticString, in bytes: UnsafeRawBufferPointer, at offset: Int
   ) -> Bool {
-    guard place + text.utf8CodeUnitCount <= bytes.count, let start = bytes.baseAddress else {
+    guard offset + text.utf8CodeUnitCount <= bytes.count, let start = bytes.baseAddress else {
       return false
     }
-    return unsafe memcmp(start + place, text.utf8Start, text.utf8CodeUnitCount) == 0
+    return unsafe memcmp(start + offset, text.utf8Start, text.utf8CodeUnitCount) == 0
   }
 
   /// Compares bytes with a string, ignoring case.

@@ -16,7 +16,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
     case idle
     case receiving(HTTPRequest)
     case refusing
-    case answering
+    case responding
     case closing
   }
 
@@ -64,9 +64,9 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   var output = SendQueue()
   var hasEnded = false
   /// The bytes written in the current time slice, and whether the connection is waiting for a slice or running in one.
-  var turnCount = 0
-  var waitsForTurn = false
-  var isTurn = false
+  var bytesInSlice = 0
+  var waitsForSlice = false
+  var isInSlice = false
   var isWriting = false
 
   private static let malformed = Bytes("the request is malformed\n".utf8)
@@ -117,7 +117,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
     if event as? ChannelEvent == .inputClosed {
       delivery.hasClientEnded = true
-      mailbox.closingTurns.wait {
+      mailbox.closeScheduler.wait {
         // A client that has only half-closed can still receive a complete response.
         if self.hasEnded { self.keepsAlive = false } else { self.delivery.finish() }
       }
@@ -136,7 +136,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   }
 
   func channelWritabilityChanged(context: ChannelHandlerContext) {
-    if context.channel.isWritable { goOn() }
+    if context.channel.isWritable { resume() }
     context.fireChannelWritabilityChanged()
   }
 
@@ -145,15 +145,15 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     let part = unwrapInboundIn(data)
     mailbox.noteRead(self)
-    if isAnswering { pipelined.append(part) } else { take(part) }
+    if isResponding { pipelined.append(part) } else { take(part) }
   }
 
   /// Whether the next request may begin.
   var isIdle: Bool { if case .idle = state { true } else { false } }
   /// Whether a response is in progress, so that further requests must wait.
-  var isAnswering: Bool { if case .answering = state { true } else { false } }
+  var isResponding: Bool { if case .responding = state { true } else { false } }
   /// Whether a large request is waiting for the request budget.
-  var awaitsRoom: Bool { allowance?.isWaiting ?? false }
+  var awaitsBudget: Bool { allowance?.isWaiting ?? false }
 
   /// Handles a request from the fast parser.
   /// - Parameter isWhole: whether it includes its body. Otherwise the body follows through `take`.
@@ -166,7 +166,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   }
 
   func take(_ part: HTTPServerRequestPart) {
-    if awaitsRoom { return pipelined.append(part) }
+    if awaitsBudget { return pipelined.append(part) }
     switch (part, state) {
     case (.head(let head), .idle):
       begin(head)
@@ -174,7 +174,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
       guard body.count + bytes.readableBytes <= bodyLimit else { return refuseLongBody() }
       metrics.receivedBytes.add(bytes.readableBytes, ordering: .relaxed)
       body.append(contentsOf: bytes.readableBytesView)
-      if allowance == nil, body.count > RequestBudget.shortBytes { askForRoom() }
+      if allowance == nil, body.count > RequestBudget.shortBytes { reserveBudget() }
     case (.end, .receiving(var request)):
       swap(&request.body, &body)
       dispatch(request)
@@ -188,14 +188,14 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
     waitsSince = .now()
   }
 
-  private func askForRoom() {
+  private func reserveBudget() {
     guard case .receiving(let request) = state else { return }
     allowance = acceptor.requests.ask(for: request.lengthToExpect(bodyLimit)) { [weak self] in
       guard let self else { return }
-      self.mailbox.execute { self.takeRoom() }
+      self.mailbox.execute { self.budgetGranted() }
     }
-    if allowance == nil { refuseForOthers() }
-    guard awaitsRoom else { return reserveBody() }
+    if allowance == nil { rejectAsOverloaded() }
+    guard awaitsBudget else { return reserveBody() }
     // Suspend the idle timeout, because the server causes this delay.
     waitsSince = nil
     reader?.pause()
@@ -203,17 +203,17 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
 
   /// Reserves capacity for the whole body, because an array's own doubling could take twice as much.
   private func reserveBody() {
-    guard case .receiving(let request) = state, let length = request.saidLength else { return }
+    guard case .receiving(let request) = state, let length = request.declaredLength else { return }
     body.reserveCapacity(min(length, bodyLimit))
   }
 
-  private func takeRoom() {
-    guard awaitsRoom else { return }
+  private func budgetGranted() {
+    guard awaitsBudget else { return }
     allowance?.isWaiting = false
     reserveBody()
     expectRequest()
     takePipelined()
-    reader?.goOn()
+    reader?.resume()
   }
 
   private func begin(_ head: HTTPRequestHead) {
@@ -257,7 +257,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
 
   private func dispatch(_ request: HTTPRequest) {
     waitsSince = nil
-    state = .answering
+    state = .responding
     let responder = HTTPResponder(
       sink: self, mailbox: mailbox, requests: acceptor.requests)
     if let allowance {
@@ -278,7 +278,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   /// Responds with 400. Call it only after all earlier requests have their responses.
   private func refuseMalformed() {
     switch state {
-    case .answering, .refusing, .closing: return
+    case .responding, .refusing, .closing: return
     case .idle: lacksBody = false
     case .receiving: break
     }
@@ -286,19 +286,19 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   }
 
   private func refuseLongBody() {
-    let answer = acceptor.configuration.longBodyAnswer
-    refuse(413, answer.body, contentType: answer.contentType)
+    let response = acceptor.configuration.longBodyAnswer
+    refuse(413, response.body, contentType: response.contentType)
   }
 
-  private func refuseForOthers() {
-    refuse(429, RequestBudget.answer.body, contentType: RequestBudget.answer.contentType)
+  private func rejectAsOverloaded() {
+    refuse(429, RequestBudget.response.body, contentType: RequestBudget.response.contentType)
   }
 
   func endStalledRequests() {
     channel.eventLoop.execute {
       guard case .receiving = self.state, let allowance = self.allowance, !allowance.isWaiting
       else { return }
-      if allowance.hasStalled(at: self.body.count, .now()) { self.refuseForOthers() }
+      if allowance.hasStalled(at: self.body.count, .now()) { self.rejectAsOverloaded() }
     }
   }
 
@@ -307,10 +307,10 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
     keepsAlive = false
     state = .refusing
     (self.body, allowance) = ([], nil)
-    answer(status, body, contentType: contentType)
+    sendResponse(status, body, contentType: contentType)
   }
 
-  private func answer(_ status: Int, _ body: Bytes, contentType: String = "text/plain") {
+  private func sendResponse(_ status: Int, _ body: Bytes, contentType: String = "text/plain") {
     begin(
       status: status, headers: RequestBudget.headers(of: status, contentType),
       bodyLength: body.count)
@@ -319,7 +319,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   }
 
   /// Continues with the next request, or closes the connection.
-  func didAnswer() {
+  func didRespond() {
     // A write may have closed the connection. The handler of a further request would never learn of that.
     if case .closing = state { return }
     if allowance != nil { allowance = nil }
@@ -331,7 +331,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
     } else {
       finishConnection()
     }
-    reader?.goOn()
+    reader?.resume()
   }
 
   private func takePipelined() {
@@ -341,7 +341,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
     isTakingPipelined = true
     defer { isTakingPipelined = false }
     while !pipelined.isEmpty {
-      if isAnswering || awaitsRoom { return }
+      if isResponding || awaitsBudget { return }
       take(pipelined.removeFirst())
     }
     if isMalformed { refuseMalformed() }
@@ -349,19 +349,19 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
 
   private func expectRequest() {
     waitsSince = .now()
-    if timer == nil { lookAgain(after: patience) }
+    if timer == nil { scheduleIdleCheck(after: idleTimeout) }
   }
 
-  private var patience: TimeAmount { .lasting(acceptor.configuration.httpIdleSeconds) }
+  private var idleTimeout: TimeAmount { .lasting(acceptor.configuration.httpIdleSeconds) }
 
-  private func lookAgain(after pause: TimeAmount) {
+  private func scheduleIdleCheck(after pause: TimeAmount) {
     if context == nil { return }
     timer = mailbox.timers.set(for: .now() + pause) {
       self.timer = nil
       guard let start = self.waitsSince else { return }
-      let rest = start + self.patience - .now()
+      let rest = start + self.idleTimeout - .now()
       // Close gracefully, because a large response may still be in transit.
-      if rest <= .zero { self.finishConnection() } else { self.lookAgain(after: rest) }
+      if rest <= .zero { self.finishConnection() } else { self.scheduleIdleCheck(after: rest) }
     }
   }
 

@@ -9,7 +9,7 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
   let stream: Int32
   var output = SendQueue()
   private(set) var awaitsWritable = false
-  private(set) var isAnswered = false
+  private(set) var hasResponded = false
   private var request: HTTPRequest
   /// The budget reservation of a large request, possibly still pending, and later that of its response.
   private var allowance: RequestAllowance?
@@ -42,14 +42,14 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
     // Credit the connection's window now, so that a request that waits for budget does not block other streams.
     session.consumeConnection(bytes.count)
     unread += bytes.count
-    defer { readOn() }
+    defer { creditStreamWindow() }
     if isRefused { return }
     guard request.body.count + bytes.count <= session.configuration.bodyLimit else {
       return refuse(413, session.configuration.longBodyAnswer)
     }
     unsafe request.body.append(contentsOf: bytes)
     if request.body.count > RequestBudget.shortBytes {
-      if allowance == nil { askForRoom(session) }
+      if allowance == nil { reserveBudget(session) }
       // A body that exceeds its `content-length` is malformed (RFC 9113, section 8.1.1).
       if let allowance, !allowance.covers(request.body.count) {
         forget()
@@ -59,36 +59,36 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
     recount()
   }
 
-  private var awaitsRoom: Bool { allowance?.isWaiting ?? false }
+  private var awaitsBudget: Bool { allowance?.isWaiting ?? false }
 
-  private func askForRoom(_ session: HTTP2ServerSession) {
+  private func reserveBudget(_ session: HTTP2ServerSession) {
     let mailbox = session.mailbox
     let length = request.lengthToExpect(session.configuration.bodyLimit)
     allowance = session.requests.ask(for: length, from: ObjectIdentifier(session)) { [weak self] in
       guard let self else { return }
-      mailbox.execute { self.takeRoom() }
+      mailbox.execute { self.budgetGranted() }
     }
-    if allowance == nil { refuseForOthers() } else if !awaitsRoom { reserveBody(session) }
+    if allowance == nil { rejectAsOverloaded() } else if !awaitsBudget { reserveBody(session) }
   }
 
   /// Reserves capacity for the whole body, because an array's own doubling could take twice as much.
   private func reserveBody(_ session: HTTP2ServerSession) {
-    guard let length = request.saidLength else { return }
+    guard let length = request.declaredLength else { return }
     request.body.reserveCapacity(min(length, session.configuration.bodyLimit))
   }
 
-  private func takeRoom() {
-    guard awaitsRoom else { return }
+  private func budgetGranted() {
+    guard awaitsBudget else { return }
     allowance?.isWaiting = false
     if let session { reserveBody(session) }
-    readOn()
+    creditStreamWindow()
     if hasRequest { dispatch() }
     session?.needsFlush()
   }
 
   /// Credits the stream's window, unless the request is waiting for budget.
-  private func readOn() {
-    if awaitsRoom { return }
+  private func creditStreamWindow() {
+    if awaitsBudget { return }
     session?.consumeStream(stream, unread)
     unread = 0
   }
@@ -100,17 +100,17 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
   }
 
   /// Rejects the request with 429, because the request budget is exhausted.
-  func refuseForOthers() { refuse(429, RequestBudget.answer) }
+  func rejectAsOverloaded() { refuse(429, RequestBudget.response) }
 
   /// Rejects a large request whose upload has stalled.
   func endIfStalled(_ now: NIODeadline) {
     guard !hasRequest, let allowance, !allowance.isWaiting else { return }
-    if allowance.hasStalled(at: request.body.count, now) { refuseForOthers() }
+    if allowance.hasStalled(at: request.body.count, now) { rejectAsOverloaded() }
   }
 
   func receiveEnd() {
     hasRequest = true
-    if !awaitsRoom { dispatch() }
+    if !awaitsBudget { dispatch() }
   }
 
   private func dispatch() {
@@ -143,12 +143,12 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
     recount()
   }
 
-  private func refuse(_ status: Int, _ answer: (contentType: String, body: Bytes)) {
+  private func refuse(_ status: Int, _ response: (contentType: String, body: Bytes)) {
     forget()
     begin(
-      status: status, headers: RequestBudget.headers(of: status, answer.contentType),
-      bodyLength: answer.body.count)
-    write(answer.body)
+      status: status, headers: RequestBudget.headers(of: status, response.contentType),
+      bodyLength: response.body.count)
+    write(response.body)
     end()
   }
 
@@ -157,7 +157,7 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
   private static let success: Headers = [(":status", "200")]
 
   var isWritable: Bool {
-    guard let session, output.byteCount > 0, !session.mayBuffer(output.byteCount) else {
+    guard let session, output.byteCount > 0, !session.canBuffer(output.byteCount) else {
       return true
     }
     awaitsWritable = true
@@ -185,24 +185,24 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
     guard let session, hasBody, !hasEnded else { return }
     output.append(bytes, .none)
     session.bufferedBytes += bytes.count
-    goOn()
+    scheduleSend()
   }
 
   func end() {
     hasEnded = true
-    isAnswered = true
-    goOn()
+    hasResponded = true
+    scheduleSend()
   }
 
   func keep(_ room: RequestAllowance) { allowance = room }
 
   func abort() {
     // Do not count this reset against the client's rate limit.
-    isAnswered = true
+    hasResponded = true
     session?.reset(stream: stream, NGHTTP2_INTERNAL_ERROR)
   }
 
-  private func goOn() {
+  private func scheduleSend() {
     if isDeferred {
       isDeferred = false
       session?.resume(stream: stream)

@@ -6,7 +6,7 @@ internal import Synchronization
 /// once per read.
 ///
 /// `@unchecked Sendable`: confined to the channel's event loop.
-final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadTurnTaker, ServerConnection,
+final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadConsumer, ServerConnection,
   @unchecked Sendable
 {
   typealias InboundIn = ByteBuffer
@@ -19,7 +19,7 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadTurnTaker,
   private let mailbox: EventLoopMailbox
   private let socket: SocketWriter
   private let delivery: StalledClientMonitor
-  private let turns: ReadTurns
+  private let readScheduler: ReadScheduler
   private var context: ChannelHandlerContext?
   private var wake: ConnectionTimers.Timer?
   private var wakeAt = NIODeadline.distantFuture
@@ -27,7 +27,7 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadTurnTaker,
   /// Whether the connection is queued for closing.
   private var isLeaving = false
   /// Whether the connection is waiting for its next time slice to write.
-  private var waitsForTurn = false
+  private var waitsForSlice = false
 
   /// The bytes passed to the session at a time, because it cannot be paused.
   private static let readBytes = 8_192
@@ -47,7 +47,7 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadTurnTaker,
       configuration: acceptor.configuration, peer: peer, mailbox: mailbox, budget: acceptor.budget,
       requests: acceptor.requests)
     delivery = acceptor.delivery(to: channel, at: peer)
-    turns = ReadTurns(channel, mailbox)
+    readScheduler = ReadScheduler(channel, mailbox)
   }
 
   func handlerAdded(context: ChannelHandlerContext) {
@@ -66,7 +66,7 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadTurnTaker,
     metrics.receivedBytes.add(bytes.readableBytes, ordering: .relaxed)
     if isClosing { return }
     mailbox.noteRead(self)
-    turns.receive(bytes, by: self)
+    readScheduler.receive(bytes, by: self)
   }
 
   func take(_ bytes: inout ByteBuffer) -> Bool {
@@ -78,7 +78,7 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadTurnTaker,
     return true
   }
 
-  func didEndTurn() { flush() }
+  func didEndSlice() { flush() }
 
   func channelReadComplete(context: ChannelHandlerContext) { flush() }
 
@@ -87,27 +87,27 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadTurnTaker,
     context.fireChannelWritabilityChanged()
   }
 
-  func flush() { flush(isTurn: false) }
+  func flush() { flush(isInSlice: false) }
 
-  private func flush(isTurn: Bool) {
-    guard let context, !isClosing, !waitsForTurn else { return }
+  private func flush(isInSlice: Bool) {
+    guard let context, !isClosing, !waitsForSlice else { return }
     var written = 0
-    while channel.isWritable, session.produce(limit: WriteTurns.writeBytes) {
+    while channel.isWritable, session.produce(limit: WriteScheduler.writeBytes) {
       let count = session.gathered
       written += count
       socket.write(session.output, context)
       // A short result means that the session is drained. Producing again while NIO holds the buffer would allocate a
       // new one.
-      if count < WriteTurns.writeBytes { break }
-      let bound = isTurn ? WriteTurns.turnBytes : mailbox.writeTurns.bytesAtOnce
+      if count < WriteScheduler.writeBytes { break }
+      let bound = isInSlice ? WriteScheduler.sliceBytes : mailbox.writeScheduler.bytesAtOnce
       if written >= bound {
-        awaitTurn()
+        awaitSlice()
         break
       }
     }
     if written > 0 { metrics.sentBytes.add(written, ordering: .relaxed) }
     delivery.note(sent: session.movedBytes, waiting: session.bufferedBytes)
-    if waitsForTurn { return }
+    if waitsForSlice { return }
     if session.isOver || (session.closesAfterFlush && context.channel.isWritable) {
       close(context)
     } else {
@@ -115,13 +115,13 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadTurnTaker,
     }
   }
 
-  private func awaitTurn() {
+  private func awaitSlice() {
     // A write can change the channel's writability, and re-enter `flush`, which may already have got here.
-    if waitsForTurn { return }
-    waitsForTurn = true
-    mailbox.writeTurns.wait {
-      self.waitsForTurn = false
-      self.flush(isTurn: true)
+    if waitsForSlice { return }
+    waitsForSlice = true
+    mailbox.writeScheduler.wait {
+      self.waitsForSlice = false
+      self.flush(isInSlice: true)
     }
   }
 
@@ -137,7 +137,7 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadTurnTaker,
   private func leave() {
     if isLeaving { return }
     isLeaving = true
-    mailbox.closingTurns.wait { self.delivery.finish() }
+    mailbox.closeScheduler.wait { self.delivery.finish() }
   }
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {

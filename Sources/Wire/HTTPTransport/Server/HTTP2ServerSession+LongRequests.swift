@@ -10,23 +10,23 @@ extension HTTP2ServerSession {
 
   /// Reserves budget for the message that a call is receiving, pausing the call if none is available.
   /// - Returns: the status if the call must be rejected.
-  func askForRoom(for call: ServerCall) -> CallStatus? {
+  func reserveBudget(for call: ServerCall) -> CallStatus? {
     let mailbox = mailbox
     let length = call.input.assembler.length
     let allowance = requests.ask(for: length, from: ObjectIdentifier(self)) { [weak call] in
       guard let call else { return }
-      mailbox.execute { call.session?.takeRoom(for: call) }
+      mailbox.execute { call.session?.budgetGranted(for: call) }
     }
     guard let allowance else { return RequestBudget.refusal }
     call.allowance = allowance
-    call.state.awaitsRoom = allowance.isWaiting
+    call.state.awaitsBudget = allowance.isWaiting
     return nil
   }
 
   /// Resumes a call whose reservation has been granted.
-  private func takeRoom(for call: ServerCall) {
-    guard call.state.awaitsRoom else { return }
-    call.state.awaitsRoom = false
+  private func budgetGranted(for call: ServerCall) {
+    guard call.state.awaitsBudget else { return }
+    call.state.awaitsBudget = false
     call.allowance?.isWaiting = false
     deliver(call)
   }
@@ -45,7 +45,7 @@ extension HTTP2ServerSession {
 
   private func refuseShortRequests() {
     for call in openCalls where call.countedBytes > 0 { refuse(call, RequestBudget.refusal) }
-    for exchange in openExchanges where exchange.countedBytes > 0 { exchange.refuseForOthers() }
+    for exchange in openExchanges where exchange.countedBytes > 0 { exchange.rejectAsOverloaded() }
     shortRequests = []
   }
 
@@ -55,7 +55,7 @@ extension HTTP2ServerSession {
     // This includes calls that are starved because the client does not read its responses, but not those that the
     // server has paused.
     for call in openCalls where !call.isFinished && call.isIncomplete {
-      if call.state.awaitsRoom || call.state.isPaused { continue }
+      if call.state.awaitsBudget || call.state.isPaused { continue }
       if call.allowance?.hasStalled(at: call.input.assembler.heldBytes, instant) == true {
         refuse(call, RequestBudget.refusal)
       }

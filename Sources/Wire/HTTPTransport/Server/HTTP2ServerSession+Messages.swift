@@ -21,7 +21,7 @@ extension HTTP2ServerSession {
       }
     } catch { refusal = error }
     if refusal == nil, call.allowance == nil, call.input.assembler.isLong, !call.isFinished {
-      refusal = askForRoom(for: call)
+      refusal = reserveBudget(for: call)
     }
     call.recount()
     if let refusal { refuse(call, refusal) }
@@ -47,7 +47,7 @@ extension HTTP2ServerSession {
   func dropInput(of call: ServerCall) {
     consumeConnection(call.input.unreturned)
     call.input = RequestMessageBuffer(limit: 0)
-    call.state.awaitsRoom = false
+    call.state.awaitsBudget = false
     call.allowance = nil
     call.recount()
   }

@@ -6,12 +6,12 @@ extension HTTP2ServerSession {
   func submitHeaders(_ call: ServerCall, _ extra: Headers) {
     call.state.hasSentHeaders = true
     let constant =
-      call.state.compressesAnswers
+      call.state.compressesResponses
       ? ConstantHeaders.compressedResponse : ConstantHeaders.grpcResponse
     var block = HeaderBlock.constant(constant)
     if !extra.isEmpty {
       var fields: Headers = [(":status", "200"), ("content-type", "application/grpc")]
-      if call.state.compressesAnswers { fields.append("grpc-encoding", "gzip") }
+      if call.state.compressesResponses { fields.append("grpc-encoding", "gzip") }
       fields.append(extra)
       block = .fields(fields)
     }
@@ -21,7 +21,7 @@ extension HTTP2ServerSession {
   /// Returns whether a message of this size is compressed. Compression blocks the event loop for up to 20 µs per KiB,
   /// so large messages are sent uncompressed, which gRPC allows per message.
   func compresses(_ count: Int, on call: ServerCall) -> Bool {
-    call.state.compressesAnswers && count <= TransportLimits.wholeAnswerBytes
+    call.state.compressesResponses && count <= TransportLimits.wholeAnswerBytes
   }
 
   /// Sends a message; the last one ends the call with OK.
@@ -34,7 +34,7 @@ extension HTTP2ServerSession {
     call.output.append(body, isCompressed ? .gzip : .identity)
     call.route.metrics?.sentMessages.add(1, ordering: .relaxed)
     if isLast { noteSuccess(of: call) }
-    goOn(call)
+    scheduleSend(call)
   }
 
   /// Sends a lazily encoded message. With `isLast` the call ends with OK.
@@ -47,7 +47,7 @@ extension HTTP2ServerSession {
     call.output.append(source)
     call.route.metrics?.sentMessages.add(1, ordering: .relaxed)
     if isLast { noteSuccess(of: call) }
-    goOn(call)
+    scheduleSend(call)
   }
 
   private func noteSuccess(of call: ServerCall) {
@@ -64,7 +64,7 @@ extension HTTP2ServerSession {
     if call.state.hasSentHeaders {
       if !isPlain { call.trailers = .grpcTrailers(status, trailers) }
       call.state.endsWithTrailers = true
-      goOn(call)
+      scheduleSend(call)
     } else {
       var fields: Headers = [(":status", "200"), ("content-type", "application/grpc")]
       fields.append(.grpcTrailers(status, trailers))
@@ -73,7 +73,7 @@ extension HTTP2ServerSession {
     }
   }
 
-  private func goOn(_ call: ServerCall) {
+  private func scheduleSend(_ call: ServerCall) {
     if call.state.isDeferred {
       call.state.isDeferred = false
       resume(stream: call.streamID)

@@ -61,7 +61,7 @@ struct PingPolicy {
 
   private var strikes = 0
   private var lastPing: NIODeadline?
-  private var mayResetStrikes = false
+  private var shouldResetStrikes = false
   private var lastActivity = NIODeadline.distantPast
   private var pingSentAt: NIODeadline?
   private(set) var nextWake = NIODeadline.distantFuture
@@ -79,15 +79,15 @@ struct PingPolicy {
   }
 
   /// Sending data makes the client's pings legitimate again.
-  mutating func didSendData() { mayResetStrikes = true }
+  mutating func didSendData() { shouldResetStrikes = true }
 
   /// Records a client's ping, and returns whether it exceeds the limit.
   mutating func isExcessive(
     at instant: NIODeadline, isIdle: Bool, _ policy: KeepalivePolicy
   ) -> Bool {
     defer { lastPing = instant }
-    if mayResetStrikes {
-      mayResetStrikes = false
+    if shouldResetStrikes {
+      shouldResetStrikes = false
       strikes = 0
       return false
     }

@@ -71,13 +71,13 @@ final class HTTP2ServerSession: HTTP2Session {
   override var bytesToSend: Int { bufferedBytes }
 
   /// Returns whether a stream with `count` unsent bytes may buffer more.
-  func mayBuffer(_ count: Int) -> Bool {
+  func canBuffer(_ count: Int) -> Bool {
     count < TransportLimits.streamBufferBytes
       && bufferedBytes < TransportLimits.connectionBufferBytes
   }
 
   /// The unsent response bytes at which further requests are left unread.
-  private var answerLimit: Int {
+  private var responseLimit: Int {
     budget.isExceeded
       ? TransportLimits.connectionBufferBytes : TransportLimits.connectionAnswerBytes
   }
@@ -154,7 +154,7 @@ final class HTTP2ServerSession: HTTP2Session {
     }
     if request.encoding == .gzip {
       call.state.readsGzip = true
-      call.state.compressesAnswers = request.acceptsGzip
+      call.state.compressesResponses = request.acceptsGzip
     }
     if route.unary != nil { return }
     switch route.resolution {
@@ -186,7 +186,7 @@ final class HTTP2ServerSession: HTTP2Session {
       return
     }
     if bufferedBytes >= TransportLimits.connectionBufferBytes, !call.state.isStarved,
-      bufferedBytes >= answerLimit
+      bufferedBytes >= responseLimit
     {
       call.state.isStarved = true
       waiting.append(call)
@@ -195,8 +195,8 @@ final class HTTP2ServerSession: HTTP2Session {
     if call.mustHold {
       call.state.hasInput = true
       // Credit the connection's window now, so that a request that waits for budget does not block other streams.
-      if call.state.awaitsRoom { consumeConnection(bytes.count) }
-      unsafe call.input.hold(bytes, isReturned: call.state.awaitsRoom)
+      if call.state.awaitsBudget { consumeConnection(bytes.count) }
+      unsafe call.input.hold(bytes, isReturned: call.state.awaitsBudget)
       return
     }
     if !call.state.hasInput,
@@ -281,8 +281,8 @@ final class HTTP2ServerSession: HTTP2Session {
 
   /// Notifies handlers that have become writable, and resumes starved requests.
   override func didProduce() -> Bool {
-    let readsOn = !waiting.isEmpty && bufferedBytes < answerLimit / 2
-    if mayBeWritable.isEmpty && !readsOn { return false }
+    let resumesReading = !waiting.isEmpty && bufferedBytes < responseLimit / 2
+    if mayBeWritable.isEmpty && !resumesReading { return false }
     let candidates = mayBeWritable
     mayBeWritable = []
     for stream in candidates {
@@ -295,11 +295,11 @@ final class HTTP2ServerSession: HTTP2Session {
       case nil: continue
       }
     }
-    if readsOn {
+    if resumesReading {
       let calls = waiting
       waiting = []
       for (index, call) in calls.enumerated() {
-        if bufferedBytes >= answerLimit {
+        if bufferedBytes >= responseLimit {
           waiting.append(contentsOf: calls[index...])
           break
         }
@@ -332,7 +332,7 @@ final class HTTP2ServerSession: HTTP2Session {
     case .call(let call):
       dropOutput(of: call)
       if !call.isFinished {
-        if resets.count(now()) { calmDown("too_many_resets") }
+        if resets.count(now()) { sendEnhanceYourCalm("too_many_resets") }
         count(call, endedWith: .cancelled)
         call.cancel(CallStatus(.cancelled, "context canceled"))
       }
@@ -342,7 +342,7 @@ final class HTTP2ServerSession: HTTP2Session {
       call.session = nil
     case .exchange(let exchange):
       bufferedBytes -= exchange.output.byteCount
-      if !exchange.isAnswered, resets.count(now()) { calmDown("too_many_resets") }
+      if !exchange.hasResponded, resets.count(now()) { sendEnhanceYourCalm("too_many_resets") }
       exchange.close()
     }
   }
@@ -354,7 +354,7 @@ final class HTTP2ServerSession: HTTP2Session {
       pings.didSendData()
     }
     if pings.isExcessive(at: now(), isIdle: isIdle, configuration.keepalive) {
-      calmDown("too_many_pings")
+      sendEnhanceYourCalm("too_many_pings")
     }
   }
 
@@ -370,11 +370,11 @@ final class HTTP2ServerSession: HTTP2Session {
   }
 
   override func didReceiveIdleFrame() {
-    if idleFrames.count(now()) { calmDown("too_many_idle_frames") }
+    if idleFrames.count(now()) { sendEnhanceYourCalm("too_many_idle_frames") }
   }
 
   /// Closes the connection of an abusive client with ENHANCE_YOUR_CALM.
-  func calmDown(_ text: String) {
+  func sendEnhanceYourCalm(_ text: String) {
     if closesAfterFlush { return }
     submitGoAway(NGHTTP2_ENHANCE_YOUR_CALM, text)
     closesAfterFlush = true

@@ -9,7 +9,7 @@ public final class HTTPServer: Sendable {
   private let group: MultiThreadedEventLoopGroup
   /// Whether the server shuts the group down.
   private let ownsGroup: Bool
-  private let outboxes: [ObjectIdentifier: EventLoopMailbox]
+  private let mailboxes: [ObjectIdentifier: EventLoopMailbox]
   private let connections = ConnectionRegistry()
   private let budget: ResponseBudget
   private let requests: RequestBudget
@@ -51,17 +51,17 @@ public final class HTTPServer: Sendable {
   ) {
     budget = ResponseBudget(limit: heldBytes)
     requests = RequestBudget(
-      limit: requestBytes, answerLimit: wholeAnswerBytes, metrics: metrics
+      limit: requestBytes, responseLimit: wholeAnswerBytes, metrics: metrics
     ) { [connections] budget in
       Self.endStalledRequests(budget, connections, group.next())
     }
     self.group = group
     self.ownsGroup = ownsGroup
-    var outboxes: [ObjectIdentifier: EventLoopMailbox] = [:]
+    var mailboxes: [ObjectIdentifier: EventLoopMailbox] = [:]
     for loop in group.makeIterator() {
-      outboxes[ObjectIdentifier(loop)] = EventLoopMailbox(eventLoop: loop)
+      mailboxes[ObjectIdentifier(loop)] = EventLoopMailbox(eventLoop: loop)
     }
-    self.outboxes = outboxes
+    self.mailboxes = mailboxes
   }
 
   /// Starts listening.
@@ -70,13 +70,13 @@ public final class HTTPServer: Sendable {
     to address: ListenAddress, configuration: ServerConfiguration
   ) async throws(TransportError) -> ListenAddress {
     let acceptor = try ConnectionAcceptor(
-      configuration: configuration, outboxes: outboxes, registry: connections,
+      configuration: configuration, mailboxes: mailboxes, registry: connections,
       budget: budget, requests: requests)
     let bootstrap = ServerBootstrap(group: group)
       .serverChannelOption(.backlog, value: Self.backlog)
       .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
       .childChannelOption(.maxMessagesPerRead, value: 4)
-      // Otherwise SwiftNIO closes each disconnected connection immediately, however many there are. See `ClosingTurns`.
+      // Otherwise SwiftNIO closes each disconnected connection immediately, however many there are. See `CloseScheduler`.
       .childChannelOption(.allowRemoteHalfClosure, value: true)
       .childChannelOption(
         .writeBufferWaterMark,

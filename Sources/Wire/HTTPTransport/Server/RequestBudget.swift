@@ -15,14 +15,14 @@ final class RequestBudget: Sendable {
     /// The round-robin round. Each request of a connection is in a later round than its previous one. No request joins
     /// the current round, because newcomers could then starve the next one.
     var round = 0
-    var onRoom: @Sendable () -> Void
+    var onGranted: @Sendable () -> Void
   }
 
   private struct State {
     var held = 0
     /// Bytes reserved for fully buffered responses. They never block requests, because clients may read them
     /// arbitrarily slowly.
-    var heldAnswers = 0
+    var heldResponses = 0
     /// Bytes reserved by requests that wait for other clients, as for a lock. They must not block those clients'
     /// requests.
     var heldAside = 0
@@ -32,7 +32,7 @@ final class RequestBudget: Sendable {
     var round = 0
     var lastNumber: UInt64 = 0
     /// Whether the periodic check for stalled uploads is running.
-    var isLookedAfter = false
+    var isMonitored = false
 
     /// A request above the limit is admitted if it is the only one.
     func hasRoom(for bytes: Int, _ limit: Int) -> Bool { held == 0 || bytes <= limit - held }
@@ -55,12 +55,12 @@ final class RequestBudget: Sendable {
     /// A part of a request's reservation. The request keeps the rest.
     case part
     case requestAside
-    case answer
+    case response
   }
 
   private let limit: Int
   /// The limit for fully buffered responses.
-  private let answerLimit: Int
+  private let responseLimit: Int
   /// The HTTP/2 stream window, which is about the memory that a queued request uses.
   let windowBytes: Int
   private let state = Mutex(State())
@@ -74,7 +74,7 @@ final class RequestBudget: Sendable {
   /// The error for a rejected request, as a gRPC status and as the body of an HTTP 429.
   static let refusal = CallStatus(
     .resourceExhausted, "the server has too many long or incomplete requests; try again later")
-  static let answer = (contentType: "text/plain", body: Bytes("\(refusal.message)\n".utf8))
+  static let response = (contentType: "text/plain", body: Bytes("\(refusal.message)\n".utf8))
 
   /// Returns the headers of an error response. Kubernetes clients retry a 429 that has `Retry-After`.
   static func headers(of status: Int, _ contentType: String) -> Headers {
@@ -85,14 +85,14 @@ final class RequestBudget: Sendable {
 
   /// - Parameters:
   ///   - limit: the budget in bytes. Queued requests use at most as much again.
-  ///   - answerLimit: the budget for fully buffered responses.
+  ///   - responseLimit: the budget for fully buffered responses.
   ///   - onWait: called when a request is queued, and not again until `isAwaited` has returned false.
   init(
-    limit: Int, answerLimit: Int = .max, metrics: TransportMetrics = TransportMetrics(),
+    limit: Int, responseLimit: Int = .max, metrics: TransportMetrics = TransportMetrics(),
     onWait: @escaping @Sendable (RequestBudget) -> Void = { _ in }
   ) {
     self.limit = limit
-    self.answerLimit = answerLimit
+    self.responseLimit = responseLimit
     self.metrics = metrics
     self.onWait = onWait
     windowBytes = min(TransportLimits.streamWindowBytes, max(Self.shortestWindow, limit / 512))
@@ -101,8 +101,8 @@ final class RequestBudget: Sendable {
   /// Returns whether requests are queued.
   func isAwaited() -> Bool {
     state.withLock {
-      $0.isLookedAfter = !$0.waiting.isEmpty
-      return $0.isLookedAfter
+      $0.isMonitored = !$0.waiting.isEmpty
+      return $0.isMonitored
     }
   }
 
@@ -111,11 +111,11 @@ final class RequestBudget: Sendable {
   /// Reserves budget for a request.
   /// - Parameters:
   ///   - connection: the sender, or nil for a connection with one request at a time.
-  ///   - onRoom: called on any thread when a queued reservation is granted.
+  ///   - onGranted: called on any thread when a queued reservation is granted.
   /// - Returns: the reservation, which may be queued, or nil if the queue is full.
   func ask(
     for bytes: Int, from connection: ObjectIdentifier? = nil,
-    onRoom: @escaping @Sendable () -> Void
+    onGranted: @escaping @Sendable () -> Void
   ) -> RequestAllowance? {
     let waitingMax = limit / windowBytes
     var isFirst = false
@@ -126,12 +126,12 @@ final class RequestBudget: Sendable {
         state.held += bytes
       } else {
         let new = Waiter(
-          number: state.lastNumber, bytes: bytes, connection: connection, onRoom: onRoom)
+          number: state.lastNumber, bytes: bytes, connection: connection, onGranted: onGranted)
         guard state.append(new, max: waitingMax) else { return nil }
         metrics.delayedRequests.add(1, ordering: .relaxed)
         metrics.waitingRequests.add(1, ordering: .relaxed)
-        isFirst = !state.isLookedAfter
-        state.isLookedAfter = true
+        isFirst = !state.isMonitored
+        state.isMonitored = true
       }
       return RequestAllowance(self, .request(state.lastNumber), bytes, isWaiting: !hasRoom)
     }
@@ -140,14 +140,14 @@ final class RequestBudget: Sendable {
   }
 
   /// Reserves budget for a fully buffered response and its JSON encoding. Returns nil if it does not fit.
-  func takeForAnswer(_ bytes: Int) -> RequestAllowance? {
-    if bytes > answerLimit / 3 { return nil }
+  func takeForResponse(_ bytes: Int) -> RequestAllowance? {
+    if bytes > responseLimit / 3 { return nil }
     let bytes = 3 * bytes
     return state.withLock { state -> RequestAllowance? in
-      let held = state.held + state.heldAside + state.heldAnswers
-      guard bytes <= answerLimit - held else { return nil }
-      state.heldAnswers += bytes
-      return RequestAllowance(self, .answer, bytes, isWaiting: false)
+      let held = state.held + state.heldAside + state.heldResponses
+      guard bytes <= responseLimit - held else { return nil }
+      state.heldResponses += bytes
+      return RequestAllowance(self, .response, bytes, isWaiting: false)
     }
   }
 
@@ -178,14 +178,14 @@ final class RequestBudget: Sendable {
       state.heldAside += bytes
       return true
     }
-    if hasRoom { giveBack(.part, bytes) }
+    if hasRoom { release(.part, bytes) }
     return hasRoom
   }
 
-  fileprivate func giveBack(_ holder: Holder, _ bytes: Int) {
+  fileprivate func release(_ holder: Holder, _ bytes: Int) {
     var number: UInt64?
     switch holder {
-    case .answer: return state.withLock { $0.heldAnswers -= bytes }
+    case .response: return state.withLock { $0.heldResponses -= bytes }
     case .requestAside: return state.withLock { $0.heldAside -= bytes }
     case .part: break
     case .request(let own): number = own
@@ -195,8 +195,8 @@ final class RequestBudget: Sendable {
       defer {
         metrics.waitingRequests.subtract(before - state.waiting.count, ordering: .relaxed)
       }
-      if let place = state.waiting.firstIndex(where: { $0.number == number }) {
-        state.waiting.remove(at: place)
+      if let index = state.waiting.firstIndex(where: { $0.number == number }) {
+        state.waiting.remove(at: index)
       } else {
         state.held -= bytes
       }
@@ -209,7 +209,7 @@ final class RequestBudget: Sendable {
       defer { state.waiting.removeFirst(count) }
       return Array(state.waiting.prefix(count))
     }
-    for waiter in next { waiter.onRoom() }
+    for waiter in next { waiter.onGranted() }
   }
 }
 
@@ -220,7 +220,7 @@ final class RequestAllowance: @unchecked Sendable {
   private let budget: RequestBudget
   private var holder: RequestBudget.Holder
   private var bytes: Int
-  /// Whether the reservation is still queued. The `onRoom` callback's target clears this.
+  /// Whether the reservation is still queued. The `onGranted` callback's target clears this.
   var isWaiting: Bool
   /// The last observed upload progress and its time, and the time of the first check.
   private var seen = -1
@@ -234,7 +234,7 @@ final class RequestAllowance: @unchecked Sendable {
     self.isWaiting = isWaiting
   }
 
-  deinit { budget.giveBack(holder, bytes) }
+  deinit { budget.release(holder, bytes) }
 
   /// Returns whether the reservation covers `count` bytes.
   func covers(_ count: Int) -> Bool { count <= bytes }
@@ -242,7 +242,7 @@ final class RequestAllowance: @unchecked Sendable {
   /// Shrinks the reservation to the actual length of a complete request, which may not have declared its length.
   func settle(at length: Int) {
     guard length < bytes else { return }
-    budget.giveBack(.part, bytes - length)
+    budget.release(.part, bytes - length)
     bytes = length
   }
 
@@ -268,10 +268,10 @@ final class RequestAllowance: @unchecked Sendable {
 
 extension HTTPRequest {
   /// The declared `content-length`, if any.
-  var saidLength: Int? {
+  var declaredLength: Int? {
     headers.first(named: "content-length").flatMap(RequestHeaderRules.length)
   }
 
   /// Returns the declared length capped at `limit`, or `limit` if there is none.
-  func lengthToExpect(_ limit: Int) -> Int { min(limit, saidLength ?? limit) }
+  func lengthToExpect(_ limit: Int) -> Int { min(limit, declaredLength ?? limit) }
 }

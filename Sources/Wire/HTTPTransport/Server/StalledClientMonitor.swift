@@ -24,7 +24,7 @@ final class StalledClientMonitor: @unchecked Sendable {
   private var takenAt = NIODeadline.distantPast
   /// The progress at the last throughput check.
   private var pace = (taken: 0, at: NIODeadline.distantPast)
-  private var isLooking = false
+  private var isCheckScheduled = false
   private var isFinishing = false
   private var hasClosedOutput = false
   /// Whether the client has closed its side, and may still read.
@@ -32,10 +32,10 @@ final class StalledClientMonitor: @unchecked Sendable {
 
   /// The backlog that is tolerated indefinitely.
   private static let negligibleBytes = 65_536
-  private static let lookInterval = TimeAmount.seconds(1)
+  private static let checkInterval = TimeAmount.seconds(1)
   /// How long a client may read nothing: normally, and while the response budget is exceeded.
-  private static let patience = TimeAmount.lasting(Double(TransportLimits.stalledClientSeconds))
-  private static let shortPatience = TimeAmount.seconds(1)
+  private static let stallTimeout = TimeAmount.lasting(Double(TransportLimits.stalledClientSeconds))
+  private static let shortStallTimeout = TimeAmount.seconds(1)
   /// The interval of the minimum throughput check, which applies only while the budget is exceeded. It keeps a client
   /// from pinning a response forever by reading a few bytes at a time.
   private static let paceInterval = TimeAmount.seconds(10)
@@ -60,11 +60,11 @@ final class StalledClientMonitor: @unchecked Sendable {
   func note(sent: Int, waiting: Int) {
     (sentBytes, waitingBytes) = (sent, waiting)
     if waiting != accountedBytes { account(waiting) }
-    if isLooking || waiting <= Self.negligibleBytes && channel.isWritable { return }
-    isLooking = true
+    if isCheckScheduled || waiting <= Self.negligibleBytes && channel.isWritable { return }
+    isCheckScheduled = true
     (taken, takenAt) = (sentBytes - restBytes, channel.eventLoop.now)
     pace = (taken, takenAt)
-    channel.eventLoop.scheduleTask(in: Self.lookInterval) { self.look() }
+    channel.eventLoop.scheduleTask(in: Self.checkInterval) { self.check() }
   }
 
   /// Releases the connection's share of the budget after it has closed.
@@ -80,15 +80,15 @@ final class StalledClientMonitor: @unchecked Sendable {
     (try? channel.syncOptions?.getOption(.bufferedWritableBytes)) ?? 0
   }
 
-  private func look() {
+  private func check() {
     guard channel.isActive, !isFinishing else { return }
-    isLooking = false
+    isCheckScheduled = false
     let buffered = bufferedBytes
     account(waitingBytes + buffered)
     if waitingBytes + buffered <= Self.negligibleBytes { return }
-    if hasStalled(sentBytes - restBytes) { return cutOff() }
-    isLooking = true
-    channel.eventLoop.scheduleTask(in: Self.lookInterval) { self.look() }
+    if hasStalled(sentBytes - restBytes) { return disconnect() }
+    isCheckScheduled = true
+    channel.eventLoop.scheduleTask(in: Self.checkInterval) { self.check() }
   }
 
   private func hasStalled(_ position: Int) -> Bool {
@@ -102,10 +102,10 @@ final class StalledClientMonitor: @unchecked Sendable {
       (taken, takenAt) = (position, now)
       return false
     }
-    return now - takenAt >= (budget.isExceeded ? Self.shortPatience : Self.patience)
+    return now - takenAt >= (budget.isExceeded ? Self.shortStallTimeout : Self.stallTimeout)
   }
 
-  private func cutOff() {
+  private func disconnect() {
     onStall()
     channel.closeAtOnce()
   }
@@ -116,7 +116,7 @@ final class StalledClientMonitor: @unchecked Sendable {
   /// written.
   func finish() {
     if isFinishing { return }
-    (isLooking, isFinishing) = (true, true)
+    (isCheckScheduled, isFinishing) = (true, true)
     (taken, takenAt) = (-1, channel.eventLoop.now)
     pace = (restBytes, takenAt)
     awaitEnd()
@@ -142,7 +142,7 @@ final class StalledClientMonitor: @unchecked Sendable {
     let rest = restBytes
     let now = channel.eventLoop.now
     if rest == 0, taken == 0, now - takenAt >= Self.linger { return channel.closeAtOnce() }
-    if rest > 0, hasStalled(rest) { return cutOff() }
+    if rest > 0, hasStalled(rest) { return disconnect() }
     if rest == 0, taken != 0 { (taken, takenAt) = (0, now) }
     channel.eventLoop.scheduleTask(in: Self.endInterval) { self.awaitEnd() }
   }

@@ -6,46 +6,46 @@ internal import Primitives
 /// concurrent streams, and shrinks when it becomes empty.
 @safe
 final class StreamTable<Stream> {
-  private struct Place {
+  private struct Slot {
     /// The stream ID, or 0 for a free slot.
     var number: Int32
     var stream: Stream?
   }
 
-  private var places: UnsafeMutableBufferPointer<Place>
+  private var slots: UnsafeMutableBufferPointer<Slot>
   private(set) var count = 0
 
-  private static var fewestPlaces: Int { 16 }
+  private static var minimumSlots: Int { 16 }
 
-  init() { unsafe places = Self.allocate(Self.fewestPlaces) }
+  init() { unsafe slots = Self.allocate(Self.minimumSlots) }
 
-  deinit { unsafe Self.free(places) }
+  deinit { unsafe Self.free(slots) }
 
   /// Setting nil removes the stream.
   subscript(number: Int32) -> Stream? {
     get {
-      let place = find(number)
-      return unsafe places[place].stream
+      let slot = find(number)
+      return unsafe slots[slot].stream
     }
     set {
-      let place = find(number)
-      let isOpen = unsafe places[place].number != 0
+      let slot = find(number)
+      let isOpen = unsafe slots[slot].number != 0
       if let newValue {
         invariant(number > 0, "stream \(number)")
-        unsafe places[place] = Place(number: number, stream: newValue)
+        unsafe slots[slot] = Slot(number: number, stream: newValue)
         if isOpen { return }
         count += 1
-        if unsafe count * 2 > places.count { unsafe rebuild(places: places.count * 2) }
+        if unsafe count * 2 > slots.count { unsafe rebuild(slots: slots.count * 2) }
       } else if isOpen {
-        remove(place)
+        remove(slot)
       }
     }
   }
 
   func removeValue(forKey number: Int32) -> Stream? {
-    let place = find(number)
-    guard let stream = unsafe places[place].stream else { return nil }
-    remove(place)
+    let slot = find(number)
+    guard let stream = unsafe slots[slot].stream else { return nil }
+    remove(slot)
     return stream
   }
 
@@ -53,8 +53,8 @@ final class StreamTable<Stream> {
   var numbers: [Int32] {
     var found: [Int32] = []
     found.reserveCapacity(count)
-    for place in unsafe places.indices where unsafe places[place].number != 0 {
-      unsafe found.append(places[place].number)
+    for slot in unsafe slots.indices where unsafe slots[slot].number != 0 {
+      unsafe found.append(slots[slot].number)
     }
     return found.sorted()
   }
@@ -62,60 +62,60 @@ final class StreamTable<Stream> {
   /// Returns the slot of a stream, or the free slot where it belongs.
   @inline(__always)
   private func find(_ number: Int32) -> Int {
-    let mask = unsafe places.count - 1
-    var place = home(of: number, mask)
-    while unsafe places[place].number != number, unsafe places[place].number != 0 {
-      place = (place + 1) & mask
+    let mask = unsafe slots.count - 1
+    var slot = home(of: number, mask)
+    while unsafe slots[slot].number != number, unsafe slots[slot].number != 0 {
+      slot = (slot + 1) & mask
     }
-    return place
+    return slot
   }
 
   /// Drops the lowest bit, because client stream IDs are odd.
   @inline(__always)
   private func home(of number: Int32, _ mask: Int) -> Int { Int(number >> 1) & mask }
 
-  private func remove(_ place: Int) {
+  private func remove(_ slot: Int) {
     count -= 1
-    if count == 0, unsafe places.count > Self.fewestPlaces {
-      rebuild(places: Self.fewestPlaces)
+    if count == 0, unsafe slots.count > Self.minimumSlots {
+      rebuild(slots: Self.minimumSlots)
       return
     }
     // Backward-shift deletion: move later entries into the hole, unless that would put them before their home slot.
-    let mask = unsafe places.count - 1
-    var hole = place
-    var next = (place + 1) & mask
-    while unsafe places[next].number != 0 {
-      let distance = unsafe (next - home(of: places[next].number, mask)) & mask
+    let mask = unsafe slots.count - 1
+    var hole = slot
+    var next = (slot + 1) & mask
+    while unsafe slots[next].number != 0 {
+      let distance = unsafe (next - home(of: slots[next].number, mask)) & mask
       if distance >= (next - hole) & mask {
-        unsafe places[hole] = places[next]
+        unsafe slots[hole] = slots[next]
         hole = next
       }
       next = (next + 1) & mask
     }
-    unsafe places[hole] = Place(number: 0, stream: nil)
+    unsafe slots[hole] = Slot(number: 0, stream: nil)
   }
 
   /// Rehashes into a table of a new size. If `count` is 0, the stream that `remove` is deleting is dropped.
-  private func rebuild(places newCount: Int) {
-    let old = unsafe places
-    unsafe places = Self.allocate(newCount)
+  private func rebuild(slots newCount: Int) {
+    let old = unsafe slots
+    unsafe slots = Self.allocate(newCount)
     if count > 0 {
-      for place in old.indices where unsafe old[place].number != 0 {
-        let target = unsafe find(old[place].number)
-        unsafe places[target] = old[place]
+      for slot in old.indices where unsafe old[slot].number != 0 {
+        let target = unsafe find(old[slot].number)
+        unsafe slots[target] = old[slot]
       }
     }
     unsafe Self.free(old)
   }
 
-  private static func allocate(_ count: Int) -> UnsafeMutableBufferPointer<Place> {
-    let places = UnsafeMutableBufferPointer<Place>.allocate(capacity: count)
-    unsafe places.initialize(repeating: Place(number: 0, stream: nil))
-    return unsafe places
+  private static func allocate(_ count: Int) -> UnsafeMutableBufferPointer<Slot> {
+    let slots = UnsafeMutableBufferPointer<Slot>.allocate(capacity: count)
+    unsafe slots.initialize(repeating: Slot(number: 0, stream: nil))
+    return unsafe slots
   }
 
-  private static func free(_ places: UnsafeMutableBufferPointer<Place>) {
-    unsafe places.deinitialize()
-    unsafe places.deallocate()
+  private static func free(_ slots: UnsafeMutableBufferPointer<Slot>) {
+    unsafe slots.deinitialize()
+    unsafe slots.deallocate()
   }
 }

@@ -32,7 +32,7 @@ final class ReloadingServerTLS: Sendable {
   /// verified without them.
   private let intermediates = Mutex<[Bytes]>([])
   private let connections = ClientCertificateConnections()
-  private let notices = RareNotices()
+  private let notices = NoticeThrottle()
 
   init(_ configuration: ServerConfiguration, _ options: TLSConfiguration) throws(TransportError) {
     self.options = options

@@ -82,7 +82,7 @@ struct PeerPortTests {
     do {
       let connection = try await port.connect(as: caller.certificate)
       let hello = PeerHello(
-        cluster: caller.cluster, from: caller.from, to: to, protocols: PeerProtocol.spoken,
+        cluster: caller.cluster, from: caller.from, to: to, protocols: PeerProtocol.supported,
         version: "test")
       let answer = try await connection.unary(PeerPath.hello, message: hello.encoded())
       await connection.close()
@@ -113,7 +113,7 @@ struct PeerPortTests {
       let connection = try await port.connect(as: caller.certificate)
       if greets {
         let hello = PeerHello(
-          cluster: caller.cluster, from: caller.from, to: to, protocols: PeerProtocol.spoken,
+          cluster: caller.cluster, from: caller.from, to: to, protocols: PeerProtocol.supported,
           version: "test")
         _ = try await connection.unary(PeerPath.hello, message: hello.encoded())
       }
@@ -209,7 +209,7 @@ struct PeerPortTests {
 
     let connection = try await port.connect(as: "member")
     let hello = PeerHello(
-      cluster: cluster, from: member, to: to, protocols: PeerProtocol.spoken, version: "test")
+      cluster: cluster, from: member, to: to, protocols: PeerProtocol.supported, version: "test")
     _ = try await connection.unary(PeerPath.hello, message: hello.encoded())
     let identity = StreamIdentity(cluster: cluster, from: member, to: to, protocolNumber: 3)
     let answered = Mutex(false)

@@ -7,22 +7,22 @@ internal import NIOCore
 /// during another's slice and starve the sockets, so all share a single timer.
 ///
 /// `@unchecked Sendable`: confined to the event loop.
-final class LoopTurns: @unchecked Sendable {
-  private struct Turn {
-    let take: () -> Void
+final class TimeSlicer: @unchecked Sendable {
+  private struct Slice {
+    let run: () -> Void
   }
 
   /// Without an event loop, no slice ever runs.
   let eventLoop: (any EventLoop)?
   /// A FIFO queue with at most one entry for each kind of work.
-  private var waiting = CircularBuffer<Turn>()
+  private var waiting = CircularBuffer<Slice>()
   private var isScheduled = false
 
   init(_ eventLoop: (any EventLoop)?) { self.eventLoop = eventLoop }
 
-  /// Calls `take` after the slices that are already queued, and after a poll of the sockets.
-  func wait(_ take: @escaping () -> Void) {
-    waiting.append(Turn(take: take))
+  /// Calls `run` after the slices that are already queued, and after a poll of the sockets.
+  func wait(_ run: @escaping () -> Void) {
+    waiting.append(Slice(run: run))
     schedule()
   }
 
@@ -32,12 +32,12 @@ final class LoopTurns: @unchecked Sendable {
     // The slice must not be due yet when the loop checks for more tasks. SwiftNIO runs a batch of tasks and only then
     // releases their captures, such as a closed connection, which takes time. So the delay starts two batches later.
     eventLoop.execute {
-      eventLoop.execute { eventLoop.scheduleTask(in: .microseconds(20)) { self.take() } }
+      eventLoop.execute { eventLoop.scheduleTask(in: .microseconds(20)) { self.run() } }
     }
   }
 
-  private func take() {
-    waiting.removeFirst().take()
+  private func run() {
+    waiting.removeFirst().run()
     // Schedule only now, so that the delay counts from the end of this slice.
     isScheduled = false
     schedule()

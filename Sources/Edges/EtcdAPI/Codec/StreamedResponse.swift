@@ -9,10 +9,10 @@ internal import Primitives
 /// are accounted for by `MemoryShare`.
 ///
 /// `@unchecked Sendable`: created on one thread, and then confined to its call's event loop.
-final class StreamedAnswer: StreamedMessage, @unchecked Sendable {
+final class StreamedResponse: StreamedMessage, @unchecked Sendable {
   let count: Int
   /// The parts after `pending` and `records`, in reverse order.
-  private var parts: [AnswerParts.Part]
+  private var parts: [ResponseParts.Part]
   /// The unwritten records of the current part, in reverse order, so that each is released as soon as it is written.
   private var records: [Record] = []
   private var field: UInt64 = 0
@@ -26,12 +26,12 @@ final class StreamedAnswer: StreamedMessage, @unchecked Sendable {
   /// `length` is the size of the whole response. If it is nil, computing it visits every record.
   init(
     _ result: some EncodedResult, header: ResponseHeader, length: Int? = nil,
-    elsewhere: @escaping RecordRelease.Elsewhere
+    offload: @escaping RecordRelease.Offload
   ) {
     count = length ?? result.length(header)
     memory = result.memoryShares
-    release = RecordRelease(elsewhere: elsewhere)
-    var sink = AnswerParts()
+    release = RecordRelease(offload: offload)
+    var sink = ResponseParts()
     result.append(header, to: &sink)
     parts = sink.finish()
     parts.reverse()
@@ -76,7 +76,7 @@ final class StreamedAnswer: StreamedMessage, @unchecked Sendable {
 }
 
 /// Splits a response into parts: records stay unencoded, and everything else is encoded.
-private struct AnswerParts: AnswerSink {
+private struct ResponseParts: ResponseSink {
   enum Part: Sendable {
     case bytes(Bytes)
     /// The records in reverse order.

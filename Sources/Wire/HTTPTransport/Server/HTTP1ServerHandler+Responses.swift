@@ -7,7 +7,7 @@ internal import Synchronization
 extension HTTP1ServerHandler: HTTPResponseSink {
   var isWritable: Bool {
     // Check `context` too: a producer whose write has detected a disconnect would otherwise keep writing.
-    context != nil && output.byteCount == 0 && !waitsForTurn && channel.isWritable
+    context != nil && output.byteCount == 0 && !waitsForSlice && channel.isWritable
   }
 
   func begin(status: Int, headers: Headers, bodyLength: Int?) {
@@ -28,9 +28,9 @@ extension HTTP1ServerHandler: HTTPResponseSink {
     if isShuttingDown || isStreamed && !knowsChunks { keepsAlive = false }
     let room = 512 + headers.byteCount + 4 * headers.count
     // Use a local variable: mutating a property across calls would add dynamic exclusivity checks.
-    var head = mailbox.answerBuffer(room + min(bodyLength ?? 0, WriteTurns.writeBytes))
+    var head = mailbox.responseBuffer(room + min(bodyLength ?? 0, WriteScheduler.writeBytes))
     _ = unsafe head.writeWithUnsafeMutableBytes(minimumWritableBytes: room) { target in
-      var text = unsafe HeadText(target)
+      var text = unsafe ResponseHeadWriter(target)
       text.append(status, version)
       unsafe headers.visit { name, value in
         unsafe text.append(name: name, value: value)
@@ -63,14 +63,14 @@ extension HTTP1ServerHandler: HTTPResponseSink {
   }
 
   func respond(status: Int, headers: Headers, body: Bytes) {
-    if respondAtOnce(status, headers, body.span) { return }
+    if respondInOneWrite(status, headers, body.span) { return }
     begin(status: status, headers: headers, bodyLength: body.count)
     write(body)
     end()
   }
 
   func respond(status: Int, headers: Headers, lending body: Span<UInt8>) {
-    if respondAtOnce(status, headers, body) { return }
+    if respondInOneWrite(status, headers, body) { return }
     begin(status: status, headers: headers, bodyLength: body.count)
     write(body.copy)
     end()
@@ -78,33 +78,33 @@ extension HTTP1ServerHandler: HTTPResponseSink {
 
   /// The fast path, which sends a complete response in one write.
   /// - Returns: false if the response is too large, or must wait for the client or for a time slice.
-  private func respondAtOnce(_ status: Int, _ headers: Headers, _ body: Span<UInt8>) -> Bool {
-    guard let context, isWritable, body.count <= WriteTurns.writeBytes,
-      turnCount + body.count < mailbox.writeTurns.bytesAtOnce
+  private func respondInOneWrite(_ status: Int, _ headers: Headers, _ body: Span<UInt8>) -> Bool {
+    guard let context, isWritable, body.count <= WriteScheduler.writeBytes,
+      bytesInSlice + body.count < mailbox.writeScheduler.bytesAtOnce
     else { return false }
-    var answer = makeHead(status, headers, body.count)
+    var response = makeHead(status, headers, body.count)
     if !lacksBody {
-      _ = unsafe body.withUnsafeBytes { unsafe answer.writeBytes($0) }
+      _ = unsafe body.withUnsafeBytes { unsafe response.writeBytes($0) }
       note(written: body.count)
     }
     responder = nil
-    context.writeAndFlush(wrapOutboundOut(answer), promise: nil)
-    mailbox.keep(answer)
+    context.writeAndFlush(wrapOutboundOut(response), promise: nil)
+    mailbox.keep(response)
     delivery.note(sent: sentBytes, waiting: 0)
-    didAnswer()
+    didRespond()
     return true
   }
 
   private func note(written count: Int) {
     sentBytes += count
-    turnCount += count
+    bytesInSlice += count
     metrics.sentBytes.add(count, ordering: .relaxed)
   }
 
   func write(_ bytes: Bytes) {
     guard let context, !lacksBody, !bytes.isEmpty else { return }
     guard isChunked, bytes.count <= ChunkFraming.pieceBytes, !isWriting, isWritable,
-      turnCount + bytes.count < mailbox.writeTurns.bytesAtOnce
+      bytesInSlice + bytes.count < mailbox.writeScheduler.bytesAtOnce
     else {
       output.append(bytes, .none)
       return writeOutput()
@@ -121,17 +121,17 @@ extension HTTP1ServerHandler: HTTPResponseSink {
   private func writeOutput() {
     guard let context, !isWriting else { return }
     isWriting = true
-    while output.byteCount > 0, !waitsForTurn, channel.isWritable {
-      let count = min(output.byteCount, WriteTurns.writeBytes)
+    while output.byteCount > 0, !waitsForSlice, channel.isWritable {
+      let count = min(output.byteCount, WriteScheduler.writeBytes)
       var bytes = takeHead(count + ChunkFraming.overhead)
       if isChunked { bytes.writeString(ChunkFraming.head(count)) }
       output.move(count, to: &bytes)
       if isChunked { bytes.writeStaticString(ChunkFraming.end) }
       note(written: count)
-      if turnCount >= WriteTurns.writeBytes,
-        turnCount >= (isTurn ? WriteTurns.turnBytes : mailbox.writeTurns.bytesAtOnce)
+      if bytesInSlice >= WriteScheduler.writeBytes,
+        bytesInSlice >= (isInSlice ? WriteScheduler.sliceBytes : mailbox.writeScheduler.bytesAtOnce)
       {
-        awaitTurn()
+        awaitSlice()
       }
       context.write(wrapOutboundOut(bytes), promise: nil)
       if isStreamed || output.byteCount > 0 { context.flush() }
@@ -140,23 +140,23 @@ extension HTTP1ServerHandler: HTTPResponseSink {
     delivery.note(sent: sentBytes, waiting: output.byteCount)
   }
 
-  private func awaitTurn() {
-    turnCount = 0
-    waitsForTurn = true
-    mailbox.writeTurns.wait {
-      self.waitsForTurn = false
-      self.isTurn = true
-      self.goOn()
-      self.isTurn = false
+  private func awaitSlice() {
+    bytesInSlice = 0
+    waitsForSlice = true
+    mailbox.writeScheduler.wait {
+      self.waitsForSlice = false
+      self.isInSlice = true
+      self.resume()
+      self.isInSlice = false
     }
   }
 
   /// Writes queued output, and then lets the responder produce more.
-  func goOn() {
+  func resume() {
     if isWriting { return }
     writeOutput()
     guard output.byteCount == 0 else { return }
-    if hasEnded { finishAnswer() } else if isWritable { responder?.onWritable?() }
+    if hasEnded { finishResponse() } else if isWritable { responder?.onWritable?() }
   }
 
   func end() {
@@ -164,14 +164,14 @@ extension HTTP1ServerHandler: HTTPResponseSink {
     responder = nil
     hasEnded = true
     guard output.byteCount == 0 else { return }
-    if channel.isWritable { return finishAnswer() }
+    if channel.isWritable { return finishResponse() }
     // Delay the next request until the channel is writable, or response heads alone could exhaust memory. Flush,
-    // because unflushed data could keep the channel unwritable forever. The flush may call `goOn` synchronously.
+    // because unflushed data could keep the channel unwritable forever. The flush may call `resume` synchronously.
     context.flush()
     delivery.note(sent: sentBytes, waiting: output.byteCount)
   }
 
-  private func finishAnswer() {
+  private func finishResponse() {
     guard let context else { return }
     hasEnded = false
     let hasLastChunk = isChunked && !lacksBody
@@ -184,7 +184,7 @@ extension HTTP1ServerHandler: HTTPResponseSink {
       context.flush()
     }
     delivery.note(sent: sentBytes, waiting: 0)
-    didAnswer()
+    didRespond()
   }
 
   func keep(_ room: RequestAllowance) { allowance = room }

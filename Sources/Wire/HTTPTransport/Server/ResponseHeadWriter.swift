@@ -6,7 +6,7 @@ internal import Primitives
 /// Serializes an HTTP/1.1 response head into preallocated memory, avoiding `ByteBuffer`'s capacity and uniqueness
 /// checks for each append.
 @safe
-struct HeadText {
+struct ResponseHeadWriter {
   private let memory: UnsafeMutableRawBufferPointer
   private(set) var count = 0
 
@@ -27,13 +27,13 @@ struct HeadText {
     else { return }
     let length = name.count + value.count + 4
     checkRoom(for: length)
-    var place = unsafe start + count
-    unsafe memcpy(place, nameStart, name.count)
-    unsafe place += name.count
-    unsafe place.storeBytes(of: (UInt8(ascii: ":"), UInt8(ascii: " ")), as: (UInt8, UInt8).self)
-    unsafe memcpy(place + 2, valueStart, value.count)
-    unsafe place += 2 + value.count
-    unsafe place.storeBytes(of: (0x0d, 0x0a), as: (UInt8, UInt8).self)
+    var offset = unsafe start + count
+    unsafe memcpy(offset, nameStart, name.count)
+    unsafe offset += name.count
+    unsafe offset.storeBytes(of: (UInt8(ascii: ":"), UInt8(ascii: " ")), as: (UInt8, UInt8).self)
+    unsafe memcpy(offset + 2, valueStart, value.count)
+    unsafe offset += 2 + value.count
+    unsafe offset.storeBytes(of: (0x0d, 0x0a), as: (UInt8, UInt8).self)
     count += length
   }
 
@@ -43,14 +43,14 @@ struct HeadText {
 
   mutating func append(number: Int) {
     var digits: InlineArray<20, UInt8> = .init(repeating: 0)
-    var place = digits.count
+    var offset = digits.count
     var rest = number
     repeat {
-      place -= 1
-      digits[place] = UInt8(truncatingIfNeeded: rest % 10) + UInt8(ascii: "0")
+      offset -= 1
+      digits[offset] = UInt8(truncatingIfNeeded: rest % 10) + UInt8(ascii: "0")
       rest /= 10
     } while rest > 0
-    for index in place..<digits.count {
+    for index in offset..<digits.count {
       var digit = digits[index]
       unsafe withUnsafeBytes(of: &digit) { unsafe append($0) }
     }

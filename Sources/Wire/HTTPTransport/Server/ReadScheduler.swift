@@ -1,19 +1,19 @@
 internal import NIOCore
 
 /// Consumes the input of a connection.
-protocol ReadTurnTaker: AnyObject {
+protocol ReadConsumer: AnyObject {
   /// Consumes one request, or a few kilobytes, from the start of `bytes`.
-  /// - Returns: false to pause until `ReadTurns.goOn` is called.
+  /// - Returns: false to pause until `ReadScheduler.resume` is called.
   func take(_ bytes: inout ByteBuffer) -> Bool
   /// Called at the end of each deferred time slice.
-  func didEndTurn()
+  func didEndSlice()
 }
 
 /// Processes a connection's input in time slices of about a millisecond, because one read may contain thousands of
 /// requests. The event loop polls its other sockets in between.
 ///
 /// While more than 64 KiB are buffered, the socket is read only on disconnect. Confined to the connection's event loop.
-final class ReadTurns {
+final class ReadScheduler {
   private let channel: any Channel
   private let mailbox: EventLoopMailbox
   /// The unprocessed input.
@@ -23,7 +23,7 @@ final class ReadTurns {
   /// Whether the connection is waiting for its next time slice.
   private(set) var isWaiting = false
 
-  private static let turn = TimeAmount.milliseconds(1)
+  private static let sliceDuration = TimeAmount.milliseconds(1)
   /// Input up to this size is always processed within one slice, so the clock is not read.
   private static let shortBytes = 1_024
   private static let restBytes = 65_536
@@ -34,37 +34,37 @@ final class ReadTurns {
   }
 
   /// Processes received bytes, or buffers them behind earlier input.
-  func receive(_ bytes: ByteBuffer, by taker: some ReadTurnTaker) {
+  func receive(_ bytes: ByteBuffer, by consumer: some ReadConsumer) {
     // Re-entry means that a write has failed, and NIO is draining the socket before closing it. No response is
     // possible.
     if isTaking { return }
-    if rest.readableBytes == 0 { return take(bytes, by: taker) }
+    if rest.readableBytes == 0 { return take(bytes, by: consumer) }
     var bytes = bytes
     rest.writeBuffer(&bytes)
     if rest.readableBytes > Self.restBytes { setReading(false) }
   }
 
-  /// Stops reading from the socket until `goOn`, except on disconnect.
+  /// Stops reading from the socket until `resume`, except on disconnect.
   func pause() { setReading(false) }
 
   /// Processes the buffered input, unless the connection is waiting for a time slice.
-  func goOn(by taker: some ReadTurnTaker) {
+  func resume(by consumer: some ReadConsumer) {
     if isTaking || isWaiting { return }
     if rest.readableBytes > 0 {
       let bytes = rest
       rest = ByteBuffer()
-      take(bytes, by: taker)
+      take(bytes, by: consumer)
     }
     if rest.readableBytes == 0 { setReading(true) }
   }
 
-  private func take(_ bytes: ByteBuffer, by taker: some ReadTurnTaker) {
+  private func take(_ bytes: ByteBuffer, by consumer: some ReadConsumer) {
     var bytes = bytes
-    let end = bytes.readableBytes > Self.shortBytes ? channel.eventLoop.now + Self.turn : nil
+    let end = bytes.readableBytes > Self.shortBytes ? channel.eventLoop.now + Self.sliceDuration : nil
     isTaking = true
-    while bytes.readableBytes > 0, taker.take(&bytes) {
+    while bytes.readableBytes > 0, consumer.take(&bytes) {
       if let end, bytes.readableBytes > 0, channel.eventLoop.now >= end {
-        awaitTurn(of: taker)
+        awaitSlice(of: consumer)
         break
       }
     }
@@ -72,12 +72,12 @@ final class ReadTurns {
     if bytes.readableBytes > 0 { rest = bytes }
   }
 
-  private func awaitTurn(of taker: some ReadTurnTaker) {
+  private func awaitSlice(of consumer: some ReadConsumer) {
     isWaiting = true
-    mailbox.writeTurns.wait {
+    mailbox.writeScheduler.wait {
       self.isWaiting = false
-      self.goOn(by: taker)
-      taker.didEndTurn()
+      self.resume(by: consumer)
+      consumer.didEndSlice()
     }
   }
 

@@ -6,31 +6,31 @@ internal import NIOCore
 /// its sockets between batches. The number of open connections bounds the queue.
 ///
 /// `@unchecked Sendable`: confined to the event loop.
-final class ClosingTurns: @unchecked Sendable {
+final class CloseScheduler: @unchecked Sendable {
   private struct Closing {
     let run: () -> Void
   }
 
   /// Connections closed in one time slice, which takes about half a millisecond.
-  static let closingsAtOnce = 16
+  static let closesPerSlice = 16
 
-  private let turns: LoopTurns
+  private let slicer: TimeSlicer
   private var waiting = CircularBuffer<Closing>()
   private var isScheduled = false
 
-  init(_ turns: LoopTurns) { self.turns = turns }
+  init(_ slicer: TimeSlicer) { self.slicer = slicer }
 
   /// Queues `close`, to run after the currently ready sockets and all earlier entries.
   func wait(_ close: @escaping () -> Void) {
     waiting.append(Closing(run: close))
     if isScheduled { return }
     isScheduled = true
-    turns.eventLoop?.execute { self.take() }
+    slicer.eventLoop?.execute { self.take() }
   }
 
   private func take() {
-    for _ in 0..<min(waiting.count, Self.closingsAtOnce) { waiting.removeFirst().run() }
+    for _ in 0..<min(waiting.count, Self.closesPerSlice) { waiting.removeFirst().run() }
     isScheduled = !waiting.isEmpty
-    if isScheduled { turns.wait { self.take() } }
+    if isScheduled { slicer.wait { self.take() } }
   }
 }

@@ -1,7 +1,7 @@
 internal import Synchronization
 
 /// Lets a thread that has queued work run the replica's iteration inline. Thread-safe.
-final class InlineReplicaTurn: Sendable {
+final class InlineIterationRunner: Sendable {
   /// What the caller has queued.
   enum Reason {
     /// A submission in a single-member cluster.
@@ -23,7 +23,7 @@ final class InlineReplicaTurn: Sendable {
 
   /// Runs an iteration for the queued work on the caller's thread, unless one is already running.
   /// - Returns: whether it ran. If not, the caller must wake the replica thread.
-  func turn(_ reason: Reason) -> Bool {
-    replica.withLockIfAvailable { $0?.runInlineTurn(reason) ?? false } ?? false
+  func runIteration(_ reason: Reason) -> Bool {
+    replica.withLockIfAvailable { $0?.runInlineIteration(reason) ?? false } ?? false
   }
 }

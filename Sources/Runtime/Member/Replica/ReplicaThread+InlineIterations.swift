@@ -14,15 +14,15 @@ internal import Synchronization
 extension ReplicaThread {
   /// Runs an iteration for the queued work on the caller's thread, unless one is running or it would not be worthwhile.
   /// - Returns: whether the iteration ran. If not, the caller must wake the replica thread.
-  func runInlineTurn(_ reason: InlineReplicaTurn.Reason) -> Bool {
-    let isDone = baton.withLockIfAvailable { _ in
+  func runInlineIteration(_ reason: InlineIterationRunner.Reason) -> Bool {
+    let isDone = iterationLock.withLockIfAvailable { _ in
       // The final iteration has drained the queue.
-      if isOver { return true }
+      if isFinished { return true }
       let now = clock.now()
-      guard allowsTurn(reason, at: now) else { return false }
-      _ = turn(now)
+      guard canRunInline(reason, at: now) else { return false }
+      _ = runIteration(now)
       if reason == .submission {
-        singleClient.noteInlineTurn(from: now, to: clock.now(), isCrowded: shared.queue.count > 0)
+        singleClient.noteInlineIteration(from: now, to: clock.now(), isCrowded: shared.queue.count > 0)
       }
       // The replica thread computed its wake-up time before this iteration. A new lease may expire sooner, and watches
       // may have events left to publish.
@@ -33,9 +33,9 @@ extension ReplicaThread {
     return isDone ?? false
   }
 
-  private func allowsTurn(_ reason: InlineReplicaTurn.Reason, at now: MonotonicTime) -> Bool {
+  private func canRunInline(_ reason: InlineIterationRunner.Reason, at now: MonotonicTime) -> Bool {
     if reason == .submission {
-      return singleClient.allowsInlineTurn(at: now) && replica.servesReadsAlone && !replica.hasPeers
+      return singleClient.allowsInlineIteration(at: now) && replica.servesReadsAlone && !replica.hasPeers
     }
     // Timers, unapplied entries and parked requests may all need the disk.
     guard replica.canServe, !replica.hasWaitingEntries, parked.isEmpty,
@@ -49,7 +49,7 @@ extension ReplicaThread {
 /// Estimates from recent iterations whether the replica has only one sequential client.
 struct SingleClientDetector {
   /// Iterations since requests last overlapped.
-  private var quietTurns = 0
+  private var quietIterations = 0
   /// Inline iterations are disabled until this time, because one was slow.
   private var holdUntil: MonotonicTime?
   private var wasBusy = false
@@ -57,7 +57,7 @@ struct SingleClientDetector {
   /// Iterations without overlapping requests after which inline iterations are allowed.
   private static let quiet = 16
   /// The time limit of an inline iteration, because a slow fsync blocks the event loop.
-  private static let shortTurn = Duration.milliseconds(20)
+  private static let iterationTimeLimit = Duration.milliseconds(20)
   /// How long inline iterations stay disabled after a slow one.
   private static let hold = Duration.milliseconds(500)
 
@@ -65,22 +65,22 @@ struct SingleClientDetector {
   mutating func note(submissions: Int, hadWork: Bool) {
     // A submission found right after a busy iteration arrived during that iteration.
     if submissions > 1 || (submissions > 0 && wasBusy) {
-      quietTurns = 0
+      quietIterations = 0
     } else if submissions == 1 {
-      quietTurns += 1
+      quietIterations += 1
     }
     wasBusy = hadWork
   }
 
-  func allowsInlineTurn(at now: MonotonicTime) -> Bool {
-    if quietTurns < Self.quiet { return false }
+  func allowsInlineIteration(at now: MonotonicTime) -> Bool {
+    if quietIterations < Self.quiet { return false }
     return holdUntil.map { $0 <= now } ?? true
   }
 
   /// Records an inline iteration. `isCrowded` means that other requests arrived during it.
-  mutating func noteInlineTurn(from start: MonotonicTime, to end: MonotonicTime, isCrowded: Bool) {
+  mutating func noteInlineIteration(from start: MonotonicTime, to end: MonotonicTime, isCrowded: Bool) {
     wasBusy = false
-    if isCrowded { quietTurns = 0 }
-    if end - start > Self.shortTurn { holdUntil = end + Self.hold }
+    if isCrowded { quietIterations = 0 }
+    if end - start > Self.iterationTimeLimit { holdUntil = end + Self.hold }
   }
 }

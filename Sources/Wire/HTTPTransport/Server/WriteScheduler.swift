@@ -4,36 +4,36 @@ internal import NIOCore
 /// round-robin order. The loop polls its sockets before each slice.
 ///
 /// `@unchecked Sendable`: confined to the event loop.
-final class WriteTurns: @unchecked Sendable {
-  private struct Turn {
-    let take: () -> Void
+final class WriteScheduler: @unchecked Sendable {
+  private struct Slice {
+    let run: () -> Void
   }
 
   /// The size of one socket write.
   static let writeBytes = 131_072
   /// The bytes written in one time slice.
-  static let turnBytes = 524_288
+  static let sliceBytes = 524_288
 
-  private let turns: LoopTurns
-  private var waiting = CircularBuffer<Turn>()
+  private let slicer: TimeSlicer
+  private var waiting = CircularBuffer<Slice>()
   private var isScheduled = false
 
-  init(_ turns: LoopTurns) { self.turns = turns }
+  init(_ slicer: TimeSlicer) { self.slicer = slicer }
 
   /// The bytes that a connection may write without waiting: a whole slice, or a single write if others are queued.
-  var bytesAtOnce: Int { waiting.isEmpty ? Self.turnBytes : Self.writeBytes }
+  var bytesAtOnce: Int { waiting.isEmpty ? Self.sliceBytes : Self.writeBytes }
 
-  /// Queues `take` for a time slice.
-  func wait(_ take: @escaping () -> Void) {
-    waiting.append(Turn(take: take))
+  /// Queues `run` for a time slice.
+  func wait(_ run: @escaping () -> Void) {
+    waiting.append(Slice(run: run))
     schedule()
   }
 
   private func schedule() {
     if isScheduled || waiting.isEmpty { return }
     isScheduled = true
-    turns.wait {
-      self.waiting.removeFirst().take()
+    slicer.wait {
+      self.waiting.removeFirst().run()
       self.isScheduled = false
       self.schedule()
     }
