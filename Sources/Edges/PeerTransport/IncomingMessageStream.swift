@@ -45,6 +45,7 @@ final class IncomingMessageStream: @unchecked Sendable {
   }
 
   private func take(_ frame: Bytes) {
+    call.assertInEventLoop()
     counters.receivedBytes.add(frame.count)
     let items: [PeerItem]
     let introduction: PeerIntroduction?
@@ -109,6 +110,7 @@ final class IncomingMessageStream: @unchecked Sendable {
   }
 
   private func flush() {
+    call.assertInEventLoop()
     // `onWritable` flushes again when the stream has capacity.
     guard !call.isFinished, call.isWritable else { return }
     let items = replies.withLock { replies in

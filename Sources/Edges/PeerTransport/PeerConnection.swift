@@ -176,6 +176,7 @@ final class PeerConnection: @unchecked Sendable {
   // MARK: Sending, on the event loop
 
   private func pump() {
+    loop.assertInEventLoop()
     while let stream {
       if unsentBytes >= TransportLimits.streamBufferBytes {
         // Leave `isPumpDue` set. `didSend` resumes when the buffer drains.
@@ -240,6 +241,7 @@ final class PeerConnection: @unchecked Sendable {
 
   /// Sends a ping, because a connection over a broken link never closes by itself.
   private func ping() {
+    loop.assertInEventLoop()
     if isPinging || stream == nil { return }
     isPinging = true
     let (start, before) = (ContinuousClock.Instant.now, (frames: framesReceived, bytes: bytesSent))
@@ -260,6 +262,7 @@ final class PeerConnection: @unchecked Sendable {
   private func didPing(
     _ result: Result<Bytes, PeerCallError>, _ time: Duration, _ before: (frames: Int, bytes: Int)
   ) {
+    loop.assertInEventLoop()
     isPinging = false
     switch result {
     case .success:

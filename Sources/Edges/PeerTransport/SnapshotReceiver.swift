@@ -136,6 +136,7 @@ final class SnapshotStream: @unchecked Sendable {
   }
 
   private func take(_ message: Bytes) {
+    call.assertInEventLoop()
     counters.receivedBytes.add(message.count)
     guard let request = try? SnapshotRequest.decode(message) else {
       counters.receiveFailures.add()

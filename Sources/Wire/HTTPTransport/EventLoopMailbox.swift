@@ -55,6 +55,9 @@ final class EventLoopMailbox: @unchecked Sendable {
   /// Whether the caller is on the event loop.
   var isCurrent: Bool { eventLoop?.inEventLoop ?? true }
 
+  /// Traps in debug builds unless the caller is on the event loop.
+  func assertInEventLoop() { assert(isCurrent, "used outside its event loop") }
+
   /// Runs `body` on the event loop. Thread-safe.
   func execute(_ body: @escaping @Sendable () -> Void) {
     let wasEmpty = incoming.withLock { queue in
@@ -66,6 +69,7 @@ final class EventLoopMailbox: @unchecked Sendable {
 
   /// Schedules a flush of the connection before the loop sleeps. Event loop only.
   func touch(_ connection: any Flushable) {
+    assertInEventLoop()
     touched.append(connection)
     if isDraining || isDrainScheduled { return }
     isDrainScheduled = true
@@ -108,6 +112,7 @@ final class EventLoopMailbox: @unchecked Sendable {
 
   /// Runs all queued closures, and then flushes the connections that they wrote to.
   func drain() {
+    assertInEventLoop()
     if isDraining { return }
     isDraining = true
     var works = running

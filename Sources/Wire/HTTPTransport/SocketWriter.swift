@@ -56,6 +56,7 @@ final class SocketWriter: @unchecked Sendable {
   private func leave(
     _ bytes: ByteBuffer, to context: ChannelHandlerContext, _ promise: EventLoopPromise<Void>?
   ) {
+    context.eventLoop.assertInEventLoop()
     pendingWrites += 1
     let written = context.eventLoop.makePromise(of: Void.self)
     written.futureResult.whenComplete { _ in self.pendingWrites -= 1 }

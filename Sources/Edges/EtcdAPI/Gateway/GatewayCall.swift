@@ -59,6 +59,7 @@ final class GatewayCall: @unchecked Sendable {
 
   /// Reads the first request, and starts the call with it.
   func start() {
+    call.eventLoop?.assertInEventLoop()
     let first: Bytes?
     do throws(CallStatus) { first = try nextRequest() } catch {
       return Self.refuse(error, responder)
@@ -131,6 +132,7 @@ final class GatewayCall: @unchecked Sendable {
   }
 
   private func encodeResponses() {
+    call.eventLoop?.assertInEventLoop()
     while !isEncoding, !responses.isEmpty {
       if form.shape == .unary, end == nil { return }
       let message = responses[0]

@@ -23,6 +23,7 @@ final class ElectionObserver: @unchecked Sendable {
 
   /// Finds the current leader, and watches it.
   func start() {
+    call.assertInEventLoop()
     guard context.streams.add(call) else { return }
     // The wait for a leader is unbounded, so the request must not hold up other requests' budget.
     guard call.awaitOthers() else { return call.finish(.tooManyRequests) }
@@ -35,6 +36,7 @@ final class ElectionObserver: @unchecked Sendable {
   }
 
   private func find() {
+    call.assertInEventLoop()
     inner.unary(
       inner.methods.range, queue.firstInQueue, as: Etcdserverpb_RangeResponse.self
     ) { response in

@@ -58,6 +58,7 @@ final class LockQueue: @unchecked Sendable {
 
   /// Creates the queue key for a lease, or finds the existing one.
   func take(value: Bytes, lease: Int64, _ body: @escaping (Entry) -> Void) {
+    inner.caller.assertInEventLoop()
     let key = prefix + Bytes(String(UInt64(bitPattern: lease), radix: 16).utf8)
     let first = Etcdserverpb_RequestOp.with { $0.requestRange = firstInQueue }
     let request = Etcdserverpb_TxnRequest.with {
@@ -100,6 +101,7 @@ final class LockQueue: @unchecked Sendable {
 
   /// Waits until all earlier keys in the queue are gone.
   func wait(before entry: Entry, _ body: @escaping @Sendable () -> Void) {
+    inner.caller.assertInEventLoop()
     if !isWaiting {
       let count = context.waitingCalls.add(1, ordering: .relaxed).newValue
       isWaiting = true
@@ -159,6 +161,7 @@ final class LockQueue: @unchecked Sendable {
 
   /// Leaves the queue, because the call was cancelled or has failed.
   private func leave() {
+    inner.caller.assertInEventLoop()
     if hasLeft || hasAcquired { return }
     hasLeft = true
     // A transaction in flight cannot be cancelled. Its key is deleted when it completes.

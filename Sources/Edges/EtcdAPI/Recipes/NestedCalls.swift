@@ -46,6 +46,7 @@ final class NestedCalls: @unchecked Sendable {
     _ method: InProcessMethod, _ request: Request, as type: Response.Type,
     _ body: @escaping (Response) -> Void
   ) {
+    caller.assertInEventLoop()
     guard !isCancelled, let message = try? request.serializedBytes() as Bytes else { return }
     let call = InProcessCall(method, InProcessCall.Origin(caller))
     var response: Bytes?
@@ -66,6 +67,7 @@ final class NestedCalls: @unchecked Sendable {
     _ request: Etcdserverpb_WatchCreateRequest,
     _ body: @escaping (Etcdserverpb_WatchResponse) -> Bool
   ) {
+    caller.assertInEventLoop()
     let creation = Etcdserverpb_WatchRequest.with { $0.createRequest = request }
     guard !isCancelled, let message = try? creation.serializedBytes() as Bytes else { return }
     let call = InProcessCall(methods.watch, InProcessCall.Origin(caller))
@@ -89,6 +91,7 @@ final class NestedCalls: @unchecked Sendable {
 
   /// Cancels the running call, and prevents new ones.
   func cancel() {
+    caller.assertInEventLoop()
     isCancelled = true
     let last = current
     current = nil

@@ -289,6 +289,7 @@ private final class KeepAliveStream: @unchecked Sendable {
   }
 
   private func renew(_ message: Bytes) {
+    call.assertInEventLoop()
     guard let id = lease(in: message) else { return }
     do throws(CallStatus) {
       if let subject = try context.subject(of: call) {
@@ -381,6 +382,7 @@ private final class KeepAliveStream: @unchecked Sendable {
   }
 
   private func renewed(_ id: Int64, _ result: Result<Int64, ProposalError>) {
+    call.assertInEventLoop()
     pending -= 1
     resumeIfPossible()
     switch result {

@@ -30,6 +30,7 @@ final class RangeStreamer: @unchecked Sendable {
 
   /// Authorizes the range, and sends the first chunk.
   func start() {
+    call.assertInEventLoop()
     do throws(CallStatus) {
       ongoingPermission = try context.access.allowOngoing(.read(operation.keys), for: call)
     } catch {
@@ -76,6 +77,7 @@ final class RangeStreamer: @unchecked Sendable {
   }
 
   private func send(_ message: Bytes, isLast: Bool) {
+    call.assertInEventLoop()
     if call.isFinished { return }
     do throws(CallStatus) { try context.access.renew(&ongoingPermission, for: call) } catch {
       return call.finish(error)

@@ -31,6 +31,7 @@ final class SnapshotStreamer: @unchecked Sendable {
 
   /// Pins the store and sends the first chunk.
   func start() {
+    call.assertInEventLoop()
     let count = context.openSnapshots.add(1, ordering: .relaxed).newValue
     isCounted = true
     if count > EtcdLimits.openSnapshots { return call.finish(.tooManyRequests) }
@@ -67,6 +68,7 @@ final class SnapshotStreamer: @unchecked Sendable {
   }
 
   private func send(_ message: Bytes, isLast: Bool) {
+    call.assertInEventLoop()
     if call.isFinished { return }
     do throws(CallStatus) { try context.access.renew(&ongoingPermission, for: call) } catch {
       return call.finish(error)

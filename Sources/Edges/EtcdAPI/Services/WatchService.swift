@@ -77,6 +77,7 @@ private final class WatchConnection: @unchecked Sendable {
   }
 
   private func receive(_ message: Bytes) {
+    call.assertInEventLoop()
     if isInFragment || isEncoding {
       deferred.append(message)
       call.pauseReading()
@@ -190,6 +191,7 @@ private final class WatchConnection: @unchecked Sendable {
   }
 
   private func pump() {
+    call.assertInEventLoop()
     var isLast = false
     while let stream, !isEncoding, call.isWritable {
       if !isInFragment { checkOngoingPermissions() }
@@ -319,6 +321,7 @@ private final class WatchConnection: @unchecked Sendable {
     }
     // Only single events use the loop's cache, because larger batches may be encoded on a reader thread.
     guard shown.count == 1, !isFragment, let only = shown.first else { return .whole(write()) }
+    call.assertInEventLoop()
     let key = WatchLoop.Key(
       header: context.header(revision), watchID: id, event: only.revision,
       hasPrevious: only.previous != nil)

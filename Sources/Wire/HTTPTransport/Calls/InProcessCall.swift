@@ -77,6 +77,7 @@ public final class InProcessCall: @unchecked Sendable {
 
   /// Passes the call to its method, which may respond immediately.
   public func start() {
+    mailbox.assertInEventLoop()
     guard let call, case .success(let method) = route.resolution else { return }
     route.metrics?.started.add(1, ordering: .relaxed)
     client?.count(isUnary: route.unary != nil)
@@ -100,6 +101,7 @@ public final class InProcessCall: @unchecked Sendable {
 
   /// Sends a message. Call it only while `wantsMessages` is true.
   public func send(_ message: Bytes) {
+    mailbox.assertInEventLoop()
     guard let call, !call.isFinished else { return }
     guard message.count <= maxMessageBytes else {
       let text = "grpc: received message larger than max (\(message.count) vs. \(maxMessageBytes))"

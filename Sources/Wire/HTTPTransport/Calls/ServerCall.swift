@@ -156,6 +156,12 @@ public final class ServerCall: @unchecked Sendable {
   /// The call's event loop. Nil only if a session is driven without a socket.
   public var eventLoop: (any EventLoop)? { context.mailbox.eventLoop }
 
+  /// Traps in debug builds unless the caller is on the call's event loop. Inlinable, so that release builds pay nothing.
+  @inlinable
+  public func assertInEventLoop() {
+    assert(eventLoop?.inEventLoop ?? true, "used outside its event loop")
+  }
+
   /// Whether the outbound buffers are below their limits.
   ///
   /// Messages sent regardless are buffered. A call with nothing buffered is always writable.

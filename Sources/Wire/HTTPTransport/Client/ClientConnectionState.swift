@@ -66,6 +66,7 @@ final class CallCancellation: @unchecked Sendable {
   init(connection: ClientConnection) { self.connection = connection }
 
   func set(_ call: ClientCall) {
+    connection.mailbox.assertInEventLoop()
     self.call = call
     if isCancelled { connection.handler.session.cancel(call, Self.status) }
   }

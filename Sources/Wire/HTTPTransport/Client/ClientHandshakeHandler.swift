@@ -72,6 +72,7 @@ final class ClientHandshakeHandler: ChannelInboundHandler, RemovableChannelHandl
   }
 
   private func open(_ context: ChannelHandlerContext) {
+    ready.futureResult.eventLoop.assertInEventLoop()
     guard !isDone else { return }
     isDone = true
     timer?.cancel()
@@ -88,6 +89,7 @@ final class ClientHandshakeHandler: ChannelInboundHandler, RemovableChannelHandl
   }
 
   private func fail(_ error: TransportError) {
+    ready.futureResult.eventLoop.assertInEventLoop()
     guard !isDone else { return }
     isDone = true
     timer?.cancel()

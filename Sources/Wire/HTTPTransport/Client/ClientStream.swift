@@ -39,6 +39,7 @@ public final class ClientStream: Sendable {
 
   /// Starts the call. Event loop only.
   func start(_ path: String, _ headers: Headers, _ deadline: NIODeadline?) {
+    connection.mailbox.assertInEventLoop()
     let call = ClientCall(
       path: path, headers: headers, deadline: deadline,
       maxMessageBytes: connection.maxMessageBytes,
@@ -165,6 +166,7 @@ public final class ClientStream: Sendable {
   // MARK: On the loop
 
   private func didReceive(_ message: Bytes) {
+    connection.mailbox.assertInEventLoop()
     let (receiver, pauses) = state.withLock { state in
       if let receiver = state.receiver {
         state.receiver = nil

@@ -54,6 +54,7 @@ final class HTTP1ClientConnection: ChannelInboundHandler, @unchecked Sendable {
   /// Sends a request. No other request may be in flight.
   /// - Parameter limit: the size limit of the response body.
   func send(_ request: HTTP1Request, limit: Int, _ promise: EventLoopPromise<HTTPResponse>) {
+    channel.eventLoop.assertInEventLoop()
     idleTimer?.cancel()
     idleTimer = nil
     guard let context, end == nil else {

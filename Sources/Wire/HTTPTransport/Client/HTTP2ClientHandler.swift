@@ -76,6 +76,7 @@ final class HTTP2ClientHandler: ChannelInboundHandler, Flushable, @unchecked Sen
   }
 
   func flush() {
+    session.mailbox.assertInEventLoop()
     guard let context, !isClosing else { return }
     var hasWritten = false
     while context.channel.isWritable, session.produce(limit: Self.writeBytes) {
@@ -96,6 +97,7 @@ final class HTTP2ClientHandler: ChannelInboundHandler, Flushable, @unchecked Sen
 
   /// Ends all calls with `status` and closes the socket.
   func close(_ status: CallStatus) {
+    session.mailbox.assertInEventLoop()
     if isClosing { return }
     isClosing = true
     connectionState.close(because: status.message)

@@ -22,6 +22,7 @@ final class CloseScheduler: @unchecked Sendable {
 
   /// Queues `close`, to run after the currently ready sockets and all earlier entries.
   func wait(_ close: @escaping () -> Void) {
+    slicer.eventLoop?.assertInEventLoop()
     waiting.append(Closing(run: close))
     if isScheduled { return }
     isScheduled = true

@@ -199,6 +199,7 @@ final class ProtocolSelector: ChannelInboundHandler, RemovableChannelHandler, Se
   }
 
   private func leave() {
+    channel.eventLoop.assertInEventLoop()
     acceptor.mailbox(for: channel.eventLoop).timers.cancel(timer)
     timer = nil
     acceptor.registry.remove(self)

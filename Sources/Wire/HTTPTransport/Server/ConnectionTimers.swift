@@ -37,6 +37,7 @@ final class ConnectionTimers: @unchecked Sendable {
 
   /// Schedules `body` for a deadline.
   func set(for deadline: NIODeadline, _ body: @escaping () -> Void) -> Timer {
+    eventLoop?.assertInEventLoop()
     let timer = Timer(deadline, body)
     if deadline <= now() + Self.interval {
       schedule(timer)

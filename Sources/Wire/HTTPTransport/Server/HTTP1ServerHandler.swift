@@ -208,6 +208,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   }
 
   private func budgetGranted() {
+    mailbox.assertInEventLoop()
     guard awaitsBudget else { return }
     allowance?.isWaiting = false
     reserveBody()
@@ -256,6 +257,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   }
 
   private func dispatch(_ request: HTTPRequest) {
+    mailbox.assertInEventLoop()
     waitsSince = nil
     state = .responding
     let responder = HTTPResponder(

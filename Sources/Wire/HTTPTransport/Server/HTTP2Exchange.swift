@@ -78,6 +78,7 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
   }
 
   private func budgetGranted() {
+    session?.mailbox.assertInEventLoop()
     guard awaitsBudget else { return }
     allowance?.isWaiting = false
     if let session { reserveBody(session) }
@@ -109,6 +110,7 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
   }
 
   func receiveEnd() {
+    session?.mailbox.assertInEventLoop()
     hasRequest = true
     if !awaitsBudget { dispatch() }
   }

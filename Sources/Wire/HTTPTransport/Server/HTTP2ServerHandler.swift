@@ -90,6 +90,7 @@ final class HTTP2ServerHandler: ChannelInboundHandler, Flushable, ReadConsumer, 
   func flush() { flush(isInSlice: false) }
 
   private func flush(isInSlice: Bool) {
+    mailbox.assertInEventLoop()
     guard let context, !isClosing, !waitsForSlice else { return }
     var written = 0
     while channel.isWritable, session.produce(limit: WriteScheduler.writeBytes) {

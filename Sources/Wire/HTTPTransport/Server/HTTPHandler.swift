@@ -73,12 +73,14 @@ public final class HTTPResponder: @unchecked Sendable {
 
   /// Sends a complete response.
   public func respond(status: Int, headers: Headers = [], body: Bytes = []) {
+    mailbox.assertInEventLoop()
     guard !hasBegun, let sink = finish() else { return }
     sink.respond(status: status, headers: joined(headers), body: body)
   }
 
   /// Sends a complete response whose body is borrowed.
   public func respond(status: Int, headers: Headers = [], lending body: Span<UInt8>) {
+    mailbox.assertInEventLoop()
     guard !hasBegun, let sink = finish() else { return }
     sink.respond(status: status, headers: joined(headers), lending: body)
   }
@@ -91,6 +93,7 @@ public final class HTTPResponder: @unchecked Sendable {
 
   /// Starts a streamed response.
   public func begin(status: Int, headers: Headers = []) {
+    mailbox.assertInEventLoop()
     guard let sink, !hasBegun else { return }
     hasBegun = true
     // Release the request's reservation, because a streamed response may last for hours.
@@ -109,6 +112,7 @@ public final class HTTPResponder: @unchecked Sendable {
 
   /// Sends and flushes a chunk of the body.
   public func write(_ bytes: Bytes) {
+    mailbox.assertInEventLoop()
     guard let sink, hasBegun, !bytes.isEmpty else { return }
     sink.write(bytes)
   }

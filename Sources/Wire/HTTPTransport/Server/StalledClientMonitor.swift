@@ -81,6 +81,7 @@ final class StalledClientMonitor: @unchecked Sendable {
   }
 
   private func check() {
+    channel.eventLoop.assertInEventLoop()
     guard channel.isActive, !isFinishing else { return }
     isCheckScheduled = false
     let buffered = bufferedBytes
@@ -115,6 +116,7 @@ final class StalledClientMonitor: @unchecked Sendable {
   /// Closes the connection once the client has received everything or, if it has half-closed, once everything is
   /// written.
   func finish() {
+    channel.eventLoop.assertInEventLoop()
     if isFinishing { return }
     (isCheckScheduled, isFinishing) = (true, true)
     (taken, takenAt) = (-1, channel.eventLoop.now)

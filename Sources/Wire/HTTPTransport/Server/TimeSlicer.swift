@@ -22,6 +22,7 @@ final class TimeSlicer: @unchecked Sendable {
 
   /// Calls `run` after the slices that are already queued, and after a poll of the sockets.
   func wait(_ run: @escaping () -> Void) {
+    eventLoop?.assertInEventLoop()
     waiting.append(Slice(run: run))
     schedule()
   }

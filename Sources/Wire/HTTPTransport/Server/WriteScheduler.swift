@@ -25,6 +25,7 @@ final class WriteScheduler: @unchecked Sendable {
 
   /// Queues `run` for a time slice.
   func wait(_ run: @escaping () -> Void) {
+    slicer.eventLoop?.assertInEventLoop()
     waiting.append(Slice(run: run))
     schedule()
   }
