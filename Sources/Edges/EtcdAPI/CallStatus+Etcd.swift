@@ -45,10 +45,11 @@ extension CallStatus {
   static let noSpace = CallStatus(.resourceExhausted, "etcdserver: mvcc: database space exceeded")
   static let tooManyRequests = CallStatus(.resourceExhausted, "etcdserver: too many requests")
   static let responseTooLarge = CallStatus(
-    .resourceExhausted, "etcdserver: the answer is larger than \(ProtocolLimits.answerBytes) bytes")
+    .resourceExhausted,
+    "etcdserver: the response is larger than \(ProtocolLimits.answerBytes) bytes")
   static let noMemory = CallStatus(
     .resourceExhausted,
-    "etcdserver: there is not enough memory for this answer at present; ask for fewer keys at a time"
+    "etcdserver: there is not enough memory for this response at present; request fewer keys at a time"
   )
   static let noLeader = CallStatus(.unavailable, "etcdserver: no leader")
   static let notJoined = CallStatus(
@@ -80,14 +81,14 @@ extension CallStatus {
   static let userEmpty = CallStatus(.invalidArgument, "etcdserver: user name is empty")
   static let permissionDenied = CallStatus(.permissionDenied, "etcdserver: permission denied")
   static let undecided = CallStatus(
-    .unavailable, "etcdserver: the roles that decide about these keys are being read")
+    .unavailable, "etcdserver: the RBAC rules for these keys are being loaded")
   static let invalidAuthToken = CallStatus(
     .unauthenticated, "etcdserver: invalid auth token")
   static let timedOut = CallStatus(.unavailable, "etcdserver: request timed out")
   static let stopped = CallStatus(.unavailable, "etcdserver: server stopped")
   static let responseLost = CallStatus(
     .unavailable,
-    "etcdserver: the write is done, but the keys for its answer cannot be read")
+    "etcdserver: the write is done, but the keys for its response cannot be read")
 
   /// The error for a request that would read more than `most` keys.
   static func readsTooMuch(_ most: Int) -> CallStatus {

@@ -13,7 +13,7 @@ public enum ClusterProbe {
   ) async throws(TransportError) -> Bytes {
     guard let url = PeerURL(peerURL) else {
       throw TransportError(
-        .connect, "\(peerURL) is no peer URL such as http://10.0.0.1:2380")
+        .connect, "\(peerURL) is not a peer URL such as http://10.0.0.1:2380")
     }
     do {
       let connection = try await PeerDialer.connect(at: url, tls: tls, group: nil)
@@ -30,7 +30,7 @@ public enum ClusterProbe {
     } catch PeerDialer.Failure.unreachable(let reason) {
       throw TransportError(.connect, reason)
     } catch {
-      throw TransportError(.connect, "\(peerURL) did not tell its members: \(error)")
+      throw TransportError(.connect, "\(peerURL) did not return its members: \(error)")
     }
   }
 }

@@ -68,7 +68,7 @@ final class IncomingMessageStream: @unchecked Sendable {
         if !verdict.isRefusal { serve(number, method, payload) }
       case .reply:
         counters.receiveFailures.add()
-        call.finish(CallStatus(.invalidArgument, "an answer came to no question"))
+        call.finish(CallStatus(.invalidArgument, "unexpected response on a request stream"))
         return
       }
     }
@@ -86,7 +86,7 @@ final class IncomingMessageStream: @unchecked Sendable {
     if method == .ping { return reply(number, .success(payload)) }
     guard hasRoom else {
       return reply(
-        number, .failure(PeerRefusal(.unavailable, "too many questions wait for an answer")))
+        number, .failure(PeerRefusal(.unavailable, "too many calls are pending")))
     }
     guard peerHandler.counts(peer.instance, of: peer.member) else {
       return reply(

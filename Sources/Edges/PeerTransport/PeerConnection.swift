@@ -321,7 +321,8 @@ final class PeerConnection: @unchecked Sendable {
   }
 
   /// Opens the message stream, and sends frames until it ends.
-  private func runStream(_ connection: ClientConnection, to url: PeerURL, _ welcome: PeerWelcome) async
+  private func runStream(_ connection: ClientConnection, to url: PeerURL, _ welcome: PeerWelcome)
+    async
     -> CallStatus
   {
     await withCheckedContinuation { continuation in

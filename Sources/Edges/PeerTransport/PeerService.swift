@@ -50,7 +50,7 @@ final class PeerService: Sendable {
 
   private func handshake(_ call: ServerCall, _ message: Bytes) {
     guard let hello = try? PeerHello.decode(message) else {
-      call.finish(CallStatus(.invalidArgument, "the greeting cannot be read"))
+      call.finish(CallStatus(.invalidArgument, "the handshake cannot be decoded"))
       return
     }
     checkCertificate(call, of: hello.introduction) { refusal in
@@ -146,7 +146,9 @@ final class PeerService: Sendable {
   private func remember(_ peer: PeerIdentity, as member: MemberID) {
     guard let cacheKey = cacheKey(peer, member) else { return }
     acceptedCertificates.withLock { acceptedCertificates in
-      if acceptedCertificates.count >= Self.maxAcceptedCertificates { acceptedCertificates.removeAll() }
+      if acceptedCertificates.count >= Self.maxAcceptedCertificates {
+        acceptedCertificates.removeAll()
+      }
       acceptedCertificates.insert(cacheKey)
     }
   }
@@ -165,7 +167,7 @@ final class PeerService: Sendable {
     guard let text = call.headers.first(named: StreamIdentity.header),
       let identity = StreamIdentity(text)
     else {
-      call.finish(CallStatus(.invalidArgument, "the stream does not say whose it is"))
+      call.finish(CallStatus(.invalidArgument, "the stream does not identify its sender"))
       return nil
     }
     let verdict = peerHandler.verdict(on: identity.introduction)

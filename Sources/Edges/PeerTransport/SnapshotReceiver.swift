@@ -79,13 +79,13 @@ final class SnapshotReceiver: Sendable {
     -> SnapshotResponse
   {
     guard let transfer = current.withLock({ $0 }), transfer.stream == stream, !transfer.isComplete
-    else { throw PeerRefusal(.unavailable, "another snapshot has taken the place of this one") }
+    else { throw PeerRefusal(.unavailable, "another snapshot has replaced this one") }
     guard chunk.number == transfer.expected else {
       throw PeerRefusal(
         .malformed, "chunk \(chunk.number) came where \(transfer.expected) was expected")
     }
     guard chunk.isIntact else {
-      throw PeerRefusal(.malformed, "chunk \(chunk.number) was damaged on its way")
+      throw PeerRefusal(.malformed, "chunk \(chunk.number) was corrupted in transit")
     }
     try transfer.sink.append(chunk)
     if chunk.isLast { try transfer.sink.finish() }
@@ -140,12 +140,12 @@ final class SnapshotStream: @unchecked Sendable {
     counters.receivedBytes.add(message.count)
     guard let request = try? SnapshotRequest.decode(message) else {
       counters.receiveFailures.add()
-      call.finish(CallStatus(.invalidArgument, "a part of a snapshot cannot be read"))
+      call.finish(CallStatus(.invalidArgument, "a snapshot chunk cannot be decoded"))
       return lose()
     }
     waiting += 1
     guard waiting <= PeerLimits.stateChunksInFlight + 1 else {
-      call.finish(CallStatus(.resourceExhausted, "too many parts of a snapshot at once"))
+      call.finish(CallStatus(.resourceExhausted, "too many snapshot chunks in flight"))
       return lose()
     }
     receiver.pool.submit { state in

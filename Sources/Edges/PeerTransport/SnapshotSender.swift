@@ -53,7 +53,7 @@ struct SnapshotSender: Sendable {
       let reason: String
       do {
         let urls = urls()
-        guard !urls.isEmpty else { throw Failure.final("the member has gone") }
+        guard !urls.isEmpty else { throw Failure.final("the member has no peer URLs") }
         attempts += 1
         try await attempt(urls[attempts % urls.count], transfer, &window)
         note(.information, "a snapshot was sent to another member", [])
@@ -137,7 +137,7 @@ struct SnapshotSender: Sendable {
     case .expects(let number):
       if window.confirm(number) { return true }
       try? await stream.send(SnapshotRequest.abandon.encoded())
-      throw Failure.final("the receiver lost what it had taken")
+      throw Failure.final("the receiver lost acknowledged chunks")
     case .complete: return false
     case .refused(let refusal): throw Failure.final(refusal.message)
     }

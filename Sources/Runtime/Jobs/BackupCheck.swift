@@ -9,7 +9,7 @@ enum BackupCheck {
     do {
       return try SnapshotHash(of: SnapshotReader(FileAccess(path: path)))
     } catch {
-      throw BackupFailure(description: "what was written cannot be read: \(error)")
+      throw BackupFailure(description: "the backup cannot be read: \(error)")
     }
   }
 

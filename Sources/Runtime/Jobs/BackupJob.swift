@@ -85,7 +85,7 @@ public final class BackupJob: Sendable {
         schedule.noteFailure(at: Self.now())
         log(
           MemberNotice(
-            .error, "a backup failed; it is tried again",
+            .error, "a backup failed, and will be retried",
             [.init("folder", settings.folder), .init("error", "\(error)")]))
       }
     }

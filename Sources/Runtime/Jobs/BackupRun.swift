@@ -56,7 +56,7 @@ struct BackupRun {
         isCurrent ? .information : .warning,
         isCurrent
           ? "a backup is complete"
-          : "a backup is complete, but no leader could be asked: it may lack the latest writes",
+          : "a backup is complete, but no leader was reachable: it may lack the latest writes",
         [
           .init("file", folder.path + "/" + name), .init("revision", "\(pinned.revision)"),
           .init("bytes", "\(pinned.writer.byteCount)"),
@@ -83,7 +83,7 @@ struct BackupRun {
     } catch {
       throw BackupFailure(description: "the store cannot be read: \(error)")
     }
-    throw BackupFailure(description: "the store is compacted again and again")
+    throw BackupFailure(description: "the store was compacted during every attempt")
   }
 
   private func write(_ writer: SnapshotWriter, to file: BackupFile) throws(BackupFailure) {

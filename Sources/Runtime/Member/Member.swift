@@ -142,7 +142,8 @@ public final class Member: Sendable {
     mayTurnHere: Bool = false,
     completion: @escaping @Sendable (Result<CommandResult, ProposalError>, WriteTimings?) -> Void
   ) {
-    let inlineRunner = mayTurnHere && servesReadsAlone && command.isShort ? shared.inlineRunner : nil
+    let inlineRunner =
+      mayTurnHere && servesReadsAlone && command.isShort ? shared.inlineRunner : nil
     Self.submit(
       command, by: author, at: clock.now(), within: timeout ?? configuration.requestTimeout,
       to: shared, here: inlineRunner, completion)
@@ -169,7 +170,8 @@ public final class Member: Sendable {
   private static let shortPayloadBytes = 65_536
 
   private static func add(
-    _ submission: Submission, to shared: SharedMemberState, here inlineRunner: InlineIterationRunner? = nil
+    _ submission: Submission, to shared: SharedMemberState,
+    here inlineRunner: InlineIterationRunner? = nil
   ) {
     if let refusal = shared.queue.add(submission, isSilent: inlineRunner != nil) {
       shared.counters.refused.add(1, ordering: .relaxed)

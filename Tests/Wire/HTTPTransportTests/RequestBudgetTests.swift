@@ -339,7 +339,8 @@ struct RequestBudgetTests {
     let client = RawClient(Self.configuration, requests: budget)
     client.send(Self.request(1, bytes: 40_000, isCall: isCall) + Self.end(1))
     client.send(Self.request(3, bytes: 10_000, isCall: isCall) + Self.end(3))
-    #expect(!Self.hasResponded(client, 1) && !Self.isRefused(client, 1) && Self.hasResponded(client, 3))
+    #expect(
+      !Self.hasResponded(client, 1) && !Self.isRefused(client, 1) && Self.hasResponded(client, 3))
 
     other.send(Self.data(1, Bytes(repeating: 7, count: 94_000)) + Self.end(1))
     #expect(Self.hasResponded(other, 1))

@@ -215,12 +215,14 @@ final class Authorizer: Sendable {
     // Read the counters before the check, so that the first renewal sees any concurrent change.
     let (generation, invalidations) = (generation, invalidatedTokens.count)
     guard isChecking else {
-      return OngoingPermission(demand: demand, user: nil, invalidations: nil, generation: generation)
+      return OngoingPermission(
+        demand: demand, user: nil, invalidations: nil, generation: generation)
     }
     let proof = try proof(of: call)
     try check(demand, by: try subject(of: proof, for: call))
     return OngoingPermission(
-      demand: demand, user: proof?.user, invalidations: proof?.isToken == true ? invalidations : nil,
+      demand: demand, user: proof?.user,
+      invalidations: proof?.isToken == true ? invalidations : nil,
       generation: generation)
   }
 

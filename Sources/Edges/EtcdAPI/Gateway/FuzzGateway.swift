@@ -19,7 +19,7 @@ public func fuzzGatewayBody(_ bytes: Bytes) {
 private func checkStable<M: Message>(_ text: Bytes, _ type: M.Type) {
   guard let message = try? GatewayJSON.protobuf(from: text, as: M.self) else { return }
   guard let json = try? GatewayJSON.text(ofProtobuf: message, as: M.self) else {
-    return invariant(false, "a request that was read can't be told in JSON")
+    return invariant(false, "a request that was read cannot be encoded as JSON")
   }
   let again = try? GatewayJSON.protobuf(from: json, as: M.self)
   invariant(again == message, "a request does not come through JSON unchanged")

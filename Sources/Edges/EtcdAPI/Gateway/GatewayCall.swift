@@ -160,7 +160,8 @@ final class GatewayCall: @unchecked Sendable {
     }
     let member = context.member
     let isTaken =
-      message.count > Self.longResponseBytes ? member.runLongRead(encode) : member.runBulkRead(encode)
+      message.count > Self.longResponseBytes
+      ? member.runLongRead(encode) : member.runBulkRead(encode)
     if isTaken { return }
     call.eventLoop?.scheduleTask(in: Self.retryDelay) {
       self.isEncoding = false

@@ -55,7 +55,7 @@ enum GatewayJSON {
       let text: Bytes = try message.jsonUTF8Bytes(options: encoding)
       return zeros.isEmpty ? text : adding(zeros, to: text)
     } catch {
-      throw CallStatus(.internalError, "the answer can't be told in JSON: \(error)")
+      throw CallStatus(.internalError, "the response cannot be encoded as JSON: \(error)")
     }
   }
 

@@ -26,7 +26,7 @@ extension ServerMetrics {
     }
     registry.collectedHistograms(
       "etcd_server_request_duration_seconds",
-      help: "Time from a request's arrival to its answer, in seconds."
+      help: "Time from a request's arrival to its response, in seconds."
     ) {
       var samples: [MetricRegistry.HistogramSample] = []
       for (path, method) in transport.methods.sorted(by: { $0.key < $1.key })
@@ -37,7 +37,7 @@ extension ServerMetrics {
     }
     registry.collectedHistograms(
       "etcd_server_range_duration_seconds",
-      help: "Time from the arrival of a request for a range to its answer, in seconds."
+      help: "Time from the arrival of a request for a range to its response, in seconds."
     ) { transport.methods["/etcdserverpb.KV/Range"].map { Self.outcomes(of: $0, []) } ?? [] }
   }
 

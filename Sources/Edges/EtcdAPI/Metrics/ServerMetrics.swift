@@ -93,7 +93,7 @@ struct ServerMetrics {
     }
     registry.computed(
       "etcd_debugging_server_lease_expired_total",
-      help: "Leases that ended because nobody renewed them.",
+      help: "Leases that expired.",
       isCounter: true
     ) { Double(member.statistics.expiredLeases) }
     registry.histogram(
@@ -203,7 +203,7 @@ struct ServerMetrics {
     registry.computed(
       "keelson_stalled_connections_total",
       help: "Connections that were closed because the client did not read its"
-        + " answers.", isCounter: true
+        + " responses.", isCounter: true
     ) { Double(transport.stalledConnections.load(ordering: .relaxed)) }
     registry.computed(
       "keelson_waiting_requests",
@@ -214,7 +214,7 @@ struct ServerMetrics {
       help: "Requests of more than 16 KiB that had to wait for others.", isCounter: true
     ) { Double(transport.delayedRequests.load(ordering: .relaxed)) }
     registry.collected(
-      "grpc_server_started_total", help: "Calls that began.", isCounter: true
+      "grpc_server_started_total", help: "Calls started.", isCounter: true
     ) {
       Self.perMethod(transport) { [($0, Double($1.started.load(ordering: .relaxed)))] }
     }

@@ -82,7 +82,7 @@ struct ServiceCounters: Sendable {
       ),
       (
         prefix + "control_stream_duration_seconds",
-        "Time to answer a request that begins or ends a watch, in seconds.",
+        "Time to handle a request that creates or cancels a watch, in seconds.",
         watchControls
       ),
       (

@@ -100,7 +100,8 @@ struct ElectionService: Sendable {
   ) {
     let inner = NestedCalls(call, methods)
     let queue = LockQueue(Bytes(request.name), inner, context)
-    inner.unary(methods.range, queue.firstInQueue, as: Etcdserverpb_RangeResponse.self) { response in
+    inner.unary(methods.range, queue.firstInQueue, as: Etcdserverpb_RangeResponse.self) {
+      response in
       guard let first = response.kvs.first else { return call.finish(.noLeaderElected) }
       call.respond(
         V3electionpb_LeaderResponse.with {

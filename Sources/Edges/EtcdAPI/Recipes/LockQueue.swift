@@ -92,7 +92,7 @@ final class LockQueue: @unchecked Sendable {
       }
       guard let entry = Entry(key, response) else {
         return self.inner.caller.finish(
-          CallStatus(.internalError, "etcdserver: a place in the line has no answer"))
+          CallStatus(.internalError, "etcdserver: the lock transaction returned no key"))
       }
       self.entry = entry
       body(entry)

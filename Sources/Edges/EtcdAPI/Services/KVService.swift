@@ -293,7 +293,7 @@ struct KVService: Sendable {
 extension CallStatus {
   /// An internal error: the result does not match the command.
   static func mismatched(_ result: CommandResult) -> CallStatus {
-    CallStatus(.internalError, "etcdserver: the command was answered with \(result)")
+    CallStatus(.internalError, "etcdserver: unexpected result of the command: \(result)")
   }
 }
 

@@ -48,7 +48,7 @@ final class CorruptionQuarantine: Sendable {
     }
     switch step {
     case .wait: break
-    case .giveUp: lift("too few of the others have answered in time")
+    case .giveUp: lift("too few peers responded in time")
     case .begin:
       HashComparison.begin(shared, messenger, others, at: shared.store.currentRevision) {
         [self] responses, revision in conclude(responses, at: revision, of: members.count)
@@ -63,7 +63,7 @@ final class CorruptionQuarantine: Sendable {
     let hashes = HashComparison.comparable(responses, with: shared.id)
     guard let own = hashes[shared.id] else { return }
     if hashes.values.count(where: { $0 == own }) > members / 2 {
-      return lift("this member's history is that of most members")
+      return lift("this member's history matches the majority's")
     }
     // If no hash has a majority, the leader's check raises the alarm for all members.
     guard CorruptionCheck.minority(hashes, of: members) == [shared.id] else { return }

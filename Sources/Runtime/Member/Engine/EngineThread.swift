@@ -256,7 +256,7 @@ final class EngineThread: @unchecked Sendable {
         self.problem = nil
         refusedSince = nil
         shared.problems.withLock { $0.removeAll { $0 == problem } }
-        shared.configuration.log(MemberNotice(.information, "the engine takes writes again"))
+        shared.configuration.log(MemberNotice(.information, "the engine accepts writes again"))
       }
       return true
     } catch {
@@ -268,7 +268,7 @@ final class EngineThread: @unchecked Sendable {
   private func report(_ error: StoreError) {
     switch error {
     case .engineFull(let detail):
-      let line = "the engine refused a write and will be asked again: \(detail)"
+      let line = "the engine refused a write and will be retried: \(detail)"
       if problem == nil {
         problem = line
         shared.problems.withLock { $0.append(line) }
@@ -289,7 +289,7 @@ final class EngineThread: @unchecked Sendable {
     case .corrupt(let detail):
       shared.fail("the engine's data is damaged: \(detail); restore this member from a snapshot")
     default:
-      shared.fail("the engine could not be fed: \(error)")
+      shared.fail("writing to the engine failed: \(error)")
     }
   }
 }

@@ -143,11 +143,11 @@ final class MemberPeerHandler: PeerHandler {
     case (.moveLeader, let successor?):
       membership.moveLeader(to: MemberID(UInt64(bitPattern: successor))) { respond($0.map { [] }) }
     default:
-      reply(.failure(PeerRefusal(.unknownMethod, "question \(method.rawValue) is not known here")))
+      reply(.failure(PeerRefusal(.unknownMethod, "unknown peer method \(method.rawValue)")))
     }
   }
 
-  private static let malformed = PeerRefusal(.malformed, "the question cannot be read")
+  private static let malformed = PeerRefusal(.malformed, "the request cannot be decoded")
 
   private func add(_ kind: Submission.Kind) {
     let now = clock.now()
@@ -209,7 +209,7 @@ final class MemberPeerHandler: PeerHandler {
       }
       reply(.success(PeerCallCodec.encode(result)))
     }
-    if !isTaken { reply(.failure(PeerRefusal(.unavailable, "too many reads wait"))) }
+    if !isTaken { reply(.failure(PeerRefusal(.unavailable, "too many reads are queued"))) }
   }
 }
 

@@ -31,7 +31,7 @@ extension PeerRefusal {
   fileprivate init(_ refusal: IncomingRaftSnapshot.Refusal) {
     switch refusal {
     case .abandoned:
-      self.init(.unavailable, "the snapshot was abandoned: another one takes its place")
+      self.init(.unavailable, "the snapshot was abandoned: another one replaces it")
     case .incomplete: self.init(.malformed, "the snapshot ends before its last chunk")
     case .transfer(let error): self.init(.failed, "the snapshot cannot be taken: \(error)")
     }

@@ -22,7 +22,8 @@ extension ReplicaThread {
       guard canRunInline(reason, at: now) else { return false }
       _ = runIteration(now)
       if reason == .submission {
-        singleClient.noteInlineIteration(from: now, to: clock.now(), isCrowded: shared.queue.count > 0)
+        singleClient.noteInlineIteration(
+          from: now, to: clock.now(), isCrowded: shared.queue.count > 0)
       }
       // The replica thread computed its wake-up time before this iteration. A new lease may expire sooner, and watches
       // may have events left to publish.
@@ -35,7 +36,8 @@ extension ReplicaThread {
 
   private func canRunInline(_ reason: InlineIterationRunner.Reason, at now: MonotonicTime) -> Bool {
     if reason == .submission {
-      return singleClient.allowsInlineIteration(at: now) && replica.servesReadsAlone && !replica.hasPeers
+      return singleClient.allowsInlineIteration(at: now) && replica.servesReadsAlone
+        && !replica.hasPeers
     }
     // Timers, unapplied entries and parked requests may all need the disk.
     guard replica.canServe, !replica.hasWaitingEntries, parked.isEmpty,
@@ -78,7 +80,9 @@ struct SingleClientDetector {
   }
 
   /// Records an inline iteration. `isCrowded` means that other requests arrived during it.
-  mutating func noteInlineIteration(from start: MonotonicTime, to end: MonotonicTime, isCrowded: Bool) {
+  mutating func noteInlineIteration(
+    from start: MonotonicTime, to end: MonotonicTime, isCrowded: Bool
+  ) {
     wasBusy = false
     if isCrowded { quietIterations = 0 }
     if end - start > Self.iterationTimeLimit { holdUntil = end + Self.hold }

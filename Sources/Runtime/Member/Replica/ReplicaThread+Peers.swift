@@ -171,7 +171,7 @@ extension ReplicaThread {
     do throws(StorageError) { try directory.noteCluster(cluster) } catch {
       shared.configuration.log(
         MemberNotice(
-          .warning, "who belongs to the cluster could not be noted beside the engine",
+          .warning, "the backup copy of the member list could not be saved",
           [.init("error", "\(MemberError(error))")]))
     }
   }
@@ -234,7 +234,7 @@ extension ReplicaThread {
       return shared.fail("\(reason); \(advice)")
     }
     do throws(StorageError) { try directory.noteReinitialization(cluster) } catch {
-      return shared.fail("\(reason); that could not be noted: \(MemberError(error))")
+      return shared.fail("\(reason); recording that failed: \(MemberError(error))")
     }
     shared.fail(
       "\(reason); start the member again: it then begins anew without a vote, and gets a snapshot from the others"
@@ -249,7 +249,7 @@ extension ReplicaThread {
       MemberNotice(
         .error,
         "another member has other entries where this one's are committed: more disks were lost or set back than the"
-          + " cluster bears; compare the members' data, and replace those that are wrong",
+          + " cluster tolerates; compare the members' data, and replace those that are wrong",
         [.init("member", "\(member)"), .init("index", "\(index)")]))
     if replica.role == .leader { return }
     shared.isQuarantined.store(true, ordering: .releasing)

@@ -112,7 +112,7 @@ struct ResponseHead {
         Self.code(forHTTPStatus: httpStatus),
         "unexpected HTTP status code received from server: \(httpStatus)")
     }
-    if !isGRPC { return CallStatus(.unknown, "the server's answer is not gRPC") }
+    if !isGRPC { return CallStatus(.unknown, "the server's response is not gRPC") }
     return nil
   }
 

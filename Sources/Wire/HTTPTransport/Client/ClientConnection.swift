@@ -74,7 +74,7 @@ public final class ClientConnection: Sendable {
       let handler = try await ready.futureResult.get()
       let timeout = loop.scheduleTask(in: .lasting(configuration.connectSeconds)) {
         handler.close(
-          CallStatus(.unavailable, "nobody answers: the connection is accepted, but not served"))
+          CallStatus(.unavailable, "no response: the connection is accepted, but not served"))
       }
       // Cancel the timer on the event loop, because this task may not resume until long after the timeout.
       greeting.futureResult.whenComplete { _ in timeout.cancel() }

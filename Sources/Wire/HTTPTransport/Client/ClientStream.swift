@@ -33,7 +33,7 @@ public final class ClientStream: Sendable {
     let box = box
     connection.onLoop {
       guard let call = box.call else { return }
-      connection.handler.session.cancel(call, CallStatus(.cancelled, "nobody holds the stream"))
+      connection.handler.session.cancel(call, CallStatus(.cancelled, "the stream was released"))
     }
   }
 

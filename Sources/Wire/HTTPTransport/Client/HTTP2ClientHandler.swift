@@ -112,7 +112,8 @@ final class HTTP2ClientHandler: ChannelInboundHandler, Flushable, @unchecked Sen
 
   func channelInactive(context: ChannelHandlerContext) {
     let hint =
-      hasReceivedBytes ? "" : " before it said anything: it may expect TLS, or a client's certificate"
+      hasReceivedBytes
+      ? "" : " before it sent anything: it may expect TLS, or a client's certificate"
     let reason = lastError ?? "the server closed the connection" + hint
     close(session.goAway ?? CallStatus(.unavailable, reason))
     session.connection = nil

@@ -70,7 +70,7 @@ final class HTTP2ClientSession: HTTP2Session {
     }
     guard let stream = submitHeaders(stream: nil, .fields(requestFields(call)), hasBody: true)
     else {
-      call.end(CallStatus(.unavailable, "the connection takes no more calls"))
+      call.end(CallStatus(.unavailable, "the connection accepts no more calls"))
       return
     }
     call.streamID = stream

@@ -12,7 +12,7 @@ extension TransportError {
     case let noResponse as HTTP1ClientConnection.NoResponse: self.init(of: noResponse.reason)
     case let failure as NIOConnectionError:
       guard let first = failure.connectionErrors.first else {
-        self.init(.connect, "the name \(failure.host) leads nowhere")
+        self.init(.connect, "the name \(failure.host) cannot be resolved")
         return
       }
       self.init(of: first.error)
@@ -28,7 +28,7 @@ extension TransportError {
         isRefused
           ? "the certificate is signed by no authority that is trusted, or not valid now"
           : "the TLS handshake failed: \(TLSFailure.words(of: "\(error)"))")
-    case ChannelError.connectTimeout: self.init(.connect, "nobody answers")
+    case ChannelError.connectTimeout: self.init(.connect, "the connection attempt timed out")
     default: self.init(.connect, "\(error)")
     }
   }

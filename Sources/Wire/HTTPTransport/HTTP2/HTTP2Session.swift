@@ -93,7 +93,7 @@ class HTTP2Session {
     } else if unsafe nghttp2_session_get_outbound_queue_size(handle)
       > Self.queuedFrames + openStreams
     {
-      fail("the peer provokes more frames than it reads")
+      fail("the peer causes more frames than it reads")
     }
     didFinishReceiving()
   }

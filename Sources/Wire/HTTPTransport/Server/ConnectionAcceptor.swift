@@ -43,7 +43,7 @@ final class ConnectionAcceptor: Sendable {
     let (metrics, onProblem) = (configuration.metrics, configuration.onConnectionProblem)
     return StalledClientMonitor(channel, budget: budget) {
       metrics.stalledConnections.add(1, ordering: .relaxed)
-      onProblem?("\(peer.remoteAddress) takes none of the answers that wait for it")
+      onProblem?("\(peer.remoteAddress) does not read its pending responses")
     }
   }
 

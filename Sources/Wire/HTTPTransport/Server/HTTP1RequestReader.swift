@@ -211,7 +211,8 @@ final class HTTP1RequestReader: ChannelInboundHandler, ReadConsumer {
     var hasLength = false
     var offset = 0
     while unsafe !Self.has("\r\n", in: bytes, at: offset) {
-      guard let field = unsafe Self.field(in: bytes, at: offset), new.headers.count < Self.fieldsMax,
+      guard let field = unsafe Self.field(in: bytes, at: offset),
+        new.headers.count < Self.fieldsMax,
         field.end <= Self.headBytes
       else { return nil }
       offset = field.end

@@ -17,7 +17,7 @@ extension HTTP2ServerSession {
   func tick() {
     let instant = now()
     if let frameDeadline, frameDeadline <= instant {
-      fail("the client does not end its \(frames.unfinished)")
+      fail("the client does not complete its \(frames.unfinished)")
     }
     if let earliest = earliestDeadline, earliest <= instant { expire(instant) }
     switch pings.tick(at: instant, hasReceived: hasReceived, configuration.keepalive) {

@@ -60,7 +60,8 @@ final class ReadScheduler {
 
   private func take(_ bytes: ByteBuffer, by consumer: some ReadConsumer) {
     var bytes = bytes
-    let end = bytes.readableBytes > Self.shortBytes ? channel.eventLoop.now + Self.sliceDuration : nil
+    let end =
+      bytes.readableBytes > Self.shortBytes ? channel.eventLoop.now + Self.sliceDuration : nil
     isTaking = true
     while bytes.readableBytes > 0, consumer.take(&bytes) {
       if let end, bytes.readableBytes > 0, channel.eventLoop.now >= end {

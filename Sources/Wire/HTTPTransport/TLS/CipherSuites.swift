@@ -30,7 +30,7 @@ public enum CipherSuites {
   static func value(_ name: String) throws(TransportError) -> NIOTLSCipher {
     let whole = name.hasSuffix("_CHACHA20_POLY1305") ? name + "_SHA256" : name
     guard let found = all.first(where: { $0.name == whole }) else {
-      throw TransportError(.tls, "\(name) is no cipher suite that can be served")
+      throw TransportError(.tls, "\(name) is not a supported cipher suite")
     }
     return found.value
   }

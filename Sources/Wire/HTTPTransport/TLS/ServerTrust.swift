@@ -25,7 +25,7 @@ public struct ServerTrust: Sendable {
       isChecked = true
       takesCommonNames = false
     } catch {
-      throw TransportError(.tls, "the authorities' certificates cannot be read")
+      throw TransportError(.tls, "the CA certificates cannot be read")
     }
   }
 

@@ -35,7 +35,7 @@ enum TLSFiles {
     _ options: TLSConfiguration, protocols: [String]
   ) throws(TransportError) -> NIOSSLContext {
     if options.hasPeerRules {
-      throw TransportError(.tls, "lists and names are for the certificates of clients alone")
+      throw TransportError(.tls, "CRLs and allowed names apply only to client certificates")
     }
     do {
       var configuration = NIOSSL.TLSConfiguration.makeClientConfiguration()
@@ -81,7 +81,7 @@ enum TLSFiles {
     if options.verification == .none, !options.hasPeerRules { return nil }
     guard let authorityFile = options.authorityFile, options.verification != .none else {
       throw TransportError(
-        .tls, "clients' certificates can't be checked without an authority's file")
+        .tls, "clients' certificates can't be checked without a CA file")
     }
     func verifier(
       _ authorityFile: String, _ revocationFile: String?, or other: PeerCertificateVerifier? = nil
