@@ -7,7 +7,7 @@ import Testing
 
 /// With a real event loop: an embedded one has no sockets, and frees each task before it runs the next.
 @Suite("Long work on an event loop", .timeLimit(.minutes(1)))
-struct LoopTurnsTests {
+struct TimeSlicerTests {
   /// Takes as long to free as some connections.
   private final class Remains: Sendable {
     deinit { usleep(200) }

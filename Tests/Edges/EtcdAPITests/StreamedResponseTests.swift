@@ -8,7 +8,7 @@ import Testing
 @testable import MVCC
 
 @Suite("an answer that is written in pieces")
-struct StreamedAnswerTests {
+struct StreamedResponseTests {
   private func records(_ n: inout SplitMix64) -> [Record] {
     let largest = [0, 10, 300, 40_000][Int.random(in: 0..<4, using: &n)]
     var records: [Record] = []
