@@ -53,7 +53,7 @@ public struct KubernetesAPI: HTTPHandler {
       request.body = []
       return handle(request, responder: responder)
     }
-    KubernetesCall(context, request, responder).start()
+    RequestPipeline.start(KubernetesCall(context, request, responder))
   }
 
   /// What a client is told whose object is longer than any may be: what a server needs that reads no such body.

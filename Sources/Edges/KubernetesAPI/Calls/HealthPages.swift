@@ -24,8 +24,7 @@ enum HealthPages {
     let isSingle = parts.count == 2
     if isSingle {
       guard checks.contains(parts[1]) else {
-        call.respond(
-          404, Bytes("404 page not found\n".utf8), contentType: "text/plain; charset=utf-8")
+        call.respondPageNotFound()
         return true
       }
       (checks, excluded) = ([parts[1]], [])

@@ -56,11 +56,17 @@ extension KubernetesCall {
 
   /// Answers with an object that lies in somebody else's memory. On the event loop only.
   func respond(lending body: Span<UInt8>) {
+    assertOnLoop()
     if body.count >= Self.compressedBytes {
       return unsafe body.withUnsafeBufferPointer { unsafe respond(200, Bytes($0)) }
     }
     noteAnswer(200)
     responder.respond(status: 200, headers: responseHeaders(), lending: body)
+  }
+
+  /// Responds as kube-apiserver does to a path that no handler serves.
+  func respondPageNotFound() {
+    respond(404, Bytes("404 page not found\n".utf8), contentType: "text/plain; charset=utf-8")
   }
 
   /// What says that a body is compressed.

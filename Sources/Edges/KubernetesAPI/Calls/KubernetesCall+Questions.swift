@@ -25,7 +25,8 @@ extension KubernetesCall {
       path.resource, namespace: path.namespace, options: options, authority: context.authority,
       at: .now)
     guard let token = try review.token(in: question.object, context.clients.rules) else {
-      return try knowing(review.subject(of: question.object)) { () throws(APIError) in
+      return try withCurrentAuthorizers(for: review.subject(of: question.object)) {
+        () throws(APIError) in
         let answer = try review.answer(question.object)
         self.respond(
           201, self.form.answer(former?.answer(answer) ?? answer), warnings: question.warnings)

@@ -18,37 +18,24 @@ final class KubernetesCall: @unchecked Sendable {
   let request: HTTPRequest
   /// What its header fields say.
   let fields: RequestFields
-  private let client: KnownClient
+  let client: KnownClient
   let responder: HTTPResponder
   let query: QueryParameters
   /// The form of the answer, once it is known.
   var form = ResponseFormat(.json) { didSet { hasForm = true } }
   private(set) var hasForm = false
   /// The kinds that are served, as of the request.
-  private var served = ServedKinds.Version.kubernetes
+  var served = ServedKinds.Version.kubernetes
   /// What the client is told of the resource, whatever becomes of the request.
-  private(set) var deprecation: String?
+  var deprecation: String?
   /// When the request came, and what it is about, for the metrics.
   private let arrival: MonotonicTime
-  private var subject: RequestSubject?
+  var subject: RequestSubject?
   /// Whether no answer has begun yet.
   private var isInFlight = true
   /// What was waited for.
   let times = RequestTimes()
-  /// Who sends the request.
-  var sender = UserInfo.anonymous
-  /// In whose name that is, if in another one.
-  var impersonation: Impersonation?
-  /// Whether no role matters, since an administrator asks in the own name.
-  var isUnlimited = false
-  /// In whose name the request counts, if that is not the sender.
-  var impersonated: UserInfo?
-  /// Whether a token by which the sender is known may count no longer.
-  var isInDoubt = false
-  /// What the request was found to want.
-  var access: AuthorizationAttributes?
-  /// Whether that depends on what is on a node.
-  var dependsOnPods = false
+  var authorization = AuthorizationState()
   /// Where a list may go on whose revision is gone.
   var restart: ContinueToken?
   /// What the audit log is told; nil if there is none.
@@ -56,9 +43,6 @@ final class KubernetesCall: @unchecked Sendable {
 
   /// The kinds that are served, as of the request.
   var kinds: ResourceTable { served.table }
-
-  /// In whose name the request counts.
-  var requester: UserInfo { impersonated ?? sender }
 
   /// Objects up to this length are answered on the event loop: that takes less than a millisecond.
   static let shortBytes = 8_192
@@ -84,59 +68,14 @@ final class KubernetesCall: @unchecked Sendable {
 
   deinit { endFlight() }
 
-  /// Answers the request, at once or later.
-  func start() {
-    answering { () throws(APIError) in
-      if let sender = try context.clients.sender(of: request, client, fields) {
-        return try start(for: sender)
-      }
-      let asked = RequestTimes.now
-      context.clients.findSender(of: request) { result in
-        self.responder.execute {
-          self.times.add(.authentication, since: asked)
-          self.answering { () throws(APIError) in try self.start(for: result.get()) }
-        }
-      }
-    }
-  }
-
-  private func start(for sender: UserInfo) throws(APIError) {
-    self.sender = sender
-    audit?.begin(from: sender)
-    if fields.isImpersonating {
-      impersonation = try Impersonation(request.headers.fields)
-    }
-    isUnlimited = impersonation == nil && sender.isAdministrator
-    if sender.isAnonymous {
-      // Before anything else, and in whose name he may ask: who may see nothing is not told what there is either.
-      // Others check tokens without one of their own, if roles let them.
-      let isAboutIssuer = impersonation == nil && IssuerDocument(path: request.path) != nil
-      guard attributes.isPublic || isAboutIssuer else {
-        throw AuthorizationAttributes(attributes).refusal(of: sender.name)
-      }
-    }
-    if HealthPages.answer(self, withParts: isUnlimited) { return }
-    if context.member.isQuarantined { throw .unavailable("etcdserver: corrupt cluster") }
-    if let kinds = context.kinds.version(for: request.path) { return try routeKnowing(kinds) }
-    onReaderThread {
-      self.answering { () throws(APIError) in
-        guard let kinds = try? self.context.kinds.refreshed() else { throw .unreadableStore }
-        // What follows may write to the connection.
-        self.responder.execute {
-          self.answering { () throws(APIError) in try self.routeKnowing(kinds) }
-        }
-      }
-    }
-  }
-
-  /// Routes the request when it is known what decides about it.
-  private func routeKnowing(_ kinds: ServedKinds.Version) throws(APIError) {
-    if mayDecide() { return try route(kinds) }
-    afterReadingRules { () throws(APIError) in try self.route(kinds) }
+  /// Traps in debug builds if the caller is not on the connection's event loop.
+  func assertOnLoop() {
+    assert(responder.loop.isCurrent, "a request for \(request.path) left its event loop")
   }
 
   /// Begins an answer that is sent in pieces.
   func begin(_ headers: Headers) {
+    assertOnLoop()
     count(200, after: nanoseconds)
     responder.begin(status: 200, headers: headers)
   }
@@ -183,69 +122,6 @@ final class KubernetesCall: @unchecked Sendable {
     do throws(APIError) { try body() } catch { refuse(error) }
   }
 
-  func route(_ kinds: ServedKinds.Version) throws(APIError) {
-    served = kinds
-    switch try path(in: kinds.table) {
-    case .document(let document):
-      // Everybody may know which version this is, as with the pages about health.
-      if document != .version || request.method != "GET" {
-        try authorize(AuthorizationAttributes(request.method.lowercased(), path: request.path))
-      }
-      answer(document)
-    case .objects(let path):
-      let verb = try path.verb(method: request.method, isWatch: query.flag("watch") ?? false)
-      subject = RequestSubject(verb, path)
-      if awaitsPods(for: AuthorizationAttributes(verb, path, query), kinds) { return }
-      try authorize(AuthorizationAttributes(verb, path, query))
-      deprecation = path.resource.deprecation
-      try answer(verb, path)
-    case .other:
-      try authorize(AuthorizationAttributes(attributes))
-      if HealthPages.answer(self, withParts: true) { return }
-      if let document = IssuerDocument(path: request.path), request.method == "GET" {
-        return show(document)
-      }
-      respond(
-        404, Bytes("404 page not found\n".utf8), contentType: "text/plain; charset=utf-8")
-    }
-  }
-
-  /// What the request's path means.
-  private func path(in kinds: ResourceTable) throws(APIError) -> RequestPath {
-    do throws(APIError) { return try RequestPath(request.path, in: kinds) } catch {
-      // Who may see nothing is not told what there is either.
-      try authorize(AuthorizationAttributes(attributes))
-      throw error
-    }
-  }
-
-  private func answer(_ verb: Verb, _ path: ObjectPath) throws(APIError) {
-    if let type = path.resource.type, isElsewhere(path) { return refuse(path, type) }
-    switch verb {
-    case .get, .list, .watch: try show(verb, path)
-    default:
-      if request.body.count <= Self.shortChangeBytes { return try change(verb, path) }
-      onReaderThread { self.answering { () throws(APIError) in try self.change(verb, path) } }
-    }
-  }
-
-  private func show(_ verb: Verb, _ path: ObjectPath) throws(APIError) {
-    guard let type = path.resource.type else { return try showComponents(path) }
-    switch verb {
-    case .watch: try ObjectWatching(self, path, type).start()
-    case .list: try ObjectListing(self, path, type).start()
-    default: try read(path, type)
-    }
-  }
-
-  /// Reads the request's body; on the event loop if that is short.
-  private func change(_ verb: Verb, _ path: ObjectPath) throws(APIError) {
-    guard let type = path.resource.type else { return try review(path) }
-    if path.part == "token" { return try issueToken(path) }
-    if verb == .deleteCollection { return try CollectionDeletion(self, path, type).start() }
-    try ObjectWriting(self, verb, path, type).start()
-  }
-
   // MARK: Order
 
   /// Runs `body` on the event loop once everything that was acknowledged before the request is visible here, if the
@@ -258,7 +134,7 @@ final class KubernetesCall: @unchecked Sendable {
       self.responder.execute {
         self.times.add(.majority, since: asked)
         switch result {
-        case .success: self.decideAgain(through: revision, body)
+        case .success: self.reauthorize(through: revision, then: body)
         case .failure(.tooManyRequests): self.refuse(.tooManyRequests)
         case .failure(.stopped): self.refuse(.stopping)
         case .failure(let error):

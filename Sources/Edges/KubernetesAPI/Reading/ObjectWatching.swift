@@ -72,6 +72,7 @@ final class ObjectWatching: @unchecked Sendable {
   }
 
   func start() throws(APIError) {
+    call.assertOnLoop()
     token = try call.context.streams.add { [weak self] in
       guard let self else { return }
       call.responder.execute { self.end() }
@@ -128,6 +129,7 @@ final class ObjectWatching: @unchecked Sendable {
   // MARK: What happens
 
   private func follow() {
+    call.assertOnLoop()
     let responder = call.responder
     if responder.isFinished || token == nil { return }
     if !responder.hasBegun { call.begin(call.responseHeaders()) }
@@ -174,6 +176,7 @@ final class ObjectWatching: @unchecked Sendable {
   }
 
   private func pump() {
+    call.assertOnLoop()
     // A write may make the connection writable at once.
     if isPumping { return }
     isPumping = true
@@ -182,7 +185,7 @@ final class ObjectWatching: @unchecked Sendable {
     while let stream, !isEncoding, call.responder.isWritable {
       if isInDoubt {
         isInDoubt = false
-        call.doubtSender()
+        call.markTokenStale()
         // A client may go on from a revision that is yet to come: nobody waits for the roles of then.
         tell([], .zero)
         continue
@@ -240,21 +243,15 @@ final class ObjectWatching: @unchecked Sendable {
   /// - Parameter revision: that of the last one, so that whatever was taken back before counts.
   private func tell(_ events: [WatchEvent], _ revision: Revision) {
     do throws(APIError) {
-      if try call.mayDecideAgain(through: revision) {
-        try call.decide()
-        return convert(events, revision)
-      }
+      if try call.reauthorizeWatch(through: revision) { return convert(events, revision) }
     } catch { return fail(error) }
     isEncoding = true
-    call.readRules(through: revision) { error in
+    call.reauthorizeWatch(through: revision) { error in
       if case .tooManyRequests? = error { return self.tryAgain { self.tell(events, revision) } }
       self.isEncoding = false
       // The client goes on from what it was told last.
       if case .stopping? = error { return self.end() }
-      do throws(APIError) {
-        if let error { throw error }
-        try self.call.decide()
-      } catch { return self.fail(error) }
+      if let error { return self.fail(error) }
       self.convert(events, revision)
       if self.endsBehindChanges { self.end() } else { self.pump() }
     }
@@ -348,6 +345,7 @@ final class ObjectWatching: @unchecked Sendable {
   }
 
   private func write(_ pieces: () throws(APIError) -> [Bytes]) {
+    call.assertOnLoop()
     do throws(APIError) {
       for piece in try pieces() { call.responder.write(piece) }
       isWithinTransaction = isFragment
@@ -367,6 +365,7 @@ final class ObjectWatching: @unchecked Sendable {
   }
 
   private func end() {
+    call.assertOnLoop()
     if isEncoding, !isConverting {
       endsBehindChanges = true
       return

@@ -163,6 +163,7 @@ final class PieceStream<Pieces: ResponseChunks>: @unchecked Sendable {
   }
 
   private func send() {
+    call.assertOnLoop()
     let responder = call.responder
     if responder.isFinished { return }
     if !responder.hasBegun {
@@ -191,6 +192,7 @@ final class PieceStream<Pieces: ResponseChunks>: @unchecked Sendable {
   }
 
   private func goOn() {
+    call.assertOnLoop()
     guard isWaiting, !call.responder.isFinished else { return }
     isWaiting = false
     call.times.add(.client, since: waitsSince)

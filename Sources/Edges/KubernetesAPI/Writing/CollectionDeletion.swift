@@ -75,6 +75,7 @@ final class CollectionDeletion: @unchecked Sendable {
   }
 
   private func deleteNext() {
+    call.assertOnLoop()
     if call.responder.isFinished { return }
     guard next < records.count, let object = type.identity(ofKey: records[next].key) else {
       return answer()

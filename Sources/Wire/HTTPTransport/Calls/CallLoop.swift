@@ -6,6 +6,9 @@ public struct CallLoop: Hashable, Sendable {
 
   fileprivate init(_ mailbox: EventLoopMailbox) { self.mailbox = mailbox }
 
+  /// Whether the caller is on the event loop.
+  public var isCurrent: Bool { mailbox.isCurrent }
+
   /// Runs `body` on the event loop. Thread-safe, and valid even after the calls have finished.
   public func execute(_ body: @escaping @Sendable () -> Void) { mailbox.execute(body) }
 

@@ -1,0 +1,255 @@
+internal import APIMachinery
+internal import Authorization
+internal import HTTPTransport
+internal import MVCC
+internal import Member
+internal import Primitives
+internal import Requests
+
+/// The identity and the authorization state of a request. Only this file can change them.
+struct AuthorizationState {
+  /// The authenticated user.
+  fileprivate var sender = UserInfo.anonymous
+  /// The `Impersonate-*` headers, if any.
+  fileprivate var impersonation: Impersonation?
+  /// The impersonated user, once the sender has been authorized to impersonate it.
+  fileprivate var impersonated: UserInfo?
+  /// Whether the sender is an administrator and impersonates no one.
+  fileprivate var isBypassed = false
+  /// The attributes that were authorized, for reauthorization.
+  fileprivate var granted: AuthorizationAttributes?
+  /// Whether the decision depends on the node graph: which pods run on a node, and which objects they reference.
+  fileprivate var usesNodeGraph = false
+  /// Whether the sender's token must be verified again before the next reauthorization.
+  fileprivate var isTokenStale = false
+}
+
+/// Authorization of requests to the Kubernetes API.
+///
+/// `enforce` makes every RBAC and Node decision about a request. It runs in the pipeline's `authorize` stage, again after a
+/// read barrier, and before each batch of watch events. The rest of the file ensures that it sees current indexes.
+extension KubernetesCall {
+  var sender: UserInfo { authorization.sender }
+
+  /// The effective user: the impersonated one, or else the sender.
+  var requester: UserInfo { authorization.impersonated ?? authorization.sender }
+
+  var bypassesAuthorization: Bool { authorization.isBypassed }
+
+  /// Records the authenticated user, and parses the impersonation headers.
+  func setSender(_ sender: UserInfo) throws(APIError) {
+    authorization.sender = sender
+    audit?.begin(from: sender)
+    if fields.isImpersonating {
+      authorization.impersonation = try Impersonation(request.headers.fields)
+    }
+    authorization.isBypassed = authorization.impersonation == nil && sender.isAdministrator
+  }
+
+  // MARK: Decisions
+
+  /// Denies an anonymous request, unless its path is public or an OIDC discovery document, which RBAC may grant.
+  func denyAnonymousUnlessPublic() throws(APIError) {
+    guard authorization.sender.isAnonymous else { return }
+    let isDiscovery =
+      authorization.impersonation == nil && IssuerDocument(path: request.path) != nil
+    guard attributes.isPublic || isDiscovery else {
+      throw AuthorizationAttributes(attributes).refusal(of: sender.name)
+    }
+  }
+
+  /// Authorizes the request, and records the decision in the audit log.
+  /// - Throws: 403 if the request is denied.
+  func authorize(_ attributes: @autoclosure () -> AuthorizationAttributes) throws(APIError) {
+    assertOnLoop()
+    if authorization.isBypassed, audit == nil { return }
+    let attributes = attributes()
+    do throws(APIError) { try enforce(attributes) } catch {
+      audit?.decide(false, attributes, for: requester, by: context.authority)
+      throw error
+    }
+    audit?.decide(true, attributes, for: requester, by: context.authority)
+    authorization.granted = attributes
+  }
+
+  private func enforce(_ attributes: AuthorizationAttributes) throws(APIError) {
+    authorization.impersonated = nil
+    if authorization.isBypassed { return }
+    if let impersonation = authorization.impersonation {
+      // Throws unless RBAC lets the sender impersonate this user.
+      authorization.impersonated = try impersonation.requester(
+        for: attributes, from: sender, context.authority)
+      audit?.impersonate(requester)
+    }
+    // Anonymous users never get resources, whatever RBAC grants them.
+    if requester.isAnonymous, attributes.path == nil {
+      throw attributes.refusal(of: requester.name)
+    }
+    // RBAC denies the request here: `check` throws 403 unless a role or the Node authorizer allows it.
+    try context.authority.check(attributes, for: requester)
+  }
+
+  // MARK: Reauthorization
+
+  /// Authorizes the request again as of `revision`, and then runs `body` on the event loop. The first decision may have
+  /// used roles or revocations that were already outdated on the leader.
+  func reauthorize(through revision: Revision, then body: @escaping @Sendable () -> Void) {
+    answering { () throws(APIError) in
+      if try canReauthorize(through: revision) { return try reauthorize(then: body) }
+      prepareReauthorization(through: revision) { error in
+        if let error { return self.refuse(error) }
+        self.answering { () throws(APIError) in try self.reauthorize(then: body) }
+      }
+    }
+  }
+
+  private func reauthorize(then body: () -> Void) throws(APIError) {
+    if let granted = authorization.granted { try authorize(granted) }
+    body()
+  }
+
+  /// Authorizes a running watch as of `revision`, without an audit event.
+  /// - Returns: false if the decision must wait. The caller then uses `reauthorizeWatch(through:completion:)`.
+  /// - Throws: 401 or 403 if the watch must end.
+  func reauthorizeWatch(through revision: Revision) throws(APIError) -> Bool {
+    guard try canReauthorize(through: revision) else { return false }
+    try enforceGranted()
+    return true
+  }
+
+  /// Waits for the indexes, and authorizes a running watch as of `revision`.
+  /// - Parameter completion: called on the event loop, with nil if the watch may continue.
+  func reauthorizeWatch(
+    through revision: Revision, completion: @escaping @Sendable (APIError?) -> Void
+  ) {
+    prepareReauthorization(through: revision) { failure in
+      if let failure { return completion(failure) }
+      do throws(APIError) { try self.enforceGranted() } catch { return completion(error) }
+      completion(nil)
+    }
+  }
+
+  /// Makes the next reauthorization verify the sender's token again.
+  func markTokenStale() { authorization.isTokenStale = true }
+
+  private func enforceGranted() throws(APIError) {
+    if !authorization.isBypassed, let granted = authorization.granted { try enforce(granted) }
+  }
+
+  private func canReauthorize(through revision: Revision) throws(APIError) -> Bool {
+    guard try verifyCredentials(canBlock: false) else { return false }
+    return areAuthorizersCurrent(through: revision)
+  }
+
+  /// Verifies the credentials and syncs the indexes, and then calls `completion` on the event loop.
+  private func prepareReauthorization(
+    through revision: Revision, _ completion: @escaping @Sendable (APIError?) -> Void
+  ) {
+    let nodes = authorization.usesNodeGraph ? context.nodes : nil
+    let sync: @Sendable () -> Void = {
+      if self.authorization.isBypassed { return completion(nil) }
+      self.syncIndexes(including: nodes, through: revision, completion)
+    }
+    do throws(APIError) { if try verifyCredentials(canBlock: false) { return sync() } } catch {
+      return completion(error)
+    }
+    let start = RequestTimes.now
+    let isTaken = context.readers.run {
+      self.times.add(.queue, since: start)
+      do throws(APIError) {
+        // Shutdown waits for the queue to drain, so queued work fails fast.
+        if self.context.streams.isClosed { throw .stopping }
+        _ = try self.verifyCredentials(canBlock: true)
+        self.responder.execute(sync)
+      } catch { self.responder.execute { completion(error) } }
+    }
+    if !isTaken { completion(.tooManyRequests) }
+  }
+
+  /// Verifies a client certificate every time, which is cheap, and a token only if it is marked stale.
+  /// - Returns: false if the check needs a thread that can block.
+  /// - Throws: 401 if the credentials have expired or were revoked.
+  private func verifyCredentials(canBlock: Bool) throws(APIError) -> Bool {
+    if !authorization.isTokenStale, request.peer.certificates.isEmpty { return true }
+    guard try context.clients.checkAgain(request, from: sender, isLast: canBlock) else {
+      return false
+    }
+    authorization.isTokenStale = false
+    return true
+  }
+
+  // MARK: Waiting for indexes
+
+  /// Returns whether the indexes that decide this request include `revision`. Zero means the current revision.
+  func areAuthorizersCurrent(through revision: Revision = .zero) -> Bool {
+    if authorization.isBypassed { return true }
+    guard context.roles?.isUpToDate(through: revision) ?? true else { return false }
+    return !authorization.usesNodeGraph || context.nodes?.isUpToDate(through: revision) ?? true
+  }
+
+  /// Runs `body` on the event loop once the RBAC index is current, or rejects the request.
+  func syncRBAC(then body: @escaping @Sendable () -> Void) {
+    syncIndexes(including: nil, through: .zero) { error in
+      if let error { self.refuse(error) } else { body() }
+    }
+  }
+
+  /// Returns whether a kubelet's request must wait for `syncNodeGraph` before it is authorized.
+  ///
+  /// Another member may just have bound a pod to the node, so a denial requires all acknowledged writes.
+  /// - Parameter attributes: evaluated only for kubelets.
+  func needsNodeGraphSync(for attributes: @autoclosure () -> AuthorizationAttributes) -> Bool {
+    guard !authorization.isBypassed, let nodes = context.nodes else { return false }
+    if let impersonation = authorization.impersonation {
+      // The effective user is not known before `enforce`.
+      authorization.usesNodeGraph = impersonation.mayBeNode
+      return impersonation.mayBeNode
+    }
+    guard let node = authorization.sender.node else { return false }
+    let attributes = attributes()
+    if !NodeRules(attributes, of: node).dependsOnPods { return false }
+    authorization.usesNodeGraph = true
+    return !(nodes.isUpToDate() && context.authority.allows(attributes, to: sender))
+  }
+
+  /// Runs `body` on the event loop once the indexes include all acknowledged writes, or rejects the request.
+  func syncNodeGraph(then body: @escaping @Sendable () -> Void) {
+    guard context.member.servesReadsAlone else { return afterReadBarrier(body) }
+    reauthorize(through: context.member.store.currentRevision, then: body)
+  }
+
+  /// Runs `body` once the indexes that decide about `subject` are current. Used by access reviews.
+  func withCurrentAuthorizers(
+    for subject: UserInfo, _ body: @escaping @Sendable () throws(APIError) -> Void
+  ) throws(APIError) {
+    let nodes = subject.node == nil ? nil : context.nodes
+    if context.roles?.isUpToDate() ?? true, nodes?.isUpToDate() ?? true { return try body() }
+    syncIndexes(including: nodes, through: .zero) { error in
+      if let error { self.refuse(error) } else { self.answering(body) }
+    }
+  }
+
+  /// Brings the RBAC index, and `nodes` if given, up to `revision`, and then calls `completion` on the event loop.
+  private func syncIndexes(
+    including nodes: StoredNodes?, through revision: Revision,
+    _ completion: @escaping @Sendable (APIError?) -> Void
+  ) {
+    guard let roles = context.roles else { return responder.perform { completion(nil) } }
+    let threads = IndexThreads(
+      readers: context.readers, isStopping: { [streams = context.streams] in streams.isClosed },
+      pause: { [responder] seconds, body in
+        responder.perform { responder.schedule(afterSeconds: seconds, body) }
+      })
+    let start = RequestTimes.now
+    let finish: @Sendable (APIError?) -> Void = { error in
+      self.responder.perform {
+        self.times.add(.queue, since: start)
+        completion(error)
+      }
+    }
+    roles.afterReading(through: revision, on: threads) { error in
+      guard error == nil, let nodes else { return finish(error) }
+      nodes.afterReading(through: revision, on: threads, finish)
+    }
+  }
+}
