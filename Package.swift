@@ -96,6 +96,7 @@ let package = Package(
     // No traits: SwiftPM passes their flags in a varying order, which recompiles the library after every new build plan.
     .package(url: "https://github.com/apple/swift-protobuf", from: "1.39.0", traits: []),
     .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
+    .package(url: "https://github.com/apple/swift-collections", from: "1.1.0"),
     .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
     .package(url: "https://github.com/apple/swift-metrics", from: "2.13.0"),
     .package(url: "https://github.com/apple/swift-distributed-tracing", from: "1.7.3"),
@@ -245,7 +246,7 @@ let package = Package(
         "Primitives", "Environment", "LinuxEnvironment", "Access", "MVCC", "ReplicaCore", "Member",
         "Identity", "Registry", "HTTPTransport", "Telemetry", "CPrefetch", "Documents",
         "APIMachinery", "Serialization", "Requests", "FieldManager", "Encoding", "Authorization",
-        "Admission", "Controllers",
+        "Admission", "Controllers", .product(name: "DequeModule", package: "swift-collections"),
       ]),
     module(
       "Edges/KeelsonClient",

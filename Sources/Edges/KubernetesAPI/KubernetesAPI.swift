@@ -8,7 +8,6 @@ public import Member
 public import Primitives
 internal import Requests
 internal import Serialization
-internal import Synchronization
 
 /// The Kubernetes API of a member: typed objects over HTTP, for kubectl and every other client of Kubernetes.
 ///
@@ -16,6 +15,7 @@ internal import Synchronization
 /// stores them, so that both may serve the same store.
 public struct KubernetesAPI: HTTPHandler {
   let context: KubernetesContext
+  private let controllers = ControllerLifecycle()
 
   /// How long old revisions stay readable, as with a kube-apiserver's compaction interval.
   public static let defaultRevisionWindow = Duration.seconds(300)
@@ -89,23 +89,11 @@ public struct KubernetesAPI: HTTPHandler {
       cluster.serverPort = server.port
     }
     let thread = ControllerThread(context, cluster, selection, log: log)
-    let begins = try context.controllers.withLock { (state) throws(MemberError) in
-      if case .stopped = state { return false }
-      try thread.start(onReady: onReady)
-      state = .running(thread)
-      return true
-    }
-    if !begins { onReady() }
+    if try !controllers.start(thread, onReady: onReady) { onReady() }
   }
 
   /// Ends the controllers, and lets none begin. To be called before the member stops.
-  public func stopControllers() {
-    let thread = context.controllers.withLock { state in
-      defer { state = .stopped }
-      return if case .running(let thread) = state { thread } else { nil as ControllerThread? }
-    }
-    thread?.stop()
-  }
+  public func stopControllers() { controllers.stop() }
 
   /// Ends the watches whose clients' certificates or tokens count no longer. Without changes to tell, they would notice that
   /// only within a minute. Any thread.
@@ -113,120 +101,4 @@ public struct KubernetesAPI: HTTPHandler {
 
   /// Ends all watches, so that a server that stops needs to wait for short requests only. Any thread.
   public func endWatches() { context.streams.endAll() }
-}
-
-/// Whether controllers run. A member may stop while they are about to begin: then they must not, for they would use what it
-/// closes.
-enum ControllerState {
-  case idle
-  case running(ControllerThread)
-  case stopped
-}
-
-/// Who may do what, by the names that kube-apiserver has for it.
-public enum AuthorizationMode: String, CaseIterable, Sendable {
-  /// What stored roles and bindings allow, and kubelets what their nodes need.
-  case roles = "RBAC"
-  /// The same, also for etcd's clients that use the keys of objects.
-  case rolesOnKeys = "registry"
-  /// Administrators everything, and all others nothing.
-  case administrators = "AlwaysDeny"
-}
-
-/// What requests share.
-final class KubernetesContext: Sendable {
-  let member: Member
-  let clients: ClientIdentification
-  /// Nil if roles decide nothing.
-  let roles: StoredRoles?
-  /// What kubelets may see besides; nil if roles decide nothing.
-  let nodes: StoredNodes?
-  let authority: any Authorizer
-  let kinds: ServedKinds
-  /// What there is.
-  let discovery: DocumentCache
-  /// What it is made of: these documents take longer, and nobody who wants the others waits for them.
-  let openAPI: DocumentCache
-  let metrics: RequestMetrics
-  /// Nil if nobody is told who does what.
-  let auditLog: AuditLog?
-  let slowRequests: SlowRequestLog
-  let storeHealth: SharedHealthCheck
-  let streams: OpenStreams
-  let events = SharedEvents()
-  let convertedChanges = ConvertedChanges()
-  /// Watches by the event loops that serve them.
-  let watchGroups = PerLoop { loop in
-    // A change is written down for each client, which takes some microseconds.
-    WatchGroup(execute: loop.execute, executeInTurn: loop.executeInTurn) {
-      loop.isTurnOver(after: 8 * $0)
-    }
-  }
-  let readers: ReaderThreads
-  let services: ServiceIndex
-  let policies: PolicyIndex
-  let quotas: QuotaIndex
-  let needed: NeededRecords
-  let webhooks: WebhookClient
-  /// Converts what is read. It has bounds of its own, so that no read takes from changes what these need.
-  let readWebhooks: WebhookClient
-  /// Pieces of answers that wait for a webhook to convert the rest.
-  let keptPieces = ByteBudget(limit: PieceSize.allKeptBytes)
-  let objects = ObjectCache()
-  let serverAddress: String
-  let controllers = Mutex(ControllerState.idle)
-  /// For changes of services, which may take something.
-  let serviceTurns = TurnQueue(waitingMax: KubernetesLimits.waitingServiceChanges)
-  private let revisionWindow: Duration?
-
-  /// The oldest revision that clients may read.
-  ///
-  /// The store keeps more, but RBAC knows only today's permissions: the owner of a re-created namespace must not read
-  /// the Secrets of the former one.
-  var oldestReadableRevision: Revision {
-    revisionWindow.flatMap(member.revision(olderThan:)) ?? .zero
-  }
-
-  init(
-    member: Member, clients: ClientAuthenticator, _ authorization: AuthorizationMode,
-    _ keyRoles: ObjectKeyRoles?, serverAddress: String, metrics: RequestMetrics,
-    _ auditLog: AuditLog?, _ slowRequests: SlowRequestLog, revisionWindow: Duration?,
-    log: @escaping @Sendable (MemberNotice) -> Void
-  ) {
-    self.member = member
-    self.revisionWindow = revisionWindow
-    self.auditLog = auditLog
-    self.slowRequests = slowRequests
-    storeHealth = HealthPages.storeCheck(of: member)
-    self.metrics = metrics
-    streams = metrics.streams
-    let roles =
-      authorization == .administrators
-      ? nil : keyRoles?.roles ?? StoredRoles(member.store, member.watches)
-    self.roles = roles
-    nodes = roles.map { _ in StoredNodes(member.store, member.watches) }
-    if let roles, let nodes {
-      authority = NodeAuthorizer(roles, nodes)
-    } else {
-      authority = RBACIndex()
-    }
-    self.serverAddress = serverAddress
-    kinds = ServedKinds(member.store)
-    let readers = ReaderThreads(member)
-    self.readers = readers
-    self.clients = ClientIdentification(
-      clients, member, readers, metrics.identifications, log: log)
-    discovery = DocumentCache(serverAddress: serverAddress) { [streams] in
-      !streams.isClosed && readers.run($0)
-    }
-    openAPI = DocumentCache(serverAddress: serverAddress) { [streams] in
-      !streams.isClosed && readers.run(isLong: true, $0)
-    }
-    services = ServiceIndex(member.store)
-    policies = PolicyIndex(member.store)
-    quotas = QuotaIndex(member.store)
-    needed = NeededRecords(member.store)
-    webhooks = WebhookClient(member.store, metrics.webhooks, readers)
-    readWebhooks = WebhookClient(member.store, metrics.webhooks, readers)
-  }
 }

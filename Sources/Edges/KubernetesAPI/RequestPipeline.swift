@@ -179,7 +179,7 @@ struct RequestPipeline: Sendable {
 
   /// Moves a write with a large body to a reader thread, because decoding it would stall the event loop.
   private func offloadLargeBody() -> Outcome {
-    guard call.request.body.count > KubernetesCall.shortChangeBytes,
+    guard call.request.body.count > SizeThreshold.inlineWrite,
       case .resource(let verb, let path) = route, verb != .get, verb != .list, verb != .watch,
       path.resource.type == nil || !call.isElsewhere(path)
     else { return .proceed }

@@ -239,8 +239,7 @@ final class ClientIdentification: Sendable {
     var record = found.map(StoredRecord.init)
     if found?.lacksValue == true {
       if !isLast { return nil }
-      let range = try? member.store.range(RangeOperation(KeyRange(key)))
-      record = range?.records.first.map(StoredRecord.init)
+      record = try? member.store.readRecord(key)
     }
     let requester = record.flatMap { token.requester(by: $0, at: Int64(time(nil))) }
     // Another member may have made the Secret a moment ago.

@@ -92,7 +92,8 @@ final class ServiceAccountTokens: Sendable {
       known.end = .max
       var found: [StoredRecord?] = []
       for (key, record) in zip(known.needs, records) {
-        found.append(record?.lacksValue == true ? try read(key) : record.map(StoredRecord.init))
+        found.append(
+          record?.lacksValue == true ? try store.readRecord(key) : record.map(StoredRecord.init))
       }
       if let errorMessage = claims.errorMessage(of: text, about: found, at: now, end: &known.end) {
         return isLast ? .nobody(errorMessage) : nil
@@ -102,14 +103,6 @@ final class ServiceAccountTokens: Sendable {
     }
     if let renewal = claims.renewal { counts.noteRenewable(isLate: now > renewal) }
     return .user(known.requester, audiences: shared)
-  }
-
-  /// What lies at a key now; nil if there is nothing.
-  private func read(_ key: Bytes) throws(APIError) -> StoredRecord? {
-    guard let found = try? store.range(RangeOperation(KeyRange(key))) else {
-      throw .unreadableStore
-    }
-    return found.records.first.map(StoredRecord.init)
   }
 
   private static func list(_ audiences: [String]) -> String {

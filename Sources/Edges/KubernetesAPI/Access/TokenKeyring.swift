@@ -11,17 +11,12 @@ internal import Synchronization
 /// The keys of service accounts' tokens, as the store has them at the time: all members have the same, and whoever changes
 /// them there changes them everywhere.
 final class TokenKeyring: Sendable {
-  private struct Known: Sendable {
-    var revision: Revision
-    var keys: [TokenKey]
-  }
-
   /// Hears of the keys, or why there are none.
   typealias Completion = @Sendable (Result<[TokenKey], APIError>) -> Void
 
   private let member: Member
   private let makeKey: @Sendable () throws -> Bytes
-  private let known = Mutex<Known?>(nil)
+  private let cache: RecordCache<[TokenKey]>
   /// Who waits for the first key; nil: nobody makes it. That takes a processor for up to some seconds, so it is done once for
   /// all who ask meanwhile. They are no more than there may be requests.
   private let waiting = Mutex<[Completion]?>(nil)
@@ -32,31 +27,19 @@ final class TokenKeyring: Sendable {
   ) {
     self.member = member
     self.makeKey = makeKey
+    cache = RecordCache(member.store, key: StoredTokenKeys.key, absent: []) { value in
+      let keys = (StoredTokenKeys(value)?.privateKeys ?? []).compactMap {
+        try? TokenKey(privateKey: $0)
+      }
+      return keys.isEmpty ? nil : keys
+    }
   }
 
   /// The keys, the one that signs first; nil if they have to be read. Cheap enough for an event loop.
-  var current: [TokenKey]? {
-    let key = StoredTokenKeys.key
-    guard let record = member.store.get(key, in: 0..<key.count).record else { return [] }
-    return known.withLock { $0?.revision == record.revision.main ? $0?.keys : nil }
-  }
+  var current: [TokenKey]? { cache.current }
 
   /// Reads the keys if they have changed. It may wait for the engine.
-  func refresh() throws(APIError) -> [TokenKey] {
-    if let current { return current }
-    let range = RangeOperation(KeyRange(StoredTokenKeys.key))
-    guard let found = try? member.store.range(range) else { throw .unreadableStore }
-    guard let record = found.records.first else { return [] }
-    let keys = (StoredTokenKeys(record.value)?.privateKeys ?? []).compactMap {
-      try? TokenKey(privateKey: $0)
-    }
-    guard !keys.isEmpty else {
-      throw .internalError(
-        "what lies under \(String(decoding: StoredTokenKeys.key, as: UTF8.self)) cannot be read")
-    }
-    known.withLock { $0 = Known(revision: record.revision.main, keys: keys) }
-    return keys
-  }
+  func refresh() throws(APIError) -> [TokenKey] { try cache.refresh() }
 
   /// A token that says something; nil if there is no key yet: then one is made. It may wait for the engine.
   func sign(_ claims: Bytes) -> String? {

@@ -12,9 +12,8 @@ enum RequestIdentifier {
   private static let count = Atomic<UInt64>(0)
 
   /// That of a request.
-  static func of(_ fields: RequestFields) -> String {
-    let given = fields.identifier
-    return given.isEmpty || given.utf8.count > bytesMax ? make() : given
+  static func of(requested: String) -> String {
+    requested.isEmpty || requested.utf8.count > bytesMax ? make() : requested
   }
 
   /// Another one for each call. Nobody has to be unable to guess it.

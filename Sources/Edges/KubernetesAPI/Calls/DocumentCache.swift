@@ -128,7 +128,7 @@ final class DocumentCache: Sendable {
       kinds, serverAddress: serverAddress,
       otherPaths: ["/healthz", "/livez", "/readyz"] + IssuerDocument.allCases.map(\.rawValue))
     let answer = try documents.answer(key.document, accept: key.form)
-    let isLong = answer.body.count >= KubernetesCall.compressedBytes
+    let isLong = answer.body.count >= SizeThreshold.compression
     return Document(
       answer: answer, compressed: isLong ? GzipStream().compress(answer.body, isLast: true) : nil)
   }

@@ -54,13 +54,4 @@ enum HealthPages {
   }
 
   private static let storeChecks: Set = ["etcd", "etcd-readiness"]
-
-  /// A linearizable read that waits for the replica thread, and so for a disk that hangs.
-  static func storeCheck(of member: Member) -> SharedHealthCheck {
-    SharedHealthCheck(timeout: .seconds(KubernetesLimits.healthCheckSeconds)) { done in
-      guard member.isReady, member.hasLeader else { return done("there is no leader") }
-      if member.isQuarantined { return done("the member's data may be corrupt") }
-      member.probeRead { done($0.map { "\($0)" }) }
-    }
-  }
 }

@@ -105,8 +105,3 @@ extension KubernetesCall {
     }
   }
 }
-
-extension APIError {
-  /// The engine does not give what it has.
-  static let unreadableStore = unavailable("the store cannot be read")
-}

@@ -29,7 +29,7 @@ extension KubernetesCall {
     }
     guard let record else { return refuse(.notFound(type, path.name ?? "")) }
     // An event loop neither waits for the engine nor writes for long.
-    if record.lacksValue || record.valueCount > Self.shortBytes {
+    if record.lacksValue || record.valueCount > SizeThreshold.inlineRead {
       return onReaderThread { self.readValue(key, path, type) }
     }
     if path.part == nil {
@@ -45,10 +45,12 @@ extension KubernetesCall {
   }
 
   private func readValue(_ key: Bytes, _ path: ObjectPath, _ type: ResourceType) {
-    let found = try? context.member.store.range(RangeOperation(KeyRange(key)))
-    guard let found else { return refuse(.unreadableStore) }
-    guard let record = found.records.first else { return refuse(.notFound(type, path.name ?? "")) }
-    respond(StoredRecord(record), path, type)
+    answering { () throws(APIError) in
+      guard let record = try context.member.store.readRecord(key) else {
+        throw .notFound(type, path.name ?? "")
+      }
+      respond(record, path, type)
+    }
   }
 
   private func respond(_ record: StoredRecord, _ path: ObjectPath, _ type: ResourceType) {

@@ -24,7 +24,7 @@ extension KubernetesCall {
     afterReadBarrier {
       self.withTokenKeys { keys throws(APIError) in
         let (answer, warnings) = try order.answer(question.object) { key throws(APIError) in
-          try self.record(key)
+          try self.context.member.store.readRecord(key)
         } sign: { claims throws(APIError) in
           do throws(IdentityError) { return try keys[0].sign(claims) } catch {
             throw .internalError("failed to generate token: \(error)")
@@ -59,13 +59,5 @@ extension KubernetesCall {
         self.answering { () throws(APIError) in try body(keys.get()) }
       }
     }
-  }
-
-  /// What lies at a key; nil if there is nothing.
-  private func record(_ key: Bytes) throws(APIError) -> StoredRecord? {
-    guard let found = try? context.member.store.range(RangeOperation(KeyRange(key))) else {
-      throw .unreadableStore
-    }
-    return found.records.first.map(StoredRecord.init)
   }
 }

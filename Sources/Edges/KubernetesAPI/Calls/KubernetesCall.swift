@@ -44,10 +44,6 @@ final class KubernetesCall: @unchecked Sendable {
   /// The kinds that are served, as of the request.
   var kinds: ResourceTable { served.table }
 
-  /// Objects up to this length are answered on the event loop: that takes less than a millisecond.
-  static let shortBytes = 8_192
-  /// The same for changes, whose rules, defaults and owners take longer: a node's lease is shorter, a pod is not.
-  static let shortChangeBytes = 1_536
   /// Bodies beyond this length take many times as long as that of a pod.
   private static let bulkBytes = 65_536
 
@@ -60,7 +56,7 @@ final class KubernetesCall: @unchecked Sendable {
     context.metrics.inflight.begin(method: request.method)
     client = KnownClient.at(request.peer)
     fields = client.fields(of: request.headers)
-    let id = RequestIdentifier.of(fields)
+    let id = RequestIdentifier.of(requested: fields.identifier)
     // With those that each answer has besides.
     responder.commonHeaders = Headers(RequestIdentifier.header, id, reserving: 256)
     audit = context.auditLog.map { [query] in AuditedRequest(id, request, query, in: $0) }
@@ -174,9 +170,21 @@ final class KubernetesCall: @unchecked Sendable {
   }
 }
 
-extension StoredRecord {
-  /// A record of the store.
-  init(_ record: Record) {
-    self.init(key: record.key, value: record.value, modRevision: record.revision.main)
+extension KubernetesCall {
+  /// Where changes for this request are worked on.
+  var threads: ObjectTransaction.Threads {
+    ObjectTransaction.Threads(
+      execute: { [responder] in responder.execute($0) },
+      read: { [readers = context.readers, readerLine] in readers.run(in: readerLine, $0) })
+  }
+}
+
+extension RecordConverter {
+  init?(_ type: ResourceType, version: String, for call: KubernetesCall) {
+    guard let conversion = RecordConversion(type, version: version, in: call.kinds) else {
+      return nil
+    }
+    self.init(
+      conversion: conversion, readers: call.context.readers, webhooks: call.context.readWebhooks)
   }
 }

@@ -26,12 +26,8 @@ final class ServedKinds: Sendable {
   }
 
   /// Where definitions lie.
-  static let definitions: KeyRange = {
-    guard let type = ResourceTable.kubernetes.type(named: "customresourcedefinitions") else {
-      fatalError("the table has no CustomResourceDefinition")
-    }
-    return KeyRange.prefix(type.prefix())
-  }()
+  static let definitions = KeyRange.prefix(
+    ResourceType.builtIn("customresourcedefinitions").prefix())
   private static let ownGroups = Set(ResourceTable.kubernetes.types.map(\.group))
 
   private let store: Store

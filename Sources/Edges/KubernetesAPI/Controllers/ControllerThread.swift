@@ -54,19 +54,18 @@ final class ControllerThread: Sendable {
   /// - Parameter onReady: called once, when the namespaces and accounts are there that every cluster has, or this member
   ///   does not lead.
   func start(onReady: @escaping @Sendable () -> Void) throws(MemberError) {
+    context.countsQuotas.store(selection.countsQuotas, ordering: .releasing)
     let started = try MemberThread("keelson-kube") { [self] in run(onReady) }
     thread.withLock { $0 = started }
   }
 
   /// Gives up what is under way, and waits for the thread. To be called before the member stops.
   func stop() {
+    context.countsQuotas.store(false, ordering: .releasing)
     isStopping.store(true, ordering: .releasing)
     wake.signal()
     thread.withLock { $0.take() }?.join()
   }
-
-  /// Whether somebody keeps count of what quotas limit.
-  var countsQuotas: Bool { selection.countsQuotas }
 
   private var goesOn: Bool { !isStopping.load(ordering: .acquiring) }
 
@@ -164,7 +163,7 @@ final class ControllerThread: Sendable {
       }
       // Else an object that another leader has just taken may count as missing.
       guard isUpToDate() else { return }
-      let view = try MemberStoreView(context)
+      let view = try context.storeView()
       passedOver = writes.controllers
       let step = try controllers.reconcile(
         view, changed: changed, at: .now, passingOver: passedOver)
@@ -189,7 +188,7 @@ final class ControllerThread: Sendable {
   private func look(
     at leases: inout ControlPlaneLeases
   ) throws(StoreFailure) -> OtherControlPlane {
-    try leases.look(in: try MemberStoreView(context), at: RequestStamp.currentSeconds)
+    try leases.look(in: try context.storeView(), at: RequestStamp.currentSeconds)
   }
 
   /// Whether other programs do more or less than before.

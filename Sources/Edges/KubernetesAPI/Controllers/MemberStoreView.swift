@@ -1,18 +1,12 @@
 internal import APIMachinery
 internal import MVCC
-internal import Member
 internal import Primitives
 internal import Serialization
 
 /// What controllers see of a member's store. Reads may wait for the engine.
 struct MemberStoreView: StoreView {
   let kinds: ResourceTable
-  private let store: Store
-
-  init(_ context: KubernetesContext) throws(StoreFailure) {
-    kinds = try context.kinds.current()
-    store = context.member.store
-  }
+  let store: Store
 
   func record(_ key: Bytes) throws(StoreFailure) -> StoredRecord? {
     try read(RangeOperation(KeyRange(key))).records.first.map { StoredRecord($0) }

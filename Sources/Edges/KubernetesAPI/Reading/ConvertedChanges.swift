@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import DequeModule
 internal import MVCC
 internal import Primitives
 internal import Synchronization
@@ -43,7 +44,7 @@ final class ConvertedChanges: Sendable {
   private struct State {
     var entries: [Item: Entry] = [:]
     /// Those that are done, the oldest first.
-    var done: [Item] = []
+    var done: Deque<Item> = []
     var byteCount = 0
   }
 
@@ -127,14 +128,12 @@ final class ConvertedChanges: Sendable {
     state.entries[item] = .done(record)
     state.done.append(item)
     state.byteCount += record.byteCount
-    if state.done.count <= recordsMax, state.byteCount <= bytesMax { return }
-    // Several at once, as moving the rest costs the same for one.
-    let oldest = state.done.prefix((state.done.count + 1) / 2)
-    for item in oldest {
-      if case .done(let record)? = state.entries.removeValue(forKey: item) {
+    while state.done.count > recordsMax || state.byteCount > bytesMax,
+      let oldest = state.done.popFirst()
+    {
+      if case .done(let record)? = state.entries.removeValue(forKey: oldest) {
         state.byteCount -= record.byteCount
       }
     }
-    state.done.removeFirst(oldest.count)
   }
 }

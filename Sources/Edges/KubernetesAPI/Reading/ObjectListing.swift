@@ -97,15 +97,3 @@ final class ObjectListing: Sendable {
     if asked > current { throw .tooLargeRevision(asked, current: current) }
   }
 }
-
-extension RangeCursor {
-  /// The next records; the last ones come with a summary.
-  /// - Parameter goesOn: whether the range is the rest of one that a client has the beginning of.
-  mutating func next(goesOn: Bool = false) throws(APIError) -> Chunk {
-    do throws(StoreError) {
-      return try read(maxRecords: PieceSize.records, maxBytes: PieceSize.bytes)
-    } catch {
-      throw APIError(reading: error, goesOn: goesOn)
-    }
-  }
-}

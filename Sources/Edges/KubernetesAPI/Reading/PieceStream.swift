@@ -5,22 +5,6 @@ internal import HTTPTransport
 internal import MVCC
 internal import Primitives
 
-/// How much of a long answer is made at once.
-enum PieceSize {
-  /// Bytes from which on a piece is sent.
-  static let bytes = 262_144
-  /// Records that are read at once.
-  static let records = 500
-  /// How often that is done before others have their turn.
-  static let chunksPerTurn = 8
-  /// After how many seconds a reader thread is asked for again when too much waits for one.
-  static let retrySeconds = 0.1
-  /// Bytes that are kept back of an answer while a webhook converts the rest, and those of all answers together. Beyond: what
-  /// there is is sent.
-  static let keptBytes = 32 * 1024 * 1024
-  static let allKeptBytes = 128 * 1024 * 1024
-}
-
 /// How far an answer is that is made in pieces.
 enum ResponseProgress {
   /// There is nothing to send yet: more has to be read before.
@@ -206,14 +190,4 @@ final class PieceStream<Pieces: ResponseChunks>: @unchecked Sendable {
   }
 
   deinit { if let token { call.context.streams.remove(token) } }
-}
-
-extension APIError {
-  /// Why a range cannot be read, or not to its end.
-  init(reading error: StoreError, goesOn: Bool = false) {
-    switch error {
-    case .compacted: self = goesOn ? .expiredContinue : .expiredList
-    default: self = .unavailable("the store cannot be read: \(error)")
-    }
-  }
 }

@@ -10,17 +10,9 @@ struct RecordConverter: Sendable {
   /// Called once, on any thread.
   typealias Completion = @Sendable (Result<[Record], APIError>) -> Void
 
-  private let conversion: RecordConversion
-  private let context: KubernetesContext
-
-  /// Nil if all versions of the kind have the same fields.
-  init?(_ type: ResourceType, version: String, for call: KubernetesCall) {
-    guard let conversion = RecordConversion(type, version: version, in: call.kinds) else {
-      return nil
-    }
-    self.conversion = conversion
-    context = call.context
-  }
+  let conversion: RecordConversion
+  let readers: ReaderThreads
+  let webhooks: WebhookClient
 
   /// What tells conversions apart that may lead to different objects.
   var identity: String { conversion.identity }
@@ -66,7 +58,7 @@ struct RecordConverter: Sendable {
       if rest.isEmpty { return completion(.success(done)) }
       let isTaken =
         isWanted()
-        && context.readers.run(in: .stream) {
+        && readers.run(in: .stream) {
           convert(rest, behind: done, while: isWanted, completion: completion)
         }
       if !isTaken { completion(.failure(.tooManyRequests)) }
@@ -74,8 +66,8 @@ struct RecordConverter: Sendable {
     do throws(APIError) {
       let batch = try conversion.batch(Array(values.prefix(count)), at: .now)
       guard let call = batch.call else { return goOn(batch.replacements) }
-      let share = context.readWebhooks.share()
-      try context.readWebhooks.ask(
+      let share = webhooks.share()
+      try webhooks.ask(
         call, seconds: Double(ObjectLimits.conversionSeconds), holding: share
       ) { outcome in
         do throws(APIError) { goOn(try batch.replacements(with: outcome.get())) } catch {

@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import DequeModule
 internal import Encoding
 internal import MVCC
 internal import Primitives
@@ -21,9 +22,8 @@ final class SharedEvents: Sendable {
 
   private struct State {
     var events: [SubRevision: [Event]] = [:]
-    /// In the order in which they came; the first ones may have been let go.
-    var order: [SubRevision] = []
-    var first = 0
+    /// The keys of `events`, oldest first.
+    var order: Deque<SubRevision> = []
     var byteCount = 0
   }
 
@@ -63,13 +63,9 @@ final class SharedEvents: Sendable {
     state.events[revision, default: []].append(event)
     state.byteCount += event.bytes.count
     while state.events.count > changesMax || state.byteCount > bytesMax {
-      let oldest = state.events.removeValue(forKey: state.order[state.first]) ?? []
+      let evicted = state.order.removeFirst()
+      let oldest = state.events.removeValue(forKey: evicted) ?? []
       for event in oldest { state.byteCount -= event.bytes.count }
-      state.first += 1
-    }
-    if state.first >= changesMax {
-      state.order.removeFirst(state.first)
-      state.first = 0
     }
   }
 }

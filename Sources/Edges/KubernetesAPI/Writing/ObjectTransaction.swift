@@ -196,12 +196,12 @@ final class ObjectTransaction: @unchecked Sendable {
     guard let others = context.needed.records(at: write.needs) else { return nil }
     switch current {
     case .unread:
-      guard let record = short(write.key, KubernetesCall.shortChangeBytes) else {
+      guard let record = short(write.key, SizeThreshold.inlineWrite) else {
         return nil
       }
       return (record, others)
     case .found(let record):
-      if let record, record.value.count > KubernetesCall.shortChangeBytes { return nil }
+      if let record, record.value.count > SizeThreshold.inlineWrite { return nil }
       return (record, others)
     }
   }
@@ -228,11 +228,8 @@ final class ObjectTransaction: @unchecked Sendable {
 
   private func related() throws(StoreError) -> [Bytes: StoredRecord] {
     var others: [Bytes: StoredRecord] = [:]
-    for need in write.needs {
-      let keys = need.last == UInt8(ascii: "/") ? KeyRange.prefix(need) : KeyRange(need)
-      for record in try context.member.store.range(RangeOperation(keys)).records {
-        others[record.key] = StoredRecord(record)
-      }
+    for record in try context.member.store.readRecords(at: write.needs) {
+      others[record.key] = record
     }
     return others
   }
@@ -385,22 +382,5 @@ final class ObjectTransaction: @unchecked Sendable {
       begin()
     case .failure(let error): end(.failure(APIError(error)))
     }
-  }
-}
-
-extension KubernetesCall {
-  /// Where changes for this request are worked on.
-  var threads: ObjectTransaction.Threads {
-    ObjectTransaction.Threads(
-      execute: { [responder] in responder.execute($0) },
-      read: { [readers = context.readers, readerLine] in readers.run(in: readerLine, $0) })
-  }
-}
-
-extension Member {
-  /// In whose name objects are written: root's, once etcd's users count.
-  var administrator: CommandAuthor {
-    guard access.isEnabled else { return .unknown }
-    return .user(Caller(user: "root", revision: access.revision))
   }
 }

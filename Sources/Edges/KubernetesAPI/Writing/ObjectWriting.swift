@@ -64,7 +64,7 @@ struct ObjectWriting {
   func start() {
     let (call, type, version, warnings) = (call, type, version, warnings)
     let transaction = ObjectTransaction(
-      write, of: type, isLong: call.request.body.count > KubernetesCall.shortChangeBytes,
+      write, of: type, isLong: call.request.body.count > SizeThreshold.inlineWrite,
       in: call.context, on: call.threads, noting: call.times
     ) { outcome in
       let answer: @Sendable () -> Void = {
@@ -86,7 +86,7 @@ struct ObjectWriting {
 extension WritePlan {
   /// Whether it takes long to write the answer down.
   fileprivate var isLong: Bool {
-    if case .write(let value) = change { value.count > KubernetesCall.shortBytes } else { false }
+    if case .write(let value) = change { value.count > SizeThreshold.inlineRead } else { false }
   }
 }
 

@@ -4,57 +4,40 @@ internal import Primitives
 internal import Serialization
 internal import Synchronization
 
-/// The admission policies and webhooks of the store: they change seldom, and every write asks for them.
+/// Caches the admission policies and webhook configurations, which rarely change and which every write needs.
 ///
-/// Whoever asks after one was acknowledged, by any member and through either door, finds it in force.
+/// A policy is enforced as soon as its write is acknowledged, through any member and either API.
 final class PolicyIndex: Sendable {
-  private struct State {
-    var policies = AdmissionPolicies()
-    /// How many changes there had been when they were read; nil: they never were.
-    var changes: Int64?
-  }
-
   private let store: Store
-  private let changes: ChangeCounter
-  private let state: Mutex<State>
-  /// One at a time reads what has changed.
+  private let cache: PrefixCache<AdmissionPolicies>
+  /// Serializes `refresh`.
   private let reading = Mutex<Void>(())
 
   init(_ store: Store) {
     self.store = store
-    changes = store.countChanges(below: AdmissionPolicies.prefixes)
-    var state = State()
-    let count = changes.count
-    // Most stores have none, and then there is nothing to read.
-    let isEmpty = AdmissionPolicies.prefixes.allSatisfy { prefix in
-      var range = RangeOperation(.prefix(prefix))
-      range.countOnly = true
-      return (try? store.range(range))?.count == 0
+    cache = PrefixCache(store, prefixes: AdmissionPolicies.prefixes, initial: AdmissionPolicies())
+    let generation = cache.generation
+    // Most stores have no policies, so the empty value is already current.
+    if AdmissionPolicies.prefixes.allSatisfy(store.hasNoKeys) {
+      cache.update(at: generation) { _, _ in }
     }
-    if isEmpty { state.changes = count }
-    self.state = Mutex(state)
   }
 
-  /// The policies; nil if they have to be read first. Cheap enough for an event loop.
-  var current: AdmissionPolicies? {
-    let count = changes.count
-    return state.withLock { $0.changes == count ? $0.policies : nil }
-  }
+  /// The policies, or nil if `refresh` is needed. Cheap enough for an event loop.
+  var current: AdmissionPolicies? { cache.lookup(at: cache.generation) { $0 } }
 
-  /// Reads policies that have changed. It may take long, and wait for the engine.
+  /// Reads the policies if they have changed. May be slow, and block on the engine.
   func refresh() throws(StoreError) -> AdmissionPolicies {
     try reading.withLock { (_) throws(StoreError) in
       if let current { return current }
-      var new = state.withLock { $0 }
-      // Before the records: what changes meanwhile is read again.
-      new.changes = changes.count
+      let generation = cache.generation
       var records: [StoredRecord] = []
       for prefix in AdmissionPolicies.prefixes {
         records += try store.range(RangeOperation(.prefix(prefix))).records.map(StoredRecord.init)
       }
-      new.policies = new.policies.updated(records)
-      state.withLock { [new] in $0 = new }
-      return new.policies
+      let updated = cache.last.updated(records)
+      cache.update(at: generation) { policies, _ in policies = updated }
+      return updated
     }
   }
 }

@@ -29,12 +29,7 @@ final class ServiceIndex: Sendable {
   private static let ranges = ["10.96.0.0/12"]
   /// The address of the service `kubernetes`: the first of the range.
   static let ownAddress = "10.96.0.1"
-  private static let prefix: Bytes = {
-    guard let type = ResourceTable.kubernetes.type(named: "services") else {
-      fatalError("the table has no Service")
-    }
-    return type.prefix()
-  }()
+  private static let prefix = ResourceType.builtIn("services").prefix()
 
   /// How many changes, of whatever objects, are looked at instead of all services.
   private static let changesMax = 4_096

@@ -97,7 +97,7 @@ final class WebhookClient: Sendable {
         let taken = Double((self.clock.now() - begun).saturatingNanoseconds) / 1e9
         let finish: @Sendable () -> Void = { replies.note(read(call, answer, taken), at: place) }
         // What has been answered counts, however many wait for a thread.
-        if answer.byteCount > KubernetesCall.shortBytes, self.readers.run(finish) { return }
+        if answer.byteCount > SizeThreshold.inlineRead, self.readers.run(finish) { return }
         finish()
       }
     }
@@ -179,14 +179,9 @@ final class WebhookClient: Sendable {
   }
 
   private func endpoint(_ address: WebhookAddress) throws(WebhookFailure) -> Endpoint {
-    var records: [StoredRecord] = []
-    for need in address.needs {
-      let keys = need.last == UInt8(ascii: "/") ? KeyRange.prefix(need) : KeyRange(need)
-      do throws(StoreError) {
-        records += try store.range(RangeOperation(keys)).records.map(StoredRecord.init)
-      } catch {
-        throw WebhookFailure("the store cannot be read: \(error)")
-      }
+    let records: [StoredRecord]
+    do throws(StoreError) { records = try store.readRecords(at: address.needs) } catch {
+      throw WebhookFailure("the store cannot be read: \(error)")
     }
     let place = try address.place(records, random: LinuxEntropy().next())
     return .tcp(host: place.host, port: place.port)

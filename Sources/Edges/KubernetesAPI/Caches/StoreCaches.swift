@@ -1,0 +1,96 @@
+internal import APIMachinery
+internal import MVCC
+internal import Primitives
+internal import Serialization
+internal import Synchronization
+
+/// Caches a value that is derived from the keys with certain prefixes. Any change to one of those keys invalidates it.
+///
+/// The store counts a change before readers see it, so the cache never hides an acknowledged write.
+final class PrefixCache<Value: Sendable>: Sendable {
+  private let changes: ChangeCounter
+  /// The value, and the `generation` that it was read at.
+  private let state: Mutex<(value: Value, generation: Int64?)>
+
+  init(_ store: Store, prefixes: [Bytes], initial: Value) {
+    changes = store.countChanges(below: prefixes)
+    state = Mutex((initial, nil))
+  }
+
+  /// Increases with every change. Read it before the store, so that a concurrent change invalidates the result.
+  var generation: Int64 { changes.count }
+
+  /// The value that was stored last, even if it is stale.
+  var last: Value { state.withLock { $0.value } }
+
+  /// Returns a part of the value, or nil if the value was not read at `generation`.
+  func lookup<Part: Sendable>(at generation: Int64, _ select: (Value) -> Part?) -> Part? {
+    state.withLock { $0.generation == generation ? select($0.value) : nil }
+  }
+
+  /// Updates the value with data that was read at `generation`.
+  func update(at generation: Int64, _ body: (inout Value, _ isStale: Bool) -> Void) {
+    state.withLock { state in
+      let isStale = state.generation != generation
+      body(&state.value, isStale)
+      state.generation = generation
+    }
+  }
+}
+
+/// Caches the decoded value of one key until its mod revision changes.
+final class RecordCache<Value: Sendable>: Sendable {
+  private struct Entry: Sendable {
+    var value: Value
+    /// Zero if the key does not exist.
+    var modRevision = Revision.zero
+    /// The store's revision at the last successful validation.
+    var validatedAt: Revision?
+  }
+
+  private let store: Store
+  private let key: Bytes
+  private let absent: Value
+  private let decode: @Sendable (Bytes) -> Value?
+  private let entry: Mutex<Entry>
+
+  /// - Parameter absent: the value while the key does not exist.
+  /// - Parameter decode: returns nil for a malformed record.
+  init(_ store: Store, key: Bytes, absent: Value, decode: @escaping @Sendable (Bytes) -> Value?) {
+    self.store = store
+    self.key = key
+    self.absent = absent
+    self.decode = decode
+    entry = Mutex(Entry(value: absent))
+  }
+
+  /// The value, or nil if `refresh` is needed. Cheap enough for an event loop.
+  var current: Value? {
+    // Read the revision first, so that the next call notices a concurrent write.
+    let revision = store.currentRevision
+    if let value = entry.withLock({ $0.validatedAt == revision ? $0.value : nil }) { return value }
+    let modRevision = store.get(key, in: 0..<key.count).record?.revision.main ?? .zero
+    return entry.withLock { entry in
+      guard entry.modRevision == modRevision else { return nil }
+      entry.validatedAt = revision
+      return entry.value
+    }
+  }
+
+  /// The value that was read last, even if it is stale.
+  var last: Value { entry.withLock { $0.value } }
+
+  /// Reads the key if it has changed. May block on the engine.
+  func refresh() throws(APIError) -> Value {
+    if let current { return current }
+    var new = Entry(value: absent)
+    if let record = try store.readRecord(key) {
+      guard let value = decode(record.value) else {
+        throw .internalError("the value of \(String(decoding: key, as: UTF8.self)) cannot be read")
+      }
+      new = Entry(value: value, modRevision: record.modRevision)
+    }
+    entry.withLock { [new] in $0 = new }
+    return new.value
+  }
+}

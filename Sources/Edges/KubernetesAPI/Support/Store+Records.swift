@@ -1,0 +1,56 @@
+internal import APIMachinery
+internal import Access
+internal import MVCC
+internal import Member
+internal import Primitives
+internal import ReplicaCore
+internal import Serialization
+
+extension Store {
+  /// Returns the record at `key`, if there is one. May block on the engine.
+  func readRecord(_ key: Bytes) throws(APIError) -> StoredRecord? {
+    guard let found = try? range(RangeOperation(KeyRange(key))) else { throw .unreadableStore }
+    return found.records.first.map(StoredRecord.init)
+  }
+
+  /// Returns the records at `keys`, where a key that ends with a slash is a prefix. May block on the engine.
+  func readRecords(at keys: [Bytes]) throws(StoreError) -> [StoredRecord] {
+    var records: [StoredRecord] = []
+    for key in keys {
+      let span = key.last == UInt8(ascii: "/") ? KeyRange.prefix(key) : KeyRange(key)
+      records += try range(RangeOperation(span)).records.map(StoredRecord.init)
+    }
+    return records
+  }
+
+  /// Returns whether no key has the prefix, and false if the store cannot be read.
+  func hasNoKeys(below prefix: Bytes) -> Bool {
+    var count = RangeOperation(.prefix(prefix))
+    count.countOnly = true
+    return (try? range(count))?.count == 0
+  }
+}
+
+extension StoredRecord {
+  init(_ record: Record) {
+    self.init(key: record.key, value: record.value, modRevision: record.revision.main)
+  }
+}
+
+extension ResourceType {
+  /// Returns the built-in resource with this plural name, which must exist.
+  static func builtIn(_ plural: String) -> ResourceType {
+    guard let type = ResourceTable.kubernetes.type(named: plural) else {
+      fatalError("\(plural) is not a built-in resource")
+    }
+    return type
+  }
+}
+
+extension Member {
+  /// In whose name objects are written: root's, once etcd's users count.
+  var administrator: CommandAuthor {
+    guard access.isEnabled else { return .unknown }
+    return .user(Caller(user: "root", revision: access.revision))
+  }
+}
