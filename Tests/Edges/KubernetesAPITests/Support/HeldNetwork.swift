@@ -1,10 +1,10 @@
-import TestSupport
 import Member
 import Primitives
 import ProcessHarness
 import Raft
 import ReplicaCore
 import Synchronization
+import TestSupport
 
 /// Three members of one process, one of which may be left behind: what it is sent waits.
 final class LaggingCluster {
