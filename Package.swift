@@ -389,7 +389,7 @@ let package = Package(
       "Kubernetes/APIMachinery",
       [
         "Primitives", "Documents", "APIMachinery", "Kinds", "Serialization", "FieldManager",
-        "Authorization", "Admission", "Manifests",
+        "Admission", "Manifests",
       ]),
     tests(
       "Kubernetes/Manifests",

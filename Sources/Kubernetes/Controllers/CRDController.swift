@@ -129,7 +129,7 @@ struct CRDController: ObjectController {
           "Established", true, "InitialNamesAccepted", "the initial names have been accepted")
       }
     }
-    let errors = ObjectRules.structureErrors(in: definition).map(\.description)
+    let errors = StoredCRDs.structureErrors(in: definition).map(\.description)
     if errors.isEmpty {
       conditions.remove("NonStructuralSchema")
     } else {

@@ -56,7 +56,7 @@ struct ContentRemoval: Sendable {
       }
       position = nil
       types.removeLast()
-      if type.isA("Pod"), !isEmpty { types = [] }
+      if type.isA(.pods), !isEmpty { types = [] }
     }
     if deletions > 0 {
       // It takes less if all of them go, and longer and longer if that does not work.
@@ -72,7 +72,7 @@ struct ContentRemoval: Sendable {
     (known, deletions, remaining, finalizers, failures) = (0, 0, [:], [:], [])
     var seen: Set<String> = []
     let places = all.filter { seen.insert($0.storagePath).inserted }
-    types = places.filter { !$0.isA("Pod") }.reversed() + places.filter { $0.isA("Pod") }
+    types = places.filter { !$0.isA(.pods) }.reversed() + places.filter { $0.isA(.pods) }
   }
 
   /// Hears that an object is gone.

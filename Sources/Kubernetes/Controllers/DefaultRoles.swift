@@ -21,7 +21,7 @@ struct DefaultRoles: ObjectController {
   /// What waits for its namespace, which a new cluster gets at the same time.
   private var waiting: [Bytes] = []
 
-  func follows(_ type: ResourceType) -> Bool { type.isA("Namespace") }
+  func follows(_ type: ResourceType) -> Bool { type.isA(.namespaces) }
 
   func begin(_ queue: inout WorkQueue) {
     for item in BootstrapPolicy.items { queue.add(item.key) }

@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Documents
+internal import Kinds
 internal import Primitives
 internal import Requests
 internal import Serialization
@@ -20,11 +21,11 @@ struct GarbageCollector: ObjectController {
   private var unresolved: Set<Bytes> = []
 
   /// Events belong to nobody, and are too many to ask.
-  func follows(_ type: ResourceType) -> Bool { type.kind != "Event" }
+  func follows(_ type: ResourceType) -> Bool { type.strategy.isGarbageCollected }
 
   func isConcerned(by object: ObservedObject) -> Bool {
     if let record = object.record, ObjectMetadata.mayDecide(record.value) { return true }
-    return object.type.isA("CustomResourceDefinition", group: "apiextensions.k8s.io")
+    return object.type.isA(.customResourceDefinitions)
       || index.names(object.key) || unresolved.contains(object.key)
   }
 
@@ -35,7 +36,7 @@ struct GarbageCollector: ObjectController {
     for key in note(metadata?.owners ?? [], of: object.key, object.type, object.kinds) {
       queue.add(key)
     }
-    if object.type.isA("CustomResourceDefinition", group: "apiextensions.k8s.io") {
+    if object.type.isA(.customResourceDefinitions) {
       for key in unresolved.sorted(by: { isOrdered($0, before: $1) }) { queue.add(key) }
     }
     let isWaiting =

@@ -27,8 +27,9 @@ public enum ImpliedObjects {
   private static let known: [(key: Bytes, object: Bytes)] = SystemObjects.always.map { item in
     let object = item.object.with("kind", .string(item.type.kind))
       .with("apiVersion", .string(item.type.apiVersion(item.type.versions[0])))
-    let isNamespace = item.type.kind == "Namespace"
-    return (item.key, (isNamespace ? ServerFields.completed(namespace: object) : object).json)
+    var members = object.object ?? Value.Object()
+    item.type.strategy.prepareForCreate(&members, now: .null)
+    return (item.key, Value.object(members).json)
   }
 
   /// The account that each namespace gets, if a need is about it.

@@ -18,16 +18,16 @@ protocol NamespaceContent: ObjectController {
 
 extension NamespaceContent {
   func follows(_ type: ResourceType) -> Bool {
-    type.isA("Namespace") || type.isA(Self.type.kind, group: Self.type.group)
+    type.isA(.namespaces) || type.isA(Self.type)
   }
 
   func isConcerned(by object: ObservedObject) -> Bool {
     let ending = Self.name.utf8
-    return object.type.isA("Namespace") || object.key.suffix(ending.count).elementsEqual(ending)
+    return object.type.isA(.namespaces) || object.key.suffix(ending.count).elementsEqual(ending)
   }
 
   mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
-    if object.type.isA("Namespace") {
+    if object.type.isA(.namespaces) {
       if object.record != nil { queue.add(object.key) }
     } else if let identity = object.type.identity(ofKey: object.key), identity.name == Self.name {
       let namespace = identity.namespace ?? ""

@@ -14,14 +14,14 @@ struct NamespaceController: ObjectController {
   /// How far namespaces have been emptied, by their keys.
   private var removals: [Bytes: ContentRemoval] = [:]
 
-  func follows(_ type: ResourceType) -> Bool { type.isNamespaced || type.isA("Namespace") }
+  func follows(_ type: ResourceType) -> Bool { type.isNamespaced || type.isA(.namespaces) }
 
   func isConcerned(by object: ObservedObject) -> Bool {
-    object.type.isA("Namespace") || object.record == nil && !removals.isEmpty
+    object.type.isA(.namespaces) || object.record == nil && !removals.isEmpty
   }
 
   mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
-    if object.type.isA("Namespace") {
+    if object.type.isA(.namespaces) {
       let isDeleted = object.record.flatMap { ObjectMetadata($0.value) }?.isDeleted ?? true
       if isDeleted { queue.add(object.key) }
     } else if object.record == nil, !removals.isEmpty, let namespace = object.namespace {

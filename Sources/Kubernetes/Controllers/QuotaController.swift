@@ -76,7 +76,7 @@ struct QuotaController: ObjectController {
   /// Whether an object uses nothing any more, as far as that is seen at a glance.
   private static func isEnd(_ object: ObservedObject) -> Bool {
     guard let record = object.record else { return true }
-    guard object.type.isA("Pod"), let phase,
+    guard object.type.isA(.pods), let phase,
       let pod = storedPod.flatMap({ StoredMessage(record.value, $0) })
     else { return false }
     return ["Failed", "Succeeded"].contains(phase.text(in: pod))

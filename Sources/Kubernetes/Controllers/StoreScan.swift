@@ -45,9 +45,9 @@ struct StoreScan: Sendable {
   /// Namespaces and definitions come first, for others wait for them; events, which are many, come last.
   private static func ordered(_ types: [ResourceType]) -> [ResourceType] {
     func rank(_ type: ResourceType) -> Int {
-      if type.isA("Namespace") { return 3 }
-      if type.isA("CustomResourceDefinition", group: "apiextensions.k8s.io") { return 2 }
-      return type.kind == "Event" ? 0 : 1
+      if type.isA(.namespaces) { return 3 }
+      if type.isA(.customResourceDefinitions) { return 2 }
+      return type.isEvent ? 0 : 1
     }
     var seen: Set<String> = []
     let places = types.filter { seen.insert($0.storagePath).inserted }

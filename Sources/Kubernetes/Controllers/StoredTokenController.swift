@@ -31,16 +31,16 @@ struct StoredTokenController: ObjectController {
   }
 
   func follows(_ type: ResourceType) -> Bool {
-    signer != nil && (type.isA("Secret") || type.isA("ServiceAccount"))
+    signer != nil && (type.isA(.secrets) || type.isA(.serviceAccounts))
   }
 
   func isConcerned(by object: ObservedObject) -> Bool {
-    if object.type.isA("ServiceAccount") { return secrets[object.key] != nil }
+    if object.type.isA(.serviceAccounts) { return secrets[object.key] != nil }
     return accounts[object.key] != nil || object.record.map(StoredToken.mayBe) ?? false
   }
 
   mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
-    if object.type.isA("ServiceAccount") {
+    if object.type.isA(.serviceAccounts) {
       let secrets = secrets[object.key] ?? []
       for key in secrets.sorted(by: { isOrdered($0, before: $1) }) { queue.add(key) }
       return

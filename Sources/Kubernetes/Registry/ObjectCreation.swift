@@ -9,7 +9,10 @@ internal import Serialization
 /// Makes an object that is not there yet.
 struct ObjectCreation: Sendable {
   var target: WriteTarget
-  var admission: Admission
+  var admission: AdmissionChain
+  var allocator: ServiceAllocator?
+
+  private var strategy: any ResourceStrategy { target.type.strategy }
 
   /// - Parameter current: a record that is in its way.
   func plan(
@@ -26,20 +29,22 @@ struct ObjectCreation: Sendable {
     }
     try admission.checkNamespace()
     var (object, fields) = try completed(proposed)
-    let unavailable = try admission.network?.complete(&object, replacing: nil, target) ?? []
+    let unavailable = try allocator?.complete(&object, replacing: nil, target) ?? []
     var errors = errors(in: object)
     if errors.isEmpty { errors = unavailable }
     if errors.isEmpty {
-      errors = AdmissionObjectRules.errors(in: object, replacing: nil, target.kind)
+      errors = AdmissionObjectRules.errors(in: object, replacing: nil, target.type)
     }
-    if errors.isEmpty { errors = SigningRequestRules.errors(in: object, target.kind) }
+    if errors.isEmpty {
+      errors = strategy.validateContent(of: object, replacing: nil, subresource: nil)
+    }
     if !errors.isEmpty { throw target.invalid(errors, object) }
     let shown = admission.needsSlowAdmission(.create) ? target.answered(object) : nil
     let warnings =
       proposed.warnings + ObjectWarnings.texts(for: object, replacing: nil, target.type)
-      + (try admission.validated(object))
-      + (try admission.examined(.create, shown, replacing: nil))
-    let quotas = try admission.booked(object, replacing: nil)
+      + (try admission.validate(object))
+      + (try admission.validateDynamically(.create, shown, replacing: nil))
+    let quotas = try admission.chargeQuotas(object, replacing: nil)
     if let current {
       var error = APIError.alreadyExists(target.type, target.name)
       let isDeleted =
@@ -54,7 +59,9 @@ struct ObjectCreation: Sendable {
     plan.creatorFields = fields
     if target.conversions != nil { plan.stored = bytes }
     // Nothing may come into a namespace once its controller has begun to empty it.
-    plan.related = admission.namespaceRecord + admission.claims(object, replacing: nil)
+    plan.related =
+      admission.namespaceRecord
+      + (allocator?.related(to: object, replacing: nil, at: target.stamp) ?? [])
     if !quotas.isEmpty { plan.related += quotas }
     return plan
   }
@@ -64,17 +71,17 @@ struct ObjectCreation: Sendable {
     _ proposed: ProposedObject
   ) throws(APIError) -> (object: Value, fields: Bytes?) {
     let type = target.type
-    var object = ServerFields.folded(proposed.object, type)
+    var object = strategy.normalize(proposed.object)
     if ServerFields.dropsStatus(type) { object = object.with("status", nil) }
     object = object.withMetadata { metadata in
       metadata.set(
         ("creationTimestamp", target.time), ("deletionGracePeriodSeconds", nil),
-        ("deletionTimestamp", nil), ("generation", type.countsGenerations ? 1 : nil),
+        ("deletionTimestamp", nil), ("generation", strategy.generation == .unset ? nil : 1),
         ("name", target.name.isEmpty ? nil : .string(target.name)),
         ("namespace", target.namespace.map(Value.string)), ("resourceVersion", nil),
         ("selfLink", nil), ("uid", .string(target.stamp.uniqueIdentifier)))
     }
-    if target.kind == "/Namespace" { object = ServerFields.labelled(namespace: object) }
+    object = strategy.defaultMetadata(of: object)
     if let schema = target.schema { object = ObjectDefaults.filled(object, schema) }
     var fields: Bytes?
     if !admission.needsSlowAdmission(.create), let created = target.created(object, proposed) {
@@ -82,11 +89,11 @@ struct ObjectCreation: Sendable {
     } else {
       object = try target.owned(object, proposed, replacing: nil)
     }
-    object = try admission.admitted(object, replacing: nil)
+    object = try admission.mutate(object)
     object = try changed(object, isNamed: !proposed.object.text("metadata", "name").isEmpty)
-    if target.kind == "/Namespace" { object = ServerFields.completed(namespace: object) }
+
     guard !type.isCustom, case .object(var members) = object else { return (object, fields) }
-    ObjectStrategy.prepareNew(&members, type, now: target.time)
+    strategy.prepareForCreate(&members, now: target.time)
     return (.object(members), fields)
   }
 
@@ -105,14 +112,14 @@ struct ObjectCreation: Sendable {
     func visible(_ object: Value) -> Value {
       object.withMetadata { metadata in for field in hidden { metadata[field] = nil } }
     }
-    let changed = try admission.changed(
+    let changed = try admission.mutateDynamically(
       visible(object), by: .create, isNamed: isNamed
     ) { (object: Value) throws(APIError) in
       let name = object.text("metadata", "name")
       if name != (isNamed ? target.name : "") {
         throw .internalError("policies and webhooks may not name an object, such as \"\(name)\"")
       }
-      var object = ServerFields.folded(visible(object), target.type)
+      var object = strategy.normalize(visible(object))
       if ServerFields.dropsStatus(target.type) { object = object.with("status", nil) }
       object = object.withMetadata {
         $0["managedFields"] = metadata?["managedFields"]

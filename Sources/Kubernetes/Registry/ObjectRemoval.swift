@@ -7,51 +7,26 @@ internal import Requests
 internal import Serialization
 
 /// Deletes an object, or marks it as to be deleted if somebody has to finish something first.
-public struct ObjectRemoval: Sendable {
+struct ObjectRemoval: Sendable {
   var target: WriteTarget
-
-  /// Kinds that own nothing, so that nobody waits for what belongs to them.
-  private static let childless: Set<String> = ["/Event", "events.k8s.io/Event"]
-
-  /// Namespaces without which a cluster does not work.
-  private static let lasting: Set<String> = ["default", "kube-system", "kube-public"]
 
   /// - Parameter current: the object's record.
   func plan(_ current: StoredRecord?) throws(APIError) -> WritePlan {
-    if target.kind == "/Namespace", Self.lasting.contains(target.name) {
-      throw .forbidden(target.type, target.name, "this namespace may not be deleted")
+    let strategy = target.type.strategy
+    if let denial = strategy.deletionDenial(name: target.name) {
+      throw .forbidden(target.type, target.name, denial)
     }
     guard let current else { throw .notFound(target.type, target.name) }
     let object = try target.read(current)
     try checkPreconditions(object)
-    if target.kind == "/Namespace" { return try planNamespace(object, current) }
-    if target.kind == "apiextensions.k8s.io/CustomResourceDefinition" {
-      // An invalid CRD has no objects, and validation would refuse the update that removes a finalizer.
-      if StoredCRDs.problem(with: object, at: current.key) != nil {
-        return removed(object, .delete)
-      }
-      if object[path: "metadata", "deletionTimestamp"] == nil {
-        // It stays until its objects are gone.
-        return try kept(CRDFinalizer.marked(object, time: target.time), current)
-      }
+    let context = DeletionContext(
+      key: current.key, now: target.stamp.seconds,
+      gracePeriodSeconds: target.options.gracePeriodSeconds, finalizers: finalizers(of: object))
+    return switch strategy.deletion(of: object, context) {
+    case .immediate(let last): removed(last, .delete)
+    case .pending(let terminating): try kept(terminating, current)
+    case .unchanged: removed(object, .none)
     }
-    var marked = object
-    let isPod = target.kind == "/Pod"
-    if isPod {
-      guard let stopped = stopped(object) else { return removed(object, .none) }
-      marked = stopped
-    }
-    let finalizers = finalizers(of: object)
-    marked = marked.withMetadata {
-      $0["finalizers"] = finalizers.isEmpty ? nil : .array(finalizers)
-    }
-    if !finalizers.isEmpty {
-      return try kept(isPod ? marked : self.marked(marked, since: object), current)
-    }
-    if isPod, marked.number("metadata", "deletionGracePeriodSeconds") > 0 {
-      return try kept(marked, current)
-    }
-    return removed(marked, .delete)
   }
 
   private func checkPreconditions(_ object: Value) throws(APIError) {
@@ -91,7 +66,7 @@ public struct ObjectRemoval: Sendable {
   private func removed(_ object: Value, _ change: WritePlan.Change) -> WritePlan {
     let carriedOut = target.options.isDryRun ? .none : change
     var plan: WritePlan
-    if UpdatePolicy.returnsDeletedObject(target.type) {
+    if target.type.strategy.returnsDeletedObject {
       plan = WritePlan(carriedOut, answer: target.answered(object))
     } else {
       var details = APIError.Details(target.type, name: target.name)
@@ -107,7 +82,7 @@ public struct ObjectRemoval: Sendable {
   /// The finalizers of an object with those that the request's policy asks for, and without its opposite.
   private func finalizers(of object: Value) -> [Value] {
     let present = object.list("metadata", "finalizers")
-    if Self.childless.contains(target.kind) { return present }
+    if !target.type.strategy.isGarbageCollected { return present }
     let policies: [Value] = ["orphan", "foregroundDeletion"]
     let wanted: Value?
     if let orphans = target.options.orphansDependents {
@@ -125,72 +100,4 @@ public struct ObjectRemoval: Sendable {
     return Set(finalizers) == Set(present) ? present : finalizers
   }
 
-  /// An object as to be deleted at once, as soon as its finalizers are gone.
-  private func marked(_ object: Value, since old: Value) -> Value {
-    object.withMetadata { metadata in
-      if metadata["deletionTimestamp"] == nil {
-        metadata["deletionTimestamp"] = target.time
-        if let generation = metadata["generation"]?.integerValue {
-          metadata["generation"] = .integer(generation &+ 1)
-        }
-      }
-      metadata["deletionGracePeriodSeconds"] = 0
-    }
-  }
-
-  /// The time in some seconds, or the last one that objects can name if it would be later.
-  private func time(after seconds: Int64) -> Value {
-    let now = target.stamp.seconds
-    return .string(Timestamp.text(now + min(seconds, ProtobufTimestamp.range.upperBound - now)))
-  }
-
-  /// A pod as to be stopped within its time; nil if that is so already, and the request asks for no less.
-  private func stopped(_ pod: Value) -> Value? {
-    let asked = target.options.gracePeriodSeconds.map { $0 < 0 ? 1 : $0 }
-    if let end = pod[path: "metadata", "deletionTimestamp"]?.text {
-      let granted = pod.number("metadata", "deletionGracePeriodSeconds")
-      if granted == 0 { return pod }
-      guard let asked, asked < granted, let seconds = Timestamp.seconds(end) else { return nil }
-      let times = ProtobufTimestamp.range
-      // An end that is the last moment there is says nothing of the beginning.
-      let isKnown = times.lowerBound..<times.upperBound ~= seconds
-      return pod.withMetadata {
-        $0["deletionTimestamp"] =
-          isKnown
-          ? .string(Timestamp.text(seconds - min(granted - asked, seconds - times.lowerBound)))
-          : time(after: asked)
-        $0["deletionGracePeriodSeconds"] = .integer(asked)
-      }
-    }
-    let isRunning =
-      !pod.text("spec", "nodeName").isEmpty
-      && !["Succeeded", "Failed"].contains(pod.text("status", "phase"))
-    let own = pod.number("spec", "terminationGracePeriodSeconds")
-    let grace = isRunning ? asked ?? (own < 0 ? 1 : own) : 0
-    return pod.withMetadata { metadata in
-      metadata["deletionTimestamp"] = time(after: grace)
-      metadata["deletionGracePeriodSeconds"] = .integer(grace)
-      if let generation = metadata["generation"]?.integerValue {
-        metadata["generation"] = .integer(generation &+ 1)
-      }
-    }
-  }
-
-  /// A namespace stays until its controller has removed what is in it.
-  private func planNamespace(
-    _ namespace: Value, _ current: StoredRecord
-  ) throws(APIError) -> WritePlan {
-    let finalizers = finalizers(of: namespace)
-    let isMarked = namespace[path: "metadata", "deletionTimestamp"] != nil
-    if isMarked, namespace.list("spec", "finalizers").isEmpty, finalizers.isEmpty {
-      return removed(namespace, .delete)
-    }
-    if isMarked { return try kept(namespace, current) }
-    let status = (namespace["status"] ?? .emptyObject).with("phase", "Terminating")
-    return try kept(
-      namespace.with("status", status).withMetadata {
-        $0["deletionTimestamp"] = target.time
-        $0["finalizers"] = finalizers.isEmpty ? nil : .array(finalizers)
-      }, current)
-  }
 }

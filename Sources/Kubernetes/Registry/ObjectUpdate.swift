@@ -12,9 +12,12 @@ struct ObjectUpdate: Sendable {
   var target: WriteTarget
   /// The part that the request's path names; nil for the object as a whole.
   var subresource: String?
-  var admission: Admission
+  var admission: AdmissionChain
+  var allocator: ServiceAllocator?
   /// Whether an object stays as it is stored if it would say the same as before, in whatever form it lies there.
   var keepsForm = false
+
+  private var strategy: any ResourceStrategy { target.type.strategy }
 
   /// What the request's path shows of an object.
   func part(of object: Value) -> Value { target.part(subresource, of: object) }
@@ -30,27 +33,27 @@ struct ObjectUpdate: Sendable {
     try checkVersion(proposed.object, current)
     var proposed = proposed
     if subresource == "scale" {
-      proposed.object = try admission.changed(
+      proposed.object = try admission.mutateDynamically(
         proposed.object, by: .update, replacing: part(of: old), part: subresource)
     }
-    var new = try Subresource.merged(subresource, proposed.object, into: old, target)
+    var new = try merged(proposed.object, into: old)
     new = completed(new, old)
     new = try target.owned(new, proposed, replacing: old, subresource)
-    new = try admission.admitted(new, replacing: old)
+
     if subresource != "scale" { new = try changed(new, old) }
     if !target.type.isCustom, case .object(var members) = new {
-      ObjectStrategy.prepareChanged(&members, target.type, from: old, now: target.time)
+      strategy.prepareForUpdate(&members, from: old, now: target.time)
       new = .object(members)
     }
-    let unavailable = try admission.network?.complete(&new, replacing: old, target) ?? []
+    let unavailable = try allocator?.complete(&new, replacing: old, target) ?? []
     new = counted(new, old)
     var errors = errors(from: old, to: new)
     if errors.isEmpty { errors = unavailable }
     if errors.isEmpty {
-      errors = AdmissionObjectRules.errors(in: new, replacing: old, target.kind)
+      errors = AdmissionObjectRules.errors(in: new, replacing: old, target.type)
     }
     if errors.isEmpty {
-      errors = SigningRequestRules.errors(from: old, to: new, target.kind, part: subresource)
+      errors = strategy.validateContent(of: new, replacing: old, subresource: subresource)
     }
     if !errors.isEmpty { throw target.invalid(errors, new) }
     new = FieldOwnership.keepingTimes(new, of: old)
@@ -59,18 +62,18 @@ struct ObjectUpdate: Sendable {
       warnings += ObjectWarnings.texts(for: new, replacing: old, target.type)
     }
     if subresource == "ephemeralcontainers"
-      || PodSecurity.isAbout(target.kind) && new["spec"] != old["spec"]
+      || strategy.podTemplatePath != nil && new["spec"] != old["spec"]
     {
-      warnings += try admission.validated(new)
+      warnings += try admission.validate(new)
     }
     let needsSlowAdmission = admission.needsSlowAdmission(.update, part: subresource)
     // Most answers are made of what is written.
     let answer = needsSlowAdmission || subresource == "scale" ? part(of: new) : new
     if needsSlowAdmission {
-      warnings += try admission.examined(
+      warnings += try admission.validateDynamically(
         .update, answer, replacing: part(of: old), part: subresource)
     }
-    let quotas = try admission.booked(new, replacing: old, part: subresource)
+    let quotas = try admission.chargeQuotas(new, replacing: old, part: subresource)
     func plan(_ change: WritePlan.Change) -> WritePlan {
       subresource == "scale"
         ? WritePlan(change, answer: answer, warnings: warnings)
@@ -83,13 +86,13 @@ struct ObjectUpdate: Sendable {
     }
     if isFinished(new, old) {
       var plan = plan(isDryRun ? .none : .delete)
-      plan.related = admission.releases(old)
+      plan.related = releases(old)
       return plan
     }
     let bytes = try target.stored(new, losing: issues)
     var written = plan(isDryRun || bytes == current.value ? .none : .write(bytes))
     if target.conversions != nil { written.stored = bytes }
-    written.related = admission.claims(new, replacing: old)
+    written.related = allocator?.related(to: new, replacing: old, at: target.stamp) ?? []
     if !quotas.isEmpty { written.related += quotas }
     return written
   }
@@ -98,12 +101,38 @@ struct ObjectUpdate: Sendable {
   private func changed(_ new: Value, _ old: Value) throws(APIError) -> Value {
     if !admission.needsSlowAdmission(.update, part: subresource) { return new }
     let managers = new[path: "metadata", "managedFields"]
-    return try admission.changed(
+    return try admission.mutateDynamically(
       new, by: .update, replacing: part(of: old), part: subresource
     ) { (object: Value) throws(APIError) in
-      completed(try Subresource.merged(subresource, object, into: old, target), old)
+      completed(try merged(object, into: old), old)
         .withMetadata { $0["managedFields"] = managers }
     }
+  }
+
+  /// Returns the stored object with the changes that a write to the subresource, or to the object itself, may make.
+  private func merged(_ proposed: Value, into old: Value) throws(APIError) -> Value {
+    guard let subresource else {
+      return UnwrittenFields.kept(proposed, from: old, target.schema, "")
+    }
+    if let merged = strategy.merge(subresource, of: proposed, into: old, now: target.time) {
+      return merged
+    }
+    switch subresource {
+    case "status" where target.type.isCustom: return old.with("status", proposed["status"])
+    case "status": return UnwrittenFields.kept(proposed, from: old, target.schema, "status")
+    case "scale":
+      guard let paths = target.type.scalePaths(in: target.version) else { throw .unknownResource }
+      return try Scale.applied(proposed, to: old, paths, name: target.name)
+    default: throw .unknownResource
+    }
+  }
+
+  /// Returns the writes that release a Service's addresses when its last finalizer is removed. A write to a subresource
+  /// can do that too, and has no allocator.
+  private func releases(_ object: Value) -> [RelatedRecord] {
+    guard strategy.allocatesAddresses else { return [] }
+    return allocator?.related(to: .emptyObject, replacing: object, at: target.stamp)
+      ?? ServiceAllocator.related(toRemovalOf: object, admission.others, at: target.stamp)
   }
 
   // MARK: What the request knows of the object
@@ -120,7 +149,7 @@ struct ObjectUpdate: Sendable {
     }
     if version == 0 {
       if subresource == "scale"
-        || UpdatePolicy.isUnconditional(target.kind, isCustom: target.type.isCustom)
+        || strategy.allowsUnconditionalUpdate
       {
         return
       }
@@ -139,7 +168,7 @@ struct ObjectUpdate: Sendable {
   // MARK: What the server keeps
 
   private func completed(_ proposed: Value, _ old: Value) -> Value {
-    var new = ServerFields.folded(proposed, target.type)
+    var new = strategy.normalize(proposed)
     let before = old["metadata"]
     new = new.withMetadata { metadata in
       metadata["generation"] = before?["generation"]
@@ -154,13 +183,13 @@ struct ObjectUpdate: Sendable {
       metadata["resourceVersion"] = before?["resourceVersion"]
       metadata["selfLink"] = nil
     }
-    if target.kind == "/Namespace" { new = ServerFields.labelled(namespace: new) }
+    new = strategy.defaultMetadata(of: new)
     return target.schema.map { ObjectDefaults.filled(new, $0) } ?? new
   }
 
   /// Books a change that controllers have to react to.
   private func counted(_ new: Value, _ old: Value) -> Value {
-    guard ServerFields.countsChanges(target.type), subresource != "status",
+    guard strategy.generation != .unset, strategy.generation != .constant, subresource != "status",
       !isSameTask(new, old)
     else { return new }
     let generation = old.number("metadata", "generation")
@@ -168,8 +197,8 @@ struct ObjectUpdate: Sendable {
   }
 
   private func isSameTask(_ new: Value, _ old: Value) -> Bool {
-    // The annotations of a Deployment go to what it makes.
-    if target.kind == "apps/Deployment",
+
+    if strategy.generation == .countsChangesAndAnnotations,
       new[path: "metadata", "annotations"] != old[path: "metadata", "annotations"]
     {
       return false
@@ -183,9 +212,9 @@ struct ObjectUpdate: Sendable {
     guard let schema = target.schema else { return [] }
     let metadata = MetadataRules.errors(from: before, to: new)
     var old = before
-    if let fields = Subresource.podFields[subresource ?? ""] {
+    if let subresource {
       // What may not change otherwise is what this part is for.
-      for field in fields {
+      for field in strategy.specFields(writtenBy: subresource) {
         old = old.with("spec", old["spec"]?.with(field, new[path: "spec", field]))
       }
     }
@@ -196,11 +225,9 @@ struct ObjectUpdate: Sendable {
     if subresource == "status", !target.type.isCustom {
       // Whoever writes the status cannot help what is wrong with the rest.
       errors = errors.filter { $0.field.hasPrefix("metadata.") }
-      return metadata + metadata + errors + StatusRules.errors(in: new, target.kind)
+      return metadata + metadata + errors + strategy.validateStatus(of: new)
     }
-    if subresource == "ephemeralcontainers" {
-      errors = Subresource.lostContainers(from: before, to: new) + errors
-    }
+    if let subresource { errors = strategy.validate(subresource, from: before, to: new) + errors }
     // The API looks at changes of metadata twice, and names each mistake as often.
     let finalizers = errors.filter { $0.field == "metadata.finalizers" && $0.reason == .forbidden }
     return metadata + finalizers + metadata + errors
@@ -211,6 +238,6 @@ struct ObjectUpdate: Sendable {
     old[path: "metadata", "deletionTimestamp"] != nil
       && old.number("metadata", "deletionGracePeriodSeconds") == 0
       && new.list("metadata", "finalizers").isEmpty
-      && (target.kind != "/Namespace" || new.list("spec", "finalizers").isEmpty)
+      && !strategy.hasOwnFinalizers(new)
   }
 }

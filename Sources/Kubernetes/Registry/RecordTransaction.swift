@@ -1,4 +1,4 @@
-public import Admission
+internal import Admission
 public import Primitives
 public import Serialization
 

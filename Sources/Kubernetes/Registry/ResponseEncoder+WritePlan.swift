@@ -1,5 +1,5 @@
 public import APIMachinery
-public import Admission
+internal import Admission
 public import Encoding
 public import Primitives
 internal import Serialization

@@ -21,8 +21,8 @@ extension WriteRequest {
     let isConcerned =
       isNew
       ? type.isCountable
-      : verb != .delete && Admission.mayUseMore(target.kind, part: subresource)
-        && (target.kind != "/Pod" || subresource != nil || mayLimitTime)
+      : verb != .delete && AdmissionChain.mayUseMore(type, part: subresource)
+        && (!AdmissionChain.countsDeadline(type, part: subresource) || mayLimitTime)
     return isConcerned ? namespace : nil
   }
 

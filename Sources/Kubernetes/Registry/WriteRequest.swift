@@ -138,7 +138,7 @@ public struct WriteRequest: Sendable {
       return conflictCount < Self.patience ? [ServiceAllocator.portsKey] : []
     }
     if verb == .delete { return [] }
-    if subresource == "ephemeralcontainers" { return Admission.namespace(of: target) }
+    if subresource == "ephemeralcontainers" { return AdmissionChain.namespace(of: target) }
     if subresource == "eviction" { return PodEviction.needs(of: target) }
     if subresource != nil { return [] }
     if authority != nil, let policies = ParameterGuard.policies(of: target) {
@@ -146,10 +146,10 @@ public struct WriteRequest: Sendable {
     }
     // Only what may turn out to be new has to do with more than its namespace.
     if verb == .create || mayCreate {
-      return Admission.needs(
-        of: body ?? patch?.body ?? .emptyObject, target, mayChange: needsSlowAdmission)
+      return AdmissionChain.requiredKeys(
+        for: body ?? patch?.body ?? .emptyObject, target, mayChange: needsSlowAdmission)
     }
-    return PodSecurity.isAbout(target.kind) ? Admission.namespace(of: target) : []
+    return target.type.strategy.podTemplatePath != nil ? AdmissionChain.namespace(of: target) : []
   }
 
   /// Makes up another name for an object that asked for one, and whose name turned out to be taken; false if it has a
@@ -184,7 +184,7 @@ public struct WriteRequest: Sendable {
       || read(record)?[path: "metadata", "deletionTimestamp"]?.text != nil
   }
 
-  private var isAboutService: Bool { target.kind == "/Service" }
+  private var isAboutService: Bool { target.type.strategy.allocatesAddresses }
 
   /// Whether addresses and ports may have to be given out.
   public var needsAllocator: Bool { isAboutService && subresource == nil && verb != .delete }
@@ -227,17 +227,18 @@ public struct WriteRequest: Sendable {
   private func admittedPlan(
     _ current: StoredRecord?, _ others: [Bytes: StoredRecord], _ network: ServiceAllocator?
   ) throws(APIError) -> WritePlan {
-    var admission = Admission(
-      target: target, others: others, read: read, network: network, policies: policies)
+    var admission = AdmissionChain(
+      target: target, others: others, read: read, policies: policies)
+    let allocator = isAboutService ? network : nil
     auditAnnotations?.removeAll()
     admission.auditAnnotations = auditAnnotations
     admission.quotas = quotas
-    if policies.isEmpty { return try plan(current, admission) }
+    if policies.isEmpty { return try plan(current, admission, allocator) }
     admission.escalationGuard = escalationGuard
     let consultation = WebhookDispatcher(replies, target.stamp)
     admission.consultation = consultation
     do throws(APIError) {
-      var plan = try plan(current, admission)
+      var plan = try plan(current, admission, allocator)
       plan.warnings += consultation.warnings
       return plan
     } catch {
@@ -249,7 +250,7 @@ public struct WriteRequest: Sendable {
   }
 
   private func plan(
-    _ current: StoredRecord?, _ admission: Admission
+    _ current: StoredRecord?, _ admission: AdmissionChain, _ allocator: ServiceAllocator?
   ) throws(APIError) -> WritePlan {
     switch verb {
     case .delete:
@@ -261,22 +262,25 @@ public struct WriteRequest: Sendable {
         plan.related = ServiceAllocator.related(
           toRemovalOf: service, admission.others, at: target.stamp)
       }
-      return try admission.examined(plan, .delete, nil, replacing: current)
+      return try admission.validateDynamically(plan, .delete, nil, replacing: current)
     case .create where subresource == "binding":
       try checkUse(of: current)
-      let body = try admission.changed(body ?? .emptyObject, by: .create, part: subresource)
+      let body = try admission.mutateDynamically(
+        body ?? .emptyObject, by: .create, part: subresource)
       let plan = try PodBinding(target: target, binding: body).plan(current)
-      return try admission.examined(plan, .create, body, part: subresource)
+      return try admission.validateDynamically(plan, .create, body, part: subresource)
     case .create where subresource == "eviction":
       try checkUse(of: current)
-      let body = try admission.changed(body ?? .emptyObject, by: .create, part: subresource)
+      let body = try admission.mutateDynamically(
+        body ?? .emptyObject, by: .create, part: subresource)
       let plan = try PodEviction(target: target, eviction: body, budgets: admission.others)
         .plan(current)
-      return try admission.examined(plan, .create, body, part: subresource)
+      return try admission.validateDynamically(plan, .create, body, part: subresource)
     case .create:
       let proposed = ProposedObject(body ?? .emptyObject)
       try escalationGuard?.check(proposed.object, replacing: nil)
-      let plan = try ObjectCreation(target: target, admission: admission).plan(proposed, current)
+      let plan = try ObjectCreation(target: target, admission: admission, allocator: allocator)
+        .plan(proposed, current)
       return try allowed(plan, replacing: nil, admission)
     case .update, .patch, .configure:
       guard let current else {
@@ -289,10 +293,12 @@ public struct WriteRequest: Sendable {
         }
         try escalationGuard?.checkCreation()
         try escalationGuard?.check(new.object, replacing: nil)
-        let plan = try ObjectCreation(target: target, admission: admission).plan(new, nil)
+        let plan = try ObjectCreation(target: target, admission: admission, allocator: allocator)
+          .plan(new, nil)
         return try allowed(plan, replacing: nil, admission)
       }
-      var change = ObjectUpdate(target: target, subresource: subresource, admission: admission)
+      var change = ObjectUpdate(
+        target: target, subresource: subresource, admission: admission, allocator: allocator)
       let stored = StoredValue(current.value)
       let old = try target.read(current, readAs: stored)
       let part = verb == .configure ? old : change.part(of: old)
@@ -311,7 +317,7 @@ public struct WriteRequest: Sendable {
 
   /// The plan, if the requester may read what the object has policies read.
   private func allowed(
-    _ plan: WritePlan, replacing old: Value?, _ admission: Admission
+    _ plan: WritePlan, replacing old: Value?, _ admission: AdmissionChain
   ) throws(APIError) -> WritePlan {
     guard let authority, target.type.group == ParameterGuard.group else { return plan }
     try ParameterGuard(authority: authority, target: target)
@@ -338,7 +344,7 @@ public struct WriteRequest: Sendable {
   var mayCreate: Bool {
     if subresource != nil { return false }
     return verb == .configure || patch?.kind == .apply
-      || verb == .update && UpdatePolicy.allowsCreation(target.kind)
+      || verb == .update && target.type.strategy.allowsCreateOnUpdate
   }
 
   /// What the request wants in place of an object, or of the part that its path names.

@@ -91,7 +91,7 @@ struct ReadingTests {
     for type in ResourceTable.kubernetes.types {
       for column in TableColumns.definitions(type) {
         #expect(
-          Cells.cell(of: type.qualifiedName, column.name) != nil,
+          TableColumns.builtInCell(column.name, of: type) != nil,
           "\(type.qualifiedName): \(column.name)")
       }
     }

@@ -62,7 +62,7 @@ struct KeyRequests {
   private static func request(_ verb: String, _ place: Place) -> AuthorizationAttributes {
     guard let type = place.type else { return AuthorizationAttributes(verb, "*", apiGroup: "*") }
     // A namespace counts as lying in itself, so that a role in it may show it.
-    let isNamespace = type.group.isEmpty && type.kind == "Namespace"
+    let isNamespace = type.isA(.namespaces)
     return AuthorizationAttributes(
       verb, type.plural, apiGroup: type.group, name: place.name,
       namespace: isNamespace ? place.name : place.namespace)

@@ -12,24 +12,13 @@ public enum NamespaceName {
 /// The syntax of names, labels and annotations, as the Kubernetes API checks it.
 public enum NameRules {
   /// What the names of a kind must be.
-  public enum Rule {
+  public enum Rule: Sendable {
     /// Labels with dots between them, at most 253 characters (RFC 1123).
     case subdomain
     /// Lower-case letters, digits and dashes, at most 63 characters (RFC 1123).
     case label
     /// Anything that can be one part of a path.
     case pathSegment
-  }
-
-  /// The rule for a kind. Longer limits, and names that are made of fields, are checked with the fields.
-  public static func rule(for type: ResourceType) -> Rule {
-    switch (type.group, type.kind) {
-    case ("", "Namespace"), ("", "Service"): .label
-    case ("rbac.authorization.k8s.io", _), ("certificates.k8s.io", "ClusterTrustBundle"),
-      ("internal.apiserver.k8s.io", _), ("networking.k8s.io", "IPAddress"):
-      .pathSegment
-    default: .subdomain
-    }
   }
 
   /// What is wrong with a name; empty if nothing is.

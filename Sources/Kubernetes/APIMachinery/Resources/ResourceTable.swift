@@ -166,9 +166,9 @@ public struct ResourceTable: Equatable, Sendable {
     }
     let (group, version) = Self.groupAndVersion(apiVersion)
     let sameVersion = types.filter { $0.group == group && $0.versions.contains(version) }
-    let near = Self.nearest(kind, among: sameVersion.map(\.kind))
+    let near = EditDistance.nearest(kind, among: sameVersion.map(\.kind))
     if !near.isEmpty { return "\(title); did you mean \(near.joined(separator: ", "))?" }
-    let far = Self.nearest(kind, among: types.map(\.kind))
+    let far = EditDistance.nearest(kind, among: types.map(\.kind))
     if !far.isEmpty {
       let places = types.filter { far.contains($0.kind) }
         .map { "\($0.kind) (\($0.apiVersion($0.versions[0])))" }
@@ -182,20 +182,10 @@ public struct ResourceTable: Equatable, Sendable {
 
   /// Why a word on the command line has no type, with what may have been meant.
   public func errorMessage(word: String) -> String {
-    let near = Self.nearest(word.lowercased(), among: types.flatMap { [$0.plural] + $0.shortNames })
+    let near = EditDistance.nearest(
+      word.lowercased(), among: types.flatMap { [$0.plural] + $0.shortNames })
     return "the store knows no kind \"\(word)\""
       + (near.isEmpty ? "" : "; did you mean \(near.joined(separator: ", "))?")
-  }
-
-  /// At most three of the words, those that differ least; none that differs much.
-  public static func nearest(_ word: String, among words: [String]) -> [String] {
-    let bound = max(1, min(3, word.utf8.count / 3))
-    var seen: Set<String> = []
-    return words.filter { seen.insert($0).inserted }
-      .map { (distance: EditDistance.between(word.lowercased(), $0.lowercased()), word: $0) }
-      .filter { $0.distance <= bound }
-      .sorted { ($0.distance, $0.word) < ($1.distance, $1.word) }
-      .prefix(3).map(\.word)
   }
 }
 

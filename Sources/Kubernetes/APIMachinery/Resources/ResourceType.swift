@@ -38,13 +38,12 @@ public struct ResourceType: Hashable, Sendable {
     /// What stored objects are made of; nil for kinds that stored definitions make.
     let storedForm: SchemaType?
     let groupedKind: String
-    let countsGenerations: Bool
+    let builtInIndex: Int?
 
     init(_ contents: Contents) {
       self.contents = contents
       groupedKind = "\(contents.group)/\(contents.kind)"
-      countsGenerations =
-        contents.isCustom || ResourceType.countsGenerations(groupedKind, group: contents.group)
+      builtInIndex = contents.isCustom ? nil : ResourceType.builtInKinds.firstIndex(of: groupedKind)
       let stored = GroupVersionKind(apiVersion: contents.storageVersion, kind: contents.kind)
       storedForm = contents.isCustom ? nil : KubernetesSchema.shared.kinds[stored]
       prefix = Bytes((ResourceType.root + contents.storagePath + "/").utf8)
@@ -79,8 +78,9 @@ public struct ResourceType: Hashable, Sendable {
   public var kind: String { shared.contents.kind }
   /// The kind with its group in front, such as `apps/Deployment` or `/Pod`.
   public var groupedKind: String { shared.groupedKind }
-  /// Whether the API server counts how often its objects change.
-  public var countsGenerations: Bool { shared.countsGenerations }
+
+  /// The index of the kind in `builtInKinds`; nil for custom resources.
+  public var builtInIndex: Int? { shared.builtInIndex }
   /// The kind of lists of it.
   public var listKind: String { shared.contents.listKind }
   /// The name in paths, for many.
@@ -306,22 +306,4 @@ public struct ScalePaths: Hashable, Sendable {
     currentReplicas = path("statusReplicasPath") ?? currentReplicas
     selector = path("labelSelectorPath") ?? []
   }
-}
-
-extension ResourceType {
-  /// Whether the API server counts how often objects of one of Kubernetes' own kinds change.
-  static func countsGenerations(_ groupedKind: String, group: String) -> Bool {
-    countedKinds.contains(groupedKind)
-      || ["admissionregistration.k8s.io", "flowcontrol.apiserver.k8s.io"].contains(group)
-  }
-
-  /// Kinds of Kubernetes' own whose changes the API server counts.
-  private static let countedKinds: Set<String> = [
-    "/Pod", "/PodTemplate", "/ReplicationController", "apps/DaemonSet", "apps/Deployment",
-    "apps/ReplicaSet", "apps/StatefulSet", "batch/CronJob", "batch/Job",
-    "discovery.k8s.io/EndpointSlice", "policy/PodDisruptionBudget", "networking.k8s.io/Ingress",
-    "networking.k8s.io/IngressClass", "networking.k8s.io/NetworkPolicy",
-    "scheduling.k8s.io/PriorityClass", "resource.k8s.io/DeviceClass",
-    "resource.k8s.io/ResourceSlice", "apiextensions.k8s.io/CustomResourceDefinition",
-  ]
 }

@@ -5,7 +5,7 @@ public enum TimeZones {
 
   /// The zone whose name differs least, if little.
   public static func nearest(_ name: String) -> String? {
-    ResourceTable.nearest(name, among: names.sorted()).first
+    EditDistance.nearest(name, among: names.sorted()).first
   }
 
   private static let names: Set<String> = {

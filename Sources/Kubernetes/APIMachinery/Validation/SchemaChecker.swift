@@ -69,7 +69,7 @@ public struct SchemaChecker {
 
   private mutating func reportUnknown(_ member: Node.Member, _ type: SchemaType) {
     let names = type.fields.map(\.name)
-    let near = ResourceTable.nearest(member.name, among: names)
+    let near = EditDistance.nearest(member.name, among: names)
     let hint = OddSpace.hint(member.name)
     report(
       member.position,
@@ -201,7 +201,7 @@ public struct SchemaChecker {
   private mutating func checkAllowed(_ text: String, at position: Position, _ allowed: [String]) {
     // An empty text is what the API takes for a field that is absent.
     if text.isEmpty || allowed.contains(where: { isSame($0, text) }) { return }
-    let near = ResourceTable.nearest(text, among: allowed)
+    let near = EditDistance.nearest(text, among: allowed)
     let hint = near.isEmpty || allowed.count <= 4 ? "" : "; did you mean \(near[0])?"
     report(
       .notSupported, position,

@@ -1,3 +1,4 @@
+internal import APIMachinery
 internal import Documents
 
 /// What a namespace's LimitRanges give to pods that do not say what they need, and how much they allow.
@@ -80,11 +81,13 @@ enum LimitRanger {
   }
 
   /// What is wrong with an object's amounts, in the words of the API.
-  static func errorMessages(about object: Value, _ kind: String, _ ranges: [Value]) -> [String] {
+  static func errorMessages(about object: Value, _ type: ResourceType, _ ranges: [Value])
+    -> [String]
+  {
     let items = ranges.flatMap { $0.list("spec", "limits") }
     if items.isEmpty { return [] }
-    switch kind {
-    case "/Pod":
+    switch type {
+    case .pods:
       let main = object.list("spec", "containers").map { Amounts($0["resources"]) }
       let first = object.list("spec", "initContainers").map { Amounts($0["resources"]) }
       return items.flatMap { item -> [String] in
@@ -95,7 +98,7 @@ enum LimitRanger {
         default: return []
         }
       }
-    case "/PersistentVolumeClaim":
+    case .persistentVolumeClaims:
       let amounts = Amounts(object[path: "spec", "resources"])
       return items.filter { $0["type"] == "PersistentVolumeClaim" }.flatMap {
         errorMessages(ofClaim: amounts, $0)

@@ -36,17 +36,17 @@ public struct NodeRestriction: Sendable {
   /// - Parameter owner: the requester's node; nil if there is none.
   func checkCreation(_ object: Value, owner: @autoclosure () -> Value?) throws(APIError) {
     try check(.create)
-    switch target.kind {
-    case "/Pod": try checkPod(object, owner())
-    case "/Node":
+    switch target.type {
+    case .pods: try checkPod(object, owner())
+    case .nodes:
       if object[path: "spec", "configSource"] != nil {
         throw refusal("\(title) is not allowed to create pods with a non-nil configSource")
       }
       let labels = refusedLabels(object, replacing: .emptyObject)
       if labels.isEmpty { return }
       throw refusal("\(title) is not allowed to set the following labels: \(labels)")
-    case "resource.k8s.io/ResourceSlice": try checkSlice(object, "create")
-    case SigningRequest.kind: try checkRequest(SigningRequest(object))
+    case .resourceSlices: try checkSlice(object, "create")
+    case .certificateSigningRequests: try checkRequest(SigningRequest(object))
     default: return
     }
   }
@@ -55,10 +55,10 @@ public struct NodeRestriction: Sendable {
   /// - Parameter new: as the request wants it, even where that says more than the part may.
   public func checkChange(_ new: Value, replacing old: Value) throws(APIError) {
     try check(.update)
-    switch target.kind {
-    case "/Pod": try checkStatus(ofPod: new, replacing: old)
-    case "/Node": try checkNode(new, replacing: old)
-    case "/PersistentVolumeClaim":
+    switch target.type {
+    case .pods: try checkStatus(ofPod: new, replacing: old)
+    case .nodes: try checkNode(new, replacing: old)
+    case .persistentVolumeClaims:
       if target.isSame(Self.fixed(new), Self.fixed(old)) { return }
       throw refusal(
         "\(title) is not allowed to update fields other than status.quantity and status.conditions")
@@ -69,11 +69,11 @@ public struct NodeRestriction: Sendable {
   /// Checks the deletion of an object that is there.
   public func checkRemoval(of old: Value) throws(APIError) {
     try check(.delete)
-    switch target.kind {
-    case "/Pod":
+    switch target.type {
+    case .pods:
       if isHere(old) { return }
       throw refusal("\(title) can only delete pods with spec.nodeName set to itself")
-    case "resource.k8s.io/ResourceSlice": try checkSlice(old, "delete")
+    case .resourceSlices: try checkSlice(old, "delete")
     default: return
     }
   }
@@ -90,8 +90,8 @@ public struct NodeRestriction: Sendable {
   /// Checks what does not depend on what an object says.
   private func check(_ operation: AdmissionAttributes.Operation) throws(APIError) {
     if node.isEmpty { throw refusal(NodeRules.namelessMessage) }
-    switch target.kind {
-    case "/Pod":
+    switch target.type {
+    case .pods:
       if !["", "status", "eviction"].contains(part) {
         throw refusal(
           "unexpected pod subresource \(GoText.quoted(part)), only 'status' and 'eviction' are allowed"
@@ -101,17 +101,17 @@ public struct NodeRestriction: Sendable {
         throw refusal(
           "unexpected operation \"UPDATE\", \(title) can only create and delete mirror pods")
       }
-    case "/Node":
+    case .nodes:
       if isSame(target.name, node) { return }
       throw refusal("\(title) is not allowed to modify node \(GoText.quoted(target.name))")
-    case "/PersistentVolumeClaim":
+    case .persistentVolumeClaims:
       if part != "status" { throw refusal("may only update PVC status") }
-    case "coordination.k8s.io/Lease":
+    case .leases:
       if target.namespace != NodeRules.leases { throw refusal(NodeRules.leasesMessage) }
       if !isSame(target.name, node) {
         throw refusal(NodeRules.errorMessage(aboutNameOf: "node lease"))
       }
-    case "storage.k8s.io/CSINode":
+    case .csiNodes:
       if !isSame(target.name, node) {
         throw refusal(NodeRules.errorMessage(aboutNameOf: "CSINode"))
       }

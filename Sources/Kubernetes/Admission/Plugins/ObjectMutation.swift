@@ -12,7 +12,7 @@ public struct ObjectMutation {
   /// Makes what the request would have made of the object, had it come with the changes of others.
   public typealias Completion = (Value) throws(APIError) -> Value
 
-  private let admission: Admission
+  private let admission: AdmissionChain
   private let namespace: Value?
   /// The request, with the object as it is by now.
   private var request: AdmissionAttributes
@@ -24,7 +24,7 @@ public struct ObjectMutation {
   private var again: Set<String> = []
 
   /// - Parameter namespace: the object's namespace; nil if there is none.
-  init(_ admission: Admission, _ request: AdmissionAttributes, in namespace: Value?) {
+  init(_ admission: AdmissionChain, _ request: AdmissionAttributes, in namespace: Value?) {
     self.admission = admission
     self.namespace = namespace
     self.request = request
@@ -35,9 +35,9 @@ public struct ObjectMutation {
   mutating func run(_ completed: Completion) throws(APIError) {
     try askAll(isSecondTime: false, completed)
     guard let object = changed else { return }
-    if request.subresource.isEmpty {
+    if request.subresource.isEmpty, request.old == nil {
       // A container that a webhook has added gets what containers get.
-      let admitted = try admission.admitted(object, replacing: request.old)
+      let admitted = try admission.mutate(object)
       if !admitted.isIdentical(to: object) { take(admitted) }
     }
     if !again.isEmpty { try askAll(isSecondTime: true, completed) }

@@ -10,14 +10,6 @@ public struct PodSecurity {
   private let containers: [Value]
   private var errorMessages: [String] = []
 
-  /// Whether objects of a kind make pods.
-  public static func isAbout(_ kind: String) -> Bool {
-    [
-      "apps/DaemonSet", "apps/Deployment", "apps/ReplicaSet", "apps/StatefulSet", "batch/CronJob",
-      "batch/Job", "/ReplicationController",
-    ].contains(kind)
-  }
-
   /// How a pod breaks the level that a namespace's labels name for a mode; nil if it does not.
   static func violation(of pod: Value, _ labels: Value, _ mode: String) -> String? {
     let label = "pod-security.kubernetes.io/\(mode)"

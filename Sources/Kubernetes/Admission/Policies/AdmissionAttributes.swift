@@ -23,7 +23,7 @@ public struct AdmissionAttributes: Sendable {
   var old: Value?
 
   /// Whether the request is about a namespace itself.
-  var isNamespace: Bool { target.kind == "/Namespace" }
+  var isNamespace: Bool { target.type.isA(.namespaces) }
 
   /// The object's namespace, which for a namespace is itself; empty for other objects of the cluster.
   var namespace: String { isNamespace ? target.name : target.namespace ?? "" }
@@ -121,7 +121,7 @@ struct MatchedResource: Hashable, Sendable {
   static func equivalents(of target: WriteTarget) -> [MatchedResource] {
     // Of Kubernetes' kinds only events have two groups.
     let types =
-      target.type.kind == "Event"
+      target.type.isEvent
       ? target.kinds.types.filter { $0.storagePath == target.type.storagePath } : [target.type]
     let own = MatchedResource(target)
     return types.flatMap { type in

@@ -19,11 +19,11 @@ public struct CountedObject: Equatable, Sendable {
   /// - Parameter object: one of a countable type, with its defaults.
   init(_ object: Value, _ type: ResourceType) {
     self.init(some: 1, of: type)
-    switch type.groupedKind {
-    case "/Pod": read(pod: object)
-    case "/PersistentVolumeClaim": read(claim: object)
-    case "/Service": read(service: object)
-    case "resource.k8s.io/ResourceClaim": read(devices: object)
+    switch type {
+    case .pods: read(pod: object)
+    case .persistentVolumeClaims: read(claim: object)
+    case .services: read(service: object)
+    case .resourceClaims: read(devices: object)
     default: break
     }
   }

@@ -2,7 +2,7 @@ public import APIMachinery
 
 /// Which objects quotas count, and by which names.
 extension ResourceType {
-  public static let resourceQuotas = known("resourcequotas")
+
   /// What stands between a storage class and what is limited for it.
   static let storageClassInfix = ".storageclass.storage.k8s.io/"
   /// What stands behind a device class where its devices are limited.
@@ -14,43 +14,43 @@ extension ResourceType {
   ]
   private static let claimResources = ["persistentvolumeclaims", "requests.storage"]
   /// Kinds that more than the number of their objects matters of.
-  private static let measured: Set<String> = [
-    "/PersistentVolumeClaim", "/Pod", "/Service", "resource.k8s.io/ResourceClaim",
+  private static let measured: [ResourceType] = [
+    .persistentVolumeClaims, .pods, .services, .resourceClaims,
   ]
   /// Kinds that were counted before all could be: by their names alone.
-  private static let formerlyCounted: Set<String> = [
-    "/ConfigMap", "/PersistentVolumeClaim", "/ReplicationController", "/ResourceQuota", "/Secret",
-    "/Service",
+  private static let formerlyCounted: [ResourceType] = [
+    .configMaps, .persistentVolumeClaims, .replicationControllers, .resourceQuotas, .secrets,
+    .services,
   ]
 
   /// Whether quotas can be about its objects.
   public var isCountable: Bool {
-    isNamespaced && !(kind == "Event" && ["", "events.k8s.io"].contains(group))
+    isNamespaced && !isEvent
   }
 
   /// Whether its objects have to be read to count them.
-  var isMeasured: Bool { Self.measured.contains(groupedKind) }
+  var isMeasured: Bool { Self.measured.contains(where: isA) }
 
   /// The names by which its objects are counted.
   var countNames: [String] {
-    ["count/\(qualifiedName)"] + (Self.formerlyCounted.contains(groupedKind) ? [plural] : [])
+    ["count/\(qualifiedName)"] + (Self.formerlyCounted.contains(where: isA) ? [plural] : [])
   }
 
   /// Whether a quota that names a resource is about its objects.
   func isCounted(as name: String) -> Bool {
     if name.hasPrefix("count/") { return isCountable && name.dropFirst(6) == qualifiedName }
-    switch groupedKind {
-    case "/Pod":
+    switch self {
+    case .pods:
       return Self.podResources.contains(name) || name.hasPrefix("hugepages-")
         || name.hasPrefix("requests.hugepages-") || Self.isAdded(name)
-    case "/PersistentVolumeClaim":
+    case .persistentVolumeClaims:
       return Self.claimResources.contains {
         name == $0 || name.hasSuffix(Self.storageClassInfix + $0)
       }
-    case "/Service":
+    case .services:
       return ["services", "services.loadbalancers", "services.nodeports"].contains(name)
-    case "resource.k8s.io/ResourceClaim": return name.hasSuffix(Self.deviceClassSuffix)
-    default: return name == plural && Self.formerlyCounted.contains(groupedKind)
+    case .resourceClaims: return name.hasSuffix(Self.deviceClassSuffix)
+    default: return name == plural && Self.formerlyCounted.contains(where: isA)
     }
   }
 

@@ -15,7 +15,7 @@ public struct PodReferences: Sendable {
   static let claims = ResourceType.known("persistentvolumeclaims")
   private static let pods = ResourceType.known("pods")
   /// A pod that has it gives its node nothing.
-  public static let mirrorAnnotation = ObjectRules.mirrorAnnotation
+  public static let mirrorAnnotation = PodTemplates.mirrorAnnotation
 
   /// Where pods name objects of a type.
   private struct Place: Sendable {

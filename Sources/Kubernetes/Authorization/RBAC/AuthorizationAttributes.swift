@@ -62,7 +62,7 @@ public struct AuthorizationAttributes: Hashable, Sendable {
     subresource = path.part ?? ""
     name = path.name ?? ""
     namespace = path.namespace ?? ""
-    if path.resource.type?.isA("Namespace") ?? false {
+    if path.resource.type?.isA(.namespaces) ?? false {
       // A namespace counts as lying in itself, so that a role in it may show it.
       namespace = name
     } else if subresource == "binding", name.isEmpty {

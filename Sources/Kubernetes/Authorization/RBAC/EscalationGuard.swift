@@ -32,11 +32,11 @@ public struct EscalationGuard: Sendable {
   /// - Parameter new: as the request wants it.
   /// - Parameter old: as it is; nil if there is none.
   public func check(_ new: Value, replacing old: Value?) throws(APIError) {
-    switch target.kind {
-    case "\(Self.group)/Role", "\(Self.group)/ClusterRole": try checkRole(new, old)
-    case "\(Self.group)/RoleBinding", "\(Self.group)/ClusterRoleBinding":
+    switch target.type {
+    case .roles, .clusterRoles: try checkRole(new, old)
+    case .roleBindings, .clusterRoleBindings:
       try checkBinding(new, old)
-    case "certificates.k8s.io/CertificateSigningRequest":
+    case .certificateSigningRequests:
       if let old { try checkSigner(new, old) }
     default: return
     }

@@ -25,7 +25,9 @@ public struct ParameterGuard: Sendable {
   ]
 
   /// The policies of which a binding names one; nil for other objects.
-  public static func policies(of target: WriteTarget) -> ResourceType? { policies[target.kind] }
+  public static func policies(of target: WriteTarget) -> ResourceType? {
+    policies[target.type.groupedKind]
+  }
 
   /// Holds a policy or a binding to what the requester may read.
   /// - Parameter old: as it is; nil if there is none.

@@ -33,4 +33,9 @@ extension Value {
     object["metadata"] = .object(metadata)
     return .object(object)
   }
+
+  /// Returns the object with the fields at these paths as they are in `old`.
+  public func resetting(_ paths: [[String]], to old: Value) -> Value {
+    paths.reduce(self) { $0.with(path: $1[...], old.value(at: $1)) }
+  }
 }

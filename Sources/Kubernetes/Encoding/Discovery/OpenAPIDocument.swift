@@ -97,7 +97,7 @@ struct OpenAPIDocument {
     if edition == .v2 { value["produces"] = .array(media.map(Value.string)) }
     let returnsDeleted =
       operation.action == "delete"
-      && entry.resource.type.map(UpdatePolicy.returnsDeletedObject) == true
+      && entry.resource.type?.strategy.returnsDeletedObject == true
     value["responses"] = responses(
       ["200"] + operation.statuses, schema(returnsDeleted ? .kind : operation.answer, entry), media)
     return .object(value)

@@ -17,7 +17,7 @@ struct TableWriter: Sendable {
     let columns = TableColumns.definitions(type, version: version)
     self.columns = columns.map { ($0, TableColumns.cell(of: $0, type)) }
     isCustom = type.isCustom
-    isAboutPods = type.group.isEmpty && type.kind == "Pod"
+    isAboutPods = type.strategy.marksCompletedRows
     // Clients cut off what they have no room for.
     context = CellContext(now: now, isWide: true)
     definitions =

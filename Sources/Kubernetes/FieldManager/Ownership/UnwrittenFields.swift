@@ -1,30 +1,19 @@
 public import APIMachinery
 public import Documents
+internal import Kinds
 
 /// Fields that a request leaves as they are, whatever it says, so that nobody owns them by it.
 public enum UnwrittenFields {
   /// What requests for an object of a kind, or for a part of it, do not write.
   /// - Parameter subresource: the part; empty for the object itself.
   static func paths(_ schema: SchemaType?, _ subresource: String) -> [[String]] {
-    guard let schema, let kind = schema.kind?.kind else { return [] }
+    guard let schema, schema.kind != nil else { return [] }
     if schema.isCustom {
       if !schema.hasStatusSubresource { return [] }
       return [[subresource == "status" ? "spec" : "status"]]
     }
-    switch (subresource, kind) {
-    // Who asks for a certificate may say once what for, and then nobody.
-    case ("", "CertificateSigningRequest"): return [["spec"], ["status"]]
-    // What holds a namespace back changes only through a part of its own.
-    case ("", "Namespace"): return [["spec", "finalizers"], ["status"]]
-    case ("", _): return [["status"]]
-    case ("approval", _): return [["spec"], ["status", "certificate"]]
-    case ("status", "CertificateSigningRequest"): return [["spec"], ["status", "conditions"]]
-    case ("status", "Deployment"): return [["spec"], ["metadata", "labels"]]
-    case ("status", "Pod"):
-      return [["spec"], ["metadata", "deletionTimestamp"], ["metadata", "ownerReferences"]]
-    case ("status", _): return [["spec"]]
-    default: return []
-    }
+    if let paths = schema.strategy?.resetFields(for: subresource) { return paths }
+    return subresource.isEmpty ? usual.paths : subresource == "status" ? [["spec"]] : []
   }
 
   /// The same as a set.
@@ -43,6 +32,6 @@ public enum UnwrittenFields {
   public static func kept(
     _ proposed: Value, from old: Value, _ schema: SchemaType?, _ subresource: String
   ) -> Value {
-    paths(schema, subresource).reduce(proposed) { $0.with(path: $1[...], old.value(at: $1)) }
+    proposed.resetting(paths(schema, subresource), to: old)
   }
 }

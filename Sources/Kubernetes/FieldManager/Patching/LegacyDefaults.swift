@@ -1,23 +1,18 @@
 internal import APIMachinery
 internal import Documents
+internal import Kinds
 
 /// Defaults that earlier releases wrote into what makes pods, where an API server writes none.
 ///
 /// Only values are taken away that pods get in any case, that the manifest did not name, and that no API server's
 /// `managedFields` give to anybody.
 enum LegacyDefaults {
-  /// Where kinds keep what makes their pods.
-  private static let templates: [String: [String]] = [
-    "apps/Deployment": ["spec", "template"], "apps/ReplicaSet": ["spec", "template"],
-    "apps/StatefulSet": ["spec", "template"], "apps/DaemonSet": ["spec", "template"],
-    "/ReplicationController": ["spec", "template"], "batch/CronJob": ["spec", "jobTemplate"],
-  ]
 
   /// The object without them.
   /// - Parameter original: what was applied last.
   static func removed(from existing: Value, _ original: Value?, _ type: ResourceType) -> Value {
     guard let original, existing[path: "metadata", "managedFields"] == nil,
-      let path = templates[type.groupedKind]
+      let path = type.strategy.podTemplatePath, type.strategy.hasMutableTemplate
     else { return existing }
     return changed(existing, original, path[...]) { template, applied in
       if path[1] == "template" { return pods(template, applied) }

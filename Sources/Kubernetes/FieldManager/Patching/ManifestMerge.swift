@@ -30,7 +30,7 @@ public enum ManifestMerge {
       metadata["annotations"] = annotations.isEmpty ? nil : .object(annotations)
       object["metadata"] = .object(metadata)
     }
-    if type.group.isEmpty { ObjectStrategy.keepUnnamed(&object, type, of: existing) }
+    type.strategy.keepUnlistedElements(in: &object, of: existing)
     return .object(object)
   }
 
@@ -43,6 +43,6 @@ public enum ManifestMerge {
       object["metadata"] = .object(metadata)
     }
     if ServerFields.dropsStatus(type) { object["status"] = nil }
-    return ServerFields.folded(.object(object), type)
+    return type.strategy.normalize(.object(object))
   }
 }

@@ -32,10 +32,10 @@ public struct Manifest: Hashable, Sendable {
   public var comesFirst: Bool { isNamespace || definesType }
 
   /// Whether it is a Namespace.
-  public var isNamespace: Bool { type.group.isEmpty && type.kind == "Namespace" }
+  public var isNamespace: Bool { type.isA(.namespaces) }
 
   /// Whether it is a CustomResourceDefinition.
   public var definesType: Bool {
-    type.group == "apiextensions.k8s.io" && type.kind == "CustomResourceDefinition"
+    type.isA(.customResourceDefinitions)
   }
 }

@@ -49,7 +49,7 @@ struct ObjectChecker {
     let name = checkedName(metadata)
     let namespace = checkedNamespace(metadata)
     var fields = SchemaChecker(
-      bytesHint: type.group.isEmpty && type.kind == "Secret"
+      bytesHint: type.isA(.secrets)
         ? "; text as it is belongs into stringData" : "")
     if let schema {
       fields.check(root, as: schema)
@@ -63,7 +63,7 @@ struct ObjectChecker {
     guard let name else { return outcome(nil) }
     guard findings.allSatisfy(\.isTolerable) else {
       // Names are told with the rest, though the rules for a sound object are not looked at.
-      for text in NameRules.errorMessages(name: name, rule: NameRules.rule(for: type)) {
+      for text in NameRules.errorMessages(name: name, rule: type.strategy.nameRule) {
         report(metadata["name"]?.position ?? root.position, "metadata.name \"\(name)\": \(text)")
       }
       return outcome(nil)

@@ -99,7 +99,7 @@ public struct ObjectDeletion<Store: WritableObjectStore>: Sendable {
     if plan.removesObject { return .deleted }
     let object = plan.answer(at: .zero)
     let finalizers = object.list("metadata", "finalizers").compactMap(\.text)
-    if type.group.isEmpty, type.kind == "Namespace" {
+    if type.isA(.namespaces) {
       return .emptying(
         finalizers: object.list("spec", "finalizers").compactMap(\.text) + finalizers)
     }

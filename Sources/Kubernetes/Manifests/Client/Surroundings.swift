@@ -2,6 +2,7 @@ internal import APIMachinery
 internal import Admission
 internal import Controllers
 internal import Primitives
+internal import Registry
 internal import Serialization
 
 /// What the plan of a change goes by beside the object itself.

@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Admission
+internal import Kinds
 internal import Primitives
 internal import Registry
 internal import Serialization
@@ -67,7 +68,7 @@ struct ImportQueue<Store: WritableObjectStore> {
 
   /// Whether an object must wait for another to finish.
   func mustWait(_ manifest: Manifest) -> Bool {
-    let needsTask = batch.count + 1 >= batchSize || manifest.type.kind == "Service"
+    let needsTask = batch.count + 1 >= batchSize || manifest.type.strategy.allocatesAddresses
     return needsTask && tasks >= concurrency
       || nextPlace - nextReport >= 4 * concurrency * batchSize
       || busy.contains(manifest.type.key(namespace: manifest.namespace, name: manifest.name))

@@ -1,5 +1,6 @@
 public import APIMachinery
 public import Documents
+internal import Primitives
 
 /// Says what a kind or a field is made of, in the form of `kubectl explain`.
 public struct FieldExplanation {
@@ -41,7 +42,7 @@ public struct FieldExplanation {
     var description = Self.descriptions.text(of: top)
     for (depth, name) in path.enumerated() {
       guard let next = structure?.field(named: name) else {
-        let near = ResourceTable.nearest(name, among: (structure?.fields ?? []).map(\.name))
+        let near = EditDistance.nearest(name, among: (structure?.fields ?? []).map(\.name))
         throw SelectionError(
           "field \"\(path[...depth].joined(separator: "."))\" does not exist in \(type.kind)"
             + (near.isEmpty ? "" : "; did you mean \(near.joined(separator: ", "))?"))

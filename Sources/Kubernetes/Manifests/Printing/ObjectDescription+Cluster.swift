@@ -1,9 +1,10 @@
+internal import APIMachinery
 internal import Documents
 internal import Kinds
 
 extension ObjectDescription {
   mutating func describeNode(_ node: Value) {
-    let roles = Cells.cell(of: "nodes", "Roles").map { $0(node, context) } ?? ""
+    let roles = TableColumns.builtInCell("Roles", of: .nodes).map { $0(node, context) } ?? ""
     describeIdentity(node) { $0.pair("Roles", roles) }
     text.pair("CreationTimestamp", node.text("metadata", "creationTimestamp"))
     text.pairs(

@@ -22,13 +22,13 @@ public struct ObjectDescription {
       text.pair("Stored As", "\(object.stored.name), \(object.byteCount) bytes")
       return text.text
     }
-    switch (object.type.group, object.type.kind) {
-    case ("", "Pod"): describePod(value)
-    case ("", "Node"): describeNode(value)
-    case ("", "Service"): describeService(value)
-    case ("apps", "Deployment"): describeDeployment(value)
-    case ("", "ConfigMap"): describeData(value, showsText: true)
-    case ("", "Secret"): describeData(value, showsText: false)
+    switch object.type {
+    case .pods: describePod(value)
+    case .nodes: describeNode(value)
+    case .services: describeService(value)
+    case .deployments: describeDeployment(value)
+    case .configMaps: describeData(value, showsText: true)
+    case .secrets: describeData(value, showsText: false)
     default: describeAny(value)
     }
     describe(events: events)

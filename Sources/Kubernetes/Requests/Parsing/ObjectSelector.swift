@@ -27,10 +27,10 @@ public struct ObjectSelector: Hashable, Sendable {
     self.fields = []
     for term in fields {
       let field = try SelectableField.named(term.field, of: type, version: version)
-      let lookups = field.places.compactMap { MessageLookup($0, of: type) }
+      let lookups = field.paths.compactMap { MessageLookup($0, of: type) }
       self.fields.append(
         Requirement(
-          term: term, field: field, lookups: lookups.count == field.places.count ? lookups : nil))
+          term: term, field: field, lookups: lookups.count == field.paths.count ? lookups : nil))
     }
   }
 
@@ -39,7 +39,7 @@ public struct ObjectSelector: Hashable, Sendable {
 
   /// The only name that an object can have that is meant; nil if there may be several.
   public var onlyName: String? {
-    fields.first { $0.term.isEqual && $0.field.places == [["metadata", "name"]] }?.term.value
+    fields.first { $0.term.isEqual && $0.field.paths == [["metadata", "name"]] }?.term.value
   }
 
   /// Whether an object is meant.
@@ -47,7 +47,7 @@ public struct ObjectSelector: Hashable, Sendable {
   public func matches(_ object: Value) -> Bool {
     labels.matches(object)
       && fields.allSatisfy { requirement in
-        requirement.isFulfilled { place in Self.text(object, requirement.field.places[place]) }
+        requirement.isFulfilled { place in Self.text(object, requirement.field.paths[place]) }
       }
   }
 
@@ -82,7 +82,7 @@ public struct ObjectSelector: Hashable, Sendable {
 
 extension ObjectSelector.Requirement {
   fileprivate func isFulfilled(by text: (Int) -> String) -> Bool {
-    let found = field.places.indices.lazy.map(text).first { !$0.isEmpty } ?? field.missing
+    let found = field.paths.indices.lazy.map(text).first { !$0.isEmpty } ?? field.missing
     return found.utf8.elementsEqual(term.value.utf8) == term.isEqual
   }
 }

@@ -56,8 +56,7 @@ public struct WriteTarget: Sendable {
   public var version: String { frame.version }
   /// The same as objects write it.
   public var apiVersion: String { frame.apiVersion }
-  /// The kind with its group in front, such as `apps/Deployment` or `/Pod`.
-  public var kind: String { frame.type.groupedKind }
+
   /// What objects of the version are made of; nil if nobody knows.
   public var schema: SchemaType? { frame.schema }
   /// The kinds that are known.
@@ -183,9 +182,9 @@ public struct WriteTarget: Sendable {
 
   /// The object is refused for what is wrong with its fields.
   public func invalid(_ errors: [FieldError], _ object: Value? = nil) -> APIError {
-    // Both kinds of events are one to the API.
+
     .invalid(
-      group: type.kind == "Event" ? "" : type.group, kind: type.kind,
+      group: type.strategy.errorGroup ?? type.group, kind: type.kind,
       name: object?.text("metadata", "name") ?? name, errors)
   }
 }

@@ -83,7 +83,7 @@ struct KubeCan: AsyncParsableCommand {
     let word = String(parts[0])
     let name = parts.count > 1 ? String(parts[1]) : ""
     if let type = try await type(word, store) {
-      let isNamespace = type.group.isEmpty && type.kind == "Namespace"
+      let isNamespace = type.isA(.namespaces)
       return AuthorizationAttributes(
         verb, type.plural, subresource: subresource ?? "", apiGroup: type.group, name: name,
         namespace: isNamespace ? name : scope.namespace(of: type) ?? "")

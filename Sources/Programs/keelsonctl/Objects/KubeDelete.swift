@@ -185,7 +185,7 @@ struct KubeDelete: AsyncParsableCommand {
         Target(type: type, namespace: type.isNamespaced ? namespace : nil, name: identity.name))
     }
     let isNamespace = { (target: Target) in
-      target.type.group.isEmpty && target.type.kind == "Namespace"
+      target.type.isA(.namespaces)
     }
     return targets.filter { !isNamespace($0) } + targets.filter(isNamespace)
   }

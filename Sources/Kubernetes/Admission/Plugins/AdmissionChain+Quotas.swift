@@ -1,0 +1,98 @@
+public import APIMachinery
+public import Documents
+internal import Primitives
+internal import Requests
+public import Serialization
+
+extension AdmissionChain {
+  /// Whether a change of an object that there is can make it use more of what quotas limit.
+  /// - Parameter part: what the request's path names of it.
+  public static func mayUseMore(_ type: ResourceType, part: String?) -> Bool {
+    switch (type, part) {
+    case (.pods, nil), (.pods, "resize"), (.services, nil): true
+    case (.persistentVolumeClaims, nil), (.persistentVolumeClaims, "status"): true
+    default: false
+    }
+  }
+
+  /// Whether an update affects quotas only by setting a deadline, which moves a Pod to the scope `Terminating`.
+  public static func countsDeadline(_ type: ResourceType, part: String?) -> Bool {
+    type.isA(.pods) && part == nil
+  }
+
+  /// Holds a change to the quotas of the namespace, when nothing changes the object any more.
+  /// - Parameter old: the object that it replaces; nil if it is new.
+  /// - Returns: the quotas that count what it uses, as they are to be written with it.
+  public func chargeQuotas(
+    _ object: Value, replacing old: Value?, part: String? = nil
+  ) throws(APIError) -> [RelatedRecord] {
+    guard let quotas else { return [] }
+    if let old {
+      guard Self.mayUseMore(target.type, part: part) else { return [] }
+      // Other changes of pods do not make them others for a quota.
+      if Self.countsDeadline(target.type, part: part),
+        CountedObject.hasDeadline(object) == CountedObject.hasDeadline(old)
+      {
+        return []
+      }
+    }
+    let type = target.type
+    let new = CountedObject(object, type)
+    let concerned = quotas.quotas.filter { $0.concerns(new, type) }
+    for quota in concerned { try check(object, quota) }
+    let former = old.map { CountedObject($0, type) }
+    var related: [RelatedRecord] = []
+    for quota in concerned {
+      let seconds = target.stamp.seconds
+      var counted = ResourceList()
+      if let former, quota.concerns(former, type) { counted = former.amounts(at: seconds) }
+      let added = new.amounts(at: seconds).filter { quota.hard[$0] != nil }
+        .remainder(without: counted)
+      // Whoever writes the status says what is so already.
+      if !added.isEmpty {
+        related.append(try booked(added, quota, isRefusable: part != "status"))
+      }
+    }
+    return related
+  }
+
+  /// An object has to say what it needs if that is limited, and somebody must have counted what others use.
+  private func check(_ object: Value, _ quota: Quota) throws(APIError) {
+    if target.type.isA(.pods),
+      let errorMessage = PodResources.missing(in: object, where: { quota.hard[$0] != nil })
+    {
+      throw forbidden("failed quota: \(quota.name): \(errorMessage)")
+    }
+    let names = quota.hard.names.filter(target.type.isCounted(as:))
+    if names.contains(where: { quota.used[$0] == nil }) {
+      throw forbidden(
+        "status unknown for quota: \(quota.name), resources: \(names.joined(separator: ","))")
+    }
+  }
+
+  /// A quota that counts more than before.
+  /// - Parameter isRefusable: whether that must not be more than it allows.
+  private func booked(
+    _ added: ResourceList, _ quota: Quota, isRefusable: Bool
+  ) throws(APIError) -> RelatedRecord {
+    var booked = quota
+    booked.add(added)
+    let exceeded = added.names.filter { name in
+      guard let used = booked.used[name], let hard = quota.hard[name] else { return false }
+      return used.billionths > hard.billionths
+    }
+    if isRefusable, !exceeded.isEmpty {
+      let texts = [added, quota.used, quota.hard].map { $0.filter(exceeded.contains).text }
+      throw forbidden(
+        "exceeded quota: \(quota.name), requested: \(texts[0]), used: \(texts[1]), limited: "
+          + texts[2])
+    }
+    let type = ResourceType.resourceQuotas
+    let place = WriteTarget(
+      type: type, version: type.versions[0], namespace: target.namespace, name: quota.name,
+      kinds: target.kinds, options: target.options, stamp: target.stamp)
+    return RelatedRecord(
+      key: quota.record.key, state: .changed(at: quota.record.modRevision),
+      value: try place.stored(booked.noted, replacing: quota.record))
+  }
+}

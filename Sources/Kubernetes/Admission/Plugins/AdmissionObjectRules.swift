@@ -1,0 +1,61 @@
+public import APIMachinery
+internal import Authorization
+public import Documents
+
+/// Holds objects that say how others are admitted to what this server can do: one without effect would deceive.
+public enum AdmissionObjectRules {
+  /// Why an object would not have its effect here; empty if it has.
+  /// - Parameter old: the object that it replaces; nil if it is new. What was stored already may stay.
+  public static func errors(in object: Value, replacing old: Value?, _ type: ResourceType)
+    -> [FieldError]
+  {
+    guard type.group == ParameterGuard.group else { return [] }
+    if let old, old["spec"] == object["spec"], old["webhooks"] == object["webhooks"] { return [] }
+    switch type {
+    case .validatingAdmissionPolicies:
+      return reasonErrors(in: object) + ValidatingPolicy(object).errors
+    case .validatingAdmissionPolicyBindings, .mutatingAdmissionPolicyBindings:
+      return parameterErrors(in: object)
+    case .mutatingAdmissionPolicies: return MutatingPolicy(object).errors
+    case .validatingWebhookConfigurations, .mutatingWebhookConfigurations:
+      return Webhook.all(in: object).enumerated().flatMap { index, webhook in
+        webhook.errors(at: "webhooks[\(index)]")
+      }
+    default: return []
+    }
+  }
+
+  private static func reasonErrors(in policy: Value) -> [FieldError] {
+    let known = ["Forbidden", "Invalid", "RequestEntityTooLarge", "Unauthorized"]
+    return policy.list("spec", "validations").enumerated().compactMap { index, validation in
+      guard let reason = validation["reason"], !known.contains(reason.text ?? "") else {
+        return nil
+      }
+      return .unsupported("spec.validations[\(index)].reason", reason, known)
+    }
+  }
+
+  private static func parameterErrors(in binding: Value) -> [FieldError] {
+    guard let reference = binding[path: "spec", "paramRef"] else { return [] }
+    let field = "spec.paramRef"
+    var errors: [FieldError] = []
+    let hasName = !reference.text("name").isEmpty
+    let hasSelector = reference["selector"] != nil
+    if hasName, hasSelector {
+      for name in ["name", "selector"] {
+        errors.append(.forbidden("\(field).\(name)", "name and selector are mutually exclusive"))
+      }
+    } else if !hasName, !hasSelector {
+      errors.append(.required(field, "one of name or selector must be specified"))
+    }
+    let actions = ["Allow", "Deny"]
+    if let action = reference["parameterNotFoundAction"] {
+      if !actions.contains(action.text ?? "") {
+        errors.append(.unsupported("\(field).parameterNotFoundAction", action, actions))
+      }
+    } else {
+      errors.append(.required("\(field).parameterNotFoundAction"))
+    }
+    return errors
+  }
+}

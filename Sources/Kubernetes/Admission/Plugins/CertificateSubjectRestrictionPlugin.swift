@@ -1,0 +1,25 @@
+internal import APIMachinery
+internal import Documents
+internal import Kinds
+internal import Primitives
+internal import Requests
+
+/// Records the authenticated user in a CertificateSigningRequest, and rejects client certificates for `system:masters`.
+struct CertificateSubjectRestrictionPlugin: AdmissionPlugin {
+  var resources: [ResourceType]? { [.certificateSigningRequests] }
+
+  func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError) {
+    let user = chain.target.options.requester.value
+    try object.withSpec { (spec) throws(APIError) in
+      for field in ["username", "uid", "groups", "extra"] { spec[field] = user[field] }
+    }
+  }
+
+  func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [String] {
+    let wanted = SigningRequest(object)
+    guard wanted.signer == .user, let request = try? wanted.request(),
+      SigningRequest.isForAdministrator(request)
+    else { return [] }
+    throw chain.forbidden(SigningRequest.administratorMessage)
+  }
+}

@@ -1,0 +1,26 @@
+internal import APIMachinery
+internal import Documents
+internal import Primitives
+internal import Requests
+
+/// Gives an Ingress without a class the default IngressClass.
+struct DefaultIngressClassPlugin: AdmissionPlugin {
+  var resources: [ResourceType]? { [.ingresses] }
+
+  func requiredKeys(for object: Value, _ target: WriteTarget, mayChange: Bool) -> [Bytes] {
+    [ResourceType.ingressClasses.prefix()]
+  }
+
+  func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError) {
+    guard object[path: "spec", "ingressClassName"] == nil,
+      object[path: "metadata", "annotations", "kubernetes.io/ingress.class"] == nil
+    else { return }
+    let names = chain.defaults(.ingressClasses, "ingressclass.kubernetes.io/is-default-class")
+    guard let name = names.first else { return }
+    if names.count > 1 {
+      throw chain.forbidden("\(names.count) default IngressClasses were found, only 1 allowed")
+    }
+    object = object.with(
+      "spec", (object["spec"] ?? .emptyObject).with("ingressClassName", .string(name)))
+  }
+}

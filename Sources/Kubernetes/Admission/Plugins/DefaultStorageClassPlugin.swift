@@ -1,0 +1,21 @@
+internal import APIMachinery
+internal import Documents
+internal import Primitives
+internal import Requests
+
+/// Gives a PersistentVolumeClaim without a class the newest default StorageClass.
+struct DefaultStorageClassPlugin: AdmissionPlugin {
+  var resources: [ResourceType]? { [.persistentVolumeClaims] }
+
+  func requiredKeys(for object: Value, _ target: WriteTarget, mayChange: Bool) -> [Bytes] {
+    [ResourceType.storageClasses.prefix()]
+  }
+
+  func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError) {
+    guard object[path: "spec", "storageClassName"] == nil,
+      let name = chain.defaults(.storageClasses, "storageclass.kubernetes.io/is-default-class")
+        .first
+    else { return }
+    object = object.with("spec", object["spec"]?.with("storageClassName", .string(name)))
+  }
+}

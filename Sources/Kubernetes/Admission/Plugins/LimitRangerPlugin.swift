@@ -1,0 +1,27 @@
+internal import APIMachinery
+internal import Documents
+internal import Primitives
+internal import Requests
+
+/// Applies the defaults of the namespace's LimitRanges to Pods, and enforces their bounds.
+struct LimitRangerPlugin: AdmissionPlugin {
+  var resources: [ResourceType]? { [.pods, .persistentVolumeClaims] }
+
+  func requiredKeys(for object: Value, _ target: WriteTarget, mayChange: Bool) -> [Bytes] {
+    [ResourceType.limitRanges.prefix(namespace: target.namespace)]
+  }
+
+  func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError) {
+    if chain.target.type.isA(.pods) {
+      object = LimitRanger.defaulted(object, chain.objects(.limitRanges))
+    }
+  }
+
+  func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [String] {
+    let messages = LimitRanger.errorMessages(
+      about: object, chain.target.type, chain.objects(.limitRanges))
+    if messages.isEmpty { return [] }
+    throw chain.forbidden(
+      messages.count == 1 ? messages[0] : "[\(messages.joined(separator: ", "))]")
+  }
+}

@@ -1,0 +1,90 @@
+internal import APIMachinery
+internal import Authorization
+internal import Documents
+internal import Kinds
+internal import Primitives
+internal import Requests
+
+/// Gives a Pod its ServiceAccount, with the account's image pull secrets and a token volume.
+struct ServiceAccountPlugin: AdmissionPlugin {
+  var resources: [ResourceType]? { [.pods] }
+
+  private static let tokenPath = "/var/run/secrets/kubernetes.io/serviceaccount"
+
+  /// The service account that a pod runs as.
+  private static func account(of pod: Value) -> String {
+    let name = pod.text("spec", "serviceAccountName")
+    return name.isEmpty ? pod.text("spec", "serviceAccount", or: "default") : name
+  }
+
+  func requiredKeys(for object: Value, _ target: WriteTarget, mayChange: Bool) -> [Bytes] {
+    let accounts = ResourceType.serviceAccounts
+    return [
+      mayChange
+        ? accounts.prefix(namespace: target.namespace)
+        : accounts.key(namespace: target.namespace, name: Self.account(of: object))
+    ]
+  }
+
+  func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError) {
+    guard object["spec"]?.object != nil else { return }
+    if PodReferences.isMirror(object) { return try checkMirror(object, chain) }
+    let name = Self.account(of: object)
+    try object.withSpec { (spec) throws(APIError) in
+      let namespace = chain.target.namespace ?? ""
+      guard let account = chain.object(.serviceAccounts, name) else {
+        throw chain.forbidden(
+          "error looking up service account \(namespace)/\(name): serviceaccount \"\(name)\" not found"
+        )
+      }
+      spec["serviceAccountName"] = .string(name)
+      spec["serviceAccount"] = .string(name)
+      if spec["imagePullSecrets"] == nil { spec["imagePullSecrets"] = account["imagePullSecrets"] }
+      let mounts =
+        spec["automountServiceAccountToken"] ?? account["automountServiceAccountToken"] ?? true
+      if mounts == true { addToken(to: &spec, chain) }
+    }
+  }
+
+  /// A pod that a kubelet runs already stays as it is, and can have nothing that its node would have to read.
+  private func checkMirror(_ pod: Value, _ chain: AdmissionChain) throws(APIError) {
+    for (type, name) in [("serviceaccounts", "service accounts"), ("secrets", "secrets")]
+    where PodReferences.has(type, in: pod) {
+      throw chain.forbidden("a mirror pod may not reference \(name)")
+    }
+    let hasToken = pod.list("spec", "volumes").contains { volume in
+      volume.list("projected", "sources").contains { $0["serviceAccountToken"] != nil }
+    }
+    if hasToken {
+      throw chain.forbidden("a mirror pod may not use ServiceAccountToken volume projections")
+    }
+  }
+
+  /// Gives the account's token to all containers that have nothing in its place.
+  private func addToken(to spec: inout Value.Object, _ chain: AdmissionChain) {
+    let volumes = spec["volumes"]?.elements ?? []
+    let known = volumes.map { $0.text("name") }.first { $0.hasPrefix("kube-api-access-") }
+    let name = known ?? "kube-api-access-" + chain.target.stamp.nameSuffix(1)
+    let mount = Self.tokenMount.with("name", .string(name))
+    var isNeeded = false
+    for list in ["initContainers", "containers"] {
+      guard let containers = spec[list]?.elements else { continue }
+      spec[list] = .array(
+        containers.map { container in
+          let mounts = container.list("volumeMounts")
+          if mounts.contains(where: { $0.text("mountPath") == Self.tokenPath }) { return container }
+          isNeeded = true
+          return container.with("volumeMounts", .array(mounts + [mount]))
+        })
+    }
+    if isNeeded, known == nil {
+      spec["volumes"] = .array(volumes + [Self.tokenVolume.with("name", .string(name))])
+    }
+  }
+
+  private static let tokenMount: Value = .object([
+    "mountPath": .string(tokenPath), "name": "", "readOnly": true,
+  ])
+
+  private static let tokenVolume: Value = .object(["projected": FixedPart.token.value])
+}

@@ -1,0 +1,215 @@
+public import APIMachinery
+public import Documents
+
+extension RuleChecker {
+  /// What is wrong with the names of a CRD, of which its keys and paths are made.
+  public static func nameErrors(in definition: Value) -> [FieldError] {
+    var checker = RuleChecker(root: definition, kind: "", isNew: false)
+    checker.checkNameAndGroup(definition)
+    checker.checkNames(definition[path: "spec", "names"] ?? .emptyObject)
+    checker.checkVersionNames(definition.list("spec", "versions"))
+    return checker.errors
+  }
+
+  private mutating func checkNameAndGroup(_ definition: Value) {
+    let spec = definition["spec"] ?? .emptyObject
+    let group = spec["group"]?.text ?? ""
+    let plural = spec[path: "names", "plural"]?.text ?? ""
+    let name = definition[path: "metadata", "name"]
+    if name?.text != "\(plural).\(group)" {
+      invalid(
+        "metadata.name", name,
+        "must be spec.names.plural+\".\"+spec.group", hint: ": \"\(plural).\(group)\"")
+    }
+    if !group.isEmpty {
+      let errorMessages = NameRules.errorMessages(subdomain: group)
+      invalid("spec.group", group, errorMessages)
+      if errorMessages.isEmpty, !group.contains(".") {
+        invalid("spec.group", .string(group), "should be a domain with at least one dot")
+      }
+    }
+  }
+
+  mutating func checkDefinition(_ definition: Value) {
+    checkNameAndGroup(definition)
+    let spec = definition["spec"] ?? .emptyObject
+    let group = spec["group"]?.text ?? ""
+    if group.hasSuffix("k8s.io") || group.hasSuffix("kubernetes.io") {
+      let annotation = "api-approved.kubernetes.io"
+      if Value.isMissing(definition[path: "metadata", "annotations", annotation]) {
+        required(
+          "metadata.annotations[\(annotation)]",
+
+          "protected groups must have approval annotation \"\(annotation)\", see "
+            + "https://github.com/kubernetes/enhancements/pull/1111")
+      }
+    }
+    checkNames(spec["names"] ?? .emptyObject)
+    checkVersions(spec)
+    checkConversion(spec["conversion"] ?? .emptyObject)
+  }
+
+  /// The API names these fields as they are in the older version of definitions.
+  private mutating func checkConversion(_ conversion: Value) {
+    let (clientField, versionsField) = (
+      "spec.conversion.webhookClientConfig", "spec.conversion.conversionReviewVersions"
+    )
+    let client = conversion["webhook"]?["clientConfig"]
+    let versions = conversion["webhook"]?["conversionReviewVersions"]?.elements ?? []
+    guard conversion["strategy"] == "Webhook" else {
+      let rule = "should not be set when strategy is not set to Webhook"
+      if client != nil { forbidden(clientField, rule) }
+      if !versions.isEmpty { forbidden(versionsField, rule) }
+      return
+    }
+    if let client {
+      checkClient(client, at: clientField)
+    } else {
+      required(clientField, "required when strategy is set to Webhook")
+    }
+    if versions.isEmpty {
+      required(versionsField)
+    } else if !versions.contains("v1"), !versions.contains("v1beta1") {
+      invalid(versionsField, .array(versions), "must include at least one of v1, v1beta1")
+    }
+  }
+
+  private mutating func checkNames(_ names: Value) {
+    for field in ["plural", "singular"] {
+      guard let text = names[field]?.text, !text.isEmpty else { continue }
+      invalid("spec.names.\(field)", text, NameRules.errorMessages(label: text))
+    }
+    for field in ["kind", "listKind"] {
+      guard let text = names[field]?.text, !text.isEmpty else { continue }
+      invalid("spec.names.\(field)", text, NameRules.errorMessages(label: text.lowercased()))
+    }
+  }
+
+  private mutating func checkVersions(_ spec: Value) {
+    let versions = spec["versions"]?.elements ?? []
+    if versions.count(where: { $0["storage"] == true }) != 1 {
+      invalid(
+        "spec.versions",
+        shown: "["
+          + Self.withoutShared(versions).map { InternalForm.text($0, as: .definitionVersion) }
+          .joined(separator: ",") + "]",
+        "must have exactly one version marked as storage version")
+      invalid("status.storedVersions", nil, "must have at least one stored version")
+    }
+    checkVersionNames(versions)
+    checkSchemas(versions)
+  }
+
+  private mutating func checkVersionNames(_ versions: [Value]) {
+    var names: Set<String> = []
+    for (index, version) in versions.enumerated() {
+      let text = version["name"]?.text ?? ""
+      if !names.insert(text).inserted {
+        duplicate("spec.versions[\(index)].name", .string(text))
+      }
+      // The first one stands in a field of its own as well.
+      let errorMessages = text.isEmpty ? [] : NameRules.errorMessages(label1035: text)
+      invalid("spec.versions[\(index)].name", text, errorMessages)
+      if index == 0 { invalid("spec.version", text, errorMessages) }
+    }
+  }
+
+  /// Versions without what is the same in all of them, which the API keeps in one place.
+  private static func withoutShared(_ versions: [Value]) -> [Value] {
+    let shared = ["schema", "subresources", "additionalPrinterColumns", "selectableFields"]
+      .filter { field in versions.allSatisfy { $0[field] == versions[0][field] } }
+    return versions.map { version in
+      guard case .object(var object) = version else { return version }
+      for field in shared { object[field] = nil }
+      return .object(object)
+    }
+  }
+
+  private mutating func checkSchemas(_ versions: [Value]) {
+    let schemas = versions.map { $0[path: "schema", "openAPIV3Schema"] }
+    for (index, schema) in schemas.enumerated() where schema == nil {
+      required("spec.versions[\(index)].schema.openAPIV3Schema")
+    }
+    // What is the same in all versions, the API keeps and names once.
+    let isShared = schemas.allSatisfy { $0 == schemas[0] }
+    for (index, schema) in schemas.enumerated() where index == 0 || !isShared {
+      guard let schema else { continue }
+      let place =
+        isShared
+        ? "spec.validation.openAPIV3Schema" : "spec.versions[\(index)].schema.openAPIV3Schema"
+      if let type = schema["type"], type != "object" {
+        invalid("\(place).type", type, "must be object at the root")
+      } else {
+        checkStructure(schema, at: place, isRoot: true)
+        for problem in CustomRules(schema)?.problems(isMissing: false) ?? [] {
+          let rule = Self.rule(at: problem.field, in: schema)
+          report(
+            .invalid, "\(place).\(problem.field)",
+            "Invalid value: \(InternalForm.text(rule, as: .validationRule)): \(problem.message)")
+        }
+      }
+    }
+  }
+
+  /// What leaves open which fields the objects of a definition have.
+  static func structureErrors(in definition: Value) -> [FieldError] {
+    var checker = RuleChecker(root: definition, kind: "", isNew: false)
+    if definition[path: "spec", "preserveUnknownFields"] == true {
+      checker.invalid("spec.preserveUnknownFields", true, "must be false")
+    }
+    for (index, version) in definition.list("spec", "versions").enumerated() {
+      guard let schema = version[path: "schema", "openAPIV3Schema"] else { continue }
+      checker.checkStructure(
+        schema, at: "spec.versions[\(index)].schema.openAPIV3Schema", isRoot: true)
+    }
+    return checker.errors
+  }
+
+  /// Every part of a schema says its type, so that an API server can tell what belongs to an object.
+  private mutating func checkStructure(_ schema: Value, at place: String, isRoot: Bool = false) {
+    let type = schema["type"]?.text ?? ""
+    let isOpen =
+      schema["x-kubernetes-int-or-string"] == true
+      || schema["x-kubernetes-preserve-unknown-fields"] == true
+    if type.isEmpty, !isOpen || isRoot {
+      required(
+        "\(place).type", "must not be empty for \(isRoot ? "the root" : "specified object fields")")
+    }
+    if let value = schema["default"], !type.isEmpty, let found = Self.mismatch(value, type, schema)
+    {
+      report(
+        .typeInvalid, "\(place).default",
+        "Invalid value: \"\(found)\":  in body must be of type \(type): \"\(found)\"")
+    }
+    for member in schema["properties"]?.object?.members ?? [] {
+      checkStructure(member.value, at: "\(place).properties[\(member.name)]")
+    }
+    if let items = schema["items"], items.object != nil {
+      checkStructure(items, at: "\(place).items")
+    } else if type == "array" {
+      required("\(place).items", "must be specified")
+    }
+    if let values = schema["additionalProperties"], values.object != nil {
+      checkStructure(values, at: "\(place).additionalProperties")
+      if schema["properties"] != nil {
+        forbidden("\(place).additionalProperties", "additionalProperties and properties exclude")
+      }
+    }
+  }
+
+  /// What a value is, if it is not of the type that a schema names.
+  private static func mismatch(_ value: Value, _ type: String, _ schema: Value) -> String? {
+    let found =
+      switch value {
+      case .null: "null"
+      case .bool: "boolean"
+      case .integer: "integer"
+      case .number: "number"
+      case .string: "string"
+      case .array: "array"
+      case .object: "object"
+      }
+    if found == type || found == "integer" && type == "number" { return nil }
+    return found == "null" && schema["nullable"] == true ? nil : found
+  }
+}

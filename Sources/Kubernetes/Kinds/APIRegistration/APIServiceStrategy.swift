@@ -1,0 +1,62 @@
+internal import APIMachinery
+internal import Documents
+
+struct APIServiceStrategy: ResourceStrategy {
+  var kinds: [String] { ["apiregistration.k8s.io/APIService"] }
+  var allowsUnconditionalUpdate: Bool { false }
+  var cells: [String: Cell] { Cells.apiServiceCells }
+
+  var typeRules: TypeChecks {
+    [
+      "apiregistration.v1.APIServiceSpec": { $0.checkAPIService($1) }
+    ]
+  }
+}
+
+extension RuleChecker {
+  mutating func checkAPIService(_ spec: Value) {
+    let group = spec["group"]?.text ?? ""
+    let version = spec["version"]?.text ?? ""
+    if root[path: "metadata", "name"]?.text != "\(version).\(group)" {
+      outside { checker in
+        checker.invalid(
+          "metadata.name", checker.root[path: "metadata", "name"],
+          "must be `spec.version+\".\"+spec.group`: \"\(version).\(group)\"")
+      }
+    }
+    let bounds: [(field: String, most: Int64)] = [
+      ("groupPriorityMinimum", 20_000), ("versionPriority", 1_000),
+    ]
+    for bound in bounds {
+      let priority = spec[bound.field]?.integerValue ?? 0
+      if priority <= 0 || priority > bound.most {
+        invalid(bound.field, .integer(priority), "must be positive and less than \(bound.most)")
+      }
+    }
+    if let service = spec["service"] {
+      for field in ["namespace", "name"] where Value.isMissing(service[field]) {
+        required("service.\(field)")
+      }
+    }
+    if spec["insecureSkipTLSVerify"] == .bool(true), spec["caBundle"] != nil {
+      invalid("insecureSkipTLSVerify", true, "may not be true if caBundle is present")
+    }
+  }
+}
+
+extension Cells {
+  fileprivate static let apiServiceCells: [String: Cell] = [
+    "Service": { object, _ in
+      guard let service = object[path: "spec", "service"] else { return "Local" }
+      return service.text("namespace") + "/" + service.text("name")
+    },
+    "Available": { object, _ in
+      let conditions = object.list("status", "conditions")
+      guard let condition = conditions.first(where: { $0.text("type") == "Available" }) else {
+        return "Unknown"
+      }
+      let status = condition.text("status")
+      return status == "True" ? status : "\(status) (\(condition.text("reason")))"
+    },
+  ]
+}

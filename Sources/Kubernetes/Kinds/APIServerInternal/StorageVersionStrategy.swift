@@ -1,0 +1,8 @@
+internal import APIMachinery
+internal import Documents
+
+struct StorageVersionStrategy: ResourceStrategy {
+  var kinds: [String] { ["internal.apiserver.k8s.io/StorageVersion"] }
+  var nameRule: NameRules.Rule { .pathSegment }
+
+}

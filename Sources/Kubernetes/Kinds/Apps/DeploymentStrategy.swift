@@ -1,0 +1,99 @@
+internal import APIMachinery
+internal import Documents
+
+struct DeploymentStrategy: ResourceStrategy {
+  var kinds: [String] { ["apps/Deployment"] }
+  var useOfNameInDNS: String? { "Pod names and hostnames" }
+  var podTemplatePath: [String]? { ["spec", "template"] }
+  var cells: [String: Cell] { Cells.deploymentCells }
+
+  /// A Deployment's annotations are copied to its ReplicaSets.
+  var generation: GenerationPolicy { .countsChangesAndAnnotations }
+  var immutableFields: [ImmutableField] { [.init("spec.selector")] }
+
+  func resetFields(for subresource: String) -> [[String]]? {
+    subresource == "status" ? [["spec"], ["metadata", "labels"]] : nil
+  }
+
+  func validateStatus(of object: Value) -> [FieldError] {
+    validateReplicaCounts(
+      of: object, ["replicas", "updatedReplicas", "readyReplicas", "availableReplicas"])
+  }
+
+  var defaults: DefaultValues {
+    [
+      "apps.v1.DeploymentSpec": [
+        "replicas": 1, "revisionHistoryLimit": 10, "progressDeadlineSeconds": 600,
+      ],
+      "apps.v1.DeploymentStrategy": ["type": "RollingUpdate"],
+    ]
+  }
+
+  var computedDefaults: DefaultFunctions {
+    [
+      "apps.v1.DeploymentStrategy": { strategy, _ in
+        fillRollingUpdate(&strategy, ["maxSurge": "25%", "maxUnavailable": "25%"])
+      }
+    ]
+  }
+
+  var fieldRules: FieldRules {
+    [
+      "apps.v1.DeploymentSpec": [
+        "replicas": .nonNegative, "minReadySeconds": .nonNegative,
+        "revisionHistoryLimit": .nonNegative, "progressDeadlineSeconds": .nonNegative,
+      ],
+      "apps.v1.DeploymentStrategy apps.v1.StatefulSetUpdateStrategy apps.v1.DaemonSetUpdateStrategy":
+        ["type": .custom],
+      "apps.v1.RollingUpdateDeployment": [
+        "maxSurge": .countOrShare, "maxUnavailable": .countOrPart,
+      ],
+    ]
+  }
+
+  var typeRules: TypeChecks {
+    [
+      "apps.v1.DeploymentSpec": { $0.checkDeployment($1) }
+    ]
+  }
+}
+
+extension RuleChecker {
+  mutating func checkDeployment(_ spec: Value) {
+    checkWorkload(spec, isStrict: true)
+    if let deadline = spec["progressDeadlineSeconds"]?.integerValue, deadline >= 0,
+      deadline <= spec["minReadySeconds"]?.integerValue ?? 0
+    {
+      invalid("progressDeadlineSeconds", .integer(deadline), "must be greater than minReadySeconds")
+    }
+    let strategy = spec["strategy"] ?? .emptyObject
+    let update = strategy["rollingUpdate"]
+    switch strategy["type"]?.text {
+    case "Recreate":
+      if update != nil {
+        forbidden(
+          "strategy.rollingUpdate", "may not be specified when strategy `type` is 'Recreate'")
+      }
+    case "RollingUpdate":
+      if Self.isNothing(update?["maxSurge"]), Self.isNothing(update?["maxUnavailable"]) {
+        invalid(
+          "strategy.rollingUpdate.maxUnavailable", update?["maxUnavailable"],
+          "may not be 0 when `maxSurge` is 0")
+      }
+    default:
+      unsupported(
+        "strategy", shown: InternalForm.text(strategy, as: .deploymentStrategy),
+        ["Recreate", "RollingUpdate"], culprit: strategy["type"])
+    }
+  }
+}
+
+extension Cells {
+  fileprivate static let deploymentCells: [String: Cell] = joined(
+    template,
+    [
+      "Ready": { object, _ in readyOfWanted(object) },
+      "Up-to-date": { object, _ in String(object.number("status", "updatedReplicas")) },
+      "Available": { object, _ in String(object.number("status", "availableReplicas")) },
+    ])
+}

@@ -1,0 +1,98 @@
+internal import APIMachinery
+internal import Documents
+
+struct CertificateSigningRequestStrategy: ResourceStrategy {
+  var kinds: [String] { ["certificates.k8s.io/CertificateSigningRequest"] }
+  var cells: [String: Cell] { Cells.certificateSigningRequestCells }
+
+  func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
+    object["spec"] = old["spec"]
+  }
+
+  func resetFields(for subresource: String) -> [[String]]? {
+    switch subresource {
+    case "": [["spec"], ["status"]]
+    case "approval": [["spec"], ["status", "certificate"]]
+    case "status": [["spec"], ["status", "conditions"]]
+    default: nil
+    }
+  }
+
+  func merge(_ subresource: String, of proposed: Value, into old: Value, now: Value) -> Value? {
+    switch subresource {
+    case "status": SigningRequestRules.changed(proposed, from: old, now)
+    case "approval":
+      SigningRequestRules.dated(
+        proposed.resetting(resetFields(for: subresource) ?? [], to: old), from: old, now)
+    default: nil
+    }
+  }
+
+  func validateContent(of new: Value, replacing old: Value?, subresource: String?) -> [FieldError] {
+    guard let old else { return SigningRequestRules.errors(in: new) }
+    return SigningRequestRules.errors(from: old, to: new, part: subresource)
+  }
+
+  func selectableFields(in apiVersion: String) -> [String: SelectableField]? {
+    selectable("spec.signerName")
+  }
+
+  var typeRules: TypeChecks {
+    [
+      "certificates.v1.CertificateSigningRequestSpec": { $0.checkSigningRequest($1) }
+    ]
+  }
+}
+
+extension RuleChecker {
+  /// What a certificate may be for, as the certificates API names it.
+  private static let usages = [
+    "any", "cert sign", "client auth", "code signing", "content commitment", "crl sign",
+    "data encipherment", "decipher only", "digital signature", "email protection", "encipher only",
+    "ipsec end system", "ipsec tunnel", "ipsec user", "key agreement", "key encipherment",
+    "microsoft sgc", "netscape sgc", "ocsp signing", "s/mime", "server auth", "signing",
+    "timestamping",
+  ]
+
+  mutating func checkSigningRequest(_ spec: Value) {
+    let signer = spec["signerName"]?.text ?? ""
+    let parts = signer.split(separator: "/", omittingEmptySubsequences: false)
+    if !signer.isEmpty,
+      parts.count != 2 || !parts[0].contains(".") || !NameRules.isSubdomain(String(parts[0]))
+        || !NameRules.isSubdomain(String(parts[1]))
+    {
+      invalid(
+        "signerName", .string(signer),
+        "must be a fully qualified domain and path of the form 'example.com/signer-name'")
+    }
+    if spec["usages"] == nil { required("usages") }
+    check(spec["usages"], .eachOf(Self.usages), at: "usages")
+    if let seconds = spec["expirationSeconds"]?.integerValue, seconds < 600 {
+      invalid(
+        "expirationSeconds", .integer(seconds),
+        "may not specify a duration less than 600 seconds (10 minutes)")
+    }
+    let request = String(decoding: Base64.decoded(spec["request"]?.text ?? "") ?? [], as: UTF8.self)
+    if !request.contains("-----BEGIN CERTIFICATE REQUEST-----") {
+      invalid("request", "", ["PEM block type must be CERTIFICATE REQUEST"])
+    }
+  }
+}
+
+extension Cells {
+  fileprivate static let certificateSigningRequestCells: [String: Cell] = [
+    "SignerName": { object, _ in object.text("spec", "signerName", or: none) },
+    "Requestor": { object, _ in object.text("spec", "username") },
+    "RequestedDuration": { object, _ in
+      object[path: "spec", "expirationSeconds"]?.integerValue.map(Age.text) ?? none
+    },
+    "Condition": { object, _ in
+      func has(_ type: String) -> Bool {
+        object.list("status", "conditions").contains { $0.text("type") == type }
+      }
+      let state = has("Denied") ? "Denied" : has("Approved") ? "Approved" : "Pending"
+      return state + (has("Failed") ? ",Failed" : "")
+        + (object.text("status", "certificate").isEmpty ? "" : ",Issued")
+    },
+  ]
+}

@@ -1,0 +1,46 @@
+internal import APIMachinery
+internal import Documents
+
+struct ConfigMapStrategy: ResourceStrategy {
+  var kinds: [String] { ["/ConfigMap"] }
+  var cells: [String: Cell] { Cells.configMapCells }
+
+  func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
+    validateImmutableData(old, new)
+  }
+
+  var typeRules: TypeChecks {
+    [
+      "core.v1.ConfigMap": { $0.checkConfigMap($1) }
+    ]
+  }
+}
+
+extension RuleChecker {
+  mutating func checkConfigMap(_ map: Value) {
+    let texts = map["data"]?.object?.members ?? []
+    let binaries = map["binaryData"]?.object?.members ?? []
+    for (field, members) in [("data", texts), ("binaryData", binaries)] {
+      for member in members { checkDataKey(member.name, in: field) }
+    }
+    if !binaries.isEmpty {
+      let names = Set(binaries.map(\.name))
+      for member in texts where names.contains(member.name) {
+        invalid("data[\(member.name)]", .string(member.name), "is a key of binaryData too")
+      }
+    }
+    let bytes =
+      texts.reduce(0) { $0 + ($1.value.text?.utf8.count ?? 0) }
+      + binaries.reduce(0) { $0 + Base64.byteCount($1.value.text ?? "") }
+    // The API has no name for the object as a whole.
+    if bytes > Self.dataBytesMax { tooLong("[]", bytesMax: Self.dataBytesMax) }
+  }
+}
+
+extension Cells {
+  fileprivate static let configMapCells: [String: Cell] = [
+    "Data": { object, _ in
+      String((object["data"]?.object?.count ?? 0) + (object["binaryData"]?.object?.count ?? 0))
+    }
+  ]
+}

@@ -1,0 +1,170 @@
+internal import APIMachinery
+internal import Documents
+internal import Primitives
+
+extension RuleChecker {
+  mutating func checkContainer(_ container: Value) {
+    let image = container["image"]?.text ?? ""
+    if image.isEmpty {
+      required("image")
+    } else if Self.mayBeSpace(image.utf8.first) && image.first?.isWhitespace == true
+      || Self.mayBeSpace(image.utf8.last) && image.last?.isWhitespace == true
+    {
+      invalid("image", .string(image), "must not have leading or trailing whitespace")
+    }
+    checkPortNames(container)
+    checkMounts(container)
+    for probe in ["livenessProbe", "startupProbe"] {
+      if let count = container[path: probe, "successThreshold"]?.integerValue, count != 1,
+        count >= 0
+      {
+        invalid("\(probe).successThreshold", .integer(count), "must be 1")
+      }
+    }
+    if let seconds = container[path: "readinessProbe", "terminationGracePeriodSeconds"] {
+      invalid(
+        "readinessProbe.terminationGracePeriodSeconds", seconds,
+        "must not be set for readinessProbes")
+    }
+  }
+
+  /// Whether a character that begins or ends with a byte may be a space.
+  private static func mayBeSpace(_ byte: UInt8?) -> Bool {
+    byte.map { $0 <= UInt8(ascii: " ") || $0 >= 0x80 } ?? false
+  }
+
+  private mutating func checkPortNames(_ container: Value) {
+    guard let ports = container["ports"]?.elements, ports.count > 1 else { return }
+    var seen: Set<String> = []
+    for (index, port) in ports.enumerated() {
+      guard let name = port["name"]?.text, !name.isEmpty else { continue }
+      if !seen.insert(name).inserted { duplicate("ports[\(index)].name", .string(name)) }
+    }
+  }
+
+  private mutating func checkMounts(_ container: Value) {
+    let mounts = container["volumeMounts"]?.elements ?? []
+    var paths: Set<String> = []
+    for (index, mount) in mounts.enumerated() {
+      var place: String { "volumeMounts[\(index)]" }
+      if let name = mount["name"]?.text, !name.isEmpty, !pod.volumes.contains(name) {
+        let near = EditDistance.nearest(name, among: pod.volumes.sorted())
+        report(
+          .notFound, "\(place).name", "Not found: \"\(name)\"",
+          hint: near.isEmpty ? "" : "; did you mean \(near[0])?")
+      }
+      if mounts.count > 1, let path = mount["mountPath"]?.text, !path.isEmpty,
+        !paths.insert(path).inserted
+      {
+        invalid("\(place).mountPath", .string(path), "must be unique")
+      }
+      // The API names these two without the mount's number.
+      for field in ["subPath", "subPathExpr"] {
+        check(mount[field], .relativePath, at: "volumeMounts.\(field)")
+      }
+      if mount["subPath"] != nil, mount["subPathExpr"] != nil {
+        invalid("volumeMounts.subPathExpr", mount["subPathExpr"], "subPathExpr and subPath exclude")
+      }
+    }
+  }
+
+  mutating func checkVariable(_ variable: Value) {
+    guard let source = variable["valueFrom"] else { return }
+    let count = Self.sources.count { source[$0] != nil }
+    if count == 0 {
+      let names = Self.sources.map { "`\($0)`" }
+      invalid(
+        "valueFrom", "",
+        "must specify one of: \(names.dropLast().joined(separator: ", ")) or \(names[names.count - 1])"
+      )
+    } else if !Value.isMissing(variable["value"]) {
+      invalid("valueFrom", "", "may not be specified when `value` is not empty")
+    } else if count > 1 {
+      invalid("valueFrom", "", "may not have more than one field specified at a time")
+    }
+    if let reference = source["resourceFieldRef"] {
+      checkResourceReference(reference, at: "valueFrom.resourceFieldRef")
+    }
+  }
+
+  mutating func checkVariableSource(_ source: Value) {
+    switch (source["configMapRef"], source["secretRef"]) {
+    case (nil, nil): invalid("", "", "must specify one of configMapRef or secretRef")
+    case (_?, _?): invalid("", "", "may not have more than one field specified at a time")
+    default: break
+    }
+  }
+
+  /// Fields of a pod that others may refer to by name; the second ones the API knows, but takes nowhere.
+  private static let podFields = [
+    "metadata.name", "metadata.namespace", "metadata.uid", "spec.nodeName",
+    "spec.serviceAccountName", "status.hostIP", "status.hostIPs", "status.podIP", "status.podIPs",
+  ]
+
+  private static let otherPodFields = [
+    "spec.restartPolicy", "spec.schedulerName", "status.phase",
+  ]
+
+  mutating func checkFieldReference(_ reference: Value) {
+    guard let field = reference["fieldPath"]?.text, !field.isEmpty else { return }
+    for map in ["metadata.labels", "metadata.annotations"] {
+      if field == map { return }
+      if field.hasPrefix("\(map)['"), field.hasSuffix("']") { return }
+    }
+    if Self.podFields.contains(field) { return }
+    if Self.otherPodFields.contains(field) {
+      unsupported("fieldPath", .string(field), Self.podFields)
+    } else {
+      invalid(
+        "fieldPath", .string(field),
+        "error converting fieldPath: field label not supported: \(field)")
+    }
+  }
+
+  private static let resourceFields = ["cpu", "ephemeral-storage", "memory"]
+
+  mutating func checkResourceReference(_ reference: Value, at field: String) {
+    let resource = reference["resource"]?.text ?? ""
+    if resource.isEmpty { return required("\(field).resource") }
+    let known = ["limits", "requests"].flatMap { list in Self.resourceFields.map { "\(list).\($0)" }
+    }
+    let isLarge = ["limits.hugepages-", "requests.hugepages-"].contains(where: resource.hasPrefix)
+    if !known.contains(resource), !isLarge {
+      unsupported("\(field).resource", .string(resource), known)
+    }
+  }
+
+  mutating func checkProbe(_ probe: Value) {
+    checkHandler(probe, ["exec", "httpGet", "tcpSocket", "grpc"])
+  }
+
+  /// - Parameter names: the ways to do it, of which there must be one.
+  mutating func checkHandler(_ handler: Value, _ names: [String]) {
+    let found = names.filter { handler[$0] != nil }
+    if found.isEmpty { required("", "must specify a handler type") }
+    for name in found.dropFirst() {
+      forbidden(name, "may not specify more than 1 handler type")
+    }
+    if let seconds = handler[path: "sleep", "seconds"]?.integerValue,
+      !(0...max(0, pod.graceSeconds)).contains(seconds)
+    {
+      invalid(
+        "sleep", .integer(seconds),
+        "must be non-negative and less than terminationGracePeriodSeconds (\(pod.graceSeconds))")
+    }
+  }
+
+  mutating func checkSecurityContext(_ context: Value) {
+    guard context["allowPrivilegeEscalation"] == .bool(false) else { return }
+    if context["privileged"] == .bool(true) {
+      invalid(
+        "", shown: InternalForm.text(context, as: .securityContext),
+        "cannot set `allowPrivilegeEscalation` to false and `privileged` to true")
+    }
+    if context[path: "capabilities", "add"]?.elements?.contains("CAP_SYS_ADMIN") == true {
+      invalid(
+        "", shown: InternalForm.text(context, as: .securityContext),
+        "cannot set `allowPrivilegeEscalation` to false and `capabilities.Add` CAP_SYS_ADMIN")
+    }
+  }
+}

@@ -1,0 +1,105 @@
+internal import APIMachinery
+internal import Documents
+
+struct LimitRangeStrategy: ResourceStrategy {
+  var kinds: [String] { ["/LimitRange"] }
+  var allowsCreateOnUpdate: Bool { true }
+
+  var computedDefaults: DefaultFunctions {
+    [
+      "core.v1.LimitRangeItem": { item, _ in fillLimits(&item) }
+    ]
+  }
+
+  var fieldRules: FieldRules {
+    [
+      "core.v1.LimitRangeItem": ["type": .custom]
+    ]
+  }
+
+  var typeRules: TypeChecks {
+    [
+      "core.v1.LimitRangeSpec": { $0.checkLimitRange($1) }
+    ]
+  }
+
+  /// For containers, what is not said follows from what is.
+  private func fillLimits(_ item: inout Value.Object) {
+    guard item["type"] == "Container" else { return }
+    func fill(_ field: String, from other: String) {
+      guard let source = item[other]?.object else { return }
+      var amounts = item[field]?.object ?? Value.Object()
+      for member in source.members where amounts[member.name] == nil {
+        amounts[member.name] = member.value
+      }
+      if !amounts.isEmpty { item[field] = .object(amounts) }
+    }
+    fill("default", from: "max")
+    fill("defaultRequest", from: "default")
+    fill("defaultRequest", from: "min")
+  }
+}
+
+extension RuleChecker {
+  mutating func checkLimitRange(_ spec: Value) {
+    var seen: Set<String> = []
+    each("limits", of: spec) { checker, _, item in
+      let type = item["type"]?.text ?? ""
+      if !["Pod", "Container", "PersistentVolumeClaim"].contains(type), !type.contains("/") {
+        checker.invalid("type", .string(type), "must be a standard limit type or fully qualified")
+      }
+      if !seen.insert(type).inserted { checker.duplicate("type", .string(type)) }
+      checker.checkLimits(item, type)
+    }
+  }
+
+  private mutating func checkLimits(_ item: Value, _ type: String) {
+    let lists = ["max", "min", "default", "defaultRequest", "maxLimitRequestRatio"]
+    var amounts: [String: [String: Quantity]] = [:]
+    var names: Set<String> = []
+    for list in lists {
+      for member in item[list]?.object?.members ?? [] {
+        if type == "Pod", list.hasPrefix("default") {
+          forbidden(list, "may not be specified when `type` is 'Pod'")
+          break
+        }
+        names.insert(member.name)
+        amounts[list, default: [:]][member.name] = Quantity(member.value.text ?? "")
+        if type != "PersistentVolumeClaim" {
+          // Types that others add, such as `openshift.io/Image`, limit more than containers use.
+          let use: ResourceUse = type == "Pod" || type == "Container" ? .container : .quota
+          checkResourceName(member.name, use, at: "\(list)[\(member.name)]")
+        }
+      }
+    }
+    if type == "PersistentVolumeClaim", amounts["min"]?["storage"] == nil,
+      amounts["max"]?["storage"] == nil
+    {
+      required(
+        "limits",
+        "either minimum or maximum storage value is required, but neither was provided")
+    }
+    let titles = [
+      "min": "min", "max": "max", "defaultRequest": "default request", "default": "default",
+    ]
+    // What is named first must not be more than the second. The API blames the third for it, and shows the fourth.
+    let order = [
+      ("min", "max", "min", "min"),
+      ("min", "defaultRequest", "defaultRequest", "defaultRequest"),
+      ("defaultRequest", "max", "defaultRequest", "defaultRequest"),
+      ("defaultRequest", "default", "defaultRequest", "defaultRequest"),
+      ("min", "default", "default", "min"), ("default", "max", "default", "max"),
+    ]
+    for name in names.sorted() {
+      for (low, high, blamed, shown) in order {
+        guard let less = amounts[low]?[name], let more = amounts[high]?[name],
+          less.billionths > more.billionths
+        else { continue }
+        invalid(
+          "\(blamed)[\(name)]", .string((shown == low ? less : more).canonical),
+          "\(titles[low] ?? low) value \(less.canonical) is greater than \(titles[high] ?? high) "
+            + "value \(more.canonical)")
+      }
+    }
+  }
+}

@@ -1,0 +1,259 @@
+internal import APIMachinery
+internal import Documents
+
+struct PodStrategy: ResourceStrategy {
+  var kinds: [String] { ["/Pod"] }
+  var returnsDeletedObject: Bool { true }
+  var generation: GenerationPolicy { .countsChanges }
+  var cells: [String: Cell] { Cells.podCells }
+  var useOfNameInDNS: String? { "the Pod's hostname" }
+
+  func prepareForCreate(_ pod: inout Value.Object, now: Value) {
+    setStatus(&pod, "qosClass", .string(qualityOfService(pod["spec"])))
+    convertAppArmorAnnotations(&pod)
+    guard pod["spec"]?["schedulingGates"] != nil else { return }
+    setStatus(
+      &pod, "conditions",
+      .array([
+        .object([
+          "type": "PodScheduled", "status": "False", "reason": "SchedulingGated",
+          "lastTransitionTime": now,
+          "message": "Scheduling is blocked due to non-empty scheduling gates",
+        ])
+      ]))
+  }
+
+  func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
+    keepTolerations(&object, of: old)
+  }
+
+  func keepUnlistedElements(in object: inout Value.Object, of old: Value) {
+    keepTolerations(&object, of: old)
+  }
+
+  func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
+    var errors = validateMirrorAnnotation(old, new)
+    let before = old[path: "spec", "activeDeadlineSeconds"]?.integerValue
+    let after = new[path: "spec", "activeDeadlineSeconds"]?.integerValue
+    if let before, after ?? .max > before {
+      errors.append(
+        FieldError(
+          reason: .invalid, field: "spec.activeDeadlineSeconds",
+          message:
+            "Invalid value: \(after.map(String.init) ?? "null"): must be less than or equal to "
+            + "previous value"))
+    }
+    let changeable: Set = [
+      "activeDeadlineSeconds", "tolerations", "containers", "initContainers", "schedulingGates",
+    ]
+    var changed = changedFields(old["spec"], new["spec"], except: changeable)
+    let tolerations = new.list("spec", "tolerations")
+    if !old.list("spec", "tolerations").allSatisfy(tolerations.contains) {
+      changed.append("tolerations")
+    }
+    for list in ["containers", "initContainers"] {
+      func fixed(_ pod: Value) -> [Value] {
+        pod.list("spec", list).map { container in
+          guard case .object(var object) = container else { return container }
+          object["image"] = nil
+          return .object(object)
+        }
+      }
+      if fixed(old) != fixed(new) { changed.append(list) }
+    }
+    if changed.isEmpty { return errors }
+    return errors
+      + forbiddenUpdate(
+        "spec",
+        "pod updates may not change fields other than `spec.containers[*].image`,"
+          + "`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only "
+          + "additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be "
+          + "set to 1 if it was previously negative)", changed: changed)
+  }
+
+  func resetFields(for subresource: String) -> [[String]]? {
+    subresource == "status"
+      ? [["spec"], ["metadata", "deletionTimestamp"], ["metadata", "ownerReferences"]] : nil
+  }
+
+  func merge(_ subresource: String, of proposed: Value, into old: Value, now: Value) -> Value? {
+    switch subresource {
+    case "ephemeralcontainers":
+      old.with(
+        "spec", old["spec"]?.with("ephemeralContainers", proposed["spec"]?["ephemeralContainers"]))
+    case "resize": resized(old, proposed)
+    default: nil
+    }
+  }
+
+  func specFields(writtenBy subresource: String) -> [String] {
+    switch subresource {
+    case "ephemeralcontainers": ["ephemeralContainers"]
+    case "resize": ["containers", "initContainers"]
+    default: []
+    }
+  }
+
+  func validate(_ subresource: String, from old: Value, to new: Value) -> [FieldError] {
+    subresource == "ephemeralcontainers" ? lostContainers(from: old, to: new) : []
+  }
+
+  func selectableFields(in apiVersion: String) -> [String: SelectableField]? {
+    selectable(
+      "spec.nodeName", "spec.restartPolicy", "spec.schedulerName", "spec.serviceAccountName",
+      "status.phase", "status.podIP", "status.nominatedNodeName"
+    ).merging([
+      "spec.host": SelectableField(paths: [["spec", "nodeName"]]),
+      "spec.hostNetwork": SelectableField(paths: [["spec", "hostNetwork"]], missing: "false"),
+      // kube-apiserver accepts this selector, but never has a value for it.
+      "status.podIPs": SelectableField(paths: []),
+    ]) { $1 }
+  }
+
+  var marksCompletedRows: Bool { true }
+
+  func deletion(of object: Value, _ context: DeletionContext) -> Deletion {
+    guard let terminating = terminating(object, context) else { return .unchanged }
+    let pod = context.withFinalizers(terminating)
+    let isPending =
+      !context.finalizers.isEmpty || pod.number("metadata", "deletionGracePeriodSeconds") > 0
+    return isPending ? .pending(pod) : .immediate(pod)
+  }
+
+  /// A pod as to be stopped within its time; nil if that is so already, and the request asks for no less.
+  private func terminating(_ pod: Value, _ context: DeletionContext) -> Value? {
+    let asked = context.gracePeriodSeconds.map { $0 < 0 ? 1 : $0 }
+    if let end = pod[path: "metadata", "deletionTimestamp"]?.text {
+      let granted = pod.number("metadata", "deletionGracePeriodSeconds")
+      if granted == 0 { return pod }
+      guard let asked, asked < granted, let seconds = Timestamp.seconds(end) else { return nil }
+      let times = ProtobufTimestamp.range
+      // An end that is the last moment there is says nothing of the beginning.
+      let isKnown = times.lowerBound..<times.upperBound ~= seconds
+      return pod.withMetadata {
+        $0["deletionTimestamp"] =
+          isKnown
+          ? .string(Timestamp.text(seconds - min(granted - asked, seconds - times.lowerBound)))
+          : context.time(after: asked)
+        $0["deletionGracePeriodSeconds"] = .integer(asked)
+      }
+    }
+    let isRunning =
+      !pod.text("spec", "nodeName").isEmpty
+      && !["Succeeded", "Failed"].contains(pod.text("status", "phase"))
+    let own = pod.number("spec", "terminationGracePeriodSeconds")
+    let grace = isRunning ? asked ?? (own < 0 ? 1 : own) : 0
+    return pod.withMetadata { metadata in
+      metadata["deletionTimestamp"] = context.time(after: grace)
+      metadata["deletionGracePeriodSeconds"] = .integer(grace)
+      if let generation = metadata["generation"]?.integerValue {
+        metadata["generation"] = .integer(generation &+ 1)
+      }
+    }
+  }
+
+  /// Complains of containers for a look into a pod that go away, or are others than they were.
+  private func lostContainers(from old: Value, to new: Value) -> [FieldError] {
+    let containers = byName(new.list("spec", "ephemeralContainers"))
+    return old.list("spec", "ephemeralContainers").compactMap { container in
+      let name = container.text("name")
+      let found = containers[name]
+      if found == container { return nil }
+      return .forbidden(
+        "spec.ephemeralContainers",
+        "existing ephemeral containers \"\(name)\" may not be "
+          + (found == nil ? "removed" : "changed") + "\n")
+    }
+  }
+
+  private func byName(_ containers: [Value]) -> [String: Value] {
+    Dictionary(containers.map { ($0.text("name"), $0) }) { first, _ in first }
+  }
+
+  /// A pod with other amounts for its containers.
+  private func resized(_ old: Value, _ proposed: Value) -> Value {
+    guard var spec = old["spec"] else { return old }
+    for list in ["containers", "initContainers"] {
+      guard let containers = spec[list]?.elements else { continue }
+      let wanted = byName(proposed.list("spec", list))
+      spec = spec.with(
+        list,
+        .array(
+          containers.map { container in
+            guard let new = wanted[container.text("name")] else { return container }
+            return container.with("resources", new["resources"])
+              .with("resizePolicy", new["resizePolicy"])
+          }))
+    }
+    return old.with("spec", spec)
+  }
+
+  /// Admission puts these back whenever they are missing.
+  private func keepTolerations(_ pod: inout Value.Object, of old: Value) {
+    keepSpecElements(&pod, "tolerations", of: old) {
+      ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"].contains($0.text("key"))
+    }
+  }
+
+  /// AppArmor's profiles were annotations before they were fields.
+  private func convertAppArmorAnnotations(_ pod: inout Value.Object) {
+    let prefix = "container.apparmor.security.beta.kubernetes.io/"
+    let annotations = (pod["metadata"]?["annotations"]?.object?.members ?? [])
+      .filter { $0.name.hasPrefix(prefix) }
+    guard !annotations.isEmpty, case .object(var spec)? = pod["spec"] else { return }
+    for list in ["initContainers", "containers"] {
+      guard let containers = spec[list]?.elements else { continue }
+      spec[list] = .array(
+        containers.map { container in
+          let name = prefix + container.text("name")
+          guard case .object(var object) = container,
+            let text = annotations.first(where: { $0.name == name })?.value.text,
+            let profile = appArmorProfile(text)
+          else { return container }
+          var context = object["securityContext"]?.object ?? Value.Object()
+          if context["appArmorProfile"] == nil { context["appArmorProfile"] = .object(profile) }
+          object["securityContext"] = .object(context)
+          return .object(object)
+        })
+    }
+    pod["spec"] = .object(spec)
+  }
+
+  private func appArmorProfile(_ text: String) -> Value.Object? {
+    switch text {
+    case "runtime/default": return ["type": "RuntimeDefault"]
+    case "unconfined": return ["type": "Unconfined"]
+    default:
+      guard text.hasPrefix("localhost/") else { return nil }
+      return ["type": "Localhost", "localhostProfile": .string(String(text.dropFirst(10)))]
+    }
+  }
+
+  /// How a node treats a pod when memory gets short: by whether it says what it needs, and no more.
+  private func qualityOfService(_ spec: Value?) -> String {
+    var parts = (spec?["containers"]?.elements ?? []) + (spec?["initContainers"]?.elements ?? [])
+    if let own = spec?["resources"], own != .emptyObject { parts = [.object(["resources": own])] }
+    var isGuaranteed = true
+    var asksForAny = false
+    for part in parts {
+      for name in ["cpu", "memory"] {
+        let request = part[path: "resources", "requests", name]?.text
+        let limit = part[path: "resources", "limits", name]?.text
+        if request != nil || limit != nil { asksForAny = true }
+        if limit == nil || limit != request { isGuaranteed = false }
+      }
+    }
+    return asksForAny ? (isGuaranteed ? "Guaranteed" : "Burstable") : "BestEffort"
+  }
+
+  /// Whose pod it is never changes.
+  private func validateMirrorAnnotation(_ old: Value, _ new: Value) -> [FieldError] {
+    let mark = PodTemplates.mirrorAnnotation
+    let path = ["metadata", "annotations", mark]
+    let before = old.value(at: path)
+    if before == new.value(at: path) { return [] }
+    return forbiddenUpdate(
+      "metadata.annotations[\(mark)]",
+      "may not \(before == nil ? "add" : "remove or update") mirror pod annotation")
+  }
+}

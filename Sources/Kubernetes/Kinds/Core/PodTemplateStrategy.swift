@@ -1,0 +1,32 @@
+internal import APIMachinery
+internal import Documents
+
+struct PodTemplateStrategy: ResourceStrategy {
+  var kinds: [String] { ["/PodTemplate"] }
+  var allowsCreateOnUpdate: Bool { true }
+  var returnsDeletedObject: Bool { true }
+  var generation: GenerationPolicy { .countsChanges }
+  var cells: [String: Cell] { Cells.podTemplateCells }
+
+  var typeRules: TypeChecks {
+    [
+      "core.v1.PodTemplateSpec": { $0.checkTemplateMetadata($1) }
+    ]
+  }
+}
+
+extension RuleChecker {
+  /// Labels and annotations that pods get; the API names them without the metadata around them.
+  mutating func checkTemplateMetadata(_ template: Value) {
+    checkLabels(template[path: "metadata", "labels"], at: "labels")
+    checkAnnotations(template[path: "metadata", "annotations"], at: "annotations")
+  }
+}
+
+extension Cells {
+  fileprivate static let podTemplateCells: [String: Cell] = [
+    "Containers": { object, _ in names(object.list("template", "spec", "containers")) },
+    "Images": { object, _ in images(object.list("template", "spec", "containers")) },
+    "Pod Labels": { object, _ in labels(object[path: "template", "metadata", "labels"]) },
+  ]
+}

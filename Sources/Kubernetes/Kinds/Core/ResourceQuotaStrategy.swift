@@ -1,0 +1,112 @@
+internal import APIMachinery
+internal import Documents
+
+struct ResourceQuotaStrategy: ResourceStrategy {
+  var kinds: [String] { ["/ResourceQuota"] }
+  var returnsDeletedObject: Bool { true }
+  var cells: [String: Cell] { Cells.resourceQuotaCells }
+
+  /// Earlier releases accepted any scope. A quota that was stored with an invalid one can still be updated.
+  var ratchetedFieldPrefix: String? { "spec.scope" }
+
+  func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
+    if Set(old.list("spec", "scopes")) == Set(new.list("spec", "scopes")) { return [] }
+    return [ImmutableField("spec.scopes").error(new[path: "spec", "scopes"])]
+  }
+
+  var typeRules: TypeChecks {
+    [
+      "core.v1.ResourceQuotaSpec": { $0.checkQuota($1) }
+    ]
+  }
+}
+
+extension RuleChecker {
+  mutating func checkQuota(_ spec: Value) {
+    let hard = spec["hard"]?.object?.members ?? []
+    for member in hard {
+      let field = "hard[\(member.name)]"
+      checkResourceName(member.name, .quota, at: field)
+      checkAmount(member.value, of: member.name, at: field)
+    }
+    checkScopes(ofQuota: spec)
+  }
+
+  /// Scopes whose objects belong to no class.
+  private static let classless: Set<String> = [
+    "BestEffort", "CrossNamespacePodAffinity", "NotBestEffort", "NotTerminating", "Terminating",
+  ]
+
+  mutating func checkScopes(ofQuota spec: Value) {
+    let scopes = spec["scopes"]?.elements ?? []
+    let shown = FieldError.text(.array(scopes))
+    for scope in scopes.map({ $0.text ?? "" }) {
+      if Self.limitable[scope] == nil { invalid("scopes", shown: shown, "unsupported scope") }
+      checkResources(in: scope, of: spec, "scopes", shown: shown)
+    }
+    checkConflicts(among: scopes, "scopes", .array(scopes))
+
+    let field = "scopeSelector.matchExpressions"
+    let expressions = spec["scopeSelector"]?["matchExpressions"]?.elements ?? []
+    let texts = expressions.map { InternalForm.text($0, as: .scopeRequirement) }
+    // It stands in each message.
+    let selector = FieldError.shortened(
+      "{\"MatchExpressions\":[\(texts.joined(separator: ","))]}".utf8)
+    for expression in expressions {
+      let scope = expression["scopeName"]?.text ?? ""
+      checkResources(in: scope, of: spec, field, shown: selector)
+      checkClasses(expression, scope, field)
+    }
+    let named = expressions.compactMap { $0["scopeName"] }
+    checkConflicts(among: named, field, scopes.isEmpty ? nil : .array(scopes))
+  }
+
+  private mutating func checkClasses(_ expression: Value, _ scope: String, _ field: String) {
+    let comparison = expression["operator"]
+    let classes = expression["values"]?.elements ?? []
+    if Self.classless.contains(scope), comparison != nil, comparison != "Exists" {
+      invalid(
+        "\(field).operator", comparison,
+        "must be 'Exists' when scope is any of ResourceQuotaScopeTerminating, "
+          + "ResourceQuotaScopeNotTerminating, ResourceQuotaScopeBestEffort, "
+          + "ResourceQuotaScopeNotBestEffort or ResourceQuotaScopeCrossNamespacePodAffinity")
+    }
+    switch comparison {
+    case "In", "NotIn":
+      if classes.isEmpty {
+        required(
+          "\(field).values",
+          "must be at least one value when `operator` is 'In' or 'NotIn' for scope selector")
+      }
+    case "Exists", "DoesNotExist":
+      if !classes.isEmpty {
+        invalid(
+          "\(field).values", .array(classes),
+          "must be no value when `operator` is 'Exist' or 'DoesNotExist' for scope selector")
+      }
+    default: break
+    }
+  }
+
+  private mutating func checkConflicts(among scopes: [Value], _ field: String, _ value: Value?) {
+    for (scope, opposite) in [("BestEffort", "NotBestEffort"), ("Terminating", "NotTerminating")]
+    where scopes.contains(.string(scope)) && scopes.contains(.string(opposite)) {
+      invalid(field, value, "conflicting scopes")
+    }
+  }
+}
+
+extension Cells {
+  fileprivate static let resourceQuotaCells: [String: Cell] = [
+    "Request": { object, _ in quota(object) { !$0.hasPrefix("limits") } },
+    "Limit": { object, _ in quota(object) { $0.hasPrefix("limits") } },
+  ]
+
+  private static func quota(_ object: Value, _ isMeant: (String) -> Bool) -> String {
+    (object[path: "status", "hard"]?.object?.members ?? []).filter { isMeant($0.name) }
+      .map {
+        "\($0.name): \(object.text("status", "used", $0.name, or: "0"))/\(GoText.text($0.value))"
+      }
+      .joined(separator: ", ")
+  }
+}

@@ -1,0 +1,98 @@
+internal import APIMachinery
+internal import Certificates
+internal import Documents
+
+struct SecretStrategy: ResourceStrategy {
+  var kinds: [String] { ["/Secret"] }
+  var cells: [String: Cell] { Cells.secretCells }
+  var immutableFields: [ImmutableField] { [.init("type")] }
+
+  /// `stringData` is write-only input for `data`, and takes precedence over it.
+  func normalize(_ object: Value) -> Value {
+    guard case .object(var secret) = object else { return object }
+    if let strings = secret["stringData"]?.object {
+      var data = secret["data"]?.object ?? Value.Object()
+      for member in strings.members {
+        data[member.name] = .string(Base64.encoded(Array((member.value.text ?? "").utf8)))
+      }
+      secret["data"] = .object(data)
+    }
+    secret["stringData"] = nil
+    return .object(secret)
+  }
+
+  func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
+    validateImmutableData(old, new)
+  }
+
+  func warnings(for object: Value, isNew: Bool) -> [String] {
+    guard object["type"] == "kubernetes.io/tls" else { return [] }
+    let certificate = Base64.decoded(object.text("data", "tls.crt")) ?? []
+    let hasData = !PEMBlock.all(in: certificate).isEmpty
+    return hasData ? [] : ["tls: failed to find any PEM data in certificate input"]
+  }
+
+  func selectableFields(in apiVersion: String) -> [String: SelectableField]? {
+    selectable("type")
+  }
+
+  var defaults: DefaultValues {
+    [
+      "core.v1.Secret": ["type": "Opaque"]
+    ]
+  }
+
+  var typeRules: TypeChecks {
+    [
+      "core.v1.Secret": { $0.checkSecret($1) }
+    ]
+  }
+}
+
+extension RuleChecker {
+  /// What a Secret of a type must hold.
+  private static let secretKeys: [String: [String]] = [
+    "kubernetes.io/tls": ["tls.crt", "tls.key"], "kubernetes.io/ssh-auth": ["ssh-privatekey"],
+    "kubernetes.io/dockerconfigjson": [".dockerconfigjson"],
+    "kubernetes.io/dockercfg": [".dockercfg"],
+  ]
+
+  mutating func checkSecret(_ secret: Value) {
+    let data = secret["data"]?.object ?? Value.Object()
+    for member in data.members { checkDataKey(member.name, in: "data") }
+    if data.members.reduce(0, { $0 + Base64.byteCount($1.value.text ?? "") }) > Self.dataBytesMax {
+      tooLong("data", bytesMax: Self.dataBytesMax)
+    }
+    let type = secret["type"]?.text ?? ""
+    for key in Self.secretKeys[type] ?? [] {
+      guard let text = data[key]?.text else {
+        required("data[\(key)]")
+        continue
+      }
+      if type.hasPrefix("kubernetes.io/dockerc") { checkCredentials(text, at: "data[\(key)]") }
+    }
+    switch type {
+    case "kubernetes.io/basic-auth" where data["username"] == nil && data["password"] == nil:
+      required("data[username]")
+      required("data[password]")
+    case "kubernetes.io/service-account-token":
+      let annotation = "kubernetes.io/service-account.name"
+      if Value.isMissing(secret[path: "metadata", "annotations", annotation]) {
+        required("metadata.annotations[\(annotation)]")
+      }
+    default: break
+    }
+  }
+
+  private mutating func checkCredentials(_ text: String, at field: String) {
+    guard let errorMessage = JSONErrorMessage.text(Base64.decoded(text) ?? []) else { return }
+    report(.invalid, field, "Invalid value: \"<secret contents redacted>\": \(errorMessage)")
+  }
+}
+
+extension Cells {
+  fileprivate static let secretCells: [String: Cell] = [
+    "Type": { object, _ in object.text("type", or: "Opaque") },
+    "Data": { object, _ in String(object["data"]?.object?.count ?? 0) },
+  ]
+}

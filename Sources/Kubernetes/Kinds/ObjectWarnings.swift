@@ -1,0 +1,31 @@
+public import APIMachinery
+public import Documents
+
+/// The `Warning` headers of a write.
+public enum ObjectWarnings {
+  /// - Parameter old: the object that is replaced; nil on create.
+  public static func texts(for object: Value, replacing old: Value?, _ type: ResourceType)
+    -> [String]
+  {
+    if type.isCustom { return [] }
+    let strategy = type.strategy
+    if let old, old["spec"] == object["spec"], old["metadata"] == object["metadata"],
+      !strategy.warnsOnEveryUpdate
+    {
+      return []
+    }
+    var warnings: [String] = []
+    if old == nil, let use = strategy.useOfNameInDNS {
+      let messages = NameRules.errorMessages(label: object.text("metadata", "name"))
+      if !messages.isEmpty {
+        warnings.append(
+          "metadata.name: this is used in \(use), which can result in surprising behavior; a DNS label is "
+            + "recommended: [\(messages.joined(separator: " "))]")
+      }
+    }
+    warnings += strategy.warnings(for: object, isNew: old == nil)
+    guard let (pod, path) = PodTemplates.pod(in: object) else { return warnings }
+    return warnings + PodTemplates.warnings(forSpec: pod["spec"] ?? .emptyObject, path, object)
+      + PodTemplates.duplicateWarnings(in: object).map(\.description)
+  }
+}

@@ -1,0 +1,99 @@
+internal import APIMachinery
+internal import Documents
+
+struct RoleBindingStrategy: ResourceStrategy {
+  var kinds: [String] {
+    ["rbac.authorization.k8s.io/RoleBinding", "rbac.authorization.k8s.io/ClusterRoleBinding"]
+  }
+  var nameRule: NameRules.Rule { .pathSegment }
+  var allowsCreateOnUpdate: Bool { true }
+  var cells: [String: Cell] { Cells.roleBindingCells }
+
+  func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
+    if old["roleRef"] == new["roleRef"] { return [] }
+    let role = InternalForm.text(new["roleRef"] ?? .emptyObject, as: .roleReference)
+    return [
+      FieldError(
+        reason: .invalid, field: "roleRef", message: "Invalid value: \(role): cannot change roleRef"
+      )
+    ]
+  }
+
+  var defaults: DefaultValues {
+    [
+      "rbac.v1.RoleRef": ["apiGroup": "rbac.authorization.k8s.io"]
+    ]
+  }
+
+  var computedDefaults: DefaultFunctions {
+    [
+      "rbac.v1.Subject": { subject, _ in
+        if subject["apiGroup"] == nil, ["User", "Group"].contains(subject["kind"]?.text) {
+          subject["apiGroup"] = "rbac.authorization.k8s.io"
+        }
+      }
+    ]
+  }
+
+  var fieldRules: FieldRules {
+    [
+      "rbac.v1.RoleRef": ["kind": .custom],
+      "rbac.v1.Subject": ["kind": .custom],
+    ]
+  }
+
+  var typeRules: TypeChecks {
+    [
+      "rbac.v1.RoleBinding rbac.v1.ClusterRoleBinding": { $0.checkBinding($1) }
+    ]
+  }
+}
+
+extension RuleChecker {
+  private static let rbacGroup = "rbac.authorization.k8s.io"
+
+  mutating func checkBinding(_ binding: Value) {
+    let isNamespaced = kind.hasSuffix("/RoleBinding")
+    let role = binding["roleRef"] ?? .emptyObject
+    if role["apiGroup"]?.text != Self.rbacGroup {
+      unsupported("roleRef.apiGroup", role["apiGroup"], [Self.rbacGroup])
+    }
+    let kinds = isNamespaced ? ["Role", "ClusterRole"] : ["ClusterRole"]
+    if !kinds.contains(role["kind"]?.text ?? "") {
+      unsupported("roleRef.kind", role["kind"] ?? "", kinds)
+    }
+    each("subjects", of: binding) { checker, _, subject in
+      let group = subject["apiGroup"]?.text ?? ""
+      switch subject["kind"]?.text ?? "" {
+      case "ServiceAccount":
+        if !group.isEmpty { checker.unsupported("apiGroup", .string(group), [""]) }
+        // In a RoleBinding it is an account of the binding's own namespace.
+        if !isNamespaced, Value.isMissing(subject["namespace"]) { checker.required("namespace") }
+      case "User", "Group":
+        if group != Self.rbacGroup {
+          checker.unsupported("apiGroup", .string(group), [Self.rbacGroup])
+        }
+      case let other:
+        checker.unsupported("kind", .string(other), ["ServiceAccount", "User", "Group"])
+      }
+    }
+  }
+}
+
+extension Cells {
+  fileprivate static let roleBindingCells: [String: Cell] = [
+    "Role": { object, _ in object.text("roleRef", "kind") + "/" + object.text("roleRef", "name") },
+    "Users": { object, _ in subjects(object, "User") },
+    "Groups": { object, _ in subjects(object, "Group") },
+    "ServiceAccounts": { object, _ in subjects(object, "ServiceAccount") },
+  ]
+
+  private static func subjects(_ object: Value, _ kind: String) -> String {
+    object.list("subjects").filter { $0.text("kind") == kind }
+      .map { subject in
+        let namespace = kind == "ServiceAccount" ? subject.text("namespace") + "/" : ""
+        return namespace + subject.text("name")
+      }
+      .joined(separator: ", ")
+  }
+}

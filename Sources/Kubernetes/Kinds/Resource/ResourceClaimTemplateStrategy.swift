@@ -1,0 +1,8 @@
+internal import APIMachinery
+internal import Documents
+
+struct ResourceClaimTemplateStrategy: ResourceStrategy {
+  var kinds: [String] { ["resource.k8s.io/ResourceClaimTemplate"] }
+  var returnsDeletedObject: Bool { true }
+  var immutableFields: [ImmutableField] { [.init("spec")] }
+}

@@ -1,0 +1,82 @@
+internal import APIMachinery
+internal import Documents
+
+extension RuleChecker {
+  /// All that is wrong with an object.
+  /// - Parameter type: what it is made of.
+  static func errors(
+    in object: Value, of type: ResourceType, _ schema: SchemaType, isNew: Bool
+  ) -> [FieldError] {
+    var checker = RuleChecker(root: object, kind: type.groupedKind, isNew: isNew)
+    checker.checkMetadata(type.strategy.nameRule)
+    if !type.isCustom { checker.check(object, .structure(schema)) }
+    return checker.errors
+  }
+
+  /// Checks a value and all that is in it.
+  mutating func check(_ value: Value, _ type: FieldType) {
+    switch (type, value) {
+    case (.structure(let type), .object(let object)):
+      guard let place = type.builtInIndex, let rules = TypeRules.byPlace[place],
+        FixedPart.find(object, place) == nil
+      else { return }
+      check(value, object, type, rules)
+    case (.list(let element), .array(let elements)):
+      for (index, value) in elements.enumerated() {
+        path.push(.element(index))
+        check(value, element)
+        path.pop()
+      }
+    case (.map(let element), .object(let object)):
+      for member in object.members {
+        path.push(.key(member.name))
+        check(member.value, element)
+        path.pop()
+      }
+    default: break
+    }
+  }
+
+  private mutating func check(
+    _ value: Value, _ object: Value.Object, _ type: SchemaType, _ rules: TypeRules
+  ) {
+    let present = type.contents.bits(of: object)
+    if !rules.tellsChildrenFirst { checkFields(object, rules, present) }
+    rules.together?.body(&self, value)
+    for index in rules.children.indices where present & rules.children[index].bit != 0 {
+      let name = rules.children[index].name
+      guard let member = object.value(of: name, rules.children[index].bit, among: present) else {
+        continue
+      }
+      path.push(.field(name))
+      check(member, rules.children[index].type)
+      path.pop()
+    }
+    if rules.tellsChildrenFirst { checkFields(object, rules, present) }
+  }
+
+  /// - Parameter present: the bits of the fields that there are.
+  private mutating func checkFields(
+    _ object: Value.Object, _ rules: TypeRules, _ present: UInt64
+  ) {
+    for index in rules.fields.indices
+    where present & rules.fields[index].bit != 0 || rules.fields[index].mindsAbsence {
+      let name = rules.fields[index].name
+      let value =
+        present & rules.fields[index].bit == 0
+        ? nil : object.value(of: name, rules.fields[index].bit, among: present)
+      check(value, rules.fields[index].rule, at: name)
+    }
+  }
+}
+
+extension Value.Object {
+  /// The value of a field that the object has.
+  /// - Parameter bit: that of the field among those of its type, of which `present` has the ones that there are.
+  @inline(__always)
+  fileprivate func value(of name: String, _ bit: UInt64, among present: UInt64) -> Value? {
+    // Members come in the order of the fields, if there are no others between them.
+    count == present.nonzeroBitCount
+      ? members[(present & (bit &- 1)).nonzeroBitCount].value : self[name]
+  }
+}

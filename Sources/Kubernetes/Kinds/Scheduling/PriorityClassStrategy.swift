@@ -1,0 +1,62 @@
+internal import APIMachinery
+internal import Documents
+
+struct PriorityClassStrategy: ResourceStrategy {
+  var kinds: [String] { ["scheduling.k8s.io/PriorityClass"] }
+  var cells: [String: Cell] { Cells.priorityClassCells }
+  var generation: GenerationPolicy { .constant }
+  var immutableFields: [ImmutableField] {
+    [.init("value", .forbidden), .init("preemptionPolicy", .forbidden)]
+  }
+
+  var defaults: DefaultValues {
+    [
+      "scheduling.v1.PriorityClass": ["preemptionPolicy": "PreemptLowerPriority"]
+    ]
+  }
+
+  var fieldRules: FieldRules {
+    [
+      "scheduling.v1.PriorityClass": [
+        "preemptionPolicy": .oneOf(["PreemptLowerPriority", "Never"])
+      ]
+    ]
+  }
+
+  var typeRules: TypeChecks {
+    [
+      "scheduling.v1.PriorityClass": { $0.checkPriority($1) }
+    ]
+  }
+}
+
+extension RuleChecker {
+  mutating func checkPriority(_ priority: Value) {
+    let name = priority[path: "metadata", "name"]?.text ?? ""
+    let value = priority["value"]?.integerValue ?? 0
+    let known = ["system-cluster-critical": 2_000_000_000, "system-node-critical": 2_000_001_000]
+    if name.hasPrefix("system-") {
+      if known[name] != Int(value) {
+        let reason =
+          known[name] == nil
+          ? "\(name) is not a known system priority class"
+          : "value of \(name) PriorityClass must be \(known[name] ?? 0)"
+        forbidden(
+          "metadata.name",
+          "priority class names with 'system-' prefix are reserved for system use only. error: "
+            + reason)
+      }
+    } else if value > 1_000_000_000 {
+      forbidden("value", "maximum allowed value of a user defined priority is 1000000000")
+    }
+  }
+}
+
+extension Cells {
+  fileprivate static let priorityClassCells: [String: Cell] = [
+    "Value": { object, _ in String(object.number("value")) },
+    "Global-Default": { object, _ in boolValue(object["globalDefault"], or: false) },
+    "PreemptionPolicy": { object, _ in object.text("preemptionPolicy", or: "PreemptLowerPriority")
+    },
+  ]
+}

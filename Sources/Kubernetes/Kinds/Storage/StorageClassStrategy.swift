@@ -1,0 +1,33 @@
+internal import APIMachinery
+internal import Documents
+
+struct StorageClassStrategy: ResourceStrategy {
+  var kinds: [String] { ["storage.k8s.io/StorageClass"] }
+  var returnsDeletedObject: Bool { true }
+  var cells: [String: Cell] { Cells.storageClassCells }
+  var immutableFields: [ImmutableField] {
+    [.init("provisioner"), .init("parameters"), .init("reclaimPolicy"), .init("volumeBindingMode")]
+  }
+
+  var defaults: DefaultValues {
+    [
+      "storage.v1.StorageClass": ["reclaimPolicy": "Delete", "volumeBindingMode": "Immediate"]
+    ]
+  }
+
+  var fieldRules: FieldRules {
+    [
+      "storage.v1.StorageClass": ["reclaimPolicy": .oneOf(["Delete", "Retain"])]
+    ]
+  }
+}
+
+extension Cells {
+  fileprivate static let storageClassCells: [String: Cell] = [
+    "Name": { object, _ in withDefault(object, "storageclass") },
+    "Provisioner": { object, _ in object.text("provisioner") },
+    "ReclaimPolicy": { object, _ in object.text("reclaimPolicy", or: "Delete") },
+    "VolumeBindingMode": { object, _ in object.text("volumeBindingMode", or: "Immediate") },
+    "AllowVolumeExpansion": { object, _ in boolValue(object["allowVolumeExpansion"], or: false) },
+  ]
+}

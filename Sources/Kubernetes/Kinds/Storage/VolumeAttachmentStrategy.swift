@@ -1,0 +1,19 @@
+internal import APIMachinery
+internal import Documents
+
+struct VolumeAttachmentStrategy: ResourceStrategy {
+  var kinds: [String] { ["storage.k8s.io/VolumeAttachment"] }
+  var allowsUnconditionalUpdate: Bool { false }
+  var returnsDeletedObject: Bool { true }
+  var cells: [String: Cell] { Cells.volumeAttachmentCells }
+  var immutableFields: [ImmutableField] { [.init("spec")] }
+}
+
+extension Cells {
+  fileprivate static let volumeAttachmentCells: [String: Cell] = [
+    "Attacher": { object, _ in object.text("spec", "attacher") },
+    "PV": { object, _ in object.text("spec", "source", "persistentVolumeName") },
+    "Node": { object, _ in object.text("spec", "nodeName") },
+    "Attached": { object, _ in boolValue(object[path: "status", "attached"], or: false) },
+  ]
+}

@@ -1,0 +1,55 @@
+public import Documents
+public import Primitives
+
+/// The effect of a DELETE request on an object.
+public enum Deletion: Sendable {
+  /// The object is removed. The response shows this last state.
+  case immediate(Value)
+  /// The object is stored as terminating, until its finalizers are gone or its grace period ends.
+  case pending(Value)
+  /// The object is terminating already, and the request does not shorten its grace period.
+  case unchanged
+}
+
+/// The inputs of `ResourceStrategy.deletion` besides the object.
+public struct DeletionContext: Sendable {
+  let key: Bytes
+  /// The current time, in seconds since 1970.
+  let now: Int64
+  let gracePeriodSeconds: Int64?
+  /// The object's finalizers, adjusted to the request's propagation policy.
+  let finalizers: [Value]
+
+  public init(key: Bytes, now: Int64, gracePeriodSeconds: Int64?, finalizers: [Value]) {
+    self.key = key
+    self.now = now
+    self.gracePeriodSeconds = gracePeriodSeconds
+    self.finalizers = finalizers
+  }
+
+  var time: Value { .string(Timestamp.text(now)) }
+
+  /// Returns a future timestamp, capped at the end of the year 9999.
+  func time(after seconds: Int64) -> Value {
+    .string(Timestamp.text(now + min(seconds, ProtobufTimestamp.range.upperBound - now)))
+  }
+
+  func withFinalizers(_ object: Value) -> Value {
+    object.withMetadata { $0["finalizers"] = finalizers.isEmpty ? nil : .array(finalizers) }
+  }
+
+  /// Removes the object, or marks it as terminating without a grace period if it has finalizers.
+  func finalize(_ object: Value) -> Deletion {
+    if finalizers.isEmpty { return .immediate(withFinalizers(object)) }
+    return .pending(
+      withFinalizers(object).withMetadata { metadata in
+        if metadata["deletionTimestamp"] == nil {
+          metadata["deletionTimestamp"] = time
+          if let generation = metadata["generation"]?.integerValue {
+            metadata["generation"] = .integer(generation &+ 1)
+          }
+        }
+        metadata["deletionGracePeriodSeconds"] = 0
+      })
+  }
+}

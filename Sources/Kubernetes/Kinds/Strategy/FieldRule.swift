@@ -1,0 +1,235 @@
+internal import APIMachinery
+internal import Documents
+
+/// What a field's value must be beyond its type.
+public indirect enum FieldRule: Hashable, Sendable {
+  /// There must be one, and no empty text.
+  case present
+  /// The rules between fields say all of it, whatever the schema says.
+  case custom
+  /// One of a few texts, or none.
+  case oneOf([String])
+  /// One of a few texts, and none is not one of them.
+  case alwaysOneOf([String])
+  /// A list of texts of which each is one of a few; the list as a whole is named if not.
+  case listOf([String])
+  /// The same, naming the element.
+  case eachOf([String])
+  /// A list with something in it.
+  case filledList
+  /// A number that is at least zero.
+  case nonNegative
+  /// A number that is more than zero.
+  case positive
+  /// A number in this range.
+  case within(Int64, Int64)
+  /// How much something counts: 1 to 100.
+  case weight
+  /// A text that is there, and a name with an optional DNS name in front.
+  case topologyKey
+  /// 1 to 65535.
+  case port
+  /// The same; zero means that there is none.
+  case presentPort
+  /// 1 to 65535, or the name of a port.
+  case portOrName
+  /// At most 15 lower-case letters, digits and dashes, with a letter.
+  case portName
+  /// Lower-case letters, digits and dashes, at most 63.
+  case label
+  /// Labels with dots between them.
+  case subdomain
+  /// The same, and no text is a wrong one.
+  case alwaysSubdomain
+  /// A name with an optional DNS name in front; no text is a wrong one.
+  case qualifiedName
+  /// Keys and values of labels.
+  case labels
+  /// The name of an environment variable.
+  case variableName
+  /// The name of an entry of a ConfigMap or a Secret.
+  case dataKey
+  /// A path that begins with a slash.
+  case absolutePath
+  /// A relative path that does not climb.
+  case relativePath
+  /// A path without "..".
+  case plainPath
+  /// The permissions of a file.
+  case fileMode
+  /// An IPv4 or IPv6 address; no text is a wrong one.
+  case address
+  /// A number that is at least zero, or a share such as `25%`.
+  case countOrShare
+  /// The same, and no more than `100%`.
+  case countOrPart
+  /// Amounts that are at least zero.
+  case amounts
+
+  /// Whether it says itself what is wrong where there is no text.
+  var isAboutAbsence: Bool {
+    switch self {
+    case .custom, .alwaysOneOf, .alwaysSubdomain, .qualifiedName, .address, .topologyKey: true
+    default: false
+    }
+  }
+}
+
+extension FieldRule {
+  /// Whether there is something wrong where there is no value.
+  var mindsAbsence: Bool {
+    switch self {
+    case .present, .filledList, .port, .presentPort, .portOrName, .positive, .weight: true
+    default: isAboutAbsence
+    }
+  }
+}
+
+extension RuleChecker {
+  /// Checks a single field.
+  mutating func check(_ value: Value?, _ rule: FieldRule, at field: String) {
+    switch rule {
+    case .custom: break
+    case .present:
+      if Value.isMissing(value) { required(field) }
+    case .oneOf(let known):
+      if let text = value?.text, !text.isEmpty, !known.contains(text) {
+        unsupported(field, value, known)
+      }
+    case .alwaysOneOf(let known):
+      if !known.contains(value?.text ?? "") { unsupported(field, value ?? "", known) }
+    case .listOf(let known):
+      for element in value?.elements ?? [] where !known.contains(element.text ?? "") {
+        unsupported(field, element, known)
+      }
+    case .eachOf(let known):
+      for (index, element) in (value?.elements ?? []).enumerated()
+      where !known.contains(element.text ?? "") {
+        unsupported("\(field)[\(index)]", element, known)
+      }
+    case .filledList:
+      if (value?.elements ?? []).isEmpty { required(field) }
+    case .labels: checkLabels(value, at: field)
+    case .amounts:
+      for member in value?.object?.members ?? [] {
+        if let amount = Quantity(member.value.text ?? ""), amount.billionths < 0 {
+          invalid("\(field)[\(member.name)]", member.value, "must be greater than or equal to 0")
+        }
+      }
+    case .topologyKey:
+      if Value.isMissing(value) { required(field, "can not be empty") }
+      check(value, .qualifiedName, at: field)
+    case .presentPort, .portOrName, .port, .nonNegative, .positive, .within, .weight, .fileMode,
+      .countOrShare, .countOrPart:
+      checkNumber(value, rule, at: field)
+    default: checkText(value?.text ?? "", rule, at: field)
+    }
+  }
+
+  private mutating func checkNumber(_ value: Value?, _ rule: FieldRule, at field: String) {
+    if let text = value?.text {
+      switch rule {
+      case .portOrName: invalid(field, text, NameRules.errorMessages(portName: text))
+      case .countOrShare, .countOrPart: checkShare(text, isPart: rule == .countOrPart, at: field)
+      default: break
+      }
+      return
+    }
+    let number = value?.integerValue
+    switch rule {
+    case .presentPort where (number ?? 0) == 0: required(field)
+    case .port, .portOrName, .presentPort:
+      if !(1...65_535).contains(number ?? 0) {
+        invalid(field, .integer(number ?? 0), "must be between 1 and 65535, inclusive")
+      }
+    case .nonNegative, .countOrShare, .countOrPart:
+      if let number, number < 0 {
+        invalid(field, value, "must be greater than or equal to 0")
+      }
+    case .positive:
+      if (number ?? 0) <= 0 { invalid(field, value ?? 0, "must be greater than zero") }
+    case .within(let low, let high):
+      if let number, !(low...high).contains(number) {
+        invalid(field, value, "must be between \(low) and \(high), inclusive")
+      }
+    case .weight:
+      if !(1...100).contains(number ?? 0) {
+        invalid(field, value ?? 0, "must be in the range 1-100")
+      }
+    case .fileMode:
+      if let number, !(0...0o777).contains(number) {
+        invalid(
+          field, value, "must be a number between 0 and 0777 (octal), both inclusive",
+          hint: ": 420 is 0644")
+      }
+    default: break
+    }
+  }
+
+  private mutating func checkShare(_ text: String, isPart: Bool, at field: String) {
+    guard text.utf8.last == UInt8(ascii: "%"), text.utf8.count > 1,
+      text.utf8.dropLast().allSatisfy({ (0x30...0x39).contains($0) })
+    else {
+      return invalid(
+        field, .string(text),
+        "a valid percent string must be a numeric string followed by an ending '%' (e.g. '1%',  or "
+          + "'93%', regex used for validation is '[0-9]+%')")
+    }
+    if isPart, Int(text.dropLast()) ?? .max > 100 {
+      invalid(field, .string(text), "must not be greater than 100%")
+    }
+  }
+
+  private mutating func checkText(_ text: String, _ rule: FieldRule, at field: String) {
+    if text.isEmpty, !rule.isAboutAbsence { return }
+    switch rule {
+    case .portName: invalid(field, text, NameRules.errorMessages(portName: text))
+    case .label: invalid(field, text, NameRules.errorMessages(label: text))
+    case .subdomain, .alwaysSubdomain:
+      invalid(field, text, NameRules.errorMessages(subdomain: text))
+    case .qualifiedName: invalid(field, text, NameRules.errorMessages(qualifiedName: text))
+    case .variableName:
+      if !text.utf8.allSatisfy({ (0x20..<0x7f).contains($0) && $0 != 0x3d }) {
+        invalid(
+          field, .string(text),
+          "a valid environment variable name must consist only of printable ASCII characters other "
+            + "than '='")
+      }
+    case .dataKey: invalid(field, text, NameRules.errorMessages(dataKey: text))
+    case .absolutePath:
+      if !text.hasPrefix("/") { invalid(field, .string(text), "must be an absolute path") }
+    case .relativePath:
+      if text.hasPrefix("/") { invalid(field, .string(text), "must be a relative path") }
+      checkText(text, .plainPath, at: field)
+    case .plainPath:
+      if Self.hasDots(text), text.split(separator: "/").contains("..") {
+        invalid(field, .string(text), "must not contain '..'")
+      }
+    case .address:
+      if !IPAddressText.isValid(text) {
+        invalid(field, .string(text), IPAddressText.rule)
+      }
+    default: break
+    }
+  }
+
+  /// Whether a text has two dots in a row, without which there is no way up.
+  private static func hasDots(_ text: String) -> Bool {
+    var last: UInt8 = 0
+    for byte in text.utf8 {
+      if byte == UInt8(ascii: "."), last == byte { return true }
+      last = byte
+    }
+    return false
+  }
+
+  /// Keys and values of labels; what is wrong is told of the labels as a whole, as the API does.
+  mutating func checkLabels(_ labels: Value?, at field: String) {
+    for label in labels?.object?.members ?? [] {
+      invalid(field, label.name, NameRules.errorMessages(qualifiedName: label.name))
+      if let text = label.value.text {
+        invalid(field, text, NameRules.errorMessages(labelValue: text))
+      }
+    }
+  }
+}

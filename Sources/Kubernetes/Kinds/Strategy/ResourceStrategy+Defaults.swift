@@ -1,0 +1,52 @@
+public import APIMachinery
+public import Documents
+
+extension ResourceStrategy {
+  public var nameRule: NameRules.Rule { .subdomain }
+  public var generation: GenerationPolicy { .unset }
+  public var allowsCreateOnUpdate: Bool { false }
+  public var allowsUnconditionalUpdate: Bool { true }
+  public var keepsStatusOnCreate: Bool { false }
+  public var allocatesAddresses: Bool { false }
+  public var podTemplatePath: [String]? { nil }
+  public var hasMutableTemplate: Bool { true }
+  public func normalize(_ object: Value) -> Value { object }
+  public func defaultMetadata(of object: Value) -> Value { object }
+  public func prepareForCreate(_ object: inout Value.Object, now: Value) {}
+  public func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {}
+  public func keepUnlistedElements(in object: inout Value.Object, of old: Value) {}
+  public var defaults: DefaultValues { [:] }
+  public var computedDefaults: DefaultFunctions { [:] }
+  public var fieldRules: FieldRules { [:] }
+  public var typeRules: TypeChecks { [:] }
+  public var immutableFields: [ImmutableField] { [] }
+  public var ratchetedFieldPrefix: String? { nil }
+  public var errorGroup: String? { nil }
+  public func validateUpdate(from old: Value, to new: Value) -> [FieldError] { [] }
+  public func validateStatus(of object: Value) -> [FieldError] { [] }
+  public func validateContent(of new: Value, replacing old: Value?, subresource: String?)
+    -> [FieldError]
+  { [] }
+  public var useOfNameInDNS: String? { nil }
+  public var warnsOnEveryUpdate: Bool { false }
+  public func warnings(for object: Value, isNew: Bool) -> [String] { [] }
+  public func resetFields(for subresource: String) -> [[String]]? { nil }
+  public func merge(_ subresource: String, of proposed: Value, into old: Value, now: Value)
+    -> Value?
+  { nil }
+  public func specFields(writtenBy subresource: String) -> [String] { [] }
+  public func validate(_ subresource: String, from old: Value, to new: Value) -> [FieldError] { [] }
+  public var returnsDeletedObject: Bool { false }
+  public var isGarbageCollected: Bool { true }
+  public func deletionDenial(name: String) -> String? { nil }
+  public func hasOwnFinalizers(_ object: Value) -> Bool { false }
+  public func deletion(of object: Value, _ context: DeletionContext) -> Deletion {
+    context.finalize(object)
+  }
+  public func selectableFields(in apiVersion: String) -> [String: SelectableField]? { nil }
+  public func unsupportedSelectorMessage(_ name: String) -> String {
+    "field label not supported: \(name)"
+  }
+  public var cells: [String: Cell] { [:] }
+  public var marksCompletedRows: Bool { false }
+}

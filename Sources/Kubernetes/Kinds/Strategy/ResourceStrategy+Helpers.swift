@@ -1,0 +1,52 @@
+internal import APIMachinery
+internal import Documents
+
+extension ResourceStrategy {
+  func setStatus(_ object: inout Value.Object, _ field: String, _ value: Value) {
+    var status = object["status"]?.object ?? Value.Object()
+    status[field] = value
+    object["status"] = .object(status)
+  }
+
+  func forbiddenUpdate(
+    _ field: String, _ detail: String, changed: [String] = []
+  ) -> [FieldError] {
+    let hint = changed.isEmpty ? "" : "; changed: \(changed.joined(separator: ", "))"
+    return [
+      FieldError(reason: .forbidden, field: field, message: "Forbidden: \(detail)", hint: hint)
+    ]
+  }
+
+  /// The fields of a part of an object that differ, those that may left out.
+  func changedFields(
+    _ old: Value?, _ new: Value?, except changeable: Set<String>
+  ) -> [String] {
+    let names = Set(
+      ((old?.object?.members ?? []) + (new?.object?.members ?? [])).map(\.name))
+    return names.subtracting(changeable).filter { old?[$0] != new?[$0] }.sorted()
+  }
+
+  /// Fields that are compared under their own names.
+  func selectable(_ names: String...) -> [String: SelectableField] {
+    Dictionary(
+      uniqueKeysWithValues: names.map { ($0, SelectableField(paths: [SelectableField.path($0)])) })
+  }
+
+  /// Validates the status of a workload.
+  /// - Parameter fields: its replica counts, none of which may exceed the first.
+  func validateReplicaCounts(of object: Value, _ fields: [String]) -> [FieldError] {
+    func count(_ field: String) -> Int64 { object.number("status", field) }
+    func error(_ field: String, _ rule: String) -> FieldError {
+      .invalid("status.\(field)", .integer(count(field)), rule)
+    }
+    var errors = (fields + ["unavailableReplicas", "observedGeneration"])
+      .filter { count($0) < 0 }.map { error($0, "must be greater than or equal to 0") }
+    for field in fields.dropFirst() where count(field) > count("replicas") {
+      errors.append(error(field, "cannot be greater than status.replicas"))
+    }
+    if fields.contains("availableReplicas"), count("availableReplicas") > count("readyReplicas") {
+      errors.append(error("availableReplicas", "cannot be greater than readyReplicas"))
+    }
+    return errors
+  }
+}

@@ -1,0 +1,129 @@
+public import APIMachinery
+public import Documents
+
+/// The behaviour of one kind: what generic code needs to create, update, delete, select and print its objects.
+///
+/// Every requirement but `kinds` has a default. To add a kind, add its schema (scripts/tables/README.md), write a
+/// strategy in the folder of its API group, and list it in `Strategies.all`.
+public protocol ResourceStrategy: Sendable {
+  /// The kinds that the strategy applies to, each with its group: `apps/Deployment`, `/Pod`.
+  var kinds: [String] { get }
+
+  // MARK: Create and update
+
+  /// The syntax of `metadata.name`.
+  var nameRule: NameRules.Rule { get }
+  var generation: GenerationPolicy { get }
+  /// Whether a PUT creates an object that does not exist.
+  var allowsCreateOnUpdate: Bool { get }
+  /// Whether a PUT may omit `metadata.resourceVersion`.
+  var allowsUnconditionalUpdate: Bool { get }
+  /// Whether a new object may bring its own status, although the kind has a `status` subresource.
+  var keepsStatusOnCreate: Bool { get }
+  /// Whether writes allocate and release ClusterIPs and NodePorts.
+  var allocatesAddresses: Bool { get }
+  /// The path of the template from which a controller creates Pods or Jobs.
+  var podTemplatePath: [String]? { get }
+  /// Whether updates may change that template in general.
+  var hasMutableTemplate: Bool { get }
+  /// Converts write-only input fields to their stored form.
+  func normalize(_ object: Value) -> Value
+  /// Sets the metadata that follows from the name, before admission.
+  func defaultMetadata(of object: Value) -> Value
+  /// Sets server-owned fields of a new object, after defaulting and mutating admission.
+  func prepareForCreate(_ object: inout Value.Object, now: Value)
+  /// Sets or restores server-owned fields of an updated object, after defaulting and mutating admission.
+  func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value)
+  /// Keeps list elements that the server added, when an imported manifest replaces the whole list.
+  func keepUnlistedElements(in object: inout Value.Object, of old: Value)
+
+  // MARK: Defaults and validation of schema types
+  //
+  // These tables apply wherever a type occurs. The rules for `core.v1.PodSpec` also apply to a Deployment's template.
+
+  var defaults: DefaultValues { get }
+  var computedDefaults: DefaultFunctions { get }
+  var fieldRules: FieldRules { get }
+  var typeRules: TypeChecks { get }
+
+  // MARK: Validation of whole objects
+
+  var immutableFields: [ImmutableField] { get }
+  /// Errors in fields with this prefix are ignored on update, if the stored object has them too.
+  var ratchetedFieldPrefix: String? { get }
+  /// The group that `Invalid` errors name; nil for the group of the request.
+  var errorGroup: String? { get }
+  /// Returns the forbidden changes that `immutableFields` cannot express. Both objects have their defaults.
+  func validateUpdate(from old: Value, to new: Value) -> [FieldError]
+  /// Validates a write to the `status` subresource.
+  func validateStatus(of object: Value) -> [FieldError]
+  /// Validates embedded data, such as PEM blocks. It runs only for an object without other errors.
+  func validateContent(of new: Value, replacing old: Value?, subresource: String?) -> [FieldError]
+
+  // MARK: Warnings
+
+  /// Where the object's name appears in DNS, for the warning that it is not a DNS label.
+  var useOfNameInDNS: String? { get }
+  /// Whether `warnings` also runs for updates that change neither `spec` nor `metadata`.
+  var warnsOnEveryUpdate: Bool { get }
+  func warnings(for object: Value, isNew: Bool) -> [String]
+
+  // MARK: Subresources
+
+  /// Returns the fields that a write cannot change; nil for the usual ones, `status` or `spec`.
+  /// - Parameter subresource: empty for the object itself.
+  func resetFields(for subresource: String) -> [[String]]?
+  /// Applies a write to a subresource; nil for the generic handling of `status` and `scale`.
+  func merge(_ subresource: String, of proposed: Value, into old: Value, now: Value) -> Value?
+  /// Returns the fields of `spec` that are immutable except through this subresource.
+  func specFields(writtenBy subresource: String) -> [String]
+  func validate(_ subresource: String, from old: Value, to new: Value) -> [FieldError]
+
+  // MARK: Deletion
+
+  /// Whether a DELETE responds with the object instead of a `Status`.
+  var returnsDeletedObject: Bool { get }
+  /// Whether the garbage collector follows the kind. If not, propagation policies add no finalizer.
+  var isGarbageCollected: Bool { get }
+  /// Returns why the object with this name must never be deleted.
+  func deletionDenial(name: String) -> String?
+  /// Whether finalizers outside `metadata.finalizers` hold back the deletion.
+  func hasOwnFinalizers(_ object: Value) -> Bool
+  func deletion(of object: Value, _ context: DeletionContext) -> Deletion
+
+  // MARK: Reads
+
+  /// Returns the field selectors besides `metadata.name` and `metadata.namespace`.
+  func selectableFields(in apiVersion: String) -> [String: SelectableField]?
+  func unsupportedSelectorMessage(_ name: String) -> String
+  /// The table cells by column name. The schema lists the columns.
+  var cells: [String: Cell] { get }
+  /// Whether table rows carry the condition `Completed`.
+  var marksCompletedRows: Bool { get }
+}
+
+/// Constant defaults by field. The keys of these tables are short names of schema types, separated by spaces.
+public typealias DefaultValues = KeyValuePairs<String, Value.Object>
+/// Defaults that depend on other fields, and the removal of fields whose feature gates are off by default.
+public typealias DefaultFunctions = KeyValuePairs<
+  String, @Sendable (inout Value.Object, DefaultingRoot) -> Void
+>
+/// Validation of single fields. Required strings and enumerations need no entry: the schema has them.
+public typealias FieldRules = KeyValuePairs<String, [String: FieldRule]>
+/// Validation that involves several fields of a type.
+public typealias TypeChecks = KeyValuePairs<String, @Sendable (inout RuleChecker, Value) -> Void>
+
+/// The object that is being defaulted. Some defaults apply to a Pod or a Job, but not to a template of one.
+public enum DefaultingRoot: Sendable {
+  case pod, job, other
+}
+
+/// How the server maintains `metadata.generation`.
+public enum GenerationPolicy: Sendable {
+  case unset
+  /// It is always 1.
+  case constant
+  /// It grows with every change outside `metadata` and `status`.
+  case countsChanges
+  case countsChangesAndAnnotations
+}

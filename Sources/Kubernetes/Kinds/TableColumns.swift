@@ -1,0 +1,57 @@
+public import APIMachinery
+internal import Documents
+
+/// The columns of the table that lists a resource.
+public enum TableColumns {
+  /// The columns of a version, or else of the one that is preferred, or of another that says some.
+  public static func definitions(
+    _ type: ResourceType, version: String? = nil
+  ) -> [ResourceColumn] {
+    let said =
+      version.map { type.columns[$0] } ?? type.versions.lazy.compactMap { type.columns[$0] }.first
+    let name = ResourceColumn(name: "Name", kind: .string, format: "name")
+    let age = ResourceColumn(
+      name: "Age", kind: .date, jsonPath: type.isCustom ? ".metadata.creationTimestamp" : nil)
+    return type.isCustom ? [name] + (said ?? [age]) : said ?? [name, age]
+  }
+
+  /// What stands in a column.
+  public static func cell(of column: ResourceColumn, _ type: ResourceType) -> Cell {
+    if let path = column.jsonPath { return customCell(path, column.kind) }
+    // What the schema has and this program does not know how to fill is said to be unknown; a test holds that
+    // there is no such column.
+    return builtInCell(column.name, of: type) ?? { _, _ in Cells.unknown }
+  }
+
+  /// Returns the cell of a built-in kind's column; nil if no strategy fills it.
+  public static func builtInCell(_ title: String, of type: ResourceType) -> Cell? {
+    if let cell = type.strategy.cells[title] { return cell }
+    return switch title {
+    case "Name": { object, _ in object.text("metadata", "name") }
+    case "Age": { object, context in context.age(object[path: "metadata", "creationTimestamp"]) }
+    case "Created At": { object, _ in object.text("metadata", "creationTimestamp") }
+    default: nil
+    }
+  }
+
+  /// The cell of a column that a definition describes; empty where the object has nothing.
+  private static func customCell(_ path: String, _ kind: ResourceColumn.Kind) -> Cell {
+    guard let path = try? JSONPath(relaxed: path) else { return { _, _ in "" } }
+    return { object, context in
+      guard let found = try? path.find(object).first?.first else { return "" }
+      switch (kind, found) {
+      case (_, .null): return ""
+      case (.date, .string(let text)):
+        guard Timestamp.seconds(text) != nil else { return "<invalid>" }
+        return context.age(found)
+      case (.integer, .number(let number)):
+        return Int64(exactly: number.rounded(.towardZero)).map(String.init) ?? ""
+      case (.integer, .integer), (.number, .integer), (.number, .number), (.boolean, .bool):
+        return GoText.text(found)
+      case (.string, .array), (.string, .object): return found.jsonText
+      case (.string, _): return GoText.text(found)
+      default: return ""
+      }
+    }
+  }
+}

@@ -1,0 +1,281 @@
+public import APIMachinery
+public import Documents
+internal import Kinds
+public import Primitives
+public import Requests
+public import Serialization
+
+/// The addresses and ports that services of a cluster may have, and those that are taken.
+///
+/// Whoever holds the store keeps it, and lets one service at a time take something: a plan only picks what is free.
+public struct ServiceAllocator: Sendable {
+  /// Addresses that services may have.
+  struct AddressRange: Sendable {
+    /// In CIDR notation.
+    let text: String
+    let range: IPRange
+    /// Where a kube-apiserver records what is taken.
+    let key: Bytes
+    var taken = AllocationBitmap()
+  }
+
+  /// One range of IPv4 or IPv6, or one of each. The first is the usual one.
+  private(set) var ranges: [AddressRange] = []
+  /// The ports of nodes that lead to services.
+  public let ports: ClosedRange<Int64>
+  private(set) var recordedPorts = AllocationBitmap()
+  /// The addresses of all services, each written in its one way.
+  public private(set) var takenAddresses: Set<String> = []
+  /// The ports of nodes that all services have.
+  public private(set) var takenPorts: Set<Int64> = []
+  /// What IPAddress objects say of addresses.
+  var addressNotes: [String: AddressNote] = [:]
+  /// What the records that `rangeKeys` names must still be like when a service takes something.
+  public var rangeStates: [Bytes: RecordState] = [:]
+
+  /// A network in which nothing is taken yet.
+  /// - Parameter ranges: one of IPv4 or IPv6, or one of each, in CIDR notation.
+  public init(ranges: [String], ports: ClosedRange<Int64> = 30_000...32_767) {
+    self.ports = ports
+    for (key, text) in zip(Self.addressKeys, ranges) {
+      guard let range = IPRange(text) else { continue }
+      self.ranges.append(AddressRange(text: text, range: range, key: key))
+    }
+  }
+
+  /// Counts what a service has as taken.
+  public mutating func take(_ claims: ServiceAllocations) {
+    for text in claims.addresses where takenAddresses.insert(text).inserted {
+      guard let address = IPAddress(text) else { continue }
+      for index in ranges.indices {
+        if let place = ranges[index].place(of: address) { ranges[index].taken.insert(place) }
+      }
+    }
+    for port in claims.ports where takenPorts.insert(port).inserted && ports.contains(port) {
+      recordedPorts.insert(Int(port - ports.lowerBound))
+    }
+  }
+
+  /// Counts as free again what no service has any more.
+  public mutating func release(_ claims: ServiceAllocations) {
+    for text in claims.addresses where takenAddresses.remove(text) != nil {
+      guard let address = IPAddress(text) else { continue }
+      for index in ranges.indices {
+        if let place = ranges[index].place(of: address) { ranges[index].taken.remove(place) }
+      }
+    }
+    for port in claims.ports where takenPorts.remove(port) != nil && ports.contains(port) {
+      recordedPorts.remove(Int(port - ports.lowerBound))
+    }
+  }
+
+  /// Addresses from which one is given out, as long as most of them are free: no cluster has many more services, and the
+  /// records stay short.
+  private static let addressesMin = 1 << 12
+
+  // MARK: Services
+
+  /// Gives a service what it needs and does not name.
+  /// - Parameter old: the service that it replaces; nil if it is new.
+  /// - Returns: what it names and cannot have.
+  /// - Throws: if nothing is left to give, or the port for its health check is not to be had.
+  public func complete(
+    _ object: inout Value, replacing old: Value?, _ target: WriteTarget
+  ) throws(APIError) -> [FieldError] {
+    guard case .object(var spec)? = object["spec"],
+      spec["type"] != "ExternalName"
+    else { return [] }
+    var errors: [FieldError] = []
+    if spec["clusterIP"] != "None" {
+      errors = try addAddresses(to: &spec, old?["spec"], target)
+    }
+    if errors.isEmpty, spec["type"] == "NodePort" || spec["type"] == "LoadBalancer" {
+      errors = try addPorts(to: &spec, old?["spec"], target.stamp)
+    }
+    object = object.with("spec", .object(spec))
+    return errors
+  }
+
+  private func addAddresses(
+    to spec: inout Value.Object, _ old: Value?, _ target: WriteTarget
+  ) throws(APIError) -> [FieldError] {
+    let known = ranges.map(\.range)
+    var families = (spec["ipFamilies"]?.elements ?? []).compactMap(\.text)
+    var addresses = (spec["clusterIPs"]?.elements ?? []).filter { $0 != "" }
+    // The rules refuse such a service, and a list may be long: others wait for their addresses meanwhile.
+    if families.count > 2 || addresses.count > 2 { return [] }
+    let policy = spec["ipFamilyPolicy"]
+    // What is stored already stays as it is.
+    let isSettled = old?["ipFamilies"] == spec["ipFamilies"] && old?["ipFamilyPolicy"] == policy
+    if known.count == 1, policy == "RequireDualStack", !isSettled {
+      return [
+        .invalid(
+          "spec.ipFamilyPolicy", policy, "this cluster is not configured for dual-stack services")
+      ]
+    }
+    if known.count > 1, policy == "PreferDualStack" || policy == "RequireDualStack" {
+      families += known.map(Self.family).filter { !families.contains($0) }
+    } else if spec["clusterIP"] == nil, old == nil, families == ["IPv4"], let first = known.first {
+      families = [Self.family(first)]
+    }
+    var errors: [FieldError] = []
+    for address in addresses where !(old?.list("clusterIPs").contains(address) ?? false) {
+      let text = address.text ?? ""
+      guard let number = IPAddress(text) else { continue }
+      let isInside = known.contains { Self.isForServices(number, in: $0) }
+      if isInside, !isTaken(number.text, for: target) { continue }
+      errors.append(
+        .invalid(
+          "spec.clusterIPs", .array(addresses),
+          "failed to allocate IP \(text): "
+            + (isInside
+              ? "provided IP is already allocated"
+              : "the provided network does not match the current range")))
+    }
+    if !errors.isEmpty { return errors }
+    for (index, family) in families.enumerated().dropFirst(addresses.count) {
+      guard let range = known.first(where: { Self.family($0) == family }) else {
+        if isSettled { continue }
+        let field = "spec.ipFamilies[\(index)]"
+        errors.append(.invalid(field, .string(family), "not configured on this cluster"))
+        continue
+      }
+      guard let address = freeAddress(in: range, target) else {
+        throw .internalError("failed to allocate a serviceIP: range is full")
+      }
+      addresses.append(.string(address))
+    }
+    spec["ipFamilies"] = .array(families.map(Value.string))
+    spec["clusterIPs"] = addresses.isEmpty ? nil : .array(addresses)
+    spec["clusterIP"] = addresses.first
+    return errors
+  }
+
+  private func addPorts(
+    to spec: inout Value.Object, _ old: Value?, _ stamp: RequestStamp
+  ) throws(APIError) -> [FieldError] {
+    func named(_ port: Value?) -> Int64? { port?.integerValue.flatMap { $0 == 0 ? nil : $0 } }
+    let wanted = spec["ports"]?.elements ?? []
+    let pairs = wanted.compactMap { port in named(port["nodePort"]).map { (port.port, $0) } }
+    let present = Set((old?.list("ports") ?? []).compactMap { named($0["nodePort"]) })
+    // TCP and UDP of one port of a new service are reached at one port of the nodes.
+    var shared = old == nil ? Dictionary(pairs) { first, _ in first } : [:]
+    var reserved = Set(pairs.map(\.1))
+    if let port = named(spec["healthCheckNodePort"]) { reserved.insert(port) }
+    /// What the service takes, and for which of its ports.
+    var taken: [Int64: Int64] = [:]
+    func errorMessage(about port: Int64) -> String? {
+      if !ports.contains(port) {
+        return "provided port is not in the valid range. The range of valid ports is "
+          + Self.text(ports)
+      }
+      let isTaken = takenPorts.contains(port) || taken[port] != nil
+      return isTaken ? "provided port is already allocated" : nil
+    }
+
+    var errors: [FieldError] = []
+    var completed: [Value] = []
+    for (index, port) in wanted.enumerated() {
+      let own = named(port["nodePort"])
+      if own == nil, spec["type"] != "NodePort", spec["allocateLoadBalancerNodePorts"] == false {
+        completed.append(port)
+        continue
+      }
+      let given = own ?? shared[port.port]
+      guard let number = given ?? freePort(stamp, without: reserved) else {
+        throw .internalError("failed to allocate a nodePort: range is full")
+      }
+      completed.append(port.with("nodePort", .integer(number)))
+      if given != nil, present.contains(number) || taken[number] == port.port { continue }
+      if given != nil, let errorMessage = errorMessage(about: number) {
+        errors.append(.invalid("spec.ports[\(index)].nodePort", .integer(number), errorMessage))
+      }
+      taken[number] = port.port
+      reserved.insert(number)
+      if old == nil, shared[port.port] == nil { shared[port.port] = number }
+    }
+    if !completed.isEmpty { spec["ports"] = .array(completed) }
+    if !errors.isEmpty || !Value.object(spec).hasHealthCheckPort { return errors }
+    if let port = named(spec["healthCheckNodePort"]) {
+      if old?.hasHealthCheckPort != true, let errorMessage = errorMessage(about: port) {
+        throw .internalError(
+          "failed to allocate requested HealthCheck NodePort \(port): \(errorMessage)")
+      }
+    } else if let free = freePort(stamp, without: reserved) {
+      spec["healthCheckNodePort"] = .integer(free)
+    } else {
+      throw .internalError("failed to allocate a HealthCheck NodePort 0: range is full")
+    }
+    return []
+  }
+
+  // MARK: What is free
+
+  private static func family(_ range: IPRange) -> String {
+    range.address.isVersion6 ? "IPv6" : "IPv4"
+  }
+
+  static func contains(_ range: IPRange, _ address: IPAddress) -> Bool {
+    let rest = UInt128(range.address.bitCount - range.length)
+    return range.address.isVersion6 == address.isVersion6
+      && (rest == 128 || range.address.bits >> rest == address.bits >> rest)
+  }
+
+  /// Whether a service may have an address of a range: its first one is the range's own, and the last one of IPv4 speaks to
+  /// all.
+  private static func isForServices(_ address: IPAddress, in range: IPRange) -> Bool {
+    guard contains(range, address) else { return false }
+    let places = (UInt128(1) << (range.address.bitCount - range.length)) &- 1
+    let place = address.bits & places
+    return place != 0 && (address.isVersion6 || place != places)
+  }
+
+  /// The first free address behind a random one, so that an address is not soon another service's. The range's own address
+  /// and its last one belong to nobody.
+  private func freeAddress(in range: IPRange, _ target: WriteTarget) -> String? {
+    let rest = range.address.bitCount - range.length
+    let wanted = max(Self.addressesMin, 4 * takenAddresses.count)
+    let count = rest > 30 ? wanted : min(wanted, 1 << rest)
+    guard count > 2 else { return nil }
+    func free(_ isFree: (String) -> Bool) -> String? {
+      Self.free(of: count - 2, reserving: 16, atMost: 256, target.stamp) { place in
+        var address = range.address
+        address.bits += 1 + UInt128(place)
+        let text = address.text
+        return isFree(text) ? text : nil
+      }
+    }
+    // Where the service of an address is gone, a kube-apiserver may be about to delete the address's object.
+    return free { addressNotes[$0] == nil && !takenAddresses.contains($0) }
+      ?? free { !isTaken($0, for: target) }
+  }
+
+  private func freePort(_ stamp: RequestStamp, without reserved: Set<Int64>) -> Int64? {
+    Self.free(of: ports.count, reserving: 32, atMost: 128, stamp) { place in
+      let port = ports.lowerBound + Int64(place)
+      return takenPorts.contains(port) || reserved.contains(port) ? nil : port
+    }
+  }
+
+  /// What is at a free place: at one of the first places only if all others are taken, since people choose from those
+  /// themselves (https://kubernetes.io/docs/concepts/services-networking/cluster-ip-allocation).
+  /// - Parameter share: one in so many places is left to people.
+  /// - Parameter find: nil if the place is taken.
+  private static func free<Found>(
+    of count: Int, reserving share: Int, atMost most: Int, _ stamp: RequestStamp,
+    _ find: (Int) -> Found?
+  ) -> Found? {
+    let reserved = count <= 16 ? 0 : min(max(16, count / share), most)
+    let others = count - reserved
+    let start = Int(truncatingIfNeeded: (stamp.random >> 32) % UInt128(others))
+    for offset in 0..<others {
+      if let found = find(reserved + (start + offset) % others) { return found }
+    }
+    return (0..<reserved).lazy.compactMap(find).first
+  }
+}
+
+extension Value {
+  /// The number of a service's port.
+  fileprivate var port: Int64 { self["port"]?.integerValue ?? 0 }
+}
