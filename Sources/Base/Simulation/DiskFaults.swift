@@ -6,7 +6,7 @@ public struct DiskFault: Hashable, Sendable {
     /// Only that call fails.
     case once
     /// That call and all that follow fail.
-    case forGood
+    case permanent
   }
 
   public enum Kind: Hashable, Sendable {
@@ -47,7 +47,7 @@ public struct DiskFault: Hashable, Sendable {
 
   /// Kills the process before its `number`th write or sync, from 1.
   public static func kill(beforeWriteOrSync number: Int) -> DiskFault {
-    DiskFault(call: number, duration: .forGood, kind: .kill, counting: .writesAndSyncs)
+    DiskFault(call: number, duration: .permanent, kind: .kill, counting: .writesAndSyncs)
   }
 
   var endsProcess: Bool { kind == .powerLoss || kind == .kill }

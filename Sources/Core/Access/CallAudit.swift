@@ -24,11 +24,11 @@ public struct AuditedCall: Sendable {
 public protocol CallAudit: Sendable {
   /// Records the start of a call. Must not block.
   /// - Returns: the object that records the response, or nil if the call is not audited.
-  func begin(_ call: AuditedCall) -> (any AuditedAnswer)?
+  func begin(_ call: AuditedCall) -> (any AuditedResponse)?
 }
 
 /// Records the response of an audited call. Releasing this object marks the response as complete.
-public protocol AuditedAnswer: AnyObject, Sendable {
+public protocol AuditedResponse: AnyObject, Sendable {
   /// Records the end of a response, or the start of a long-running one.
   /// - Parameter code: the equivalent HTTP status code.
   /// - Parameter message: why the call was rejected, or empty.

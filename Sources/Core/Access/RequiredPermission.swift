@@ -8,12 +8,12 @@ public struct Caller: Hashable, Sendable {
   /// embedded in a token.
   public var revision: AuthRevision
   /// The key range that an external authorizer checked before the request was proposed to the log, if any.
-  public var decidedKeys: KeyRange?
+  public var preauthorizedKeys: KeyRange?
 
-  public init(user: AccessName, revision: AuthRevision, decidedKeys: KeyRange? = nil) {
+  public init(user: AccessName, revision: AuthRevision, preauthorizedKeys: KeyRange? = nil) {
     self.user = user
     self.revision = revision
-    self.decidedKeys = decidedKeys
+    self.preauthorizedKeys = preauthorizedKeys
   }
 }
 

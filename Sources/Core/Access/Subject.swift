@@ -10,7 +10,7 @@ public struct Subject: Sendable {
   /// Which operations on `RootKeys` require root. Checks during log apply do not use this protection.
   public var rootKeys = RootKeys.Protection.none
   /// Replaces etcd permissions for its key range.
-  private var authority: (any KeyAuthority)?
+  private var authority: (any KeyAuthorizer)?
 
   init(caller: Caller?, grants: EffectivePermissions?, revision: AuthRevision?) {
     self.caller = caller
@@ -19,7 +19,7 @@ public struct Subject: Sendable {
   }
 
   /// Returns a copy that uses the external authorizer for that authorizer's key range.
-  public func held(to authority: any KeyAuthority) -> Subject {
+  public func held(to authority: any KeyAuthorizer) -> Subject {
     var subject = self
     subject.authority = authority
     return subject
@@ -42,7 +42,7 @@ public struct Subject: Sendable {
   ///   release apply log entries with exactly this check. Code that accepts client credentials must also check
   ///   `isOutdated`.
   public func check(_ demand: RequiredPermission) throws(AccessError) {
-    guard let others = authority?.keys ?? caller?.decidedKeys,
+    guard let others = authority?.keys ?? caller?.preauthorizedKeys,
       case .keys(let use, let keys) = demand, !(grants?.isRoot ?? false)
     else { return try checkPermissions(demand) }
     let (inside, outside) = keys.divided(by: others)
@@ -60,7 +60,7 @@ public struct Subject: Sendable {
     }
     guard let grants else {
       // The external authorizer may accept callers that are not etcd users.
-      if demand == .login, hasKeyAuthorizer || caller.decidedKeys != nil { return }
+      if demand == .login, hasKeyAuthorizer || caller.preauthorizedKeys != nil { return }
       throw .permissionDenied
     }
     if grants.isRoot { return }

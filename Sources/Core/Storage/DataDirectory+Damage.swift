@@ -27,13 +27,13 @@ extension DataDirectory {
   // MARK: The member list
 
   /// Saves a copy of the member list if it has changed.
-  public func noteCluster(_ cluster: ClusterState) throws(StorageError) {
-    if cluster.members.isEmpty || notedCluster() == cluster { return }
+  public func saveCluster(_ cluster: ClusterState) throws(StorageError) {
+    if cluster.members.isEmpty || savedCluster() == cluster { return }
     try write(cluster, to: Self.clusterName)
   }
 
   /// Returns the saved member list, or nil if it is missing or unreadable.
-  public func notedCluster() -> ClusterState? { try? read(Self.clusterName) }
+  public func savedCluster() -> ClusterState? { try? read(Self.clusterName) }
 
   // MARK: Reinitialization
 
@@ -152,7 +152,7 @@ extension DataDirectory {
   public func note(startOf replica: Replica) {
     if !replica.isRecovering { removeDamaged() }
     // A disk that is full must not keep a member from starting.
-    try? noteCluster(replica.cluster)
+    try? saveCluster(replica.cluster)
   }
 
   // MARK: Files

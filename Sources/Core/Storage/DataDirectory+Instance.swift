@@ -13,7 +13,7 @@ extension DataDirectory {
   /// directory of an earlier release has none, and gets a new one.
   public func instance() throws(StorageError) -> MemberInstance {
     if let instance = try readInstance() { return instance }
-    let recorded = try identity().flatMap { notedCluster()?.member($0.member)?.instance }
+    let recorded = try identity().flatMap { savedCluster()?.member($0.member)?.instance }
     do throws(FileError) {
       // During a repair, the member list describes the data that was moved aside.
       let isRepairing = try files.exists(damagedPath)

@@ -125,7 +125,7 @@ extension IncomingRaftSnapshot {
   ///
   /// - Returns: the new replica, which must be started, and the name of the engine that is no longer in use.
   /// - Throws: `StorageError`, `StoreError` or `ReplicaError`. The member's next start completes the switch.
-  public func takePlace(of replica: Replica) throws -> (replica: Replica, lastEngine: String) {
+  public func install(replacing replica: Replica) throws -> (replica: Replica, lastEngine: String) {
     guard let engine else { throw Refusal.incomplete }
     let last = try engines.currentName()
     try engines.makeCurrent(name)

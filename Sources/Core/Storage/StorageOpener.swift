@@ -42,7 +42,7 @@ public struct StorageOpener {
     /// A torn write at the end of the log was truncated. Nothing in it had been acknowledged.
     case tornTail(TornTail)
     /// The member is being reinitialized. Its old data is kept in the named directory.
-    case beginsAnew(Damage, kept: String)
+    case reinitializing(Damage, kept: String)
   }
 
   /// Starts a log scan, on another thread or inline.
@@ -84,7 +84,7 @@ public struct StorageOpener {
   private let directory: DataDirectory
   private let member: MemberID
   /// Whether corrupt data may be recovered from other members.
-  public var mayAskOthers = true
+  public var canRecoverFromPeers = true
   /// The file system through which the log is accessed.
   public var logFiles: any FileSystem
   public var storeConfiguration: (any Engine) -> StoreConfiguration = { _ in StoreConfiguration() }
@@ -113,7 +113,7 @@ public struct StorageOpener {
   private func openOrRepair() throws(StorageError) -> (Store, WriteAheadLog) {
     do throws(Failure) { return try attempt() } catch {
       guard let damage = error.damage else { throw error.refusal }
-      try reinitialize(damage, error.refusal, error.cluster ?? directory.notedCluster())
+      try reinitialize(damage, error.refusal, error.cluster ?? directory.savedCluster())
     }
     do throws(Failure) { return try attempt() } catch { throw error.refusal }
   }
@@ -223,13 +223,13 @@ public struct StorageOpener {
   ) throws(StorageError) {
     // A member that is alone, or is being forced into a new cluster, cannot recover from others.
     let isAlone = cluster.map { $0.members.map(\.id) == [member] } ?? false
-    if !mayAskOthers || isAlone { throw refusal }
+    if !canRecoverFromPeers || isAlone { throw refusal }
     switch DamageRepair.repair(for: member, in: cluster) {
     case .refuse(let advice): throw .damaged(reason: "\(refusal); \(advice)")
-    case .askOthers: break
+    case .recoverFromPeers: break
     }
     guard let cluster else { throw refusal }
-    notify(.beginsAnew(damage, kept: directory.damagedPath))
+    notify(.reinitializing(damage, kept: directory.damagedPath))
     try directory.reinitialize(cluster)
   }
 

@@ -20,12 +20,12 @@ public struct LogConfiguration: Hashable, Sendable {
   #endif
 
   /// The segment size in production.
-  public static let usualSegmentBytes = 64 * 1024 * 1024
+  public static let defaultSegmentBytes = 64 * 1024 * 1024
 
   /// The defaults are those of production. The salt has no default, because a missing salt would go unnoticed until a
   /// client stored a forged record.
   public init(
-    segmentBytes: Int = Self.usualSegmentBytes, batchBytes: Int = LogLimits.logBatchBytes,
+    segmentBytes: Int = Self.defaultSegmentBytes, batchBytes: Int = LogLimits.logBatchBytes,
     spareSegments: Int = 2, salt: UInt64, keepsMarks: Bool = true
   ) {
     self.segmentBytes = segmentBytes

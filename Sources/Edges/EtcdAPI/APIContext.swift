@@ -56,7 +56,7 @@ final class APIContext: Sendable {
 
   init(
     member: Member, configuration: APIConfiguration, authenticator: Authenticator,
-    rules: (any KeyAuthoritySource)?
+    rules: (any KeyAuthorizerSource)?
   ) {
     self.member = member
     self.configuration = configuration
@@ -139,7 +139,7 @@ final class APIContext: Sendable {
     _ command: Command, by author: CommandAuthor, for call: ServerCall,
     _ completion: @escaping @Sendable (CommandResult) -> Void
   ) {
-    member.propose(command, by: author, mayTurnHere: call.isAlone) { result, steps in
+    member.propose(command, by: author, allowsInline: call.isAlone) { result, steps in
       call.execute {
         if let steps { self.noteDuration(of: call, steps) }
         switch result {
@@ -153,7 +153,7 @@ final class APIContext: Sendable {
   /// Runs `body` on the call's event loop once all previously acknowledged writes are visible (a linearizable read).
   func afterReadBarrier(for call: ServerCall, _ body: @escaping @Sendable () -> Void) {
     // A single voter needs no ReadIndex round, so stay on the event loop.
-    if member.servesReadsAlone { return body() }
+    if member.servesReadsLocally { return body() }
     if member.isLearner { return call.finish(.notForLearner) }
     member.linearizableRead { result in
       call.execute {
@@ -186,7 +186,7 @@ final class APIContext: Sendable {
 
   /// Runs `body` on a reader thread. Fails the call if the queue is full or the server is stopping.
   ///
-  /// The flags select `Member.runLongRead`, `runBulkRead` or `runOwedRead`.
+  /// The flags select `Member.runLongRead`, `runBulkRead` or `runWriteResultRead`.
   func onReaderThread(
     for call: ServerCall, isLong: Bool = false, isBulk: Bool = false, isOwed: Bool = false,
     _ body: @escaping @Sendable () -> Void
@@ -198,7 +198,7 @@ final class APIContext: Sendable {
     }
     let isTaken =
       isOwed
-      ? member.runOwedRead(read, isLong: isLong, isBulk: isBulk)
+      ? member.runWriteResultRead(read, isLong: isLong, isBulk: isBulk)
       : isLong
         ? member.runLongRead(read) : isBulk ? member.runBulkRead(read) : member.runRead(read)
     if isTaken { return }

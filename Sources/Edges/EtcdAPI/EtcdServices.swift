@@ -18,7 +18,7 @@ public struct EtcdServices: Sendable {
   /// - Parameter rules: RBAC rules that replace etcd's permissions for some keys.
   public init(
     member: Member, configuration: APIConfiguration, authenticator: Authenticator,
-    rules: (any KeyAuthoritySource)? = nil, metrics: MetricRegistry, transport: TransportMetrics
+    rules: (any KeyAuthorizerSource)? = nil, metrics: MetricRegistry, transport: TransportMetrics
   ) {
     let context = APIContext(
       member: member, configuration: configuration, authenticator: authenticator, rules: rules)

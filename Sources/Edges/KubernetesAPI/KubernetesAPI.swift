@@ -57,7 +57,7 @@ public struct KubernetesAPI: HTTPHandler {
   }
 
   /// What a client is told whose object is longer than any may be: what a server needs that reads no such body.
-  public static var longBodyAnswer: (contentType: String, body: Bytes) {
+  public static var bodyTooLargeResponse: (contentType: String, body: Bytes) {
     let form = ResponseFormat(.json)
     return (
       form.contentType, APIError.tooLarge(bytesMax: KubernetesLimits.objectBodyBytes).answer(form)

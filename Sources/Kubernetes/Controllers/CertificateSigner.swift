@@ -66,7 +66,7 @@ struct CertificateSigner: ObjectController {
     }
     do throws(CertificateError) {
       // Those that the user had before may have been revoked.
-      let begin = revocations?.earliestBegin(of: request.commonName ?? "") ?? 0
+      let begin = revocations?.minNotBefore(of: request.commonName ?? "") ?? 0
       let seconds = object.number("spec", "expirationSeconds", or: Self.usualSeconds)
       let certificate = try CertificateIssuer.issue(
         request, for: signer.usage,

@@ -1,10 +1,9 @@
-public import Member
-public import SnapshotFile
-
 internal import Environment
 internal import Identity
 internal import LinuxEnvironment
+public import Member
 internal import Primitives
+public import SnapshotFile
 
 extension RestoreSource {
   /// Reads all acknowledged writes from an etcd data directory: the database, followed by the log entries that etcd
@@ -15,7 +14,7 @@ extension RestoreSource {
     try self.init(directory.reader)
     let entropy = LinuxEntropy()
     replay = { body in
-      try directory.forEachMissing { entry in
+      try directory.forEachUnappliedEntry { entry in
         guard entry.kind == .request, !entry.data.isEmpty else { return true }
         let request: InternalRequest
         do throws(DecodingError) {

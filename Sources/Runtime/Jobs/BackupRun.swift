@@ -25,7 +25,7 @@ struct BackupRun {
     let folder = settings.backupFolder
     try folder.prepare()
     let isCurrent = catchUp()
-    guard member.hasState else {
+    guard member.hasData else {
       throw BackupFailure(description: "the member has no data yet, and waits for its cluster")
     }
     // Read the timeline before pinning: a backup must never carry a timeline that started after its data.

@@ -7,9 +7,9 @@ internal import Synchronization
 extension Member {
   /// Adds a member, which must then be started, and completes with the new member.
   ///
-  /// - Parameter gainsVote: whether the leader promotes the learner as soon as it has caught up.
+  /// - Parameter isAutoPromoted: whether the leader promotes the learner as soon as it has caught up.
   public func addMember(
-    peerURLs: [String], isLearner: Bool, gainsVote: Bool = false,
+    peerURLs: [String], isLearner: Bool, isAutoPromoted: Bool = false,
     by author: CommandAuthor = .unknown,
     completion: @escaping @Sendable (Result<ClusterMember, ProposalError>) -> Void
   ) {
@@ -18,7 +18,7 @@ extension Member {
       peerURLs: peerURLs, token: configuration.clusterToken + "\(entropy.next())")
     let member = ClusterMember(
       id: id, name: "", peerURLs: peerURLs, clientURLs: [], isLearner: isLearner,
-      gainsVote: gainsVote)
+      isAutoPromoted: isAutoPromoted)
     membership.add(member, by: author) { result in
       completion(result.map { members in members.first { $0.id == id } ?? member })
     }

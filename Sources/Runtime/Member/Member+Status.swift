@@ -67,7 +67,7 @@ extension Member {
 
   /// Whether `store` holds the cluster's data. A member without data must not serve its empty store before it has
   /// joined. Cost: one atomic load.
-  public var hasState: Bool { shared.hasState.load(ordering: .acquiring) }
+  public var hasData: Bool { shared.hasData.load(ordering: .acquiring) }
 
   /// Whether some calls must be rejected, because the member has no leader or no data, is a learner, or is quarantined.
   /// Cost: one atomic load.
@@ -87,10 +87,10 @@ extension Member {
   }
 
   /// Whether linearizable reads need no round trip to other members. Cost: one atomic load.
-  public var servesReadsAlone: Bool { shared.servesReads.load(ordering: .acquiring) }
+  public var servesReadsLocally: Bool { shared.servesReads.load(ordering: .acquiring) }
 
   /// Whether a snapshot that the leader sent is being installed.
-  public var isTakingState: Bool { shared.isTakingState.load(ordering: .relaxed) }
+  public var isInstallingSnapshot: Bool { shared.isInstallingSnapshot.load(ordering: .relaxed) }
 
   /// How long the log's syncs took.
   public var logSyncDurations: Histogram { logSyncs.histogram }
@@ -104,7 +104,7 @@ extension Member {
   }
 
   /// How long each batch of records took to write to the engine.
-  public var engineFeedDurations: Histogram { shared.engineFeeds }
+  public var engineWriteDurations: Histogram { shared.engineFeeds }
 
   public var compactionTimes: CompactionDurations { shared.compactions }
 

@@ -133,17 +133,17 @@ public final class Member: Sendable {
   /// `tooManyRequests`. Commands that add data also wait while the engine is far behind. Cost on the caller's thread:
   /// encoding and a lock.
   ///
-  /// With `mayTurnHere`, a small command may run inline on the caller's thread, which then blocks for the log's fsync.
+  /// With `allowsInline`, a small command may run inline on the caller's thread, which then blocks for the log's fsync.
   /// Use it only on a thread that is otherwise idle.
   ///
   /// The completion also gets the timings of each stage, unless the command was rejected before it reached the replica.
   public func propose(
     _ command: Command, by author: CommandAuthor = .unknown, timeout: Duration? = nil,
-    mayTurnHere: Bool = false,
+    allowsInline: Bool = false,
     completion: @escaping @Sendable (Result<CommandResult, ProposalError>, WriteTimings?) -> Void
   ) {
     let inlineRunner =
-      mayTurnHere && servesReadsAlone && command.isShort ? shared.inlineRunner : nil
+      allowsInline && servesReadsLocally && command.isShort ? shared.inlineRunner : nil
     Self.submit(
       command, by: author, at: clock.now(), within: timeout ?? configuration.requestTimeout,
       to: shared, here: inlineRunner, completion)
@@ -217,7 +217,7 @@ public final class Member: Sendable {
   public func linearizableRead(
     completion: @escaping @Sendable (Result<Void, ProposalError>) -> Void
   ) {
-    if servesReadsAlone { return completion(.success(())) }
+    if servesReadsLocally { return completion(.success(())) }
     if let refusal = shared.queue.add(read: completion) { return completion(.failure(refusal)) }
     if shared.awaitsReads.load(ordering: .acquiring) { return }
     if !shared.inlineRunner.runIteration(.reads) { shared.queue.signal() }
@@ -238,7 +238,7 @@ public final class Member: Sendable {
 
   /// Runs a read that builds the response to an applied write, even if the queue is full. Returns false only during
   /// shutdown.
-  public func runOwedRead(
+  public func runWriteResultRead(
     _ body: @escaping @Sendable () -> Void, isLong: Bool, isBulk: Bool
   ) -> Bool {
     readers.run(body, as: isLong ? .long : isBulk ? .bulk : .short, isOwed: true)
@@ -247,8 +247,8 @@ public final class Member: Sendable {
   // MARK: Leases
 
   /// Renews a lease, if this member can do so without contacting peers or writing to the log.
-  public func renewLeaseAtOnce(_ lease: LeaseID) -> SharedLessor.Renewal {
-    leases.renewAtOnce(lease, now: clock.now())
+  public func renewLeaseLocally(_ lease: LeaseID) -> SharedLessor.Renewal {
+    leases.renewDirectly(lease, now: clock.now())
   }
 
   /// Renews a lease, and completes with its TTL in seconds.
@@ -268,7 +268,7 @@ public final class Member: Sendable {
   /// Makes a linearizable read that waits for the replica thread, and so for a disk that hangs. It completes with nil on
   /// success.
   public func probeRead(completion: @escaping @Sendable (ProposalError?) -> Void) {
-    guard servesReadsAlone else {
+    guard servesReadsLocally else {
       return linearizableRead {
         if case .failure(let error) = $0 { completion(error) } else { completion(nil) }
       }

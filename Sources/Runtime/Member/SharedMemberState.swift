@@ -87,9 +87,9 @@ final class SharedMemberState: Sendable {
   /// Whether, since startup, the member has had a leader and applied everything that was committed at that time.
   let hasJoined = Atomic<Bool>(false)
   /// Whether the store holds the cluster's data, possibly stale, and is neither empty nor awaiting confirmation.
-  let hasState = Atomic<Bool>(false)
+  let hasData = Atomic<Bool>(false)
   /// Whether a snapshot from the leader is being installed.
-  let isTakingState = Atomic<Bool>(false)
+  let isInstallingSnapshot = Atomic<Bool>(false)
   /// Whether `Member.stop` has been called.
   let isStopping = Atomic<Bool>(false)
   /// Whether requests can be served, locally or through the leader.
@@ -137,11 +137,11 @@ final class SharedMemberState: Sendable {
     appliedIndex.store(replica.appliedIndex.rawValue, ordering: .relaxed)
     flushedIndex.store(replica.flushedIndex.rawValue, ordering: .relaxed)
     counters.expiredLeases.store(replica.expiredLeases, ordering: .relaxed)
-    servesReads.store(replica.servesReadsAlone, ordering: .releasing)
+    servesReads.store(replica.servesReadsLocally, ordering: .releasing)
     serves.store(replica.canServe, ordering: .releasing)
     isRestricted.store(
       replica.leader == .none || !replica.isVoter || replica.isRecovering
-        || !hasState.load(ordering: .relaxed) || isQuarantined.load(ordering: .acquiring),
+        || !hasData.load(ordering: .relaxed) || isQuarantined.load(ordering: .acquiring),
       ordering: .relaxed)
   }
 

@@ -56,7 +56,7 @@ final class Certificate {
       throw CertificateError("a certificate must be valid for a time")
     }
     let now = Int64(time(nil))
-    let begin = CertificateIssuer.begin(at: now, earliest: description.earliestBegin)
+    let begin = CertificateIssuer.begin(at: now, earliest: description.minNotBefore)
     var isDone = unsafe X509_set_version(pointer, 2) == 1
     isDone = isDone && setSerialNumber()
     isDone =

@@ -24,7 +24,7 @@ public struct CertificateDescription: Sendable, Hashable {
   /// Seconds from now until expiry.
   public var validSeconds: Int64
   /// The lower bound of notBefore, in Unix time. Otherwise notBefore is backdated a few minutes, for clock skew.
-  public var earliestBegin: Int64 = 0
+  public var minNotBefore: Int64 = 0
 
   /// - Parameter organization: the subject's organization; empty for none.
   public init(

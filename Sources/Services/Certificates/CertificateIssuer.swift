@@ -7,7 +7,7 @@ public import Primitives
 /// Cost: under a millisecond each, plus the time to get random numbers from the system.
 public enum CertificateIssuer {
   /// Creates a CA that can only sign leaf certificates.
-  public static func makeAuthority(
+  public static func makeCA(
     commonName: String, organization: String = "", validSeconds: Int64
   ) throws(CertificateError) -> CertifiedKey {
     let description = CertificateDescription(

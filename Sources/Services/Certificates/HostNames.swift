@@ -12,7 +12,7 @@ public enum HostNames {
 
   /// Returns whether a certificate has SANs of any type.
   /// - Parameter certificate: in DER.
-  public static func areStated(in certificate: Bytes) -> Bool {
+  public static func hasSANs(in certificate: Bytes) -> Bool {
     Certificate(der: certificate)?.hasAlternativeNames ?? false
   }
 }

@@ -13,7 +13,7 @@ public struct PeerCertificateRules: Sendable, Hashable {
   public var authorityFile: String
   /// An optional file of CRLs, PEM or DER. If set, every CA in a chain needs an unexpired CRL, so verification fails
   /// closed.
-  public var revocationFile: String?
+  public var crlFile: String?
   /// The allowed common names; empty allows any.
   public var commonNames: [String]
   /// Host names or IP addresses, one of which must be among the SANs; empty allows any.
@@ -22,11 +22,11 @@ public struct PeerCertificateRules: Sendable, Hashable {
   public var role: Role
 
   public init(
-    authorityFile: String, revocationFile: String? = nil, commonNames: [String] = [],
+    authorityFile: String, crlFile: String? = nil, commonNames: [String] = [],
     hostNames: [String] = [], role: Role = .client
   ) {
     self.authorityFile = authorityFile
-    self.revocationFile = revocationFile
+    self.crlFile = crlFile
     self.commonNames = commonNames
     self.hostNames = hostNames
     self.role = role
@@ -56,7 +56,7 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
       throw CertificateError(
         "\(rules.authorityFile) holds no CA certificates: \(LibraryError.last)")
     }
-    if let file = rules.revocationFile { try loadLists(file) }
+    if let file = rules.crlFile { try loadLists(file) }
   }
 
   deinit { unsafe X509_STORE_free(store) }
@@ -123,10 +123,10 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
   ///
   /// Expiry of a certificate or a CRL is not a reason, because a CRL that is renewed late must not close every
   /// connection at once.
-  public func withdrawal(of chain: [Bytes]) -> CertificateError? {
+  public func revocationError(of chain: [Bytes]) -> CertificateError? {
     let reason = withdrawalAlone(of: chain)
     guard let other, reason?.isForeign ?? false else { return reason }
-    return other.withdrawal(of: chain)
+    return other.revocationError(of: chain)
   }
 
   private func withdrawalAlone(of chain: [Bytes]) -> CertificateError? {
@@ -196,9 +196,9 @@ public final class PeerCertificateVerifier: @unchecked Sendable {
     case X509_V_ERR_INVALID_PURPOSE:
       return "is not good for \(rules.role == .client ? "clients" : "servers")"
     case X509_V_ERR_UNABLE_TO_GET_CRL:
-      return "cannot be checked: \(rules.revocationFile ?? "") has no list of \"\(details.issuer)\""
+      return "cannot be checked: \(rules.crlFile ?? "") has no list of \"\(details.issuer)\""
     case X509_V_ERR_CRL_HAS_EXPIRED:
-      return "cannot be checked: a list of revoked certificates in \(rules.revocationFile ?? "")"
+      return "cannot be checked: a list of revoked certificates in \(rules.crlFile ?? "")"
         + " has expired; replace it"
     case _ where Self.withdrawals.contains(code):
       return "is not trusted: \(details.distrust(authorityFile: rules.authorityFile))"

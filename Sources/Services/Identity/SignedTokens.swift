@@ -43,7 +43,7 @@ final class SignedTokens: Sendable {
   private let signer: SigningKey?
   private let keys: [SigningKey]
   private let clock: any Clock
-  private let verified = RememberedTokens<Verified>()
+  private let verified = TokenVerificationCache<Verified>()
 
   init(_ configuration: SignedTokenConfiguration, clock: any Clock) throws(IdentityError) {
     method = configuration.method

@@ -61,5 +61,5 @@ public final class SimpleTokens: Sendable {
   }
 
   /// Invalidates all tokens.
-  public func voidAll() { entries.withLock { $0.removeAll() } }
+  public func invalidateAll() { entries.withLock { $0.removeAll() } }
 }

@@ -85,7 +85,7 @@ final class EventLoopMailbox: @unchecked Sendable {
   private static let stepsPerFlush = 8
 
   /// Returns whether `steps` and the pending flushes use up the time slice. Event loop only.
-  func isTurnOver(after steps: Int) -> Bool {
+  func isTimeSliceExpired(after steps: Int) -> Bool {
     steps + touched.count * Self.stepsPerFlush >= Self.stepsPerSlice && eventLoop != nil
   }
 

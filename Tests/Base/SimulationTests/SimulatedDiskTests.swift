@@ -170,7 +170,7 @@ struct SimulatedDiskTests {
   func counting() throws {
     let disk = try disk()
     let file = try disk.open("/d/a", .create)
-    for duration in [DiskFault.Duration.once, .forGood] {
+    for duration in [DiskFault.Duration.once, .permanent] {
       disk.inject(DiskFault(call: 2, duration: duration, kind: .inputOutput))
       #expect(try file.size() == 0)
       #expect(throws: FileError.self) { _ = try file.size() }

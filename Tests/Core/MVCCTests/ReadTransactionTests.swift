@@ -19,7 +19,7 @@ struct ReadTransactionTests {
       configuration.recentRecordBytes = [0, 2_000, 1_000_000][writer.dice.below(3)]
       configuration.keysDeletedAtOnce = [0, 1_000][writer.dice.below(2)]
       if seed.isMultiple(of: 2) {
-        configuration.leftValueBytes = 1
+        configuration.minEvictedValueBytes = 1
         configuration.memoryBytes = 1_000
       }
       store = try Store(engine: MemoryEngine(), configuration: configuration)
@@ -103,7 +103,7 @@ struct ReadTransactionTests {
     try first.writeToEngine()
     var configuration = StoreConfiguration()
     configuration.wholeLoadBytes = 0
-    configuration.leftValueBytes = 1
+    configuration.minEvictedValueBytes = 1
     configuration.recentRecordBytes = 0
     configuration.rangeSliceRecords = 3
     return (try Store(engine: engine, configuration: configuration), engine)

@@ -179,12 +179,12 @@ struct StoreDeletionTests {
     var step = try Self.owing()
     try Self.fill(step)
     try step.store.writeToEngine()
-    let fed = step.store.fedIndex
+    let fed = step.store.engineIndex
     try step.delete("k", end: "l")
     _ = step.store.writeTombstones()
     try step.put("k200", "again")
     try step.store.writeToEngine()
-    #expect(step.store.fedIndex == fed)
+    #expect(step.store.engineIndex == fed)
     try step.reopen()
     #expect(step.store.appliedIndex == fed)
     #expect(try step.value("k200") == "v")

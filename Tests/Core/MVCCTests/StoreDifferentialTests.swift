@@ -37,7 +37,7 @@ struct Differential {
     configuration.droppedVersions = [10, 1_000_000][writer.dice.below(2)]
     if seed.isMultiple(of: 2) {
       configuration.wholeLoadBytes = -1
-      configuration.leftValueBytes = 1
+      configuration.minEvictedValueBytes = 1
       configuration.memoryBytes = [1_000, 20_000, .max][writer.dice.below(3)]
     }
     self.configuration = configuration

@@ -59,7 +59,7 @@ struct StoreLoadTests {
     var configuration = StoreConfiguration()
     configuration.chunksAtOnce = atOnce
     // Nearly all values are left in the engine at first.
-    (configuration.wholeLoadBytes, configuration.leftValueBytes) = (0, 1)
+    (configuration.wholeLoadBytes, configuration.minEvictedValueBytes) = (0, 1)
     let calls = Mutex(0)
     configuration.concurrently = { count, body in
       // In an order that no scan has, on several threads.

@@ -90,7 +90,7 @@ struct StoreSliceTests {
     let (asked, shouldContinue) = (Counter(), Counter())
     var configuration = StoreConfiguration()
     configuration.recentRecordBytes = 1
-    configuration.mayReleaseMore = { _ in
+    configuration.canReleaseMore = { _ in
       asked.value.withLock { $0 += 1 }
       return shouldContinue.value.withLock { $0 > 0 }
     }

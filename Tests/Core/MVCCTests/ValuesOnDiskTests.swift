@@ -206,7 +206,7 @@ struct ValuesOnDiskTests {
   func responseMemory() throws {
     // There is no room for values that would be shared.
     let cold = try ColdStore(keys: 300, valueBytes: 100_000) {
-      ($0.memoryBytes, $0.answerMemoryBytes) = (0, 5_000_000)
+      ($0.memoryBytes, $0.responseMemoryBytes) = (0, 5_000_000)
     }
     let all = SteppedStore.range("key/", end: "key0")
     var part = all
@@ -237,7 +237,7 @@ struct ValuesOnDiskTests {
 
   @Test("are not read for a write if that takes more memory than answers may have")
   func memoryOfWrites() throws {
-    let cold = try ColdStore(keys: 100, valueBytes: 100_000) { $0.answerMemoryBytes = 5_000_000 }
+    let cold = try ColdStore(keys: 100, valueBytes: 100_000) { $0.responseMemoryBytes = 5_000_000 }
     var deletion = DeleteRangeOperation(KeyRange(bytes("key/"), end: bytes("key0")))
     #expect(cold.store.hasMemory(for: .deleteRange(deletion)) == true)
     deletion.returnsPrevious = true
@@ -261,7 +261,7 @@ struct ValuesOnDiskTests {
   @Test("are counted for a write in no more than a slice where nobody may be held up")
   func quickMemory() throws {
     let cold = try ColdStore(keys: 40) {
-      ($0.answerMemoryBytes, $0.rangeSliceRecords) = (30_000, 10)
+      ($0.responseMemoryBytes, $0.rangeSliceRecords) = (30_000, 10)
     }
     func fits(mayTakeLong: Bool = false, _ change: (inout RangeOperation) -> Void) -> Bool? {
       var range = RangeOperation(KeyRange(bytes("key/"), end: bytes("key0")))
@@ -277,7 +277,7 @@ struct ValuesOnDiskTests {
 
   @Test("take no memory of answers that leave them out, or that share them with the store")
   func sharedMemory() throws {
-    let cold = try ColdStore(keys: 300, valueBytes: 100_000) { $0.answerMemoryBytes = 14_000_000 }
+    let cold = try ColdStore(keys: 300, valueBytes: 100_000) { $0.responseMemoryBytes = 14_000_000 }
     for number in 1...300 {
       _ = try cold.apply(.put(SteppedStore.put(ColdStore.key(number), "new"))).get()
     }
@@ -292,7 +292,9 @@ struct ValuesOnDiskTests {
     old.limit = 0
     let revisions = try cold.store.range(old).records.map(\.revision.main.rawValue)
     #expect(revisions == Array((2...301).reversed()))
-    let shared = try ColdStore(keys: 300, valueBytes: 100_000) { $0.answerMemoryBytes = 18_000_000 }
+    let shared = try ColdStore(keys: 300, valueBytes: 100_000) {
+      $0.responseMemoryBytes = 18_000_000
+    }
     #expect(try shared.store.range(SteppedStore.range("key/", end: "key0")).records.count == 300)
   }
 

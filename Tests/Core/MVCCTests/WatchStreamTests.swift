@@ -208,7 +208,8 @@ import Testing
     let inTurn = Work([])
     let group = WatchGroup(
       execute: { body in soon.withLock { $0.append(body) } },
-      executeInTurn: { body in inTurn.withLock { $0.append(body) } }, isTurnOver: { $0 >= 2 })
+      executeInNextSlice: { body in inTurn.withLock { $0.append(body) } },
+      isTimeSliceExpired: { $0 >= 2 })
     let streams = Mutex<[WatchStream]>([])
     let told = Mutex<[[Int64]]>(Array(repeating: [], count: 6))
     for place in 0..<6 {

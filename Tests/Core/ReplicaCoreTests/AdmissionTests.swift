@@ -94,7 +94,8 @@ struct AdmissionTests {
     let (voter, learner) = (MemberID(2), MemberID(3))
     for id in [learner, voter] {
       let member = ClusterMember(
-        id: id, name: "m", peerURLs: [], clientURLs: [], isLearner: id == learner, gainsVote: true)
+        id: id, name: "m", peerURLs: [], clientURLs: [], isLearner: id == learner,
+        isAutoPromoted: true)
       _ = group.propose(.membership(.add(member)), at: first)
     }
     func acknowledge(as member: MemberID) throws {

@@ -111,7 +111,7 @@ struct CommandGenerator {
       .user(
         Caller(
           user: name(), revision: AuthRevision(entropy.next()),
-          decidedKeys: flag() ? keys() : nil))
+          preauthorizedKeys: flag() ? keys() : nil))
     }
   }
 

@@ -9,7 +9,7 @@ import Testing
 @Suite("Permissions for a lease")
 struct LeasePermissionTests {
   /// Lets a caller delete ranges of `k...`, and no single key.
-  private struct RangesOnly: KeyAuthority {
+  private struct RangesOnly: KeyAuthorizer {
     let keys = KeyRange.prefix(Bytes("k".utf8))
 
     func allows(_ use: KeyUse, of keys: KeyRange) -> Bool? { !keys.isSingleKey }

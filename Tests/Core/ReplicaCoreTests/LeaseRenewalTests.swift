@@ -48,7 +48,7 @@ struct LeaseRenewalTests {
     var atOnce: [SharedLessor.Renewal] = []
     group.beforeSync = { machine in
       if machine === leader, let leases = machine.replica?.leases {
-        atOnce.append(leases.renewAtOnce(lease, now: group.now))
+        atOnce.append(leases.renewDirectly(lease, now: group.now))
       }
     }
     group.loses = { if case .append = $0.content { true } else { false } }

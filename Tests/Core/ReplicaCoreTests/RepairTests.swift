@@ -17,7 +17,7 @@ struct RepairTests {
   }
 
   private func asksOthers(_ member: UInt64, in cluster: ClusterState?) -> Bool {
-    DamageRepair.repair(for: MemberID(member), in: cluster) == .askOthers
+    DamageRepair.repair(for: MemberID(member), in: cluster) == .recoverFromPeers
   }
 
   @Test("asks the others only where they have a majority without it")
@@ -45,8 +45,8 @@ struct RepairTests {
     #expect(state.change(.demote(MemberID(2), one)) == nil)
     #expect(state.change(.demote(MemberID(4), one)) == nil)
     #expect(state.voters == [MemberID(1), MemberID(3)])
-    #expect(state.member(MemberID(2))?.gainsVote == true)
-    #expect(state.member(MemberID(4))?.gainsVote == false)
+    #expect(state.member(MemberID(2))?.isAutoPromoted == true)
+    #expect(state.member(MemberID(4))?.isAutoPromoted == false)
     // Damaged once more before it had its vote again.
     #expect(state.change(.demote(MemberID(2), other)) == nil)
     #expect(state.member(MemberID(2))?.recoveringInstance == other)
@@ -62,13 +62,13 @@ struct RepairTests {
     for (number, isLearner) in [(2, true), (3, false)] {
       let member = ClusterMember(
         id: MemberID(UInt64(number)), name: "", peerURLs: [], clientURLs: [], isLearner: isLearner,
-        gainsVote: true)
+        isAutoPromoted: true)
       #expect(state.change(.add(member)) == nil)
     }
     #expect(try ClusterState.decode(state.encoded()) == state)
-    #expect(state.members.map(\.gainsVote) == [false, true, false])
+    #expect(state.members.map(\.isAutoPromoted) == [false, true, false])
     #expect(state.change(.promote(MemberID(2))) == nil)
-    #expect(state.members.allSatisfy { !$0.gainsVote && !$0.isLearner })
+    #expect(state.members.allSatisfy { !$0.isAutoPromoted && !$0.isLearner })
   }
 
   @Test("is remembered when it is removed, and does not come back")

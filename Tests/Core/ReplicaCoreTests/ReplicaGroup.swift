@@ -15,7 +15,7 @@ final class ReplicaGroup {
     let engine = MemoryEngine()
     let instance: MemberInstance
     var replica: Replica?
-    var answers: [RequestID: Result<ReplicaAnswer, ProposalError>] = [:]
+    var answers: [RequestID: Result<ReplicaResponse, ProposalError>] = [:]
     /// Why the replica does nothing more, if that is so.
     var end: String?
     /// How often it noted how far its log is synced.

@@ -24,7 +24,7 @@ struct SimulationTests {
       switch world.below(4) {
       case 0, 1:
         let call = 1 + world.below(60)
-        world.disk.inject(DiskFault(call: call, duration: .forGood, kind: .powerLoss))
+        world.disk.inject(DiskFault(call: call, duration: .permanent, kind: .powerLoss))
       case 2 where world.below(3) == 0:
         let kind: DiskFault.Kind = [.inputOutput, .noSpace, .readOnly][world.below(3)]
         world.disk.inject(DiskFault(call: 1 + world.below(60), duration: .once, kind: kind))
@@ -101,7 +101,7 @@ struct SimulationTests {
     let world = World(seed: 9)
     world.start()
     world.act()
-    world.disk.inject(DiskFault(call: 1, duration: .forGood, kind: .inputOutput))
+    world.disk.inject(DiskFault(call: 1, duration: .permanent, kind: .inputOutput))
     for _ in 0..<200 where world.fatalLine == nil { world.act() }
     #expect(world.fatalLine != nil)
     var effects: [ReplicaEffect] = []

@@ -154,7 +154,7 @@ struct SlowEngineTests {
     group.crash(machine)
     try group.start(machine)
     let replica = try #require(machine.replica)
-    #expect(replica.appliedIndex > applied && replica.servesReadsAlone)
+    #expect(replica.appliedIndex > applied && replica.servesReadsLocally)
     #expect(replica.store.unwrittenBytes < 6_000_000)
   }
 

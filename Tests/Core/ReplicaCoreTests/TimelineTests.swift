@@ -144,7 +144,7 @@ struct TimelineTests {
     group.wallTime = Self.time(1)
     try group.start(machine)
     let replica = try #require(machine.replica)
-    #expect(replica.servesReadsAlone)
+    #expect(replica.servesReadsLocally)
     #expect(replica.history.timeline != nil && replica.history.timeline != old)
     #expect(replica.store.currentRevision == Revision(1_800_000_001_000_000))
   }

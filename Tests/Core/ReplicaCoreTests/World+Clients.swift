@@ -29,7 +29,7 @@ extension World {
     }
   }
 
-  private func learn(_ id: RequestID, _ result: Result<ReplicaAnswer, ProposalError>) {
+  private func learn(_ id: RequestID, _ result: Result<ReplicaResponse, ProposalError>) {
     answers += 1
     note("answer \(id.rawValue) \(result)".split(separator: "storage").first.map(String.init) ?? "")
     switch result {

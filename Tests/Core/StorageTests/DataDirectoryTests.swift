@@ -109,7 +109,7 @@ struct DataDirectoryTests {
       ("While open a file for random read: /data/1.sst: Permission denied", .max, false),
       ("While fsync: /data/1.sst: Input/output error", .max, false),
     ])
-  func unreadableEngine(_ message: String, _ count: Int, _ beginsAnew: Bool) throws {
+  func unreadableEngine(_ message: String, _ count: Int, _ reinitializing: Bool) throws {
     let machine = Machine()
     try machine.open()
     machine.follow()
@@ -123,15 +123,15 @@ struct DataDirectoryTests {
       }
       return number <= count ? .failed(detail: "/data: IO error: " + message) : nil
     }
-    let isRefused = count == .max && !beginsAnew
+    let isRefused = count == .max && !reinitializing
     if isRefused {
       #expect(throws: StorageError.self) { try machine.open() }
     } else {
       try machine.open()
     }
     #expect(faults.withLock { $0 } > 0)
-    #expect(machine.notices.count == (beginsAnew ? 1 : 0))
-    #expect(try machine.disk.exists(machine.directory.memberPath + "/damaged") == beginsAnew)
+    #expect(machine.notices.count == (reinitializing ? 1 : 0))
+    #expect(try machine.disk.exists(machine.directory.memberPath + "/damaged") == reinitializing)
   }
 
   @Test(

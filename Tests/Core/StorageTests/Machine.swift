@@ -24,7 +24,7 @@ final class Machine {
   let disk = SimulatedDisk()
   let engines: MemoryEngineFactory
   private(set) var directory: DataDirectory
-  var mayAskOthers = true
+  var canRecoverFromPeers = true
   let entropy: SeededEntropy
   var replica: Replica?
   private var lock: (any DirectoryLock)?
@@ -51,7 +51,7 @@ final class Machine {
     if lock == nil { lock = try directory.lock() }
     if try directory.identity() == nil { try directory.begin(Self.cluster, as: Self.member) }
     var opening = StorageOpener(directory, member: Self.member)
-    opening.mayAskOthers = mayAskOthers
+    opening.canRecoverFromPeers = canRecoverFromPeers
     opening.notify = { [unowned self] in notices.append($0) }
     let stored = try opening.open()
     var configuration = ReplicaConfiguration(member: Self.member, seed: 1)
@@ -102,7 +102,7 @@ final class Machine {
   /// Offers a state, and goes on with it.
   func take(_ incomingSnapshot: IncomingRaftSnapshot) throws {
     guard let last = replica, try offer(incomingSnapshot) else { return }
-    (replica, _) = try incomingSnapshot.takePlace(of: last)
+    (replica, _) = try incomingSnapshot.install(replacing: last)
     if let replica { directory.note(startOf: replica) }
     step(.start(now))
   }
@@ -127,7 +127,7 @@ final class Machine {
 
   /// Has the power go at a call of the disk, counted from now.
   func losePower(at call: Int) {
-    disk.inject(DiskFault(call: call, duration: .forGood, kind: .powerLoss))
+    disk.inject(DiskFault(call: call, duration: .permanent, kind: .powerLoss))
   }
 
   /// What a leader holds that has applied everything up to an entry.

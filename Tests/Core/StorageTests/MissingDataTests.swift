@@ -55,10 +55,10 @@ struct MissingDataTests {
       } else {
         try machine.disk.removeTree(member + "/" + lost)
       }
-      machine.mayAskOthers = false
+      machine.canRecoverFromPeers = false
       try expectRefusal(of: machine, "from a snapshot")
 
-      machine.mayAskOthers = true
+      machine.canRecoverFromPeers = true
       machine.disk.inject(.kill(beforeWriteOrSync: number))
       try? machine.open()
       let wasKilled = machine.disk.wasKilled
@@ -76,7 +76,7 @@ struct MissingDataTests {
   func engineName() throws {
     let machine = try follower()
     let path = machine.directory.memberPath + "/engine.current"
-    machine.mayAskOthers = false
+    machine.canRecoverFromPeers = false
     machine.disk.setContent([0, 0, 0], of: path)
     try expectRefusal(of: machine, "write engine.1 into that file")
     machine.disk.setContent(Array("engine.1\n".utf8), of: path)

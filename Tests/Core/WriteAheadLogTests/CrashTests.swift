@@ -107,7 +107,7 @@ struct CrashTests {
       var run = try CrashRun(seed: seed)
       for round in 0..<5 as Range<UInt64> {
         run.fixture.disk.inject(
-          DiskFault(call: Int(run.below(60)) + 1, duration: .forGood, kind: .powerLoss))
+          DiskFault(call: Int(run.below(60)) + 1, duration: .permanent, kind: .powerLoss))
         do {
           for _ in 0..<60 { try run.step() }
         } catch let error as LogError {
@@ -128,7 +128,7 @@ struct CrashTests {
       var run = try CrashRun(seed: seed)
       run.log.plantedBug = .earlyMark
       run.fixture.disk.inject(
-        DiskFault(call: Int(run.below(60)) + 1, duration: .forGood, kind: .powerLoss))
+        DiskFault(call: Int(run.below(60)) + 1, duration: .permanent, kind: .powerLoss))
       _ = logError { for _ in 0..<60 { try run.step() } }
       if case .damaged = logError({ _ = try run.crash(seed: seed) }) { alarms += 1 }
     }
@@ -174,7 +174,7 @@ struct CrashTests {
     "whichever call fails, nothing acknowledged is lost, and the log takes nothing more",
     arguments: [
       DiskFault.Kind.noSpace, .inputOutput, .readOnly, .powerLoss,
-    ], [DiskFault.Duration.once, .forGood])
+    ], [DiskFault.Duration.once, .permanent])
   func everyFailure(kind: DiskFault.Kind, duration: DiskFault.Duration) throws {
     var call = 1
     while true {
@@ -242,7 +242,7 @@ struct CrashTests {
         log?.beginMark()?.run()
         // Durable with the reset, and marked by it.
         if isReset { try log?.setHardState(HardState(term: Term(5), votedFor: MemberID(1))) }
-        fixture.disk.inject(DiskFault(call: call, duration: .forGood, kind: .powerLoss))
+        fixture.disk.inject(DiskFault(call: call, duration: .permanent, kind: .powerLoss))
         let error = logError {
           if isReset {
             try log?.reset(to: LogIndex(100), term: Term(5))

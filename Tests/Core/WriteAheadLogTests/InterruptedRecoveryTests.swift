@@ -36,7 +36,7 @@ private struct InterruptedLog {
         for number in 1... {
           let kind: DiskFault.Kind = below(3) == 0 ? .powerLoss : .kill
           fixture.disk.inject(
-            DiskFault(call: number, duration: .forGood, kind: kind, counting: .writesAndSyncs))
+            DiskFault(call: number, duration: .permanent, kind: kind, counting: .writesAndSyncs))
           let error = logError { _ = try fixture.open() }
           let wasInterrupted = endProcess()
           guard fixture.disk.content(of: durable.path)?.starts(with: durable.bytes) == true else {

@@ -119,7 +119,7 @@ struct SyncMarkTests {
       let before = try #require(log.lastMark).number
       try Self.append(1, to: log)
       fixture.disk.inject(
-        DiskFault(call: 1 + Int(seed % 2), duration: .forGood, kind: .powerLoss))
+        DiskFault(call: 1 + Int(seed % 2), duration: .permanent, kind: .powerLoss))
       log.beginMark()?.run()
       fixture.disk.inject(nil)
       fixture.disk.crash(seed: seed)

@@ -264,7 +264,7 @@ final class AuthServer: Sendable {
   let address: Endpoint
   let connection: ClientConnection
 
-  init(rules: (any KeyAuthoritySource)? = nil) async throws {
+  init(rules: (any KeyAuthorizerSource)? = nil) async throws {
     folder = NSTemporaryDirectory() + "keelson-auth-\(UUID().uuidString)"
     member = try Member.start(configuration: MemberConfiguration(dataDirectory: folder))
     var configuration = AuthenticatorConfiguration()

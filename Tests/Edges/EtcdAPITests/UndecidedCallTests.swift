@@ -12,7 +12,7 @@ import Testing
 @Suite("Calls whose rules change after they were let in", .timeLimit(.minutes(1)))
 struct UndecidedCallTests {
   /// Rules that are known as far as a call asks, but for a change that has come since.
-  private final class LateRules: KeyAuthoritySource {
+  private final class LateRules: KeyAuthorizerSource {
     let isRead = Atomic<Bool>(true)
 
     var keys: KeyRange { .prefix(Bytes("/r/".utf8)) }
@@ -24,12 +24,12 @@ struct UndecidedCallTests {
       return true
     }
 
-    func authority(over user: String, in groups: [String]) -> any KeyAuthority {
+    func authority(over user: String, in groups: [String]) -> any KeyAuthorizer {
       Decision(keys: keys, isReady: isRead.load(ordering: .sequentiallyConsistent))
     }
   }
 
-  private struct Decision: KeyAuthority {
+  private struct Decision: KeyAuthorizer {
     let keys: KeyRange
     let isReady: Bool
 

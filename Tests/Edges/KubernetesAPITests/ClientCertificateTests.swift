@@ -15,11 +15,11 @@ struct ClientCertificateTests {
   static func certificate(
     of name: String, in groups: [String] = [], seconds: Int64, from begin: Int64 = 0
   ) throws -> Bytes {
-    let authority = try CertificateIssuer.makeAuthority(commonName: "test", validSeconds: seconds)
+    let authority = try CertificateIssuer.makeCA(commonName: "test", validSeconds: seconds)
     var description = CertificateDescription(
       commonName: name, usage: [.client], validSeconds: seconds - 60)
     description.organizations = groups
-    description.earliestBegin = begin
+    description.minNotBefore = begin
     let pair = try CertificateIssuer.issue(description, by: authority)
     let lines = String(decoding: pair.certificate, as: UTF8.self).split(separator: "\n")
     let text = lines.filter { !$0.hasPrefix("-") }.joined()
@@ -87,7 +87,7 @@ struct ClientCertificateTests {
       let hasRoom = revocations.revoke("ann", at: now)
       #expect(hasRoom)
     }
-    let begin = try #require(revocations.earliestBegin(of: "ann"))
+    let begin = try #require(revocations.minNotBefore(of: "ann"))
     #expect(begin == now + 1, "a second time revokes what was made since the first")
     try await server.put(
       String(decoding: StoredRevocations.key, as: UTF8.self),

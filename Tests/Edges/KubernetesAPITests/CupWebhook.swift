@@ -33,12 +33,12 @@ final class CupWebhook: HTTPHandler {
 
   init() throws {
     folder = try TemporaryDirectory()
-    authority = try CertificateIssuer.makeAuthority(commonName: "cups", validSeconds: 3_600)
+    authority = try CertificateIssuer.makeCA(commonName: "cups", validSeconds: 3_600)
     let pair = try CertificateIssuer.issue(
       CertificateDescription(
         commonName: "cups", alternativeNames: ["127.0.0.1"], usage: [.server], validSeconds: 600),
       by: authority)
-    try CertificateFolder(folder.path + "/tls").replace(pair, "cups.crt", "cups.key")
+    try CertificateDirectory(folder.path + "/tls").replace(pair, "cups.crt", "cups.key")
   }
 
   /// Begins, and makes the kind.

@@ -26,12 +26,12 @@ private final class TestIssuer: HTTPHandler {
 
   init() async throws {
     folder = try TemporaryDirectory()
-    authority = try CertificateIssuer.makeAuthority(commonName: "issuers", validSeconds: 3_600)
+    authority = try CertificateIssuer.makeCA(commonName: "issuers", validSeconds: 3_600)
     let pair = try CertificateIssuer.issue(
       CertificateDescription(
         commonName: "id", alternativeNames: ["127.0.0.1"], usage: [.server], validSeconds: 600),
       by: authority)
-    try CertificateFolder(folder.path + "/tls").replace(pair, "id.crt", "id.key")
+    try CertificateDirectory(folder.path + "/tls").replace(pair, "id.crt", "id.key")
   }
 
   func start() async throws {

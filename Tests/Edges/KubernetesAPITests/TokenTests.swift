@@ -124,7 +124,7 @@ struct TokenTests {
   @Test("may be those of Secrets for new nodes, if the server takes them")
   func bootstrap() async throws {
     for isTaken in [true, false] {
-      let server = try await TestServer { $0.takesBootstrapTokens = isTaken }
+      let server = try await TestServer { $0.acceptsBootstrapTokens = isTaken }
       _ = try await server.text(
         "POST", "/api/v1/namespaces", #"{"metadata":{"name":"kube-system"}}"#)
       let token = "abcdef.0123456789abcdef"

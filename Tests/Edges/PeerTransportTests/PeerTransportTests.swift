@@ -1,4 +1,3 @@
-import TestSupport
 import Dispatch
 import HTTPTransport
 import Member
@@ -8,6 +7,7 @@ import ReplicaCore
 import Synchronization
 import Telemetry
 import TestPeers
+import TestSupport
 import Testing
 
 @testable import PeerTransport
@@ -409,7 +409,7 @@ struct PeerTransportTests {
     try await member.listen(
       tls: .server(
         certificateFile: ours.path("server.pem"), privateKeyFile: ours.path("server.key"),
-        clientAuthorityFile: ours.path("ca.pem"), clientCertificates: .require))
+        clientCAFile: ours.path("ca.pem"), clientCertificates: .require))
     for (tls, isWelcome) in [
       (client(ours, trusting: ours), true), (client(theirs, trusting: ours), false),
       (client(ours, trusting: theirs), false),

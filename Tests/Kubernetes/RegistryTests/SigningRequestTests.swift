@@ -120,7 +120,7 @@ struct SigningRequestTests {
 
   @Test("take only certificates that Go can read as their result")
   func certificates() throws {
-    let made = try CertificateIssuer.makeAuthority(commonName: "ca", validSeconds: 60)
+    let made = try CertificateIssuer.makeCA(commonName: "ca", validSeconds: 60)
     let (certificate, key) = (text(made.certificate), text(made.privateKey))
     for (sent, errorMessage) in [
       ("text\n\(certificate)text\n\(certificate)", nil),
@@ -192,7 +192,7 @@ struct SigningRequestTests {
 
   /// A cluster that signs with an authority of its own.
   private static func cluster() throws -> ControlledCluster {
-    let authority = try CertificateIssuer.makeAuthority(
+    let authority = try CertificateIssuer.makeCA(
       commonName: "ca", validSeconds: 10 * 365 * 86_400)
     var description = ControlledCluster.description
     description.rootCertificates = text(authority.certificate)

@@ -16,7 +16,7 @@ struct CertificateExpiryMonitorTests {
   {
     var text = Data()
     for days in days {
-      let made = try CertificateIssuer.makeAuthority(
+      let made = try CertificateIssuer.makeCA(
         commonName: "\(role) \(days)", validSeconds: days * Self.day)
       text += made.certificate
     }
@@ -49,7 +49,7 @@ struct CertificateExpiryMonitorTests {
     for (name, days) in [("old and new", 10), ("old and new", 400), ("other", 20)]
       as [(String, Int64)]
     {
-      text += try CertificateIssuer.makeAuthority(
+      text += try CertificateIssuer.makeCA(
         commonName: name, validSeconds: days * Self.day
       ).certificate
     }

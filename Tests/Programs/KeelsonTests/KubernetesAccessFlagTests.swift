@@ -39,7 +39,7 @@ struct KubernetesAccessFlagTests {
   @Test("a list of revoked certificates is of authorities that are named")
   func authorities() throws {
     let given = try Self.read("--client-ca-file", "a.pem", "--kube-client-crl-file", "r.pem")
-    #expect(given.clientAuthorityFile == "a.pem" && given.revocationFile == "r.pem")
+    #expect(given.clientCAFile == "a.pem" && given.crlFile == "r.pem")
     let error = #expect(throws: FlagError.self) {
       try Self.read("--kube-client-crl-file", "r.pem")
     }
@@ -49,8 +49,9 @@ struct KubernetesAccessFlagTests {
   @Test("signed tokens are described as for a kube-apiserver, whose flags may be repeated")
   func signedTokens() throws {
     let usual = try Self.read()
-    #expect(usual.tokenRules == TokenRules() && usual.openID == nil && !usual.takesBootstrapTokens)
-    #expect(try Self.read("--enable-bootstrap-token-auth").takesBootstrapTokens)
+    #expect(
+      usual.tokenRules == TokenRules() && usual.openID == nil && !usual.acceptsBootstrapTokens)
+    #expect(try Self.read("--enable-bootstrap-token-auth").acceptsBootstrapTokens)
     let given = try Self.read(
       "--service-account-issuer=https://a.example", "--service-account-issuer=https://b.example",
       "--service-account-max-token-expiration=2h", "--oidc-issuer-url=https://id.example/realm",

@@ -9,9 +9,9 @@ struct KubernetesFilesTests {
   private let files = KubernetesFiles(
     folder: NSTemporaryDirectory() + "keelson-kube-\(UUID().uuidString)")
 
-  private static func authority(days: Int64 = 400) throws -> KubernetesAuthority {
-    KubernetesAuthority(
-      pair: try CertificateIssuer.makeAuthority(commonName: "ca", validSeconds: days * 86_400),
+  private static func authority(days: Int64 = 400) throws -> ClusterCA {
+    ClusterCA(
+      pair: try CertificateIssuer.makeCA(commonName: "ca", validSeconds: days * 86_400),
       token: "secret")
   }
 
@@ -25,7 +25,7 @@ struct KubernetesFilesTests {
     defer { try? FileManager.default.removeItem(atPath: files.folder) }
     let authority = try Self.authority()
     func prepare(
-      _ authority: KubernetesAuthority, _ hosts: [String] = ["10.0.0.1"], port: Int = 6443
+      _ authority: ClusterCA, _ hosts: [String] = ["10.0.0.1"], port: Int = 6443
     ) throws -> [String] {
       try files.prepare(authority, hosts: hosts, url: "https://10.0.0.1:\(port)")
       return try ["server.crt", "admin.kubeconfig", "ca.crt"].map(text)

@@ -279,7 +279,7 @@ struct MemberTests {
     #expect(throws: MemberError.self) {
       try start {
         $0.dataDirectory = directory.path + "/none"
-        $0.mayBootstrap = false
+        $0.allowsBootstrap = false
       }
     }
   }

@@ -34,7 +34,7 @@ struct WriteTimingsTests {
       let command = Self.put("key\(number)")
       // The last ones come one after the other, so that their turns run on this thread.
       let (result, steps) = await withCheckedContinuation { continuation in
-        member.propose(command, mayTurnHere: true) { continuation.resume(returning: ($0, $1)) }
+        member.propose(command, allowsInline: true) { continuation.resume(returning: ($0, $1)) }
       }
       #expect(result.isSuccess)
       let times = try #require(steps)

@@ -12,7 +12,7 @@ struct CertificateTests {
     _ authority: CertifiedKey, _ change: (inout PeerCertificateRules) -> Void = { _ in }
   ) throws -> PeerCertificateVerifier {
     let name = UUID().uuidString
-    try CertificateFolder(folder).write(authority, name + ".crt", name + ".key")
+    try CertificateDirectory(folder).write(authority, name + ".crt", name + ".key")
     var rules = PeerCertificateRules(authorityFile: folder + "/" + name + ".crt")
     change(&rules)
     return try PeerCertificateVerifier(rules)
@@ -33,8 +33,8 @@ struct CertificateTests {
   func authorities() throws {
     defer { try? FileManager.default.removeItem(atPath: folder) }
     let (mine, other) = (
-      try CertificateIssuer.makeAuthority(commonName: "ca", validSeconds: 86_400),
-      try CertificateIssuer.makeAuthority(commonName: "ca", validSeconds: 86_400)
+      try CertificateIssuer.makeCA(commonName: "ca", validSeconds: 86_400),
+      try CertificateIssuer.makeCA(commonName: "ca", validSeconds: 86_400)
     )
     let verifier = try verifier(mine)
     #expect(try verifier.verify([try Self.client("ann", by: mine)]).count == 2)
@@ -60,7 +60,7 @@ struct CertificateTests {
       """
     let request = try CertificateRequest(pem: Bytes(text.utf8))
     #expect(request.organizations == ["devs"])
-    let authority = try CertificateIssuer.makeAuthority(commonName: "ca", validSeconds: 86_400)
+    let authority = try CertificateIssuer.makeCA(commonName: "ca", validSeconds: 86_400)
     let now = Int64(Date().timeIntervalSince1970)
     func issue(_ seconds: Int64) throws -> Bytes {
       try CertificateIssuer.issue(
@@ -84,7 +84,7 @@ struct CertificateTests {
 
   @Test("a certificate is for the hosts that it names, and for no others")
   func hosts() throws {
-    let authority = try CertificateIssuer.makeAuthority(commonName: "ca", validSeconds: 86_400)
+    let authority = try CertificateIssuer.makeCA(commonName: "ca", validSeconds: 86_400)
     let made = try CertificateIssuer.issue(
       CertificateDescription(
         commonName: "c.example", alternativeNames: ["a.example", "*.b.example", "10.1.2.3"],
@@ -105,7 +105,7 @@ struct CertificateTests {
   @Test("of the names that are allowed, a certificate must have one; a common name is no host")
   func names() throws {
     defer { try? FileManager.default.removeItem(atPath: folder) }
-    let authority = try CertificateIssuer.makeAuthority(commonName: "ca", validSeconds: 86_400)
+    let authority = try CertificateIssuer.makeCA(commonName: "ca", validSeconds: 86_400)
     let hosts = try verifier(authority) { $0.hostNames = ["a.store.example", "10.1.2.3"] }
     for good in ["a.store.example", "*.store.example", "10.1.2.3"] {
       _ = try hosts.verify([try Self.client("x", [good], by: authority)])
@@ -123,7 +123,7 @@ struct CertificateTests {
   @Test(
     "names that are no hosts, subjects that do not fit and ends behind the authority's are refused")
   func refusals() throws {
-    let authority = try CertificateIssuer.makeAuthority(commonName: "ca", validSeconds: 3_600)
+    let authority = try CertificateIssuer.makeCA(commonName: "ca", validSeconds: 3_600)
     func issue(_ name: String, _ hosts: [String], seconds: Int64 = 60) throws {
       _ = try CertificateIssuer.issue(
         CertificateDescription(
@@ -142,8 +142,8 @@ struct CertificateTests {
   @Test("files are private where they must be, and never overwritten")
   func files() throws {
     defer { try? FileManager.default.removeItem(atPath: folder) }
-    let made = try CertificateIssuer.makeAuthority(commonName: "ca", validSeconds: 60)
-    let target = CertificateFolder(folder + "/a/b")
+    let made = try CertificateIssuer.makeCA(commonName: "ca", validSeconds: 60)
+    let target = CertificateDirectory(folder + "/a/b")
     try target.write(made, "ca.crt", "ca.key")
     #expect(try target.read("ca.crt", "ca.key") == made)
     func mode(_ file: String) throws -> Int? {
@@ -151,7 +151,7 @@ struct CertificateTests {
         as? Int
     }
     #expect(try mode("ca.key") == 0o600)
-    let other = try CertificateIssuer.makeAuthority(commonName: "ca", validSeconds: 60)
+    let other = try CertificateIssuer.makeCA(commonName: "ca", validSeconds: 60)
     #expect(throws: CertificateError.self) { try target.write(other, "ca.crt", "new.key") }
     #expect(throws: CertificateError.self) { try target.write(other, "new.crt", "ca.key") }
     #expect(try target.read("ca.crt", "ca.key") == made)
@@ -161,8 +161,8 @@ struct CertificateTests {
   @Test("renewed files can be read by those who could read the old ones")
   func exchange() throws {
     defer { try? FileManager.default.removeItem(atPath: folder) }
-    let made = try CertificateIssuer.makeAuthority(commonName: "ca", validSeconds: 60)
-    let target = CertificateFolder(folder)
+    let made = try CertificateIssuer.makeCA(commonName: "ca", validSeconds: 60)
+    let target = CertificateDirectory(folder)
     try target.write(made, "ca.crt", "ca.key")
     let file = folder + "/ca.key"
     // Only root may give files away.
@@ -170,7 +170,7 @@ struct CertificateTests {
     try FileManager.default.setAttributes(
       [.posixPermissions: 0o640, .ownerAccountID: owner, .groupOwnerAccountID: Int(getegid())],
       ofItemAtPath: file)
-    let other = try CertificateIssuer.makeAuthority(commonName: "ca", validSeconds: 60)
+    let other = try CertificateIssuer.makeCA(commonName: "ca", validSeconds: 60)
     try target.exchange(other, "ca.crt", "ca.key")
     #expect(try target.read("ca.crt", "ca.key") == other)
     let attributes = try FileManager.default.attributesOfItem(atPath: file)
@@ -181,7 +181,7 @@ struct CertificateTests {
 
   @Test("a certificate tells whom it is for, who signed it and when it ends")
   func details() throws {
-    let authority = try CertificateIssuer.makeAuthority(commonName: "ca", validSeconds: 86_400)
+    let authority = try CertificateIssuer.makeCA(commonName: "ca", validSeconds: 86_400)
     let long = String(repeating: "a-long-label.", count: 18) + "example"
     let hosts = ["a.example", "*.b.example", "10.1.2.3", "::1", long]
     let start = Date().timeIntervalSince1970
@@ -200,10 +200,10 @@ struct CertificateTests {
   func serverReasons() throws {
     defer { try? FileManager.default.removeItem(atPath: folder) }
     let (mine, other) = (
-      try CertificateIssuer.makeAuthority(commonName: "ca", validSeconds: 86_400),
-      try CertificateIssuer.makeAuthority(commonName: "other", validSeconds: 86_400)
+      try CertificateIssuer.makeCA(commonName: "ca", validSeconds: 86_400),
+      try CertificateIssuer.makeCA(commonName: "other", validSeconds: 86_400)
     )
-    try CertificateFolder(folder).write(mine, "ca.crt", "ca.key")
+    try CertificateDirectory(folder).write(mine, "ca.crt", "ca.key")
     func reason(_ certificate: Bytes, _ host: String = "a.example", _ file: String? = "ca.crt")
       -> String
     {

@@ -10,7 +10,7 @@ struct RememberedTokenTests {
     for (ending, count) in [
       ("", IdentityLimits.verifiedTokens), (long, IdentityLimits.verifiedTokenBytes >> 20),
     ] {
-      let tokens = RememberedTokens<Int>()
+      let tokens = TokenVerificationCache<Int>()
       for number in 1..<count { tokens.note(number, for: "\(number)" + ending) }
       #expect(tokens.finding(for: "1" + ending) == 1)
       for number in count...count + 1 { tokens.note(number, for: "\(number)" + ending) }

@@ -44,7 +44,7 @@ struct SimpleTokenTests {
     tokens.void("u")
     #expect(tokens.user(of: [1]) == nil && tokens.user(of: [2]) == nil)
     #expect(tokens.user(of: [3]) == "v")
-    tokens.voidAll()
+    tokens.invalidateAll()
     #expect(tokens.count == 0)
   }
 

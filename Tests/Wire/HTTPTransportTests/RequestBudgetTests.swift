@@ -1,8 +1,8 @@
-import TestSupport
 import Foundation
 import NIOCore
 import Primitives
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import HTTPTransport
@@ -205,7 +205,7 @@ struct RequestBudgetTests {
     var configuration = Self.configuration
     configuration.calls.register("/test.Echo/Lock") { call in
       call.onRequest { _ in
-        if call.awaitOthers(), call.awaitOthers() {
+        if call.yieldRequestBudget(), call.yieldRequestBudget() {
           waiting.withLock { $0.append(call) }
         } else {
           call.finish(RequestBudget.refusal)

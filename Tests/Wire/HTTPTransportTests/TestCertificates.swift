@@ -22,7 +22,7 @@ final class TestCertificates {
   func server(_ verification: TLSConfiguration.CertificateVerification) -> TLSConfiguration {
     .server(
       certificateFile: path("server.pem"), privateKeyFile: path("server.key"),
-      clientAuthorityFile: path("ca.pem"), clientCertificates: verification)
+      clientCAFile: path("ca.pem"), clientCertificates: verification)
   }
 
   func client(as name: String? = nil, authority: String = "ca") -> ClientConfiguration {

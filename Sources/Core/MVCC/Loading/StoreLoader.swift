@@ -34,7 +34,7 @@ struct StoreLoader: ~Copyable {
       if !meta.hasFormat, !engine.isReadOnly { try engine.writeStoreFormat() }
       state.appliedIndex = meta.appliedIndex
       state.lastCommand = meta.appliedIndex
-      state.fedIndex = meta.appliedIndex
+      state.engineIndex = meta.appliedIndex
       state.revision = meta.revision
       state.publishedRevision = meta.revision
       state.engineRevision = meta.revision

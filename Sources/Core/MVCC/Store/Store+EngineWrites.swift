@@ -28,7 +28,7 @@ extension Store {
     return try engineWriteLock.withLock { (_) throws(StoreError) -> LogIndex in
       try writeQueuedBatches()
       try flushEngine()
-      return state.withLock { $0.fedIndex }
+      return state.withLock { $0.engineIndex }
     }
   }
 
@@ -107,18 +107,18 @@ extension Store {
         state.unwrittenBytes -= batch.engineBytes
         state.dropped.noteWritten(Int64(batch.engineBytes))
         if let applied = batch.applied {
-          state.fedIndex = applied.index
+          state.engineIndex = applied.index
           state.engineRevision = applied.revision
         }
       }
       return state.engineRevision
     }
-    recent.setWritten(revision) { configuration.mayReleaseMore(heldBytes) }
+    recent.setWritten(revision) { configuration.canReleaseMore(heldBytes) }
   }
 
-  /// Resumes evicting older values after `mayReleaseMore` paused it.
+  /// Resumes evicting older values after `canReleaseMore` paused it.
   public func releaseValues() {
-    recent.setWritten(.zero) { configuration.mayReleaseMore(heldBytes) }
+    recent.setWritten(.zero) { configuration.canReleaseMore(heldBytes) }
   }
 
   private func append(_ record: Record, to batch: inout EngineBatch) {

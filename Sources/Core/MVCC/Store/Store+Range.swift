@@ -328,7 +328,7 @@ extension Store {
         throw .missing(revision)
       }
       if slice.records[position].revision == revision { present.append(record) }
-      let bare = wantsValues ? nil : record.withoutValue(from: configuration.leftValueBytes)
+      let bare = wantsValues ? nil : record.withoutValue(from: configuration.minEvictedValueBytes)
       slice.records[position] = bare ?? record
     }
     if !present.isEmpty {

@@ -15,8 +15,8 @@ extension Store {
     // Load all values if they fit. The old state still serves reads, so there is no hurry.
     let hasRoom = engine.sizeOnDisk <= configuration.memoryBytes / 2
     try loader.load(
-      engine, configuration.unhurriedly,
-      leavingValuesFrom: hasRoom ? .max : configuration.leftValueBytes,
+      engine, configuration.snapshotLoop,
+      leavingValuesFrom: hasRoom ? .max : configuration.minEvictedValueBytes,
       chunksAtOnce: configuration.chunksAtOnce)
     let revision = loader.revision
     let new = LoadedState(loader.finish())

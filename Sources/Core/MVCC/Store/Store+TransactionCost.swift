@@ -66,7 +66,7 @@ extension Store {
   /// - Returns: nil if the examined slices do not decide it.
   public func hasMemory(for command: StoreCommand, mayTakeLong: Bool = true) -> Bool? {
     if !command.mayNeedEngine(hasValuesInEngine) { return true }
-    let maximum = min(configuration.answerMemoryBytes, ProtocolLimits.answerBytes)
+    let maximum = min(configuration.responseMemoryBytes, ProtocolLimits.answerBytes)
     var needs = MemoryNeeds(store: self, mayTakeLong: mayTakeLong)
     let bytes: Int
     switch command {

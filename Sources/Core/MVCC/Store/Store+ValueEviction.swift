@@ -35,7 +35,8 @@ extension Store {
       }
       let engineRevision = state.engineRevision
       let next = state.index.evictValues(
-        from: state.release.next, atMost: Self.sliceRecords, minimum: configuration.leftValueBytes,
+        from: state.release.next, atMost: Self.sliceRecords,
+        minimum: configuration.minEvictedValueBytes,
         canEvict: { $0.revision.main <= engineRevision }, into: &exchanges)
       if !exchanges.isEmpty { mayLackValues.store(true, ordering: .relaxed) }
       for exchange in exchanges { state.take(exchange) }
@@ -75,7 +76,7 @@ extension Store {
       try unsafe engine.visit(
         .records, from: StoreLayout.firstKey(from), to: StoreLayout.firstKey(to)
       ) { key, value in
-        if value.count < configuration.leftValueBytes { return true }
+        if value.count < configuration.minEvictedValueBytes { return true }
         do throws(EngineError) {
           records.append(try unsafe StoreLayout.decodeRecord(key: key, value: value))
         } catch {

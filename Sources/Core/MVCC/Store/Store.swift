@@ -38,12 +38,12 @@ public final class Store: Sendable {
     let isSmall = engine.sizeOnDisk <= configuration.wholeLoadBytes
     try loader.load(
       engine, configuration.concurrently,
-      leavingValuesFrom: isSmall ? .max : configuration.leftValueBytes,
+      leavingValuesFrom: isSmall ? .max : configuration.minEvictedValueBytes,
       chunksAtOnce: configuration.chunksAtOnce)
     loadStatistics = loader.statistics
     currentEngine = Mutex(engine)
     self.configuration = configuration
-    responseMemory = ResponseMemory(limit: configuration.answerMemoryBytes)
+    responseMemory = ResponseMemory(limit: configuration.responseMemoryBytes)
     let revision = loader.revision
     recent = RecentRecords(
       after: revision, maxBytes: configuration.recentRecordBytes, pause: configuration.pause)
@@ -74,7 +74,7 @@ public final class Store: Sendable {
   public var appliedIndex: LogIndex { state.withLock { $0.appliedIndex } }
 
   /// The index of the last log entry that has been written to the engine.
-  public var fedIndex: LogIndex { state.withLock { $0.fedIndex } }
+  public var engineIndex: LogIndex { state.withLock { $0.engineIndex } }
 
   /// Bytes of all versions that compaction has not dropped, engine keys included.
   public var logicalBytes: Int64 { state.withLock { $0.logicalBytes } }

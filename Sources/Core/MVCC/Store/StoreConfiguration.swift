@@ -30,7 +30,7 @@ public struct StoreConfiguration: Sendable {
   public var chunksAtOnce = 32
 
   /// Like `concurrently`, but for installing a snapshot, which is not urgent.
-  public var unhurriedly: ConcurrentLoop = { count, body in
+  public var snapshotLoop: ConcurrentLoop = { count, body in
     for number in 0..<count { body(number) }
   }
 
@@ -40,13 +40,13 @@ public struct StoreConfiguration: Sendable {
   /// The approximate memory budget for keys and current values. Above it, `Store.evictValues` evicts large values.
   public var memoryBytes = Int.max
   /// The minimum size of a value that may be evicted.
-  public var leftValueBytes = 256
+  public var minEvictedValueBytes = 256
   /// The total memory budget for records that responses read from the engine. Exceeding it throws
   /// `StoreError.noMemory`.
-  public var answerMemoryBytes = Int.max
+  public var responseMemoryBytes = Int.max
   /// Called on the engine thread with `Store.heldBytes`, with no lock held, after each 32 MiB or so of older values has
   /// been freed. Returns whether to continue freeing immediately.
-  public var mayReleaseMore: @Sendable (Int) -> Bool = { _ in true }
+  public var canReleaseMore: @Sendable (Int) -> Bool = { _ in true }
   /// Called by long operations when the store lock is contended, to yield to other threads. May sleep briefly.
   public var pause: @Sendable () -> Void = {}
   /// Called when an evicted value cannot be read and the command can no longer fail. The process exits when it returns.

@@ -47,7 +47,7 @@ struct StoreState: ~Copyable {
   /// The revision up to which the engine has everything.
   var engineRevision = Revision(1)
   /// The applied index that the engine has.
-  var fedIndex = LogIndex.zero
+  var engineIndex = LogIndex.zero
   /// What was applied since the last sealed batch.
   var open = SealedBatch()
   /// The sealed batches that await writing to the engine, in order.

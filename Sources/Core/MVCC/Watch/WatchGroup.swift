@@ -13,8 +13,8 @@ public final class WatchGroup: @unchecked Sendable {
   public typealias Execute = @Sendable (@escaping @Sendable () -> Void) -> Void
 
   private let execute: Execute
-  private let executeInTurn: Execute
-  private let isTurnOver: @Sendable (Int) -> Bool
+  private let executeInNextSlice: Execute
+  private let isTimeSliceExpired: @Sendable (Int) -> Bool
   /// The clients with output to pull. Each stream appears at most once until it has been pulled.
   private let ready = Mutex<[Client]>([])
   /// A reusable buffer for the clients being served. Confined to the group's thread.
@@ -30,20 +30,20 @@ public final class WatchGroup: @unchecked Sendable {
   /// Creates a group that serves all ready clients in one pass, without time slices.
   /// - Parameter execute: runs a closure on the thread, soon; called from any thread and without a lock held.
   public convenience init(execute: @escaping Execute) {
-    self.init(execute: execute, executeInTurn: execute, isTurnOver: { _ in false })
+    self.init(execute: execute, executeInNextSlice: execute, isTimeSliceExpired: { _ in false })
   }
 
   /// - Parameters:
   ///   - execute: runs a closure on the thread, soon; called from any thread and without a lock held.
-  ///  - executeInTurn: runs a closure on the thread after other waiting work; called on the thread.
-  ///   - isTurnOver: whether the time slice has ended after that many consecutive calls of `WatchStream.next`.
+  ///   - executeInNextSlice: runs a closure on the thread after other waiting work; called on the thread.
+  ///   - isTimeSliceExpired: whether the time slice has ended after that many consecutive calls of `WatchStream.next`.
   public init(
-    execute: @escaping Execute, executeInTurn: @escaping Execute,
-    isTurnOver: @escaping @Sendable (_ steps: Int) -> Bool
+    execute: @escaping Execute, executeInNextSlice: @escaping Execute,
+    isTimeSliceExpired: @escaping @Sendable (_ steps: Int) -> Bool
   ) {
     self.execute = execute
-    self.executeInTurn = executeInTurn
-    self.isTurnOver = isTurnOver
+    self.executeInNextSlice = executeInNextSlice
+    self.isTimeSliceExpired = isTimeSliceExpired
   }
 
   /// Adds a client that has output to pull. Returns whether the caller must call `wake`.
@@ -71,7 +71,7 @@ public final class WatchGroup: @unchecked Sendable {
   private func serveTimeSlice(_ clients: [Client], from first: Int) -> Int {
     steps = 0
     var index = first
-    while index < clients.count, index == first || !isTurnOver(steps) {
+    while index < clients.count, index == first || !isTimeSliceExpired(steps) {
       clients[index].pull()
       index += 1
     }
@@ -82,7 +82,7 @@ public final class WatchGroup: @unchecked Sendable {
 
   /// Defers the remaining clients to later time slices. Clients woken in the meantime do not wait for them.
   private func postpone(_ clients: [Client], from first: Int) {
-    executeInTurn {
+    executeInNextSlice {
       let index = self.serveTimeSlice(clients, from: first)
       if index < clients.count { self.postpone(clients, from: index) }
     }

@@ -56,11 +56,11 @@ extension Command {
       writer.append(AuthorTag.member.rawValue)
     case .user(let caller):
       writer.append(Self.authoredVersion)
-      let tag: AuthorTag = caller.decidedKeys == nil ? .user : .userWithDecidedKeys
+      let tag: AuthorTag = caller.preauthorizedKeys == nil ? .user : .userWithDecidedKeys
       writer.append(tag.rawValue)
       writer.append(counted: caller.user.bytes)
       writer.appendVarint(caller.revision.rawValue)
-      if let keys = caller.decidedKeys { writer.append(keys) }
+      if let keys = caller.preauthorizedKeys { writer.append(keys) }
     }
     append(to: &writer)
     return writer.bytes
@@ -202,7 +202,7 @@ extension Command {
       var caller = Caller(
         user: AccessName(try reader.readCounted()),
         revision: AuthRevision(try reader.readVarint()))
-      if tag == .userWithDecidedKeys { caller.decidedKeys = try reader.readKeys() }
+      if tag == .userWithDecidedKeys { caller.preauthorizedKeys = try reader.readKeys() }
       return .user(caller)
     }
   }
@@ -269,6 +269,6 @@ extension Command {
 extension Caller {
   /// The approximate encoded size.
   fileprivate var sizeHint: Int {
-    user.bytes.count + (decidedKeys.map { $0.key.count + $0.end.count + 2 } ?? 0)
+    user.bytes.count + (preauthorizedKeys.map { $0.key.count + $0.end.count + 2 } ?? 0)
   }
 }

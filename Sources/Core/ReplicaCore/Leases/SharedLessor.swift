@@ -33,7 +33,7 @@ public final class SharedLessor: Sendable {
 
   /// Renews a lease without involving the replica, if that is allowed. Thread-safe. Cost: one lock and one dictionary
   /// access.
-  public func renewAtOnce(_ lease: LeaseID, now: MonotonicTime) -> Renewal {
+  public func renewDirectly(_ lease: LeaseID, now: MonotonicTime) -> Renewal {
     state.withLock { state in
       guard state.renewsAtOnce else { return .needsReplica }
       return switch state.clock.renew(lease, now: now) {

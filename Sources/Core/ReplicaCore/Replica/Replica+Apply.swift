@@ -258,7 +258,7 @@ extension Replica {
   ) {
     switch entry.origin {
     case .own: break
-    case .client(let id): effects.append(.answer(id, result.map(ReplicaAnswer.command)))
+    case .client(let id): effects.append(.answer(id, result.map(ReplicaResponse.command)))
     case .renewal(let id, let lease):
       if case .renewed(let seconds) = leases.withClock({ [now] in $0.renew(lease, now: now) }) {
         effects.append(.answer(id, .success(.leaseRenewed(seconds: seconds))))

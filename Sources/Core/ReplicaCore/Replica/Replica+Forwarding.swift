@@ -102,7 +102,7 @@ extension Replica {
     guard let envelope = Envelope.of(payload), envelope.origin == configuration.member,
       let id = forwarded.remove(envelope.number)
     else { return }
-    effects.append(.answer(id, result.map(ReplicaAnswer.command)))
+    effects.append(.answer(id, result.map(ReplicaResponse.command)))
   }
 
   /// Fails the proposals that were forwarded to a previous leader. The new leader may still commit them.

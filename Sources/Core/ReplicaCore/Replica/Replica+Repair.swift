@@ -5,7 +5,7 @@ internal import Raft
 public enum DamageRepair: Hashable, Sendable {
   /// A quorum of other members has the data. The member restarts with an empty log and an engine initialized by
   /// `ClusterTable.bootstrap(joining:as:into:)`, and receives a snapshot.
-  case askOthers
+  case recoverFromPeers
   /// No quorum is sure to have the data. The member must not start, and an operator must intervene.
   case refuse(String)
 
@@ -19,7 +19,7 @@ public enum DamageRepair: Hashable, Sendable {
     }
     let voters = cluster.voters
     let others = voters.count { $0 != member }
-    if others >= voters.count / 2 + 1 { return .askOthers }
+    if others >= voters.count / 2 + 1 { return .recoverFromPeers }
     if others == 1 {
       return .refuse(
         "no majority is left without this member. The other member has all acknowledged writes: start it once with "
@@ -70,7 +70,7 @@ extension Replica {
     }
     // A new member must publish its name before promotion. From then on, it cannot rejoin without its data.
     let ready = cluster.members.first {
-      $0.gainsVote && !$0.name.isEmpty && hasCaughtUp($0.id)
+      $0.isAutoPromoted && !$0.name.isEmpty && hasCaughtUp($0.id)
     }
     guard let member = ready else { return }
     proposeRepair(.promote(member.id), into: &effects)

@@ -91,7 +91,7 @@ extension Replica {
           effects.append(.answer(id, .failure(.store(.leaseNotFound))))
           continue
         }
-        let response = ReplicaAnswer.leaseTimeToLive(
+        let response = ReplicaResponse.leaseTimeToLive(
           grantedSeconds: left.grantedSeconds, remainingSeconds: left.remainingSeconds)
         effects.append(.answer(id, .success(response)))
       case .leases(let id):

@@ -248,7 +248,7 @@ public final class Replica {
   public var hasWaitingEntries: Bool { applyLimit > node.lastApplied }
   /// Whether reads are linearizable without contacting other members. That requires a single voter that has finished
   /// the startup replay and applied its term's first entry.
-  public var servesReadsAlone: Bool {
+  public var servesReadsLocally: Bool {
     guard isServing, !hasFailed, timeline.forkIndex == nil, let index = node.readIndex else {
       return false
     }
@@ -347,7 +347,7 @@ public final class Replica {
       markLog(atOnce: true, into: &effects)
     }
     proposeTimeline(into: &effects)
-    if (servesReadsAlone && !isStopping) != renewsAtOnce {
+    if (servesReadsLocally && !isStopping) != renewsAtOnce {
       renewsAtOnce.toggle()
       leases.setRenewsAtOnce(renewsAtOnce)
     }

@@ -67,7 +67,7 @@ public enum ReplicaRequest: Sendable {
 }
 
 /// The response to a `ReplicaRequest`.
-public enum ReplicaAnswer: Sendable {
+public enum ReplicaResponse: Sendable {
   case command(CommandResult)
   case leaseRenewed(seconds: Int64)
   case leaseTimeToLive(grantedSeconds: Int64, remainingSeconds: Int64)
@@ -111,7 +111,7 @@ public enum ReplicaEvent: Sendable {
 /// An action that the replica's owner must perform, in the order given.
 public enum ReplicaEffect: Sendable {
   /// Complete a request. Any write that it reports is durable and applied.
-  case answer(RequestID, Result<ReplicaAnswer, ProposalError>)
+  case answer(RequestID, Result<ReplicaResponse, ProposalError>)
   /// A new revision is visible to readers: notify the watches.
   case publish(Revision)
   /// The store has batches or tombstones to write: do so in the background.

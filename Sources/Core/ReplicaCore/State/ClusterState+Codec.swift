@@ -57,7 +57,7 @@ extension ByteWriter {
   mutating func append(_ member: ClusterMember) {
     appendVarint(member.id.rawValue)
     var flags = member.isLearner ? 1 as UInt8 : 0
-    if member.gainsVote { flags |= 2 }
+    if member.isAutoPromoted { flags |= 2 }
     if member.recoveringInstance != nil { flags |= 4 }
     if member.level != .unknown { flags |= 8 }
     if member.instance != .unknown { flags |= 16 }
@@ -82,7 +82,7 @@ extension ByteReader {
     var member = ClusterMember(
       id: id, name: try readString(), peerURLs: try readStrings(), clientURLs: try readStrings(),
       isLearner: flags & 1 != 0)
-    member.gainsVote = flags & 2 != 0
+    member.isAutoPromoted = flags & 2 != 0
     member.recoveringInstance = recoveringInstance
     member.level = level
     member.instance = instance

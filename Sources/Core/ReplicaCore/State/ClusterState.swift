@@ -21,13 +21,13 @@ public struct ClusterMember: Hashable, Sendable {
   public internal(set) var recoveringInstance: MemberInstance?
   /// Whether this learner is promoted automatically once it has caught up, because it was added that way or was
   /// demoted.
-  public internal(set) var gainsVote: Bool
+  public internal(set) var isAutoPromoted: Bool
 
   public init(
     id: MemberID, name: String, peerURLs: [String], clientURLs: [String], isLearner: Bool,
-    gainsVote: Bool = false
+    isAutoPromoted: Bool = false
   ) {
-    self.gainsVote = isLearner && gainsVote
+    self.isAutoPromoted = isLearner && isAutoPromoted
     self.id = id
     self.name = name
     self.peerURLs = peerURLs
@@ -142,13 +142,14 @@ public struct ClusterState: Hashable, Sendable {
       if !members[position].isLearner { return .invalidMembership }
       members[position].isLearner = false
       members[position].recoveringInstance = nil
-      members[position].gainsVote = false
+      members[position].isAutoPromoted = false
     case .demote(let id, let instance):
       guard let position = members.firstIndex(where: { $0.id == id }) else {
         return .memberNotFound
       }
       if voters == [id] { return .invalidMembership }
-      members[position].gainsVote = members[position].gainsVote || !members[position].isLearner
+      members[position].isAutoPromoted =
+        members[position].isAutoPromoted || !members[position].isLearner
       members[position].isLearner = true
       members[position].recoveringInstance = instance
       if level >= .instances {

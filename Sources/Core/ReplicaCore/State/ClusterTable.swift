@@ -80,7 +80,7 @@ public enum ClusterTable {
     guard var only = state.member(member) else { throw .notAMember(member) }
     only.isLearner = false
     only.recoveringInstance = nil
-    only.gainsVote = false
+    only.isAutoPromoted = false
     // The member's own vote must count, even if another data directory is recorded for it.
     if only.instance != .unknown { only.instance = instance }
     var batch = EngineBatch()

@@ -17,7 +17,7 @@ final class Authorizer: Sendable {
   private let store: Store
   private let cluster: ClusterID
   /// The RBAC rules that replace etcd's permissions for some keys, even with authentication disabled.
-  private let rules: (any KeyAuthoritySource)?
+  private let rules: (any KeyAuthorizerSource)?
   private let authenticator: Authenticator
   private let invalidatedTokens = InvalidatedTokens()
   private let wereRootKeysSeen = Atomic<Bool>(false)
@@ -25,7 +25,7 @@ final class Authorizer: Sendable {
 
   init(
     member: Member, authenticator: Authenticator, streams: OpenStreams,
-    rules: (any KeyAuthoritySource)?, onChange: @escaping @Sendable () -> Void
+    rules: (any KeyAuthorizerSource)?, onChange: @escaping @Sendable () -> Void
   ) {
     self.member = member
     self.rules = rules
@@ -39,7 +39,7 @@ final class Authorizer: Sendable {
       case .changed(let void):
         switch void {
         case .of(let user): tokens.void(user)
-        case .all: tokens.voidAll()
+        case .all: tokens.invalidateAll()
         case .none: break
         }
         // Count the invalidation after removing the tokens, so that an old token cannot pass as newer than the
@@ -182,9 +182,9 @@ final class Authorizer: Sendable {
     let subject = try subject(of: call)
     try subject.allow { (subject) throws(AccessError) in try subject.check(command, in: store) }
     guard isEnabled, var caller = subject.caller else { return .unknown }
-    // Earlier releases do not know `decidedKeys`. Until all members are upgraded, etcd's permissions must also allow
+    // Earlier releases do not know `preauthorizedKeys`. Until all members are upgraded, etcd's permissions must also allow
     // the command.
-    if let rules, member.level >= .instances { caller.decidedKeys = rules.keys }
+    if let rules, member.level >= .instances { caller.preauthorizedKeys = rules.keys }
     return .user(caller)
   }
 

@@ -24,14 +24,14 @@ struct CallAuditing: Sendable {
   }
 
   /// Starts the audit event for a new watch. Returns nil if the log does not record it.
-  func begin(watching keys: KeyRange, _ call: ServerCall) -> (any AuditedAnswer)? {
+  func begin(watching keys: KeyRange, _ call: ServerCall) -> (any AuditedResponse)? {
     var names = CallNames()
     names.note(keys, as: "key")
     names.uses = [(.watch, keys)]
     return begin(call, names)
   }
 
-  private func begin(_ call: ServerCall, _ names: CallNames) -> (any AuditedAnswer)? {
+  private func begin(_ call: ServerCall, _ names: CallNames) -> (any AuditedResponse)? {
     var audited = AuditedCall(path: call.path)
     audited.names = names.all
     audited.uses = names.uses

@@ -24,7 +24,7 @@ extension APIContext {
   /// load.
   func refusal(of call: ServerCall) -> CallStatus? {
     if !member.isRestricted { return nil }
-    if !member.hasState {
+    if !member.hasData {
       if Self.methodsWithoutState.contains(call.path) { return nil }
       return !member.hasLeader && Self.requiresLeader(call) ? .noLeader : .notJoined
     }

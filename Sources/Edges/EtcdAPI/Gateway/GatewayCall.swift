@@ -199,7 +199,7 @@ final class GatewayCall: @unchecked Sendable {
 
   private func respondUnary(_ text: Bytes) {
     guard let end, end.code == .ok else { return }
-    responder.keepRoom(of: call)
+    responder.retainBudget(of: call)
     responder.respond(status: 200, headers: Self.responseHeaders, body: text)
   }
 

@@ -43,7 +43,7 @@ struct ServerMetrics {
     registry.computed(
       "etcd_server_snapshot_apply_in_progress_total",
       help: "Whether a snapshot that the leader sent is being installed."
-    ) { member.isTakingState ? 1 : 0 }
+    ) { member.isInstallingSnapshot ? 1 : 0 }
     registry.computed(
       "etcd_server_leader_changes_seen_total",
       help: "Changes of the leader that the member has seen.",
@@ -102,7 +102,7 @@ struct ServerMetrics {
     registry.histogram(
       "etcd_disk_backend_commit_duration_seconds",
       help: "Time to hand a batch of records to the engine, in seconds.",
-      member.engineFeedDurations)
+      member.engineWriteDurations)
     registry.computed("etcd_debugging_auth_revision", help: "The revision of users and roles.") {
       Double(member.access.revision.rawValue)
     }

@@ -26,7 +26,7 @@ final class ElectionObserver: @unchecked Sendable {
     call.assertInEventLoop()
     guard context.streams.add(call) else { return }
     // The wait for a leader is unbounded, so the request must not hold up other requests' budget.
-    guard call.awaitOthers() else { return call.finish(.tooManyRequests) }
+    guard call.yieldRequestBudget() else { return call.finish(.tooManyRequests) }
     call.onWritable = {
       guard let last = self.waiting else { return }
       self.waiting = nil

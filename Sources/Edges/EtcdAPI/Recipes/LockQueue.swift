@@ -114,7 +114,7 @@ final class LockQueue: @unchecked Sendable {
     last.maxCreateRevision = entry.revision - 1
     inner.unary(inner.methods.range, last, as: Etcdserverpb_RangeResponse.self) { response in
       guard let before = response.kvs.first else { return body() }
-      guard self.inner.caller.awaitOthers() else {
+      guard self.inner.caller.yieldRequestBudget() else {
         return self.inner.caller.finish(.tooManyRequests)
       }
       self.awaitDeletion(of: Bytes(before.key), after: response.header.revision) {

@@ -58,7 +58,7 @@ struct KVService: Sendable {
   private func finish(
     _ call: ServerCall, _ result: some EncodedResult, _ header: ResponseHeader, records: Int
   ) {
-    let inPieces = call.takesPieces
+    let inPieces = call.streamsLargeMessages
     let isShort =
       records <= APIContext.shortRangeKeys
       && (inPieces || result.length(header) <= TransportLimits.wholeAnswerBytes)
@@ -82,7 +82,8 @@ struct KVService: Sendable {
       let response = StreamedResponse(
         result, header: header, length: length, offload: context.runRead)
       hop { call.finish(response) }
-    } else if length > TransportLimits.wholeAnswerBytes, !call.hasRoom(forWholeAnswer: length) {
+    } else if length > TransportLimits.wholeAnswerBytes, !call.hasRoom(forBufferedResponse: length)
+    {
       let text = "too much memory for \(length) bytes: ask for fewer keys, or over gRPC"
       hop { call.finish(CallStatus(.resourceExhausted, text)) }
     } else {
@@ -120,7 +121,7 @@ struct KVService: Sendable {
 
   private func range(_ message: Bytes, _ call: ServerCall) {
     if message.count <= context.configuration.maxRequestBytes,
-      let get = PlainGet.decode(message), get.isSerializable || context.member.servesReadsAlone
+      let get = PlainGet.decode(message), get.isSerializable || context.member.servesReadsLocally
     {
       do throws(CallStatus) {
         if context.access.isChecking {
@@ -140,7 +141,7 @@ struct KVService: Sendable {
   /// Executes a serializable read locally, and a linearizable one after the read barrier.
   private func read(_ operation: ReadOperation, isSerializable: Bool, _ call: ServerCall) {
     if isSerializable { return read(operation, call) }
-    let needsReadIndex = !context.member.servesReadsAlone
+    let needsReadIndex = !context.member.servesReadsLocally
     context.afterReadBarrier(for: call) {
       read(operation, call, confirmed: needsReadIndex ? .now() : nil)
     }
@@ -173,7 +174,7 @@ struct KVService: Sendable {
       // The RBAC rules changed during the read barrier.
       return context.readRules(for: call, error) { read(operation, call, confirmed: confirmed) }
     }
-    let inPieces = call.takesPieces
+    let inPieces = call.streamsLargeMessages
     if cost <= APIContext.shortRangeKeys {
       respond(operation, call, inPieces: inPieces, on: nil)
       if let confirmed {

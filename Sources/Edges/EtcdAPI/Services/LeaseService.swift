@@ -16,7 +16,7 @@ struct LeaseService: Sendable {
 
   init(context: APIContext) {
     self.context = context
-    memory = LeaseResponseBudget(limit: context.member.store.configuration.answerMemoryBytes)
+    memory = LeaseResponseBudget(limit: context.member.store.configuration.responseMemoryBytes)
   }
 
   func register(in router: inout CallRouter) {
@@ -156,8 +156,9 @@ struct LeaseService: Sendable {
       let response = LeaseListResponse(memory)
       let isWhole =
         response.append { context.header().append(to: &$0) } && content(response) && response.end()
-      let isLongInOnePiece = !call.takesPieces && response.count > TransportLimits.wholeAnswerBytes
-      if !isWhole || isLongInOnePiece && !call.hasRoom(forWholeAnswer: response.count) {
+      let isLongInOnePiece =
+        !call.streamsLargeMessages && response.count > TransportLimits.wholeAnswerBytes
+      if !isWhole || isLongInOnePiece && !call.hasRoom(forBufferedResponse: response.count) {
         return call.execute { call.finish(.noMemory) }
       }
       call.execute { call.finish(response) }
@@ -336,7 +337,7 @@ private final class KeepAliveStream: @unchecked Sendable {
 
   private func renew(_ id: Int64) {
     if pending == 0 {
-      switch context.member.renewLeaseAtOnce(LeaseID(id)) {
+      switch context.member.renewLeaseLocally(LeaseID(id)) {
       case .renewed(let seconds):
         context.meters.leasesRenewed.add()
         return respond(id, seconds: seconds)

@@ -33,8 +33,8 @@ final class WatchLoop: @unchecked Sendable {
       }
     }
     group = WatchGroup(
-      execute: forgetting(loop.execute), executeInTurn: forgetting(loop.executeInTurn),
-      isTurnOver: loop.isTurnOver)
+      execute: forgetting(loop.execute), executeInNextSlice: forgetting(loop.executeInNextSlice),
+      isTimeSliceExpired: loop.isTimeSliceExpired)
   }
 
   /// Returns a single-event response, encoding it only once for consecutive watches with the same key.

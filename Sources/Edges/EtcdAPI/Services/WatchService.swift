@@ -38,7 +38,7 @@ private final class WatchConnection: @unchecked Sendable {
   /// The permission of each active watch.
   private var ongoingPermissions: [Int64: Authorizer.OngoingPermission] = [:]
   /// The audit event of each active watch.
-  private var audited: [Int64: any AuditedAnswer] = [:]
+  private var audited: [Int64: any AuditedResponse] = [:]
   /// The auth generation against which the watches were last checked.
   private var generation: UInt64
   /// Requests that arrived during a fragment or an encoding. There are few, because reading is paused.

@@ -7,7 +7,7 @@ internal import Requests
 
 /// What etcd's clients do is noted by the same policy as requests to the Kubernetes API.
 extension AuditLog: CallAudit {
-  public func begin(_ call: AuditedCall) -> (any AuditedAnswer)? {
+  public func begin(_ call: AuditedCall) -> (any AuditedResponse)? {
     let received = Self.now
     let sender: UserInfo? = call.user.map {
       $0.isEmpty ? .anonymous : UserInfo($0, groups: call.groups)
@@ -43,7 +43,7 @@ extension AuditLog: CallAudit {
 /// Tells the audit log of a call's answer, and of its end when it is let go.
 ///
 /// Used on the call's event loop.
-private final class AuditedCallResponse: AuditedAnswer, @unchecked Sendable {
+private final class AuditedCallResponse: AuditedResponse, @unchecked Sendable {
   private let log: AuditLog
   private var record: AuditRecord
 

@@ -11,7 +11,7 @@ public struct ClientAuthenticator: Sendable {
   /// Somebody else whose tokens count; nil: nobody's do.
   public var openID: OpenIDConfiguration?
   /// Whether those tokens count by which machines become nodes.
-  public var takesBootstrapTokens = false
+  public var acceptsBootstrapTokens = false
   private let administrator: UserInfo
   private let administratorToken: SharedToken
   private let tokens: StaticTokens

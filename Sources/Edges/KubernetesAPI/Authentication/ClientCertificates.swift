@@ -32,7 +32,7 @@ final class ClientCertificates: Sendable {
     if let lifetime = client.lifetime, lifetime.end < seconds {
       return "the certificate of \(user) has ended: renew it"
     }
-    guard let begin = revocations.last.earliestBegin(of: user) else { return nil }
+    guard let begin = revocations.last.minNotBefore(of: user) else { return nil }
     if let lifetime = client.lifetime, lifetime.begin >= begin { return nil }
     return "the certificate of \(user) is revoked: make another"
   }

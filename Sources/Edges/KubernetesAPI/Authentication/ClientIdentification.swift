@@ -219,7 +219,7 @@ final class ClientIdentification: Sendable {
     if let requester = clients.requester(withToken: token) {
       return TokenResult(requester, for: audiences, rules)
     }
-    if clients.takesBootstrapTokens, let token = BootstrapToken(token) {
+    if clients.acceptsBootstrapTokens, let token = BootstrapToken(token) {
       return finding(of: token, for: audiences, isLast: isLast)
     }
     switch issuer(of: token) {

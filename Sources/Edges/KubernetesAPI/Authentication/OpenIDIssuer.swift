@@ -57,7 +57,7 @@ final class OpenIDIssuer: Sendable {
   private let log: @Sendable (MemberNotice) -> Void
   private let clock = LinuxClock()
   private let state = Mutex(State())
-  private let checked = RememberedTokens<Checked>()
+  private let checked = TokenVerificationCache<Checked>()
 
   /// Between two attempts to get the keys, whoever brings tokens of unknown ones.
   private static let pause = Duration.seconds(10)

@@ -3,7 +3,7 @@ internal import Member
 /// Tells the log why proofs are refused, and never what they are: a line for each, unless they are too many.
 final class RefusalLog: Sendable {
   private let log: @Sendable (MemberNotice) -> Void
-  private let allowance = LineAllowance()
+  private let allowance = LogRateLimiter()
 
   init(_ log: @escaping @Sendable (MemberNotice) -> Void) { self.log = log }
 

@@ -29,7 +29,7 @@ final class ServiceAccountTokens: Sendable {
   private let store: Store
   private let counts: IdentificationCounts
   private let clock = LinuxClock()
-  private let checked = RememberedTokens<Checked>()
+  private let checked = TokenVerificationCache<Checked>()
 
   init(
     _ rules: TokenRules, _ keyring: TokenKeyring, _ store: Store, _ counts: IdentificationCounts

@@ -214,7 +214,7 @@ extension KubernetesCall {
 
   /// Runs `body` on the event loop once the indexes include all acknowledged writes, or rejects the request.
   func syncNodeGraph(then body: @escaping @Sendable () -> Void) {
-    guard context.member.servesReadsAlone else { return afterReadBarrier(body) }
+    guard context.member.servesReadsLocally else { return afterReadBarrier(body) }
     reauthorize(through: context.member.store.currentRevision, then: body)
   }
 

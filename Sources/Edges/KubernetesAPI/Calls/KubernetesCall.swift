@@ -123,7 +123,7 @@ final class KubernetesCall: @unchecked Sendable {
   /// Runs `body` on the event loop once everything that was acknowledged before the request is visible here, if the
   /// requester may still have it done by then.
   func afterReadBarrier(_ body: @escaping @Sendable () -> Void) {
-    if context.member.servesReadsAlone { return responder.perform(body) }
+    if context.member.servesReadsLocally { return responder.perform(body) }
     let asked = RequestTimes.now
     context.member.linearizableRead { result in
       let revision = self.context.member.store.currentRevision

@@ -44,8 +44,8 @@ final class KubernetesContext: Sendable {
   /// Watches by the event loops that serve them.
   let watchGroups = PerLoop { loop in
     // A change is written down for each client, which takes some microseconds.
-    WatchGroup(execute: loop.execute, executeInTurn: loop.executeInTurn) {
-      loop.isTurnOver(after: 8 * $0)
+    WatchGroup(execute: loop.execute, executeInNextSlice: loop.executeInNextSlice) {
+      loop.isTimeSliceExpired(after: 8 * $0)
     }
   }
   let readers: ReaderThreads

@@ -219,7 +219,7 @@ final class ControllerThread: Sendable {
 
   /// Whether the store has everything that was acknowledged before the call.
   private func isUpToDate() -> Bool {
-    if context.member.servesReadsAlone { return true }
+    if context.member.servesReadsLocally { return true }
     let answer = Answer()
     context.member.linearizableRead { result in
       let isAnswered = if case .success = result { true } else { false }

@@ -14,7 +14,9 @@ extension KubernetesCall {
     try chooseForm(for: .object, isCustom: type.isCustom)
     let key = type.key(namespace: path.namespace, name: name)
     let asked = try ListOptions.revision(query["resourceVersion"] ?? "")
-    if asked == nil, context.member.servesReadsAlone { return answer(key, since: nil, path, type) }
+    if asked == nil, context.member.servesReadsLocally {
+      return answer(key, since: nil, path, type)
+    }
     let answer: @Sendable () -> Void = { self.answer(key, since: asked, path, type) }
     if let asked { afterReaching(asked, answer) } else { afterReadBarrier(answer) }
   }

@@ -6,7 +6,7 @@ public import Primitives
 internal import Synchronization
 
 /// Holds those who use the keys of objects directly, as etcd's clients do, to the roles of Kubernetes.
-public final class ObjectKeyRoles: KeyAuthoritySource {
+public final class ObjectKeyRoles: KeyAuthorizerSource {
   /// The roles, which the Kubernetes API of the same member may share.
   let roles: StoredRoles
   private let kinds: ServedKinds
@@ -36,14 +36,14 @@ public final class ObjectKeyRoles: KeyAuthoritySource {
     } catch { return false }
   }
 
-  public func authority(over user: String, in groups: [String]) -> any KeyAuthority {
+  public func authority(over user: String, in groups: [String]) -> any KeyAuthorizer {
     CallerRoles(
       source: self, requester: UserInfo(user, groups: groups),
       isReady: isUpToDate(through: .zero))
   }
 
   /// What one caller may do. It asks for nothing that lies in the store, whose lock may be held.
-  private struct CallerRoles: KeyAuthority {
+  private struct CallerRoles: KeyAuthorizer {
     let source: ObjectKeyRoles
     let requester: UserInfo
     let isReady: Bool

@@ -17,7 +17,7 @@ final class SlowRequestLog: Sendable {
 
   private let nanosecondsMax: Int64
   private let log: @Sendable (MemberNotice) -> Void
-  private let allowance = LineAllowance()
+  private let allowance = LogRateLimiter()
 
   /// Bytes of a text from outside that a line has. Beyond: it is cut off.
   private static let textMax = 256

@@ -29,7 +29,7 @@ final class WebhookClient: Sendable {
   private let metrics: WebhookMetrics
   private let readers: ReaderThreads
   private let memory = ByteBudget(limit: KubernetesLimits.webhookBytes)
-  private let connections = HTTP1Connections(
+  private let connections = HTTP1ConnectionPool(
     countMax: KubernetesLimits.idleWebhookConnections,
     idleSeconds: Double(KubernetesLimits.idleWebhookSeconds))
   private let clock = LinuxClock()

@@ -35,7 +35,7 @@ public struct StoredRevocations: Hashable, Sendable {
   }
 
   /// When a user's certificates have to begin at the earliest; nil: none was revoked.
-  public func earliestBegin(of user: String) -> Int64? { begins[user] }
+  public func minNotBefore(of user: String) -> Int64? { begins[user] }
 
   /// Whether these revoke every certificate that `other` revokes.
   public func include(_ other: StoredRevocations) -> Bool {

@@ -36,8 +36,8 @@ struct ServerSecurity: Sendable {
       tls = nil
       return
     }
-    let files = CertificateFolder(folder)
-    let authority = try CertificateIssuer.makeAuthority(commonName: "ca", validSeconds: 172_800)
+    let files = CertificateDirectory(folder)
+    let authority = try CertificateIssuer.makeCA(commonName: "ca", validSeconds: 172_800)
     try files.write(authority, "ca.crt", "ca.key")
     for (name, host) in [("server", "127.0.0.1"), ("root", "localhost")] {
       // The group system:masters makes root an administrator of the Kubernetes API.

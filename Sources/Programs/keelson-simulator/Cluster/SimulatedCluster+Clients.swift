@@ -184,7 +184,7 @@ extension SimulatedCluster {
   }
 
   func handleResponse(
-    _ id: RequestID, _ result: Result<ReplicaAnswer, ProposalError>, _ member: SimulatedMember
+    _ id: RequestID, _ result: Result<ReplicaResponse, ProposalError>, _ member: SimulatedMember
   ) {
     if isForwarded(id, result) { return }
     guard let request = requests.removeValue(forKey: id) else { return }

@@ -23,7 +23,7 @@ extension SimulatedCluster {
     case .powerLoss:
       // The power fails during one of the next disk operations.
       guard victim.isUp else { return false }
-      victim.disk.inject(DiskFault(call: 1 + below(12), duration: .forGood, kind: .powerLoss))
+      victim.disk.inject(DiskFault(call: 1 + below(12), duration: .permanent, kind: .powerLoss))
     case .diskError:
       guard victim.isUp else { return false }
       let kind: DiskFault.Kind = below(2) == 0 ? .inputOutput : .noSpace

@@ -59,7 +59,7 @@ extension SimulatedCluster {
   /// Handles the leader's result for a forwarded proposal, and returns false for any other request. Only rejections are
   /// sent back, because the follower responds to an accepted proposal when it applies the entry.
   func isForwarded(
-    _ id: RequestID, _ result: Result<ReplicaAnswer, ProposalError>
+    _ id: RequestID, _ result: Result<ReplicaResponse, ProposalError>
   ) -> Bool {
     guard let pending = forwardedCalls.proposals.removeValue(forKey: id) else { return false }
     let call = pending.call

@@ -123,7 +123,7 @@ extension SimulatedCluster {
     }
     let staying = cluster.members.filter { membership.staying.contains($0.id) }
     let voting = cluster.members.filter { !membership.staying.contains($0.id) }
-    if let learner = voting.first(where: { $0.isLearner && !$0.gainsVote }) {
+    if let learner = voting.first(where: { $0.isLearner && !$0.isAutoPromoted }) {
       // Do not promote a learner that has not caught up: with two voters, the cluster could never elect a leader again.
       guard let own = member(learner.id).replica, !own.isRecovering, own.appliedIndex > .zero,
         own.appliedIndex.rawValue + 20 >= replica.appliedIndex.rawValue
@@ -138,7 +138,7 @@ extension SimulatedCluster {
       if voting.count == 1, below(3) != 0 { return .add(Self.description(id, isLearner: false)) }
       mark(.memberAdded)
       // Half of the learners are promoted automatically.
-      return .add(Self.description(id, isLearner: true, gainsVote: id.rawValue % 2 == 0))
+      return .add(Self.description(id, isLearner: true, isAutoPromoted: id.rawValue % 2 == 0))
     }
     if staying.count < membership.learners {
       mark(.learnerStayed)
@@ -238,7 +238,7 @@ extension SimulatedCluster {
       cluster.member(victim.id) != nil, members.count < Self.maxMachines
     else { return false }
     return cluster.members.allSatisfy { $0.takesPart && $0.instance == member($0.id).instance }
-      && DamageRepair.repair(for: victim.id, in: cluster) == .askOthers
+      && DamageRepair.repair(for: victim.id, in: cluster) == .recoverFromPeers
   }
 
   /// Damages a machine's storage, if the cluster can tolerate that.

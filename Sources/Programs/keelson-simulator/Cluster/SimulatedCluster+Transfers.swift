@@ -156,7 +156,7 @@ extension SimulatedCluster {
       return .kill(beforeWriteOrSync: below(3) > 0 ? 4 + below(2) : 1 + below(60))
     }
     let call = 1 + below(120)
-    if below(4) > 0 { return DiskFault(call: call, duration: .forGood, kind: .powerLoss) }
+    if below(4) > 0 { return DiskFault(call: call, duration: .permanent, kind: .powerLoss) }
     return DiskFault(call: call, duration: .once, kind: below(2) == 0 ? .inputOutput : .noSpace)
   }
 
@@ -166,7 +166,7 @@ extension SimulatedCluster {
     guard member.incarnation == incarnation, member.isUp else { return }
     if transfers.waiting[member.id, default: 0] > 0 { mark(.twoStates) }
     if !isHealing, below(3) == 0 {
-      member.disk.inject(DiskFault(call: 1 + below(40), duration: .forGood, kind: .powerLoss))
+      member.disk.inject(DiskFault(call: 1 + below(40), duration: .permanent, kind: .powerLoss))
     }
     let time = member.time(now)
     step(member) { replica, effects in
@@ -183,7 +183,7 @@ extension SimulatedCluster {
       return fail(.operation, "\(member.id) must install a snapshot that did not arrive")
     }
     do {
-      let (replica, engine) = try state.takePlace(of: last)
+      let (replica, engine) = try state.install(replacing: last)
       member.resume(with: replica, plantedBug: plantedBug)
       member.peers?.update(replica)
       // A reader can keep the old engine in use, possibly until the next start.

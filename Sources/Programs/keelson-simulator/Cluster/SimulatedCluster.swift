@@ -110,11 +110,12 @@ final class SimulatedCluster {
 
   deinit { for member in members { member.hub?.close() } }
 
-  static func description(_ id: MemberID, isLearner: Bool, gainsVote: Bool = false) -> ClusterMember
+  static func description(_ id: MemberID, isLearner: Bool, isAutoPromoted: Bool = false)
+    -> ClusterMember
   {
     ClusterMember(
       id: id, name: "m\(id)", peerURLs: ["m\(id)"], clientURLs: [], isLearner: isLearner,
-      gainsVote: gainsVote)
+      isAutoPromoted: isAutoPromoted)
   }
 
   /// Adds a machine, as an initial member or as one that joins.
@@ -398,7 +399,7 @@ final class SimulatedCluster {
     case .forward(let leader, let proposals): forward(proposals, from: member, to: leader)
     case .clusterChanged(let cluster):
       if let replica = member.replica { member.peers?.update(replica) }
-      try? member.directory.noteCluster(cluster)
+      try? member.directory.saveCluster(cluster)
     case .writeToEngine, .statusChanged, .accessChanged, .tokenIssued, .superseded: break
     }
   }

@@ -136,7 +136,7 @@ final class SimulatedMember {
     for notice in notices {
       switch notice {
       case .tornTail: note(.tornTail)
-      case .beginsAnew(let found, _): damage = found
+      case .reinitializing(let found, _): damage = found
       }
     }
     if let damage {
@@ -222,7 +222,7 @@ final class SimulatedMember {
     configuration.droppedBytes = [0, 2_000, 100_000][Int(id.rawValue / 2 % 3)]
     // Load values lazily, as a large store does.
     configuration.wholeLoadBytes = -1
-    configuration.leftValueBytes = 1
+    configuration.minEvictedValueBytes = 1
     // Members have memory for all values, a few, or none.
     configuration.memoryBytes = [Int.max, 100_000, 0][Int(id.rawValue % 3)]
     #if DEBUG || PLANTED_BUGS
@@ -265,8 +265,8 @@ final class SimulatedMember {
     try store.writeToEngine()
     while store.evictValues() {}
     try engine.beginFlush()
-    flush = (engine, store.fedIndex)
-    return store.fedIndex
+    flush = (engine, store.engineIndex)
+    return store.engineIndex
   }
 
   /// Abandons the flush in progress.

@@ -45,7 +45,7 @@ struct SimulatedSettings {
     catchUpBytes = draw([0, 0, 20_000])
     segmentBytes = draw([1_024, 4_096, 8_192, 8_192, 65_536, 1 << 20])
     // The production segment size is rare, because it costs much memory and time.
-    if entropy.next(below: 100) == 0 { segmentBytes = LogConfiguration.usualSegmentBytes }
+    if entropy.next(below: 100) == 0 { segmentBytes = LogConfiguration.defaultSegmentBytes }
     // Small pieces would make the zeroing of large segments slow.
     if segmentBytes <= 8_192 {
       let blockBytes = draw([32, 32, 32, 512])

@@ -25,10 +25,10 @@ struct ClusterDiscovery: Sendable {
     let others = configuration.initialMembers
       .filter { Set($0.peerURLs) != Set(configuration.peerURLs) }.flatMap(\.peerURLs)
     // SRV records only locate the peers. An existing cluster reports its own membership.
-    if settings.discovery.records != nil, !configuration.mayBootstrap {
+    if settings.discovery.records != nil, !configuration.allowsBootstrap {
       configuration.initialMembers = []
     }
-    if configuration.mayBootstrap {
+    if configuration.allowsBootstrap {
       for response in await responses(of: others) {
         guard try configuration.rejoin(response) else { continue }
         return logger.warning(
@@ -49,7 +49,7 @@ struct ClusterDiscovery: Sendable {
   /// Warns if this member would bootstrap a second cluster after losing its disk.
   func warn(of members: [ClusterMember]) {
     let configuration = settings.member
-    guard members.count > 1, configuration.mayBootstrap, configuration.initialMembers.count < 2,
+    guard members.count > 1, configuration.allowsBootstrap, configuration.initialMembers.count < 2,
       settings.discovery.records == nil, settings.discovery.registry == nil
     else { return }
     let names = members.flatMap { member in

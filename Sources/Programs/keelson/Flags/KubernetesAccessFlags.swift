@@ -12,10 +12,10 @@ struct KubernetesAccessFlags: Sendable {
   var tokenRules = TokenRules()
   /// The external OIDC issuer, if any.
   var openID: OpenIDConfiguration?
-  var takesBootstrapTokens = false
+  var acceptsBootstrapTokens = false
   /// Client CAs that are trusted in addition to the cluster's CA, and their CRLs.
-  var clientAuthorityFile: String?
-  var revocationFile: String?
+  var clientCAFile: String?
+  var crlFile: String?
 
   init() {}
 
@@ -30,7 +30,7 @@ struct KubernetesAccessFlags: Sendable {
     authorization = mode
     tokenRules = try TokenFlags.rules(values)
     openID = try TokenFlags.openID(values, besides: tokenRules.issuers)
-    takesBootstrapTokens = values.flag("enable-bootstrap-token-auth")
+    acceptsBootstrapTokens = values.flag("enable-bootstrap-token-auth")
     let (authorities, revoked) = (
       values.text("client-ca-file"), values.text("kube-client-crl-file")
     )
@@ -40,8 +40,8 @@ struct KubernetesAccessFlags: Sendable {
           "--kube-client-crl-file needs --client-ca-file, the CAs that issued the CRLs; use keelsonctl kube revoke for certificates of the cluster's own CA"
       )
     }
-    clientAuthorityFile = authorities.isEmpty ? nil : authorities
-    revocationFile = revoked.isEmpty ? nil : revoked
+    clientCAFile = authorities.isEmpty ? nil : authorities
+    crlFile = revoked.isEmpty ? nil : revoked
     let path = values.text("token-auth-file")
     if path.isEmpty { return }
     let text = try ConfigurationFile.bytes(of: path, flag: "token-auth-file")

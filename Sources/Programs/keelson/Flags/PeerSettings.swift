@@ -58,7 +58,7 @@ struct PeerSettings: Sendable {
     }
     var tls = TLSConfiguration.server(
       certificateFile: server.certificate, privateKeyFile: server.key,
-      clientAuthorityFile: authority.isEmpty ? nil : authority,
+      clientCAFile: authority.isEmpty ? nil : authority,
       // As in etcd, setting a CA makes client certificates mandatory.
       clientCertificates: authority.isEmpty ? .none : .require)
     try TLSFlags.apply(values, to: &tls)
@@ -103,7 +103,7 @@ struct PeerSettings: Sendable {
     _ values: FlagValues, _ tls: inout TLSConfiguration
   ) throws(FlagError) {
     let revoked = values.text("peer-crl-file")
-    tls.revocationFile = revoked.isEmpty ? nil : revoked
+    tls.crlFile = revoked.isEmpty ? nil : revoked
     tls.allowedCommonNames = Self.names(values.text("peer-cert-allowed-cn"))
     tls.allowedHostNames = Self.names(values.text("peer-cert-allowed-hostname"))
     if !tls.allowedCommonNames.isEmpty, !tls.allowedHostNames.isEmpty {
@@ -111,7 +111,7 @@ struct PeerSettings: Sendable {
         description: "--peer-cert-allowed-cn and --peer-cert-allowed-hostname exclude each other")
     }
     let isAsked =
-      tls.revocationFile != nil || !tls.allowedCommonNames.isEmpty || !tls.allowedHostNames.isEmpty
+      tls.crlFile != nil || !tls.allowedCommonNames.isEmpty || !tls.allowedHostNames.isEmpty
     if isAsked, tls.authorityFile == nil {
       throw FlagError(
         description: "--peer-crl-file, --peer-cert-allowed-cn and --peer-cert-allowed-hostname need"

@@ -102,7 +102,7 @@ struct ServerSettings: Sendable {
     case "new": break
     case "existing":
       // A member with data ignores the bootstrap flags. A member without data fetches the cluster from its peers.
-      member.mayBootstrap = false
+      member.allowsBootstrap = false
     case let other:
       throw FlagError(
         description: "--initial-cluster-state is \"\(other)\"; \"new\" or \"existing\" is expected")

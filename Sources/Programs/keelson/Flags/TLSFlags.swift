@@ -35,14 +35,14 @@ enum TLSFlags {
     }
     var tls = TLSConfiguration.server(
       certificateFile: certificate, privateKeyFile: key,
-      clientAuthorityFile: authority.isEmpty ? nil : authority,
+      clientCAFile: authority.isEmpty ? nil : authority,
       // As in etcd, setting a CA makes client certificates mandatory.
       clientCertificates: authority.isEmpty ? .none : .require)
     tls.minimumVersion = versions.minimum
     tls.maximumVersion = versions.maximum
     tls.cipherSuites = suites
     let revoked = values.text("client-crl-file")
-    tls.revocationFile = revoked.isEmpty ? nil : revoked
+    tls.crlFile = revoked.isEmpty ? nil : revoked
     tls.allowedHostNames = values.list("client-cert-allowed-hostname")
     return tls
   }

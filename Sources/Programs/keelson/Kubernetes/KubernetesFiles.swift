@@ -28,11 +28,11 @@ struct KubernetesFiles: Sendable {
   var tls: TLSConfiguration {
     .server(
       certificateFile: folder + "/server.crt", privateKeyFile: folder + "/server.key",
-      clientAuthorityFile: folder + "/ca.crt", clientCertificates: .report)
+      clientCAFile: folder + "/ca.crt", clientCertificates: .report)
   }
 
   /// Whether the folder has a serving certificate from this CA, valid or not.
-  func hasServingCertificate(from authority: KubernetesAuthority) -> Bool {
+  func hasServingCertificate(from authority: ClusterCA) -> Bool {
     stored("ca.crt") == authority.pair.certificate && stored("server.crt") != nil
       && stored("server.key") != nil
   }
@@ -44,7 +44,7 @@ struct KubernetesFiles: Sendable {
   ///   - onShortLife: called with the days of validity if the CA's expiry shortens that of new certificates.
   /// - Throws: `InvalidAuthorityError` if the CA is not valid now. The files are then unchanged.
   func prepare(
-    _ authority: KubernetesAuthority, hosts: [String], url: String,
+    _ authority: ClusterCA, hosts: [String], url: String,
     onShortLife: (_ days: Int64) -> Void = { _ in }
   ) throws {
     guard let validity = CertificateIssuer.validity(of: authority.pair.certificate) else {
@@ -66,7 +66,7 @@ struct KubernetesFiles: Sendable {
         CertificateDescription(
           commonName: "keelson", alternativeNames: names, usage: [.server],
           validSeconds: seconds), by: authority.pair)
-      try CertificateFolder(folder).replace(serving, "server.crt", "server.key")
+      try CertificateDirectory(folder).replace(serving, "server.crt", "server.key")
       isAnyMade = true
     }
     if isNew || !isAdministratorGood(authority, least, url: url) {
@@ -80,7 +80,7 @@ struct KubernetesFiles: Sendable {
 
   /// Reads a file in the directory; nil if it cannot be read.
   private func stored(_ name: String) -> Bytes? {
-    try? CertificateFolder(folder).read(name, name).certificate
+    try? CertificateDirectory(folder).read(name, name).certificate
   }
 
   /// - Parameter least: the minimum remaining validity, in seconds.
@@ -99,7 +99,7 @@ struct KubernetesFiles: Sendable {
   /// Returns whether the administrator's kubeconfig has the right server URL, certificate and token. Users may add to
   /// the file with `kubectl config`, so other content is ignored.
   private func isAdministratorGood(
-    _ authority: KubernetesAuthority, _ least: Int64, url: String
+    _ authority: ClusterCA, _ least: Int64, url: String
   ) -> Bool {
     let lines = String(decoding: stored("admin.kubeconfig") ?? [], as: UTF8.self)
       .split(separator: "\n").map { $0.drop { $0 == " " } }
@@ -112,12 +112,12 @@ struct KubernetesFiles: Sendable {
   }
 
   private func writeAdministrator(
-    _ authority: KubernetesAuthority, _ seconds: Int64, url: String
+    _ authority: ClusterCA, _ seconds: Int64, url: String
   ) throws {
     var description = CertificateDescription(
       commonName: StoredCA.administrator, organization: "system:masters", usage: [.client],
       validSeconds: seconds)
-    description.earliestBegin = authority.administratorNotBefore
+    description.minNotBefore = authority.administratorNotBefore
     let client = try CertificateIssuer.issue(description, by: authority.pair)
     let file = Kubeconfig(
       server: url, authority: authority.pair.certificate, user: StoredCA.administrator,

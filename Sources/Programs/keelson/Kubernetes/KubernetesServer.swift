@@ -80,7 +80,7 @@ final class KubernetesServer: Sendable {
     }
     while !isStopped {
       do {
-        let authority = try await KubernetesAuthority.of(member)
+        let authority = try await ClusterCA.of(member)
         try await listen(member, authority, on: server)
         break
       } catch let error as ProposalError {
@@ -112,7 +112,7 @@ final class KubernetesServer: Sendable {
   }
 
   private func listen(
-    _ member: Member, _ authority: KubernetesAuthority, on server: HTTPServer
+    _ member: Member, _ authority: ClusterCA, on server: HTTPServer
   ) async throws {
     guard let first = urls.first else { return }
     let hosts = names + (Self.machine.map { [$0] } ?? [])
@@ -122,14 +122,14 @@ final class KubernetesServer: Sendable {
       // If only this clock is wrong, clients still accept the existing certificate. `follow` logs the error.
     }
     var tls = files.tls
-    tls.otherAuthorityFile = access.clientAuthorityFile
-    tls.revocationFile = access.revocationFile
+    tls.otherAuthorityFile = access.clientCAFile
+    tls.crlFile = access.crlFile
     let address = first.reachable.split(separator: "/").last.map(String.init) ?? ""
     var clients = ClientAuthenticator(
       administrator: StoredCA.administrator, token: authority.token, others: access.tokens)
     clients.tokenRules = access.tokenRules
     clients.openID = access.openID
-    clients.takesBootstrapTokens = access.takesBootstrapTokens
+    clients.acceptsBootstrapTokens = access.acceptsBootstrapTokens
     let new = KubernetesAPI(
       member: member, clients: clients, authorization: access.authorization, keyRoles: keyRoles,
       serverAddress: address, metrics: metrics, auditLog: auditLog,
@@ -148,7 +148,7 @@ final class KubernetesServer: Sendable {
     configuration.maxBodyBytes = KubernetesLimits.objectBodyBytes
     // client-go pings idle connections every 30 seconds.
     configuration.keepalive.permitsPingsWithoutCalls = true
-    configuration.longBodyAnswer = KubernetesAPI.longBodyAnswer
+    configuration.bodyTooLargeResponse = KubernetesAPI.bodyTooLargeResponse
     configuration.onTLSProblem = { [logger] problem in
       logger.warning("a TLS connection with a client failed", metadata: ["error": "\(problem)"])
     }
@@ -166,8 +166,8 @@ final class KubernetesServer: Sendable {
     }
     // Members never proxy user requests, so the key of this front-proxy CA is discarded. The CA only exists because
     // components with their own secure port complain without one.
-    let proxyAuthority = try CertificateIssuer.makeAuthority(
-      commonName: "keelson-no-proxy", validSeconds: KubernetesAuthority.usualSeconds)
+    let proxyAuthority = try CertificateIssuer.makeCA(
+      commonName: "keelson-no-proxy", validSeconds: ClusterCA.usualSeconds)
     try await withCheckedThrowingContinuation { continuation in
       do throws(MemberError) {
         try new.startControllers(
@@ -186,7 +186,7 @@ final class KubernetesServer: Sendable {
   /// Reissues the member's certificates after a revocation, and when they are not valid now or expire soon. The listeners reload
   /// them. A failure is retried each second, and logged once.
   private func follow(
-    _ first: KubernetesAuthority, of member: Member, for clients: ClientAuthenticator,
+    _ first: ClusterCA, of member: Member, for clients: ClientAuthenticator,
     of api: KubernetesAPI, hosts: [String], url: String
   ) async throws {
     var authority = first
@@ -196,11 +196,11 @@ final class KubernetesServer: Sendable {
     var problem = ""
     while !isStopped {
       let now = Int64(time(nil))
-      let present = KubernetesAuthority.revisions(in: member)
+      let present = ClusterCA.revisions(in: member)
       if present != done || schedule.isDue(at: now) {
         do {
           // A replaced CA only takes effect at the next start.
-          if let new = try KubernetesAuthority.stored(in: member), new.pair == authority.pair {
+          if let new = try ClusterCA.stored(in: member), new.pair == authority.pair {
             authority = new
             clients.replaceAdministratorToken(new.token)
           }
@@ -223,7 +223,7 @@ final class KubernetesServer: Sendable {
   }
 
   private func prepareFiles(
-    _ authority: KubernetesAuthority, hosts: [String], url: String
+    _ authority: ClusterCA, hosts: [String], url: String
   ) throws {
     try files.prepare(authority, hosts: hosts, url: url) { days in
       logger.warning(

@@ -50,7 +50,7 @@ struct AutomaticTLS: Sendable {
   /// - Returns: whether it issued a certificate.
   @discardableResult
   private func renew(unlessValidFor seconds: Int64) throws(CertificateError) -> Bool {
-    let directory = CertificateFolder(folder)
+    let directory = CertificateDirectory(folder)
     let now = Int64(time(nil))
     if let stored = try? directory.read("cert.pem", "key.pem"),
       let validity = CertificateIssuer.validity(of: stored.certificate), validity.contains(now),

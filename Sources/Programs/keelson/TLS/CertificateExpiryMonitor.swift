@@ -78,7 +78,7 @@ struct CertificateExpiryMonitor: Sendable {
         settings.kubernetesURLs.isEmpty ? nil : settings.member.dataDirectory + "/kube/server.crt",
         nil),
       entry(
-        "kubernetes-client-authority", settings.kubernetesAccess.clientAuthorityFile, Self.renewal,
+        "kubernetes-client-authority", settings.kubernetesAccess.clientCAFile, Self.renewal,
         isCABundle: true),
     ]
     entries = all.compactMap { $0 }

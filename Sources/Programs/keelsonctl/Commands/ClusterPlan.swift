@@ -117,7 +117,7 @@ struct ClusterPlan {
     let clients = try authority("clients")
     let peers = try authority("peers")
     for member in members {
-      let own = CertificateFolder("\(folder)/\(member.name)")
+      let own = CertificateDirectory("\(folder)/\(member.name)")
       let names = [member.host] + (member.host == "127.0.0.1" ? [] : ["127.0.0.1"]) + ["localhost"]
       try own.write(
         try issue(member.host, names, [.server, .client], clients), "server.crt", "server.key")
@@ -128,16 +128,16 @@ struct ClusterPlan {
       try write(Bytes(settings(of: member).utf8), to: "\(member.name)/keelson.env", 0o644)
       try write(Bytes(Self.script.utf8), to: "\(member.name)/start", 0o755)
     }
-    try CertificateFolder("\(folder)/client").write(
+    try CertificateDirectory("\(folder)/client").write(
       try issue("root", [], [.client], clients), "root.crt", "root.key")
     try write(clients.certificate, to: "client/ca.crt", 0o644)
     return advice
   }
 
   private func authority(_ name: String) throws(CertificateError) -> CertifiedKey {
-    let made = try CertificateIssuer.makeAuthority(
+    let made = try CertificateIssuer.makeCA(
       commonName: "keelson \(name)", validSeconds: max(validSeconds, Self.authorityDays * 86_400))
-    try CertificateFolder("\(folder)/pki").write(made, "\(name).crt", "\(name).key")
+    try CertificateDirectory("\(folder)/pki").write(made, "\(name).crt", "\(name).key")
     return made
   }
 

@@ -79,13 +79,13 @@ struct ClusterRenewal {
       CertificateDescription(
         commonName: present.subject, alternativeNames: present.hosts, usage: usage,
         validSeconds: validSeconds), by: authority)
-    try CertificateFolder(folder).exchange(made, "\(name).crt", "\(name).key")
+    try CertificateDirectory(folder).exchange(made, "\(name).crt", "\(name).key")
   }
 
   /// Returns the member's configuration directory on its machine; nil if that is `path` itself.
   private func place(of path: String) -> String? {
     let label = "KEELSON_CERT_FILE=\""
-    let settings = try? CertificateFolder(path).read("keelson.env", "keelson.env").certificate
+    let settings = try? CertificateDirectory(path).read("keelson.env", "keelson.env").certificate
     let line = String(decoding: settings ?? [], as: UTF8.self).split(separator: "\n")
       .first { $0.hasPrefix(label) }
     guard let file = line?.dropFirst(label.count).prefix(while: { $0 != "\"" }),

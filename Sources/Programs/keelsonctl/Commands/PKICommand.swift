@@ -78,7 +78,7 @@ struct PKIAuthority: AsyncParsableCommand {
     guard CertificateFiles.isName(name) else {
       throw Failure.badArguments("\"\(name)\" is not a valid file name")
     }
-    let made = try CertificateIssuer.makeAuthority(
+    let made = try CertificateIssuer.makeCA(
       commonName: commonName, organization: options.organization,
       validSeconds: try CertificateDays.seconds(options.days ?? 3_650))
     try CertificateFiles(directory: options.dir, name: name).write(made)
@@ -210,14 +210,14 @@ struct CertificateFiles {
   /// Writes both files and prints their paths. Neither may exist yet.
   func write(_ made: CertifiedKey) throws(Failure) {
     do throws(CertificateError) {
-      try CertificateFolder(directory).write(made, "\(name).crt", "\(name).key")
+      try CertificateDirectory(directory).write(made, "\(name).crt", "\(name).key")
     } catch { throw Failure(.inputOutput, "\(error)") }
     Output.write("\(certificatePath)\n\(keyPath)\n")
   }
 
   func read() throws(Failure) -> CertifiedKey {
     do throws(CertificateError) {
-      return try CertificateFolder(directory).read("\(name).crt", "\(name).key")
+      return try CertificateDirectory(directory).read("\(name).crt", "\(name).key")
     } catch { throw Failure(.inputOutput, "\(error)") }
   }
 }

@@ -64,7 +64,7 @@ struct KubeUser: AsyncParsableCommand {
     }
     let revocations = try await store.content(at: StoredRevocations.key, StoredRevocations.init)
     let pair = try issue(
-      name, by: authority, asked, beginning: revocations?.value.earliestBegin(of: name) ?? 0)
+      name, by: authority, asked, beginning: revocations?.value.minNotBefore(of: name) ?? 0)
     let file = Kubeconfig(
       server: server ?? Self.address(of: session.settings.endpoints.first ?? ""),
       authority: authority.certificate, user: name, certificate: pair.certificate,
@@ -82,7 +82,7 @@ struct KubeUser: AsyncParsableCommand {
       var description = CertificateDescription(
         commonName: name, usage: [.client], validSeconds: seconds ?? usual)
       description.organizations = group
-      description.earliestBegin = earliest
+      description.minNotBefore = earliest
       return try CertificateIssuer.issue(
         description,
         by: CertifiedKey(certificate: authority.certificate, privateKey: authority.privateKey))

@@ -14,7 +14,7 @@ extension DataDirectory {
   ///   - cacheBytes: the size of the engine's block cache.
   init(
     _ path: String, separateLog: String? = nil,
-    segmentBytes: Int = LogConfiguration.usualSegmentBytes, syncsLog: Bool = true,
+    segmentBytes: Int = LogConfiguration.defaultSegmentBytes, syncsLog: Bool = true,
     cacheBytes: Int = RocksEngine.Options().blockCacheBytes
   ) {
     self.init(

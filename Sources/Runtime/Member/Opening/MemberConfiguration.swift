@@ -96,7 +96,7 @@ public struct MemberConfiguration: Sendable {
   public var patience = Duration.seconds(5)
   /// Whether an empty data directory bootstraps a new cluster. If false, starting with one is an error
   /// (`--initial-cluster-state existing`).
-  public var mayBootstrap = true
+  public var allowsBootstrap = true
   /// Whether clients have certificates of the CA that members trust.
   public var sharesCAWithClients = false
   /// How long initial members without data wait before a bootstrap. Running members of an existing cluster connect

@@ -41,7 +41,7 @@ struct MemberOpener {
       identity = known
     } else if let cluster = configuration.joining {
       identity = try directory.join(cluster, configuration)
-    } else if configuration.mayBootstrap {
+    } else if configuration.allowsBootstrap {
       identity = try directory.bootstrap(configuration)
     } else {
       throw .file(
@@ -131,19 +131,19 @@ struct MemberOpener {
     clock: any Clock, member: MemberID, trimming: HeapTrimming
   ) -> StorageOpener {
     var opening = StorageOpener(directory, member: member)
-    opening.mayAskOthers = configuration.connect != nil && !configuration.forcesNewCluster
+    opening.canRecoverFromPeers = configuration.connect != nil && !configuration.forcesNewCluster
     opening.logFiles = TimedLogFileSystem(
       directory.files, clock: clock, durations: durations, syncs: configuration.syncsLog)
     opening.storeConfiguration = { engine in
       var settings = StoreConfiguration()
       // A record takes slightly more space in memory than on disk, hence the factor 5/4 below.
       settings.memoryBytes = configuration.memoryBytes
-      settings.answerMemoryBytes = ResourceLimits.present.answerBytes
-      settings.mayReleaseMore = { trimming.look($0) }
+      settings.responseMemoryBytes = ResourceLimits.present.answerBytes
+      settings.canReleaseMore = { trimming.look($0) }
       settings.pause = { _ = usleep(Self.slicePause) }
       settings.onLostValue = { line in configuration.onFatal(line) }
       settings.concurrently = ParallelLoad.loop(bytes: engine.sizeOnDisk * 5 / 4)
-      settings.unhurriedly = ParallelLoad.yieldingLoop
+      settings.snapshotLoop = ParallelLoad.yieldingLoop
       return settings
     }
     opening.readLog = { BackgroundLogRead($0) }
@@ -181,7 +181,7 @@ extension MemberNotice {
           .init("file", tail.file), .init("offset", "\(tail.offset)"),
           .init("bytes", "\(tail.bytes)"),
         ])
-    case .beginsAnew(let damage, let kept):
+    case .reinitializing(let damage, let kept):
       var details: [Detail] = [.init("file", damage.file)]
       if let offset = damage.offset { details.append(.init("offset", "\(offset)")) }
       details += [.init("reason", damage.reason), .init("kept", kept)]

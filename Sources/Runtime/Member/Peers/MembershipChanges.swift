@@ -21,7 +21,7 @@ struct MembershipChanges: Sendable {
       if !member.isLearner, wouldNeedNewVoter {
         member = ClusterMember(
           id: member.id, name: member.name, peerURLs: member.peerURLs,
-          clientURLs: member.clientURLs, isLearner: true, gainsVote: true)
+          clientURLs: member.clientURLs, isLearner: true, isAutoPromoted: true)
       }
       propose(.membership(.add(member)), by: author, completion)
     }

@@ -36,7 +36,7 @@ extension ReplicaThread {
 
   private func canRunInline(_ reason: InlineIterationRunner.Reason, at now: MonotonicTime) -> Bool {
     if reason == .submission {
-      return singleClient.allowsInlineIteration(at: now) && replica.servesReadsAlone
+      return singleClient.allowsInlineIteration(at: now) && replica.servesReadsLocally
         && !replica.hasPeers
     }
     // Timers, unapplied entries and parked requests may all need the disk.

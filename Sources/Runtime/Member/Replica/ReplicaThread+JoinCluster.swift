@@ -14,19 +14,19 @@ extension ReplicaThread {
   /// Publishes the member's initial state.
   func beginJoining(_ now: MonotonicTime) {
     // Do not serve data that peers have yet to confirm or to send.
-    let hasState =
+    let hasData =
       !replica.isRecovering && !replica.isInitialMember && !replica.cluster.members.isEmpty
       && !awaitsVote
-    shared.hasState.store(hasState, ordering: .releasing)
+    shared.hasData.store(hasData, ordering: .releasing)
     shared.publishPosition(of: replica)
     nextReport = now + Self.reportInterval
-    if replica.servesReadsAlone { noteJoined() }
+    if replica.servesReadsLocally { noteJoined() }
   }
 
   /// Starts a linearizable read to test whether the member has joined, and periodically logs what it waits for.
   func continueJoining(_ now: MonotonicTime) {
     if shared.hasJoined.load(ordering: .relaxed) { return }
-    if replica.servesReadsAlone { return noteJoined() }
+    if replica.servesReadsLocally { return noteJoined() }
     if replica.canServe, !awaitsVote, !shared.queue.hasReads, !replica.awaitsReads {
       if shared.queue.add(read: { _ in }) == nil { shared.queue.signal() }
     }
@@ -39,7 +39,7 @@ extension ReplicaThread {
   /// Marks the member as joined, after a successful linearizable read.
   func noteJoined() {
     if shared.hasJoined.load(ordering: .relaxed) { return }
-    shared.hasState.store(true, ordering: .releasing)
+    shared.hasData.store(true, ordering: .releasing)
     shared.hasJoined.store(true, ordering: .releasing)
     shared.publishPosition(of: replica)
     shared.notifyJoiningObserver(true)
@@ -49,7 +49,7 @@ extension ReplicaThread {
   /// learner rejects most requests.
   var awaitsVote: Bool {
     !shared.hasJoined.load(ordering: .relaxed)
-      && replica.cluster.member(shared.id)?.gainsVote == true
+      && replica.cluster.member(shared.id)?.isAutoPromoted == true
   }
 
   // MARK: Logging

@@ -168,7 +168,7 @@ extension ReplicaThread {
 
   /// Saves a copy of the membership outside the engine. Without it, a corrupt engine cannot be repaired automatically.
   private func note(_ cluster: ClusterState) {
-    do throws(StorageError) { try directory.noteCluster(cluster) } catch {
+    do throws(StorageError) { try directory.saveCluster(cluster) } catch {
       shared.configuration.log(
         MemberNotice(
           .warning, "the backup copy of the member list could not be saved",
@@ -207,7 +207,7 @@ extension ReplicaThread {
         instance != before.member(member.id)?.recoveringInstance
       else { continue }
       let who = member.id == shared.id ? "this member" : "another member"
-      let vote = member.gainsVote ? ", and its vote back when it has caught up" : ""
+      let vote = member.isAutoPromoted ? ", and its vote back when it has caught up" : ""
       shared.configuration.log(
         MemberNotice(
           .warning,
@@ -286,13 +286,13 @@ extension ReplicaThread {
       return shared.fail(
         "the snapshot as of \(metadata.last.index) is gone; start the member again")
     }
-    shared.isTakingState.store(true, ordering: .relaxed)
-    defer { shared.isTakingState.store(false, ordering: .relaxed) }
+    shared.isInstallingSnapshot.store(true, ordering: .relaxed)
+    defer { shared.isInstallingSnapshot.store(false, ordering: .relaxed) }
     let last = shared.store.engine
     let lastName: String
     do {
       let users = replica.access.revision
-      (replica, lastName) = try incomingSnapshot.takePlace(of: replica)
+      (replica, lastName) = try incomingSnapshot.install(replacing: replica)
       setHook()
       replica.step(.start(clock.now()), into: &effects)
       shared.notifyAccessObserver(.changed(replica.access.revision == users ? .none : .all))

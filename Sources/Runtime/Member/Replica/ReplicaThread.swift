@@ -392,7 +392,7 @@ final class ReplicaThread: @unchecked Sendable {
     }
   }
 
-  private func completeRequest(_ slot: Int, _ result: Result<ReplicaAnswer, ProposalError>) {
+  private func completeRequest(_ slot: Int, _ result: Result<ReplicaResponse, ProposalError>) {
     guard var submission = waiting[slot].take() else {
       invariant(false, "request \(slot) was answered twice")
       return

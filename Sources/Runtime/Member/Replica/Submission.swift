@@ -54,7 +54,7 @@ struct Submission: Sendable {
   ///
   /// - Parameter times: when a proposal was committed, and when it was applied.
   func complete(
-    _ result: Result<ReplicaAnswer, ProposalError>,
+    _ result: Result<ReplicaResponse, ProposalError>,
     _ times: (agreed: MonotonicTime, applied: MonotonicTime)? = nil
   ) {
     switch (kind, result) {

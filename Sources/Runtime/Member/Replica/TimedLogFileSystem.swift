@@ -12,7 +12,7 @@ final class SyncDurations: Sendable {
   private let long = Mutex<[Range<MonotonicTime>]>([])
   private let slowNanoseconds: Int64
   private let log: @Sendable (MemberNotice) -> Void
-  private let allowance = LineAllowance()
+  private let allowance = LogRateLimiter()
 
   /// The duration from which a sync is recorded individually.
   private static let longNanoseconds: Int64 = 5_000_000

@@ -70,7 +70,7 @@ public struct EtcdDirectory {
   }
 
   /// Calls `body` with each missing entry in order, until it returns false.
-  public func forEachMissing(_ body: (EtcdLogEntry) throws -> Bool) throws {
+  public func forEachUnappliedEntry(_ body: (EtcdLogEntry) throws -> Bool) throws {
     guard let missing else { return }
     var index = missing.lowerBound
     while index <= missing.upperBound, try body(log.entry(index)) { index = index.next }

@@ -14,13 +14,15 @@ public struct CallLoop: Hashable, Sendable {
 
   /// Runs `body` in a later time slice, after the loop has polled its sockets and earlier waiters have run. Event loop
   /// only.
-  public func executeInTurn(_ body: @escaping @Sendable () -> Void) {
+  public func executeInNextSlice(_ body: @escaping @Sendable () -> Void) {
     mailbox.writeScheduler.wait(body)
   }
 
-  /// Returns whether long-running work should yield and continue through `executeInTurn`. Event loop only.
+  /// Returns whether long-running work should yield and continue through `executeInNextSlice`. Event loop only.
   /// - Parameter steps: the work done in this time slice, in units of about one microsecond.
-  public func isTurnOver(after steps: Int) -> Bool { mailbox.isTurnOver(after: steps) }
+  public func isTimeSliceExpired(after steps: Int) -> Bool {
+    mailbox.isTimeSliceExpired(after: steps)
+  }
 
   public static func == (left: CallLoop, right: CallLoop) -> Bool { left.mailbox === right.mailbox }
 

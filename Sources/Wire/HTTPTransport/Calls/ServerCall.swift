@@ -300,11 +300,11 @@ public final class ServerCall: @unchecked Sendable {
   }
 
   /// Whether a `StreamedMessage` is sent in chunks rather than buffered whole. Constant for a call.
-  public var takesPieces: Bool { session != nil }
+  public var streamsLargeMessages: Bool { session != nil }
 
   /// Reserves budget for a response above `TransportLimits.wholeAnswerBytes` that must be buffered whole, because the
   /// call is in-process. Returns false if the budget is exhausted. Thread-safe.
-  public func hasRoom(forWholeAnswer count: Int) -> Bool {
+  public func hasRoom(forBufferedResponse count: Int) -> Bool {
     local?.reserveBudget(forResponse: count) ?? true
   }
 
@@ -323,7 +323,7 @@ public final class ServerCall: @unchecked Sendable {
   /// Declares that the response depends on other clients, such as one that holds a lock. The request then moves to a
   /// separate budget, so that it cannot block their requests.
   /// - Returns: false if that budget is exhausted.
-  public func awaitOthers() -> Bool {
+  public func yieldRequestBudget() -> Bool {
     assertOnLoop()
     return allowance?.setAside() ?? true
   }

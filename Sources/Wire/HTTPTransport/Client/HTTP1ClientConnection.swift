@@ -33,14 +33,14 @@ final class HTTP1ClientConnection: ChannelInboundHandler, @unchecked Sendable {
   let server: HTTP1Server
   let channel: any Channel
   /// The pool that holds the connection between requests, if any.
-  private weak var connections: HTTP1Connections?
+  private weak var connections: HTTP1ConnectionPool?
   private var context: ChannelHandlerContext?
   private var exchange: Exchange?
   /// Why the connection is no longer usable.
   private var end: (any Error)?
   private var idleTimer: Scheduled<Void>?
 
-  init(_ server: HTTP1Server, _ channel: any Channel, stayingIn connections: HTTP1Connections?) {
+  init(_ server: HTTP1Server, _ channel: any Channel, stayingIn connections: HTTP1ConnectionPool?) {
     self.server = server
     self.channel = channel
     self.connections = connections
@@ -92,7 +92,7 @@ final class HTTP1ClientConnection: ChannelInboundHandler, @unchecked Sendable {
   }
 
   /// Returns the connection to the pool, and starts its idle timer.
-  private func returnToPool(in connections: HTTP1Connections) {
+  private func returnToPool(in connections: HTTP1ConnectionPool) {
     idleTimer = channel.eventLoop.scheduleTask(in: .lasting(connections.idleSeconds)) {
       [weak connections] in
       // Do not close a connection that was just taken from the pool for a request.

@@ -33,7 +33,7 @@ public struct HTTP1Request: Sendable {
   ///   - completion: called once, on an event loop.
   public func send(
     to endpoint: Endpoint, trusting trust: ServerTrust?, seconds: Double, limit: Int,
-    over connections: HTTP1Connections? = nil, group: (any EventLoopGroup)? = nil,
+    over connections: HTTP1ConnectionPool? = nil, group: (any EventLoopGroup)? = nil,
     completion: @escaping @Sendable (Result<HTTPResponse, TransportError>) -> Void
   ) {
     let server = HTTP1Server(
@@ -52,7 +52,7 @@ private struct HTTP1Dispatch: Sendable {
   let server: HTTP1Server
   let limit: Int
   let deadline: NIODeadline
-  let connections: HTTP1Connections?
+  let connections: HTTP1ConnectionPool?
   let group: any EventLoopGroup
   let completion: @Sendable (Result<HTTPResponse, TransportError>) -> Void
 

@@ -288,7 +288,7 @@ final class HTTP1ServerHandler: ChannelInboundHandler, ServerConnection, @unchec
   }
 
   private func refuseLongBody() {
-    let response = acceptor.configuration.longBodyAnswer
+    let response = acceptor.configuration.bodyTooLargeResponse
     refuse(413, response.body, contentType: response.contentType)
   }
 

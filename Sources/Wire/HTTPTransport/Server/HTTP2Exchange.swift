@@ -45,7 +45,7 @@ final class HTTP2Exchange: HTTPResponseSink, @unchecked Sendable {
     defer { creditStreamWindow() }
     if isRefused { return }
     guard request.body.count + bytes.count <= session.configuration.bodyLimit else {
-      return refuse(413, session.configuration.longBodyAnswer)
+      return refuse(413, session.configuration.bodyTooLargeResponse)
     }
     unsafe request.body.append(contentsOf: bytes)
     if request.body.count > RequestBudget.shortBytes {

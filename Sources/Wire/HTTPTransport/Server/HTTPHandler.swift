@@ -87,7 +87,7 @@ public final class HTTPResponder: @unchecked Sendable {
 
   /// Holds the budget reservation of an in-process call's buffered response until the client has read it. Call it
   /// before `respond`.
-  public func keepRoom(of call: InProcessCall) {
+  public func retainBudget(of call: InProcessCall) {
     if let room = call.responseAllowance.withLock({ $0.take() }) { sink?.keep(room) }
   }
 

@@ -39,7 +39,7 @@ public struct ServerConfiguration: Sendable {
   /// The size limit of a body that is not gRPC, because JSON is larger than protobuf. Nil means `maxRequestBytes`.
   public var maxBodyBytes: Int?
   /// The response body and media type for an oversized request.
-  public var longBodyAnswer = (
+  public var bodyTooLargeResponse = (
     contentType: "text/plain", body: Bytes("the request body is too large\n".utf8)
   )
   public var maxConcurrentStreams = TransportLimits.concurrentStreams

@@ -116,7 +116,7 @@ final class ReloadingServerTLS: Sendable {
     // Register first, then compare. A reload does both in the opposite order, so at least one of them sees the other.
     connections.add(channel, chain)
     let present = state.withLock { $0.reading.verifier }
-    if let present, present !== verifier, let reason = present.withdrawal(of: chain) {
+    if let present, present !== verifier, let reason = present.revocationError(of: chain) {
       throw reason
     }
   }
@@ -165,7 +165,7 @@ final class ReloadingServerTLS: Sendable {
       }
     }
     if isNew, let verifier = reading.verifier {
-      connections.end(onProblem) { verifier.withdrawal(of: $0) }
+      connections.end(onProblem) { verifier.revocationError(of: $0) }
     }
     return reading
   }

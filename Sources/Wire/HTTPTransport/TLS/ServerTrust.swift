@@ -51,7 +51,7 @@ public struct ServerTrust: Sendable {
     return try NIOSSLClientHandler._makeSSLClientHandler(context: context, serverHostname: name) {
       [takesCommonNames] certificate, channel in
       let isNamed = (try? certificate.toDERBytes()).map { der in
-        HostNames.include(name, in: der) || takesCommonNames && !HostNames.areStated(in: der)
+        HostNames.include(name, in: der) || takesCommonNames && !HostNames.hasSANs(in: der)
       }
       return isNamed == true
         ? channel.eventLoop.makeSucceededVoidFuture()

@@ -32,8 +32,8 @@ public struct TLSConfiguration: Sendable, Hashable {
   /// configurable.
   public var cipherSuites: [String] = []
   /// The certificate revocation lists (CRLs). Each CA in a client's chain needs one. Servers only.
-  public var revocationFile: String?
-  /// Additional client CAs. If set, `revocationFile` applies only to them. Servers only.
+  public var crlFile: String?
+  /// Additional client CAs. If set, `crlFile` applies only to them. Servers only.
   public var otherAuthorityFile: String?
   /// Common names of which a client's certificate must have one; empty means any. Servers only.
   public var allowedCommonNames: [String] = []
@@ -44,25 +44,25 @@ public struct TLSConfiguration: Sendable, Hashable {
 
   /// All files that this configuration reads.
   public var files: [String] {
-    [certificateFile, privateKeyFile, authorityFile, otherAuthorityFile, revocationFile]
+    [certificateFile, privateKeyFile, authorityFile, otherAuthorityFile, crlFile]
       .compactMap { $0 }
   }
 
   /// Whether client certificates must meet more conditions than a signature from `authorityFile`.
   var hasPeerRules: Bool {
-    revocationFile != nil || otherAuthorityFile != nil || !allowedCommonNames.isEmpty
+    crlFile != nil || otherAuthorityFile != nil || !allowedCommonNames.isEmpty
       || !allowedHostNames.isEmpty
   }
 
   /// Creates a server configuration. `clientCertificates` selects how client certificates are verified against
-  /// `clientAuthorityFile`.
+  /// `clientCAFile`.
   public static func server(
-    certificateFile: String, privateKeyFile: String, clientAuthorityFile: String? = nil,
+    certificateFile: String, privateKeyFile: String, clientCAFile: String? = nil,
     clientCertificates: CertificateVerification = .none
   ) -> TLSConfiguration {
     TLSConfiguration(
       certificateFile: certificateFile, privateKeyFile: privateKeyFile,
-      authorityFile: clientAuthorityFile, verification: clientCertificates)
+      authorityFile: clientCAFile, verification: clientCertificates)
   }
 
   public static func client(

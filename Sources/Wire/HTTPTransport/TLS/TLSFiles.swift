@@ -84,18 +84,18 @@ enum TLSFiles {
         .tls, "clients' certificates can't be checked without a CA file")
     }
     func verifier(
-      _ authorityFile: String, _ revocationFile: String?, or other: PeerCertificateVerifier? = nil
+      _ authorityFile: String, _ crlFile: String?, or other: PeerCertificateVerifier? = nil
     ) throws(CertificateError) -> PeerCertificateVerifier {
       try PeerCertificateVerifier(
         PeerCertificateRules(
-          authorityFile: authorityFile, revocationFile: revocationFile,
+          authorityFile: authorityFile, crlFile: crlFile,
           commonNames: options.allowedCommonNames, hostNames: options.allowedHostNames), or: other)
     }
     do throws(CertificateError) {
       guard let otherFile = options.otherAuthorityFile else {
-        return try verifier(authorityFile, options.revocationFile)
+        return try verifier(authorityFile, options.crlFile)
       }
-      return try verifier(authorityFile, nil, or: verifier(otherFile, options.revocationFile))
+      return try verifier(authorityFile, nil, or: verifier(otherFile, options.crlFile))
     } catch { throw TransportError(.tls, "\(error)") }
   }
 

@@ -22,7 +22,7 @@ final class KeyDoor {
   /// - Parameter audit: is told who calls what; nil: nobody is.
   init(_ test: TestServer, audit: AuditLog? = nil) async throws {
     folder = try TemporaryDirectory()
-    authority = try CertificateIssuer.makeAuthority(
+    authority = try CertificateIssuer.makeCA(
       commonName: "test", validSeconds: 2 * Self.seconds)
     try Data(authority.certificate).write(to: URL(filePath: folder.path + "/ca.pem"))
     var identity = CertificateDescription(
@@ -42,7 +42,7 @@ final class KeyDoor {
     configuration.calls = services.calls
     configuration.tls = .server(
       certificateFile: folder.path + "/server.pem", privateKeyFile: folder.path + "/server.key",
-      clientAuthorityFile: folder.path + "/ca.pem", clientCertificates: .request)
+      clientCAFile: folder.path + "/ca.pem", clientCertificates: .request)
     let endpoint = try await server.bind(
       to: .tcp(host: "127.0.0.1", port: 0), configuration: configuration)
     guard case .tcp(_, let port) = endpoint else { throw HarnessError("\(endpoint) has no port") }

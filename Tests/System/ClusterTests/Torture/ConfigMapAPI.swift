@@ -38,7 +38,7 @@ final class ConfigMapAPI: Sendable {
   private let hosts: [String]
   private let ports: [Int]
   private let serverTrust = Mutex<ServerTrust?>(nil)
-  private let connections = HTTP1Connections(countMax: 16, idleSeconds: 30)
+  private let connections = HTTP1ConnectionPool(countMax: 16, idleSeconds: 30)
 
   init(hosts: [String]) {
     self.hosts = hosts

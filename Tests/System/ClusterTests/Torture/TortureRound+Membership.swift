@@ -27,18 +27,18 @@ extension TortureRound {
       model.after { $0[index].role = .voter }.quorum != nil
       || model.members.allSatisfy { quorum.contains($0) || model[$0].process == .down }
     let isLearner = !isVoterSafe || chance(60)
-    let gainsVote = !isLearner || chance(60)
-    let kind = !isLearner ? "voter" : gainsVote ? "learner, promoted when ready" : "learner"
+    let isAutoPromoted = !isLearner || chance(60)
+    let kind = !isLearner ? "voter" : isAutoPromoted ? "learner, promoted when ready" : "learner"
     let request = Etcdserverpb_MemberAddRequest.with {
       $0.peerUrls = [url]
       $0.isLearner = isLearner
     }
     let isAdded = try await change(
       "add \(name(index)) as a \(kind)", "MemberAdd", request, in: quorum,
-      headers: isLearner && gainsVote ? [("keelson-promote-when-ready", "true")] : []
+      headers: isLearner && isAutoPromoted ? [("keelson-promote-when-ready", "true")] : []
     ) { members in members.contains { $0.peerUrls == [url] } }
     guard isAdded else { return true }
-    model[index].role = gainsVote ? .voter : .learner
+    model[index].role = isAutoPromoted ? .voter : .learner
     try start(index)
     if chance(25) {
       try await sleep(upToMilliseconds: 700)
@@ -46,7 +46,7 @@ extension TortureRound {
       try start(index)
     }
     try await checkLiveness(of: quorum + [index])
-    if gainsVote, chance(60) { await moveLeader(to: index) }
+    if isAutoPromoted, chance(60) { await moveLeader(to: index) }
     return true
   }
 

@@ -41,7 +41,7 @@ final class HTTPCall: Sendable {
       let pipeline = channel.pipeline.syncOperations
       try pipeline.addHandler(NIOSSLClientHandler(context: context, serverHostname: nil))
       try pipeline.addHTTPClientHandlers(leftOverBytesStrategy: .dropBytes)
-      try pipeline.addHandler(AnswerHandler { self?.take($0) })
+      try pipeline.addHandler(ResponseHandler { self?.take($0) })
       channel.write(HTTPClientRequestPart.head(request), promise: nil)
       if !body.isEmpty {
         let bytes = channel.allocator.buffer(bytes: body)
@@ -83,7 +83,7 @@ final class HTTPCall: Sendable {
 }
 
 /// Hands on what a server answers, and why it ends.
-private final class AnswerHandler: ChannelInboundHandler {
+private final class ResponseHandler: ChannelInboundHandler {
   typealias InboundIn = HTTPClientResponsePart
 
   private let take: (Result<HTTPClientResponsePart, any Error>) -> Void

@@ -14,7 +14,7 @@ struct KnownDifference {
       self.path = path
     }
 
-    func covers(_ difference: AnswerDifference, in exchange: [String]) -> Bool {
+    func covers(_ difference: ResponseDifference, in exchange: [String]) -> Bool {
       guard exchange.contains(where: { $0.hasPrefix(self.exchange) }) else { return false }
       let wanted = path.split(separator: ".")
       let found = difference.path.split(separator: ".")
@@ -177,8 +177,8 @@ struct DifferenceJudge {
   /// The differences that nobody knows of.
   /// - Parameter exchange: its title, and its method with its target.
   mutating func unknown(
-    _ differences: [AnswerDifference], in exchange: [String]
-  ) -> [AnswerDifference] {
+    _ differences: [ResponseDifference], in exchange: [String]
+  ) -> [ResponseDifference] {
     differences.filter { difference in
       let known = places.filter { $0.covers(difference, in: exchange) }
       unused.subtract(known)

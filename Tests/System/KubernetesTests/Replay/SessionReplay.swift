@@ -10,7 +10,7 @@ import TestSupport
 /// Sends recorded requests to a member, and compares what it answers.
 struct SessionReplay {
   private let member: ReplayedMember
-  private var comparison = AnswerComparison()
+  private var comparison = ResponseComparison()
   /// The last revision of which all has been done that others did.
   private var done: Int64 = 0
   /// Whether the store has been told to forget what was.
@@ -24,7 +24,7 @@ struct SessionReplay {
   /// - Parameter note: takes each exchange with its differences.
   mutating func replay(
     _ exchanges: [RecordedExchange], unseen: [Int64: [Value]],
-    note: (RecordedExchange, [AnswerDifference]) -> Void
+    note: (RecordedExchange, [ResponseDifference]) -> Void
   ) async throws {
     let first = try await member.store.revision()
     let plan = try ReplayPlan(exchanges, after: first, unseen: unseen, port: Self.usualPort)
@@ -33,10 +33,10 @@ struct SessionReplay {
       names["127.0.0.1:\(member.port)"] = address
       names["\(Self.usualPort)"] = String(address.split(separator: ":").last ?? "")
     }
-    comparison = AnswerComparison(names: names, firstRevision: first)
+    comparison = ResponseComparison(names: names, firstRevision: first)
     for (place, exchange) in exchanges.enumerated() {
       let revision = try await advance(to: plan.starts[place], plan)
-      var differences: [AnswerDifference] = []
+      var differences: [ResponseDifference] = []
       // A new member has written more by itself than the recorded server had at first.
       if revision != max(plan.starts[place], first) {
         differences.append(
@@ -112,13 +112,13 @@ struct SessionReplay {
 
   private mutating func differences(
     _ exchange: RecordedExchange, _ plan: ReplayPlan
-  ) async throws -> [AnswerDifference] {
+  ) async throws -> [ResponseDifference] {
     let call = try await call(exchange)
     let answer =
       exchange.isWatch
       ? try await watched(exchange, call, plan) : try await call.wait(seconds: 30)
     if let tag = answer.headers.first(name: "ETag") { tags[exchange.path] = tag }
-    var differences: [AnswerDifference] = []
+    var differences: [ResponseDifference] = []
     if answer.status != exchange.status {
       let found = "\(answer.status) " + String(decoding: answer.body.prefix(300), as: UTF8.self)
       differences.append(.init(path: "status", recorded: "\(exchange.status)", found: found))
@@ -138,7 +138,7 @@ struct SessionReplay {
     return differences + body(exchange, answer.body)
   }
 
-  private mutating func body(_ exchange: RecordedExchange, _ found: Bytes) -> [AnswerDifference] {
+  private mutating func body(_ exchange: RecordedExchange, _ found: Bytes) -> [ResponseDifference] {
     if let text = exchange.line["text"]?.text {
       return comparison.differences(
         .scalar(.string(text)), .scalar(.string(String(decoding: found, as: UTF8.self))), at: "text"

@@ -30,7 +30,7 @@ struct UpdateReplay {
   }
 
   /// The differences of one recorded change.
-  func differences(_ recording: Value) async throws -> [AnswerDifference] {
+  func differences(_ recording: Value) async throws -> [ResponseDifference] {
     let name = recording.text("name")
     let before = recording["before"].flatMap { $0 == .null ? nil : $0.unmasked(version: nil) }
     var revision = try await member.store.revision()
@@ -40,7 +40,7 @@ struct UpdateReplay {
     let version = name.hasSuffix("old version") ? revision - 1 : revision
     // Of kubectl's commands the requests are sent again that changed something.
     let requests = recording["sent"]?.elements ?? [recording["request"] ?? .null]
-    var found: [AnswerDifference] = []
+    var found: [ResponseDifference] = []
     for request in requests.map({ $0.unmasked(version: version) }) {
       let answer = try await member.answer(
         to: request.text("method"), request.text("path"), request["body"],
@@ -82,7 +82,7 @@ struct UpdateReplay {
 
   private static func differences(
     _ recording: Value, _ request: Value, _ answer: ReplayedMember.Answer
-  ) -> [AnswerDifference] {
+  ) -> [ResponseDifference] {
     if let refused = recording["refused"] {
       return refusalDifferences(refused, answer.object)
     }
@@ -97,7 +97,7 @@ struct UpdateReplay {
     let warnings = recording.list("warnings").compactMap(\.text).map {
       "299 - " + OrderedValue.scalar(.string($0)).jsonText
     }
-    var found: [AnswerDifference] = []
+    var found: [ResponseDifference] = []
     if warnings != answer.warnings {
       found.append(.init(path: "Warning", recorded: "\(warnings)", found: "\(answer.warnings)"))
     }
@@ -110,8 +110,8 @@ struct UpdateReplay {
   }
 
   /// - Parameter refused: a `Status`, without what refusals share.
-  private static func refusalDifferences(_ refused: Value, _ found: Value) -> [AnswerDifference] {
-    var all: [AnswerDifference] = []
+  private static func refusalDifferences(_ refused: Value, _ found: Value) -> [ResponseDifference] {
+    var all: [ResponseDifference] = []
     func causes(_ value: Value) -> [String] {
       (value.list("causes") + value.list("details", "causes")).map {
         Recordings.masked("\($0.text("reason")) \($0.text("field")) \($0.text("message"))")
@@ -134,7 +134,8 @@ struct UpdateReplay {
   }
 
   /// Compares what lies in the store afterwards, and whether it has been written.
-  private func state(_ recording: Value, since revision: Int64) async throws -> [AnswerDifference] {
+  private func state(_ recording: Value, since revision: Int64) async throws -> [ResponseDifference]
+  {
     let after = recording["after"] ?? recording["before"] ?? .null
     guard let type = Self.kinds.type(apiVersion: after.text("apiVersion"), kind: after.text("kind"))
     else { return [] }
@@ -147,7 +148,7 @@ struct UpdateReplay {
     if recording["gone"] == true {
       return answer.status == 404 ? [] : [.init(path: "gone", found: "it is still there")]
     }
-    var all: [AnswerDifference] = []
+    var all: [ResponseDifference] = []
     let isWritten = answer.object.revision != revision
     if let wanted = recording["written"]?.boolValue, wanted != isWritten {
       all.append(.init(path: "written", recorded: "\(wanted)", found: "\(isWritten)"))

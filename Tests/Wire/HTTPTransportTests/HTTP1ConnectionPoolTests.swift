@@ -1,12 +1,12 @@
-import TestSupport
 import Foundation
 import HTTPTransport
 import Primitives
 import Synchronization
+import TestSupport
 import Testing
 
 @Suite("Connections over HTTP/1.1 that are used again")
-struct HTTP1ConnectionsTests {
+struct HTTP1ConnectionPoolTests {
   /// Responds with the client's address. Requests for `/late` wait until four of them have arrived.
   private final class Caller: HTTPHandler {
     private let pending = Mutex<[@Sendable () -> Void]>([])
@@ -27,7 +27,7 @@ struct HTTP1ConnectionsTests {
 
   /// Sends a request, and tells what was answered.
   private static func ask(
-    _ connections: HTTP1Connections, _ endpoint: Endpoint, at path: String = "/",
+    _ connections: HTTP1ConnectionPool, _ endpoint: Endpoint, at path: String = "/",
     trusting trust: ServerTrust? = nil, seconds: Double = 30
   ) async throws -> String {
     let result = await withCheckedContinuation { continuation in
@@ -50,7 +50,7 @@ struct HTTP1ConnectionsTests {
       $0.http = Caller()
       $0.tls = certificates.server(.none)
     }
-    let connections = HTTP1Connections(countMax: 3, idleSeconds: 3_600)
+    let connections = HTTP1ConnectionPool(countMax: 3, idleSeconds: 3_600)
     let trust = try Self.trust(certificates)
     let first = try await Self.ask(connections, server.endpoint, trusting: trust)
     #expect(try await Self.ask(connections, server.endpoint, trusting: trust) == first)
@@ -65,7 +65,7 @@ struct HTTP1ConnectionsTests {
   @Test("are as many as requests at a time, and few stay, for a while")
   func bounds() async throws {
     let server = try await EchoServer.start { $0.http = Caller() }
-    let connections = HTTP1Connections(countMax: 2, idleSeconds: 3_600)
+    let connections = HTTP1ConnectionPool(countMax: 2, idleSeconds: 3_600)
     let callers = try await withThrowingTaskGroup(of: String.self) { group in
       for _ in 0..<4 {
         group.addTask { try await Self.ask(connections, server.endpoint, at: "/late") }
@@ -74,7 +74,7 @@ struct HTTP1ConnectionsTests {
     }
     #expect(callers.count == 4)
     #expect(connections.count == 2)
-    let hasty = HTTP1Connections(countMax: 2, idleSeconds: 0.01)
+    let hasty = HTTP1ConnectionPool(countMax: 2, idleSeconds: 0.01)
     #expect(try await !Self.ask(hasty, server.endpoint).isEmpty)
     try await waitUntil("the idle connection to close") { hasty.count == 0 }
     await server.server.shutdown()
@@ -83,7 +83,7 @@ struct HTTP1ConnectionsTests {
   @Test("are closed when their request takes too long, and when the answer ends with them")
   func ends() async throws {
     let server = try await EchoServer.start { $0.http = Caller() }
-    let connections = HTTP1Connections(countMax: 2, idleSeconds: 3_600)
+    let connections = HTTP1ConnectionPool(countMax: 2, idleSeconds: 3_600)
     await #expect(throws: TransportError.self) {
       try await Self.ask(connections, server.endpoint, at: "/late", seconds: 0.05)
     }
@@ -104,7 +104,7 @@ struct HTTP1ConnectionsTests {
     let answer = "HTTP/1.1 200 OK\r\ncontent-length: 1\r\n\r\n"
     // The first connection ends with the second request, as if the server had closed it a moment before.
     let server = ScriptedServer([[answer + "a", ""], [answer + "b"]])
-    let connections = HTTP1Connections(countMax: 2, idleSeconds: 3_600)
+    let connections = HTTP1ConnectionPool(countMax: 2, idleSeconds: 3_600)
     #expect(try await Self.ask(connections, server.endpoint) == "a")
     #expect(connections.count == 1)
     #expect(try await Self.ask(connections, server.endpoint) == "b")

@@ -9,7 +9,7 @@ import Testing
 @Suite(
   "random requests", .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)),
   .serialized)
-struct SameAnswersTests {
+struct SameResponsesTests {
   @Test("have the same answers from Keelson as from etcd", .timeLimit(.minutes(3)))
   func sameAnswers() async throws {
     let seed = SeededGenerator.fromEnvironment()
@@ -54,7 +54,7 @@ struct SameAnswersTests {
         }
         #expect(
           differences.isEmpty,
-          "\(seed.replay("SameAnswersTests"))\n\(differences.joined(separator: "\n\n"))")
+          "\(seed.replay("SameResponsesTests"))\n\(differences.joined(separator: "\n\n"))")
       }
     }
   }

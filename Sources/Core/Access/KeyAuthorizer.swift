@@ -22,7 +22,7 @@ public enum KeyUse: Hashable, Sendable {
 }
 
 /// Authorizes one caller's access to a key range that is governed by other rules than etcd permissions.
-public protocol KeyAuthority: Sendable {
+public protocol KeyAuthorizer: Sendable {
   /// The key range that this authorizer governs.
   var keys: KeyRange { get }
 
@@ -32,7 +32,7 @@ public protocol KeyAuthority: Sendable {
 }
 
 /// Provides a key authorizer for each caller, from cached rules.
-public protocol KeyAuthoritySource: Sendable {
+public protocol KeyAuthorizerSource: Sendable {
   /// The key range that the authorizers govern.
   var keys: KeyRange { get }
 
@@ -46,7 +46,7 @@ public protocol KeyAuthoritySource: Sendable {
 
   /// Returns an authorizer for a caller, based on the cached rules.
   /// - Parameter user: empty for an unauthenticated caller.
-  func authority(over user: String, in groups: [String]) -> any KeyAuthority
+  func authority(over user: String, in groups: [String]) -> any KeyAuthorizer
 }
 
 extension KeyRange {

@@ -3,7 +3,7 @@ internal import Synchronization
 
 /// A cache of token verification results. Verifying a signature takes tens of microseconds, and clients reuse their
 /// tokens.
-public final class RememberedTokens<Finding: Sendable>: Sendable {
+public final class TokenVerificationCache<Finding: Sendable>: Sendable {
   private struct State {
     var findings: [String: Finding] = [:]
     /// The total size of the cached tokens.

@@ -3,7 +3,7 @@ internal import LinuxEnvironment
 internal import Synchronization
 
 /// A rate limiter for log lines, so that clients cannot flood the log. It counts the suppressed lines.
-package final class LineAllowance: Sendable {
+package final class LogRateLimiter: Sendable {
   private struct State {
     /// The start of the current one-second window.
     var start = MonotonicTime(nanoseconds: 0)

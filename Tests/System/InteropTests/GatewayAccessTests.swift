@@ -4,7 +4,7 @@ import ProcessHarness
 import Testing
 
 @Suite("who may use the gateway", .serialized)
-struct GatewayDoorTests {
+struct GatewayAccessTests {
   /// The status and the body of one request.
   private static func ask(
     _ server: ServerProcess, _ path: String, _ body: String? = nil, _ options: [String] = []

@@ -1,9 +1,9 @@
-import TestSupport
 import Foundation
 import NIOCore
 import NIOEmbedded
 import Primitives
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import HTTPTransport
@@ -76,7 +76,7 @@ private final class DeadSocket: ChannelOutboundHandler {
 }
 
 @Suite("HTTP/1.1", .serialized)
-struct HTTP1AnswerTests {
+struct HTTP1ResponseTests {
   private static func port(_ endpoint: Endpoint) -> Int {
     if case .tcp(_, let port) = endpoint { port } else { 0 }
   }

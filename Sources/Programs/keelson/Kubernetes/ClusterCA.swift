@@ -12,7 +12,7 @@ internal import ReplicaCore
 ///
 /// The first member that serves the API creates the CA and stores it under a key. With etcd authentication on, only
 /// root can read that key. With authentication off, any client can.
-struct KubernetesAuthority: Sendable {
+struct ClusterCA: Sendable {
   var pair: CertifiedKey
   /// The administrator's bearer token.
   var token: String
@@ -28,14 +28,14 @@ struct KubernetesAuthority: Sendable {
   /// A stored CA is never replaced, even if it seems expired: the clock may be wrong, and a new CA invalidates every kubeconfig.
   /// - Throws: `ProposalError` if the store is unavailable or rejects the write; `KubernetesError` if the stored CA is
   ///   malformed.
-  static func of(_ member: Member) async throws -> KubernetesAuthority {
+  static func of(_ member: Member) async throws -> ClusterCA {
     var authority = try await find(in: member)
     try authority.readRevocations(in: member)
     return authority
   }
 
   /// Reads the CA from the member's local store; nil if there is none.
-  static func stored(in member: Member) throws -> KubernetesAuthority? {
+  static func stored(in member: Member) throws -> ClusterCA? {
     let found = try member.store.range(RangeOperation(KeyRange(key)))
     guard let record = found.records.first else { return nil }
     var authority = try read(record)
@@ -46,7 +46,7 @@ struct KubernetesAuthority: Sendable {
   private mutating func readRevocations(in member: Member) throws {
     let found = try member.store.range(RangeOperation(KeyRange(StoredRevocations.key)))
     let revocations = found.records.first.flatMap { StoredRevocations($0.value) }
-    administratorNotBefore = revocations?.earliestBegin(of: StoredCA.administrator) ?? 0
+    administratorNotBefore = revocations?.minNotBefore(of: StoredCA.administrator) ?? 0
   }
 
   /// Returns the mod revisions of the keys that `stored` reads, for detecting changes.
@@ -56,7 +56,7 @@ struct KubernetesAuthority: Sendable {
     }
   }
 
-  private static func find(in member: Member) async throws -> KubernetesAuthority {
+  private static func find(in member: Member) async throws -> ClusterCA {
     // Read first, because a store that is over its quota rejects writes but still serves reads.
     let isUpToDate = await withCheckedContinuation { continuation in
       member.linearizableRead { continuation.resume(returning: $0) }
@@ -88,15 +88,15 @@ struct KubernetesAuthority: Sendable {
     return try read(record)
   }
 
-  private static func read(_ record: Record) throws(KubernetesError) -> KubernetesAuthority {
-    if let stored = KubernetesAuthority(record.value) { return stored }
+  private static func read(_ record: Record) throws(KubernetesError) -> ClusterCA {
+    if let stored = ClusterCA(record.value) { return stored }
     throw KubernetesError("the value of \(String(decoding: key, as: UTF8.self)) cannot be read")
   }
 
-  private static func make() throws -> KubernetesAuthority {
+  private static func make() throws -> ClusterCA {
     let entropy = LinuxEntropy()
-    return KubernetesAuthority(
-      pair: try CertificateIssuer.makeAuthority(
+    return ClusterCA(
+      pair: try CertificateIssuer.makeCA(
         commonName: "keelson-kubernetes", validSeconds: usualSeconds),
       token: StoredCA.makeToken { entropy.next() })
   }

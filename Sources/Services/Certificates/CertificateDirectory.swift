@@ -3,7 +3,7 @@ internal import Glibc
 internal import Primitives
 
 /// A directory of certificate and key files.
-public struct CertificateFolder: Sendable {
+public struct CertificateDirectory: Sendable {
   public let path: String
   private static let fileBytesMax = 1_048_576
 

@@ -3,9 +3,9 @@ import Primitives
 import Testing
 
 @Suite("Keys for which other rules count")
-struct KeyAuthorityTests {
+struct KeyAuthorizerTests {
   /// Decides about `k...`, and lets a caller read there.
-  private struct Readers: KeyAuthority {
+  private struct Readers: KeyAuthorizer {
     let keys = KeyRange.prefix(Bytes("k".utf8))
 
     func allows(_ use: KeyUse, of keys: KeyRange) -> Bool? {
@@ -57,7 +57,7 @@ struct KeyAuthorityTests {
   func decided() throws {
     let state = try AccessStateTests.enabled([])
     let caller = Caller(
-      user: "eve", revision: state.revision, decidedKeys: KeyRange.prefix(Bytes("k".utf8)))
+      user: "eve", revision: state.revision, preauthorizedKeys: KeyRange.prefix(Bytes("k".utf8)))
     let eve = state.subject(caller)
     #expect(Self.isAllowed(eve, "w k") && Self.isAllowed(eve, "login"))
     #expect(!Self.isAllowed(eve, "w a") && !Self.isAllowed(eve, "w j-l"))

@@ -35,7 +35,7 @@ extension Member {
   /// Proposes as an event loop does that has nothing else to do.
   fileprivate func proposeHere(_ command: Command) -> Answer {
     let answer = Answer()
-    propose(command, mayTurnHere: true) { result, _ in answer.note(result) }
+    propose(command, allowsInline: true) { result, _ in answer.note(result) }
     return answer
   }
 
@@ -56,8 +56,8 @@ extension Member {
   }
 }
 
-@Suite("A turn of the replica on the thread of a request", .timeLimit(.minutes(2)))
-struct InlineTurnTests {
+@Suite("An inline iteration of the replica on the thread of a request", .timeLimit(.minutes(2)))
+struct InlineIterationTests {
   let directory = TemporaryDirectory()
 
   func start() throws -> Member {
@@ -106,7 +106,7 @@ struct InlineTurnTests {
             let answer = Answer()
             let operation = PutOperation(key: Bytes(key.utf8), value: Bytes("\(number)".utf8))
             // Every third goes the usual way.
-            member.propose(.store(.put(operation)), mayTurnHere: (thread + number) % 3 != 0) {
+            member.propose(.store(.put(operation)), allowsInline: (thread + number) % 3 != 0) {
               result, _ in answer.note(result)
             }
             answers.append(answer)

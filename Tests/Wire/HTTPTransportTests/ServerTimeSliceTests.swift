@@ -6,7 +6,7 @@ import Testing
 @testable import HTTPTransport
 
 @Suite("a connection whose client takes everything at once")
-struct ServerTurnTests {
+struct ServerTimeSliceTests {
   /// What may go out in one turn: half a mebibyte, and what one more write gathers.
   private static let sliceBytes = 524_288 + 131_072
   /// The time between two turns: in a longer one there would be several.
@@ -152,13 +152,13 @@ struct ServerTurnTests {
       func flush() {}
     }
     let mailbox = EventLoopMailbox(eventLoop: EmbeddedEventLoop())
-    #expect(!mailbox.isTurnOver(after: 1_000))
-    #expect(mailbox.isTurnOver(after: 1_024))
+    #expect(!mailbox.isTimeSliceExpired(after: 1_000))
+    #expect(mailbox.isTimeSliceExpired(after: 1_024))
     for _ in 0..<100 { mailbox.touch(Connection()) }
-    #expect(!mailbox.isTurnOver(after: 100))
-    #expect(mailbox.isTurnOver(after: 300))
+    #expect(!mailbox.isTimeSliceExpired(after: 100))
+    #expect(mailbox.isTimeSliceExpired(after: 300))
     // Without a loop there is no other turn.
-    #expect(!EventLoopMailbox(eventLoop: nil).isTurnOver(after: 1_000_000))
+    #expect(!EventLoopMailbox(eventLoop: nil).isTimeSliceExpired(after: 1_000_000))
   }
 
   @Test("has its turn alone, however many others have much to write")

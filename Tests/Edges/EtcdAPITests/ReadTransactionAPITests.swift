@@ -9,8 +9,8 @@ import Testing
 
 @testable import EtcdAPI
 
-@Suite("Transactions that write nothing, at the door", .timeLimit(.minutes(2)))
-struct ReadTransactionDoorTests {
+@Suite("Read-only transactions in the etcd API", .timeLimit(.minutes(2)))
+struct ReadTransactionAPITests {
   private static func range(
     _ key: String, _ end: String = "", _ fill: (inout Etcdserverpb_RangeRequest) -> Void = { _ in }
   ) -> Etcdserverpb_RequestOp {

@@ -4,7 +4,7 @@ internal import Synchronization
 ///
 /// A server may close an idle connection at any time. A request that gets no response on a reused connection is retried
 /// on a new one, so use the pool only for requests that may be delivered twice.
-public final class HTTP1Connections: Sendable {
+public final class HTTP1ConnectionPool: Sendable {
   /// The idle timeout.
   let idleSeconds: Double
   private let countMax: Int

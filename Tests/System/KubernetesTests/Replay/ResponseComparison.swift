@@ -4,7 +4,7 @@ import Primitives
 @testable import Documents
 
 /// Where an answer is another one than was recorded.
-struct AnswerDifference: Hashable, CustomStringConvertible {
+struct ResponseDifference: Hashable, CustomStringConvertible {
   /// Names of members and places in lists, such as `items.0.spec`.
   var path: String
   /// Nil: there is nothing.
@@ -17,7 +17,7 @@ struct AnswerDifference: Hashable, CustomStringConvertible {
 }
 
 /// Compares answers, and learns what stands here for what was drawn at random there.
-struct AnswerComparison {
+struct ResponseComparison {
   /// What was recorded, by what is found in its place: uids, addresses of services, names with a random end.
   private var names: [String: String]
   private var recorded: Set<String> = []
@@ -32,11 +32,11 @@ struct AnswerComparison {
   /// All differences between two documents, members out of order included.
   mutating func differences(
     _ wanted: OrderedValue, _ found: OrderedValue, at path: String = ""
-  ) -> [AnswerDifference] {
+  ) -> [ResponseDifference] {
     func below(_ name: String) -> String { path.isEmpty ? name : path + "." + name }
     switch (wanted, found) {
     case (.object(let left), .object(let right)):
-      var all: [AnswerDifference] = []
+      var all: [ResponseDifference] = []
       for member in left {
         if let other = right.first(where: { $0.name == member.name }) {
           all += differences(member.value, other.value, at: below(member.name))
@@ -58,7 +58,7 @@ struct AnswerComparison {
         left.sort { order($0) < order($1) }
         right.sort { order($0) < order($1) }
       }
-      var all: [AnswerDifference] = []
+      var all: [ResponseDifference] = []
       for place in 0..<max(left.count, right.count) {
         if place >= right.count {
           all.append(.init(path: below("\(place)"), recorded: left[place].jsonText))

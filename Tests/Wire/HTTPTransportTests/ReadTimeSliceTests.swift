@@ -1,14 +1,14 @@
-import TestSupport
 import NIOCore
 import NIOEmbedded
 import Primitives
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import HTTPTransport
 
 @Suite("Requests that come by the thousand")
-struct ReadTurnTests {
+struct ReadTimeSliceTests {
   /// Each answer takes a tenth of a millisecond.
   private final class Pages: HTTPHandler {
     private let loop: EmbeddedEventLoop
@@ -100,7 +100,7 @@ struct ReadTurnTests {
       answers += String(buffer: piece).drop { $0 != "<" }
     }
     #expect(
-      answers == expected, "\(TestSettings.replay(seed: seed, filter: "ReadTurnTests/order"))")
+      answers == expected, "\(TestSettings.replay(seed: seed, filter: "ReadTimeSliceTests/order"))")
     _ = try? channel.finish()
   }
 
