@@ -18,15 +18,13 @@ public struct ParameterGuard: Sendable {
   }
 
   public static let group = "admissionregistration.k8s.io"
-  /// The policies that each kind of binding names.
-  private static let policies = [
-    "\(group)/MutatingAdmissionPolicyBinding": ResourceType.known("mutatingadmissionpolicies"),
-    "\(group)/ValidatingAdmissionPolicyBinding": ResourceType.known("validatingadmissionpolicies"),
-  ]
-
   /// The policies of which a binding names one; nil for other objects.
   public static func policies(of target: WriteTarget) -> ResourceType? {
-    policies[target.type.groupedKind]
+    switch target.type {
+    case .mutatingAdmissionPolicyBindings: .mutatingAdmissionPolicies
+    case .validatingAdmissionPolicyBindings: .validatingAdmissionPolicies
+    default: nil
+    }
   }
 
   /// Holds a policy or a binding to what the requester may read.
