@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// Follows names of fields through the schema.
 public enum SchemaPath {
   /// Why a path is no field whose value can be compared; nil if it is one, or if it is not known what objects of the

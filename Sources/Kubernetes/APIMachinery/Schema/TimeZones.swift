@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// The time zones of the IANA database, by which a CronJob may run.
 public enum TimeZones {
   /// Whether there is a zone of this name.

@@ -1,4 +1,5 @@
 public import Documents
+internal import Primitives
 
 /// Checks the parts of an object against the schema of its kind: types and fields that do not exist; and for kinds that
 /// stored definitions make all that their schemas say. What an API server asks of Kubernetes' own kinds beyond that is in
