@@ -23,7 +23,7 @@ public struct KubernetesAPI: HTTPHandler {
   /// Serves the objects of `member`.
   /// - Parameter clients: knows who sends requests.
   /// - Parameter authorization: who may do what.
-  /// - Parameter keyRoles: follows the roles already, for etcd's clients; nil: nobody does.
+  /// - Parameter keyAuthorizer: follows the roles already, for etcd's clients; nil: nobody does.
   /// - Parameter serverAddress: where clients reach the server, as `HOST:PORT`.
   /// - Parameter metrics: count the requests.
   /// - Parameter auditLog: is told who does what; nil: nobody is.
@@ -32,15 +32,15 @@ public struct KubernetesAPI: HTTPHandler {
   ///   compacted ones.
   /// - Parameter log: hears of them, and why tokens are refused.
   public init(
-    member: Member, clients: ClientAuthenticator, authorization: AuthorizationMode = .roles,
-    keyRoles: ObjectKeyRoles? = nil, serverAddress: String,
+    member: Member, clients: AuthenticationOptions, authorization: AuthorizationMode = .rbac,
+    keyAuthorizer: RegistryKeyAuthorizer? = nil, serverAddress: String,
     metrics: RequestMetrics = RequestMetrics(), auditLog: AuditLog? = nil,
     slowRequestNanoseconds: Int64 = .max,
     revisionWindow: Duration? = KubernetesAPI.defaultRevisionWindow,
     log: @escaping @Sendable (MemberNotice) -> Void = { _ in }
   ) {
     context = KubernetesContext(
-      member: member, clients: clients, authorization, keyRoles, serverAddress: serverAddress,
+      member: member, clients: clients, authorization, keyAuthorizer, serverAddress: serverAddress,
       metrics: metrics, auditLog,
       SlowRequestLog(nanosecondsMax: slowRequestNanoseconds, log), revisionWindow: revisionWindow,
       log: log)
@@ -83,7 +83,7 @@ public struct KubernetesAPI: HTTPHandler {
     cluster.rootCertificates = String(decoding: rootCertificates, as: UTF8.self)
     cluster.caKey = String(decoding: caKey, as: UTF8.self)
     cluster.proxyCertificates = String(decoding: proxyCertificates, as: UTF8.self)
-    cluster.serviceAddress = ServiceIndex.ownAddress
+    cluster.serviceAddress = ServiceIndex.kubernetesClusterIP
     if let server = ServerAddress(context.serverAddress) {
       cluster.serverAddresses = [server.host]
       cluster.serverPort = server.port
@@ -97,7 +97,7 @@ public struct KubernetesAPI: HTTPHandler {
 
   /// Ends the watches whose clients' certificates or tokens count no longer. Without changes to tell, they would notice that
   /// only within a minute. Any thread.
-  public func endRevokedWatches() { context.streams.doubt() }
+  public func endRevokedWatches() { context.streams.recheckAll() }
 
   /// Ends all watches, so that a server that stops needs to wait for short requests only. Any thread.
   public func endWatches() { context.streams.endAll() }

@@ -57,7 +57,7 @@ struct RequestPipeline: Sendable {
     while let stage = next {
       next = Stage(rawValue: stage.rawValue + 1)
       let outcome: Outcome
-      do throws(APIError) { outcome = try perform(stage) } catch { return call.refuse(error) }
+      do throws(APIError) { outcome = try perform(stage) } catch { return call.reject(error) }
       switch outcome {
       case .proceed: continue
       case .finished: return
@@ -89,16 +89,18 @@ struct RequestPipeline: Sendable {
 
   /// Identifies the sender by its client certificate or bearer token. Suspends if that needs the store or an OIDC issuer.
   private func authenticate() throws(APIError) -> Outcome {
-    if let sender = try call.context.clients.sender(of: call.request, call.client, call.fields) {
+    if let sender = try call.context.authenticator.sender(
+      of: call.request, call.client, call.fields)
+    {
       try call.setSender(sender)
       return .proceed
     }
     return .suspend { call, resume in
-      let start = RequestTimes.now
-      call.context.clients.findSender(of: call.request) { result in
+      let startTime = RequestTimes.now
+      call.context.authenticator.findSender(of: call.request) { result in
         call.responder.execute {
-          call.times.add(.authentication, since: start)
-          call.answering { () throws(APIError) in
+          call.times.add(.authentication, since: startTime)
+          call.rejectingErrors { () throws(APIError) in
             try call.setSender(result.get())
             resume()
           }
@@ -115,7 +117,7 @@ struct RequestPipeline: Sendable {
 
   /// Serves the public health endpoints, which need no RBAC. A member with corrupt data serves nothing else.
   private func serveHealthChecks() throws(APIError) -> Outcome {
-    if HealthPages.answer(call, withParts: call.bypassesAuthorization) { return .finished }
+    if HealthEndpoints.serve(call, isAuthorized: call.bypassesAuthorization) { return .finished }
     if call.context.member.isQuarantined { throw .unavailable("etcdserver: corrupt cluster") }
     return .proceed
   }
@@ -129,7 +131,7 @@ struct RequestPipeline: Sendable {
     return .suspend { call, resume in
       call.onReaderThread {
         guard let kinds = try? call.context.kinds.refreshed() else {
-          return call.refuse(.unreadableStore)
+          return call.reject(.unreadableStore)
         }
         call.served = kinds
         call.responder.execute(resume)
@@ -181,7 +183,7 @@ struct RequestPipeline: Sendable {
   private func offloadLargeBody() -> Outcome {
     guard call.request.body.count > SizeThreshold.inlineWrite,
       case .resource(let verb, let path) = route, verb != .get, verb != .list, verb != .watch,
-      path.resource.type == nil || !call.isElsewhere(path)
+      path.resource.type == nil || !call.isNodeProxy(path)
     else { return .proceed }
     return .suspend { call, resume in call.onReaderThread(resume) }
   }
@@ -189,11 +191,11 @@ struct RequestPipeline: Sendable {
   private func execute() throws(APIError) -> Outcome {
     switch route {
     case .resource(let verb, let path): try execute(verb, path)
-    case .document(let document): call.answer(document)
+    case .document(let document): call.serve(document)
     case .nonResource:
-      if HealthPages.answer(call, withParts: true) { break }
+      if HealthEndpoints.serve(call, isAuthorized: true) { break }
       if let document = IssuerDocument(path: call.request.path), call.request.method == "GET" {
-        call.show(document)
+        call.serve(document)
       } else {
         call.respondPageNotFound()
       }
@@ -205,18 +207,18 @@ struct RequestPipeline: Sendable {
     guard let type = path.resource.type else {
       // Virtual resources, which are not stored.
       switch verb {
-      case .get, .list, .watch: return try call.showComponents(path)
+      case .get, .list, .watch: return try call.serveComponentStatuses(path)
       default: return try call.review(path)
       }
     }
-    if call.isElsewhere(path) { return call.refuse(path, type) }
+    if call.isNodeProxy(path) { return call.rejectNodeProxy(path, type) }
     switch verb {
-    case .get: try call.read(path, type)
-    case .list: try ObjectListing(call, path, type).start()
-    case .watch: try ObjectWatching(call, path, type).start()
+    case .get: try call.get(path, type)
+    case .list: try ListHandler(call, path, type).start()
+    case .watch: try WatchHandler(call, path, type).start()
     case _ where path.part == "token": try call.issueToken(path)
-    case .deleteCollection: try CollectionDeletion(call, path, type).start()
-    default: try ObjectWriting(call, verb, path, type).start()
+    case .deleteCollection: try DeleteCollectionHandler(call, path, type).start()
+    default: try WriteHandler(call, verb, path, type).start()
     }
   }
 

@@ -74,10 +74,11 @@ struct RunningServer: Sendable {
     }
     AuditLog.register(auditLog, in: metrics)
     api.audit = auditLog
-    let keyRoles =
-      settings.kubernetesAccess.authorization == .rolesOnKeys ? ObjectKeyRoles(member) : nil
+    let keyAuthorizer =
+      settings.kubernetesAccess.authorization == .rbacWithRegistryKeys
+      ? RegistryKeyAuthorizer(member) : nil
     let services = EtcdServices(
-      member: member, configuration: api, authenticator: authenticator, rules: keyRoles,
+      member: member, configuration: api, authenticator: authenticator, rules: keyAuthorizer,
       metrics: metrics, transport: transport)
     let memory = ResourceLimits.present.budgetBytes
     let server = HTTPServer(
@@ -89,7 +90,7 @@ struct RunningServer: Sendable {
     let backups = BackupJob(settings.backups, of: member, log: configuration.log)
     backups.record.register(in: metrics)
     let kubernetes = KubernetesServer(
-      settings, keyRoles: keyRoles, auditLog: auditLog, logger, log: configuration.log)
+      settings, keyAuthorizer: keyAuthorizer, auditLog: auditLog, logger, log: configuration.log)
     kubernetes.register(in: metrics)
     let certificates = CertificateExpiryMonitor(settings)
     certificates.register(in: metrics)
@@ -110,7 +111,7 @@ struct RunningServer: Sendable {
     member.observeJoining { [weak member] hasJoined in
       guard let member, hasJoined else { return }
       exposure.start()
-      if keyRoles != nil, !member.access.isEnabled {
+      if keyAuthorizer != nil, !member.access.isEnabled {
         logger.warning(
           "authentication is off: everybody who can reach a client port can become root",
           metadata: ["flag": "--authorization-mode=registry", "try": "keelsonctl auth enable"])

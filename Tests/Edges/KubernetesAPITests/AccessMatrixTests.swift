@@ -6,13 +6,13 @@ import Testing
 @testable import APIMachinery
 @testable import Documents
 
-/// Who may do what, by each door, as a table that people read. `KEELSON_REWRITE=1` writes it anew.
+/// The access matrix of each API, as a golden table. `KEELSON_REWRITE=1` regenerates it.
 @Suite("The matrix of access")
 struct AccessMatrixTests {
   private static let askers = [
-    Asker(name: "root", groups: ["system:masters"]), Asker(name: "ann"),
-    Asker(name: "bob", groups: ["staff"]), Asker(name: "cid"), Asker(name: "eve"),
-    Asker(name: "system:anonymous", groups: ["system:unauthenticated"]),
+    TestUser(name: "root", groups: ["system:masters"]), TestUser(name: "ann"),
+    TestUser(name: "bob", groups: ["staff"]), TestUser(name: "cid"), TestUser(name: "eve"),
+    TestUser(name: "system:anonymous", groups: ["system:unauthenticated"]),
   ]
 
   private static let group = "rbac.authorization.k8s.io"
@@ -56,24 +56,24 @@ struct AccessMatrixTests {
       + "storage: true, schema: {openAPIV3Schema: {type: object}}}]}}"
   }
 
-  private static let places: [AccessQuestion] = [
-    AccessQuestion(verb: "", resource: "configmaps", namespace: "shop"),
-    AccessQuestion(verb: "", resource: "configmaps", name: "sign", namespace: "shop"),
-    AccessQuestion(verb: "", resource: "configmaps"),
-    AccessQuestion(verb: "", group: "apps", resource: "deployments", namespace: "shop"),
-    AccessQuestion(verb: "", group: group, resource: "roles", namespace: "shop"),
-    AccessQuestion(verb: "", resource: "namespaces", name: "shop"),
-    AccessQuestion(verb: "", resource: "nodes"),
-    AccessQuestion(verb: "", group: "example.org", resource: "boats", namespace: "shop"),
-    AccessQuestion(verb: "", group: "example.org", resource: "flags"),
+  private static let places: [AccessRequest] = [
+    AccessRequest(verb: "", resource: "configmaps", namespace: "shop"),
+    AccessRequest(verb: "", resource: "configmaps", name: "sign", namespace: "shop"),
+    AccessRequest(verb: "", resource: "configmaps"),
+    AccessRequest(verb: "", group: "apps", resource: "deployments", namespace: "shop"),
+    AccessRequest(verb: "", group: group, resource: "roles", namespace: "shop"),
+    AccessRequest(verb: "", resource: "namespaces", name: "shop"),
+    AccessRequest(verb: "", resource: "nodes"),
+    AccessRequest(verb: "", group: "example.org", resource: "boats", namespace: "shop"),
+    AccessRequest(verb: "", group: "example.org", resource: "flags"),
   ]
   private static let verbs = [
     "get", "list", "watch", "create", "update", "patch", "delete", "deletecollection",
   ]
 
   private static let preface = """
-    # Who may do what, by each door: A, a request to the Kubernetes API; R, a SubjectAccessReview; W, the same from another
-    # API server's webhook; K, etcd's API with the objects' keys. A dot: refused; nothing: the door has no form for it.
+    # The access decision of each method: A, a request to the Kubernetes API; R, a SubjectAccessReview; W, the same from another
+    # API server's webhook; K, etcd's API with the objects' keys. A dot: refused; blank: the method cannot express it.
     # root is in system:masters; ann has all rights in the namespace shop; bob's group reads configmaps, deployments and
     # boats everywhere; cid may get, watch and update the configmap sign, and create configmaps and roles in shop.
     # To write a role by its key takes the verb escalate as well. Written by KEELSON_REWRITE=1.
@@ -93,9 +93,9 @@ struct AccessMatrixTests {
     for text in Self.objects {
       let object = try OrderedValue(yaml: Bytes(text.utf8), limits: DocumentLimits()).value
       if object["kind"] == "CustomResourceDefinition" { kinds.define(object) }
-      try await AccessDoors.make(server, object)
+      try await AccessChecks.make(server, object)
     }
-    let doors = try await AccessDoors(server, kinds)
+    let checks = try await AccessChecks(server, kinds)
     let questions = Self.places.flatMap { place in
       Self.verbs.map { verb in
         var question = place
@@ -104,13 +104,13 @@ struct AccessMatrixTests {
       }
     }
     // What is there already is not made.
-    try await doors.occupy(questions)
+    try await checks.occupy(questions)
     var cells: [[String]] = questions.map { _ in [] }
     for asker in Self.askers {
-      let decisions = try await doors.decisions(about: asker, questions)
+      let decisions = try await checks.decisions(about: asker, questions)
       for (place, decision) in decisions.enumerated() {
-        let letters = AccessDoors.Door.allCases.map { door -> Character in
-          decision[door].map { $0 ? door.rawValue : "." } ?? " "
+        let letters = AccessChecks.Method.allCases.map { method -> Character in
+          decision[method].map { $0 ? method.rawValue : "." } ?? " "
         }
         cells[place].append(String(letters))
       }
@@ -126,7 +126,7 @@ struct AccessMatrixTests {
       lines.append(Self.line(title, cells))
     }
     try Self.expect(lines.joined(separator: "\n") + "\n")
-    await doors.keyDoor.stop()
+    await checks.etcd.stop()
     await server.stop()
   }
 

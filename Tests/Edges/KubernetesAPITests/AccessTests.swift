@@ -153,7 +153,7 @@ struct AccessTests {
 
   @Test("ends a watch whose token counts no longer, though there is nothing to tell")
   func replacedToken() async throws {
-    var known: ClientAuthenticator?
+    var known: AuthenticationOptions?
     let server = try await TestServer { known = $0 }
     let clients = try #require(known)
     _ = try await server.text("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)

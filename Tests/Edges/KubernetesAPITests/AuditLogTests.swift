@@ -149,10 +149,10 @@ struct AuditLogTests {
       #"{level: None, nonResourceURLs: ["/etcdserverpb.Maintenance/*"]},"#
         + #"{level: None, resources: [{group: "", resources: [events]}]}, {level: Request}"#)
     let server = try await TestServer()
-    let door = try await KeyDoor(server, audit: log)
+    let endpoint = try await EtcdEndpoint(server, audit: log)
     try log.start()
-    let ann = try await door.connect("ann", ["devs"])
-    let boss = try await door.connect("boss", ["system:masters"])
+    let ann = try await endpoint.connect("ann", ["devs"])
+    let boss = try await endpoint.connect("boss", ["system:masters"])
     func put(_ key: String) -> Etcdserverpb_PutRequest {
       .with {
         $0.key = Data(key.utf8)
@@ -184,7 +184,7 @@ struct AuditLogTests {
           $0.password = "hidden"
         }))
     #expect(try await boss.mayWatch("/registry/secrets/", "/registry/secrets0"))
-    await door.stop()
+    await endpoint.stop()
     await server.stop()
     log.stop()
 

@@ -36,7 +36,7 @@ struct ClientCertificateTests {
   @Test("count until they end, however long their connection lasts")
   func end() async throws {
     let server = try await TestServer()
-    let clients = server.api.context.clients
+    let clients = server.api.context.authenticator
     var request = Self.request(with: try Self.certificate(of: "ann", seconds: 3_600))
     let now = Int64(Date().timeIntervalSince1970)
     #expect(try clients.sender(of: request, at: now + 3_000)?.name == "ann")
@@ -78,7 +78,7 @@ struct ClientCertificateTests {
   @Test("of a user are revoked together, and those that are made after that count")
   func revocation() async throws {
     let server = try await TestServer()
-    let clients = server.api.context.clients
+    let clients = server.api.context.authenticator
     let now = Int64(Date().timeIntervalSince1970)
     let old = Self.request(with: try Self.certificate(of: "ann", seconds: 3_600))
     #expect(try clients.sender(of: old)?.name == "ann")
@@ -102,7 +102,7 @@ struct ClientCertificateTests {
     let error = #expect(throws: APIError.self) { _ = try clients.sender(of: old) }
     #expect(error?.message == "the certificate of ann is revoked")
     #expect(throws: APIError.self) {
-      try clients.checkAgain(old, from: .init("ann", groups: []), isLast: false)
+      try clients.reverify(old, from: .init("ann", groups: []), isFinalAttempt: false)
     }
 
     for (name, earliest) in [("bob", 0), ("ann", begin)] as [(String, Int64)] {
@@ -126,31 +126,31 @@ struct ClientCertificateTests {
   @Test("still count for a request that is worked on while those of somebody else are revoked")
   func otherRevocation() async throws {
     let server = try await TestServer()
-    let clients = server.api.context.clients
+    let clients = server.api.context.authenticator
     let request = Self.request(with: try Self.certificate(of: "ann", seconds: 3_600))
     let ann = try #require(try clients.sender(of: request))
     try await Self.revoke("bob", on: server)
     // What was revoked has to be read first.
-    #expect(try !clients.checkAgain(request, from: ann, isLast: false))
-    #expect(try clients.checkAgain(request, from: ann, isLast: true))
+    #expect(try !clients.reverify(request, from: ann, isFinalAttempt: false))
+    #expect(try clients.reverify(request, from: ann, isFinalAttempt: true))
     await server.stop()
   }
 
   @Test("that are revoked do not matter to whoever is known by a token of the same name")
   func token() async throws {
     let server = try await TestServer()
-    let clients = server.api.context.clients
+    let clients = server.api.context.authenticator
     var request = Self.request(with: try Self.certificate(of: "ann", seconds: 3_600))
     request.headers = [("authorization", "Bearer ann-token")]
     let certified = try #require(try clients.sender(of: request))
     try await Self.revoke("ann", on: server)
     // What the certificate allowed has ended all the same.
     #expect(throws: APIError.self) {
-      try clients.checkAgain(request, from: certified, isLast: true)
+      try clients.reverify(request, from: certified, isFinalAttempt: true)
     }
     let ann = try #require(try clients.sender(of: request))
     #expect(certified.uid.isEmpty && ann.uid == "7")
-    #expect(try clients.checkAgain(request, from: ann, isLast: false))
+    #expect(try clients.reverify(request, from: ann, isFinalAttempt: false))
     await server.stop()
   }
 }

@@ -43,13 +43,13 @@ struct ControllerThreadTests {
   func slowWrite() async throws {
     let server = try await TestServer()
     // The service that each cluster has waits for whoever has the turn.
-    let isTaken = server.api.context.serviceTurns.awaitTurn {}
+    let isTaken = server.api.context.serviceLock.lock {}
     #expect(isTaken)
     async let start: Void = server.startControllers()
     try await server.wait(for: "/registry/serviceaccounts/default/default")
     let service = "/registry/services/specs/default/kubernetes"
     #expect(!server.has(service))
-    server.api.context.serviceTurns.endTurn()
+    server.api.context.serviceLock.unlock()
     try await start
     #expect(server.has(service))
     await server.stop()

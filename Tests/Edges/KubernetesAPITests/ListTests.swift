@@ -11,7 +11,7 @@ struct ListTests {
   private static let path = "/api/v1/namespaces/shop/configmaps"
 
   /// More records than are read in one turn.
-  private static let count = PieceSize.records * PieceSize.chunksPerTurn + 100
+  private static let count = ChunkLimits.records * ChunkLimits.batchesPerSlice + 100
 
   /// Puts objects where etcd's clients would, which takes less time.
   private static func fill(_ server: TestServer) async throws {

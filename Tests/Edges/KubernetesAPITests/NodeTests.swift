@@ -162,10 +162,10 @@ struct NodeTests {
     let server = try await TestServer()
     try await Self.prepare(server)
     try await server.allowEverything(to: "Group", "system:nodes")
-    #expect(server.keyRoles.refresh(through: server.member.store.currentRevision))
+    #expect(server.keyAuthorizer.refresh(through: server.member.store.currentRevision))
     let key = KeyRange(Bytes("/registry/secrets/shop/key".utf8))
     for (user, isAllowed) in [("system:node:n1", false), ("somebody", true)] {
-      let authority = server.keyRoles.authority(over: user, in: ["system:nodes"])
+      let authority = server.keyAuthorizer.authority(over: user, in: ["system:nodes"])
       #expect(authority.allows(.read, of: key) == isAllowed, "\(user)")
     }
     await server.stop()

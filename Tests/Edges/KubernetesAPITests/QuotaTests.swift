@@ -67,9 +67,9 @@ struct QuotaTests {
     let server = try await Self.server()
     #expect(try await Self.create("p", on: server).status == 201)
     #expect(try await server.ask("POST", Self.path + "/configmaps", Self.map).status == 201)
-    let turns = server.api.context.quotas.turns
+    let turns = server.api.context.quotas.locks
     await withCheckedContinuation { continuation in
-      if !turns.awaitTurn(for: "shop", { continuation.resume() }) { continuation.resume() }
+      if !turns.lock(for: "shop", { continuation.resume() }) { continuation.resume() }
     }
     let answers = Answers()
     try await withThrowingTaskGroup { group in
@@ -87,7 +87,7 @@ struct QuotaTests {
       }
       try await waitUntil("both patches") { answers.all.count >= 2 }
       #expect(answers.all.count == 2 && answers.all.values.allSatisfy { $0 == 200 })
-      turns.endTurn(for: "shop")
+      turns.unlock(for: "shop")
       try await group.waitForAll()
     }
     #expect(answers.all["new"] == 201)

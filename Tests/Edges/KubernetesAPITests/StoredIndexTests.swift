@@ -57,7 +57,7 @@ struct StoredIndexTests {
       }
     }
     let errors = Mutex<[APIError?]>([])
-    index.afterReading(through: .zero, on: Self.threads(server)) { error in
+    index.sync(through: .zero, on: Self.threads(server)) { error in
       errors.withLock { $0.append(error) }
     }
     try await waitUntil("the completions") { errors.withLock { $0.count } == 1 }
@@ -85,7 +85,7 @@ struct StoredIndexTests {
       #expect(!index.isUpToDate())
       while !watches.publish(through: store.completeRevision) {}
       #expect(index.isUpToDate(through: store.currentRevision))
-      #expect(index.ask { $0.keys.count } == 2)
+      #expect(index.query { $0.keys.count } == 2)
     }
     watches.close()
     await server.stop()
@@ -132,7 +132,7 @@ struct StoredIndexTests {
     let end = DispatchSemaphore(value: 0)
     for _ in 0..<3 { #expect(member.runLongRead { end.wait() }) }
     let errors = Mutex<[APIError?]>([])
-    index.afterReading(through: .zero, on: Self.threads(server)) { error in
+    index.sync(through: .zero, on: Self.threads(server)) { error in
       errors.withLock { $0.append(error) }
     }
     try await waitUntil("the completions") { errors.withLock { $0.count } == 1 }
@@ -161,19 +161,19 @@ struct StoredIndexTests {
       try await server.put("/registry/configmaps/shop/\(count)", "{}")
       let errors = Mutex<[APIError?]>([])
       for _ in 0..<10 {
-        index.afterReading(through: store.currentRevision, on: Self.threads(server)) { error in
+        index.sync(through: store.currentRevision, on: Self.threads(server)) { error in
           errors.withLock { $0.append(error) }
         }
       }
       try await waitUntil("the completions") { errors.withLock { $0.count } == 10 }
       #expect(errors.withLock { $0.allSatisfy { $0 == nil } })
-      #expect(index.ask { $0.keys.count } == count)
+      #expect(index.query { $0.keys.count } == count)
     }
     // Nothing is lost of what the watch tells that came with them.
     try await server.put("/registry/configmaps/shop/4", "{}")
     while !watches.publish(through: store.completeRevision) {}
     #expect(index.isUpToDate(through: store.currentRevision))
-    #expect(index.ask { $0.keys.count } == 4)
+    #expect(index.query { $0.keys.count } == 4)
     watches.close()
     await server.stop()
   }
@@ -185,7 +185,7 @@ struct StoredIndexTests {
     let index = StoredIndex<SlowIndex>(server.member.store, server.member.watches)
     let errors = Mutex<[APIError?]>([])
     func ask(_ threads: IndexThreads) {
-      index.afterReading(through: .zero, on: threads) { error in
+      index.sync(through: .zero, on: threads) { error in
         errors.withLock { $0.append(error) }
       }
     }

@@ -83,7 +83,7 @@ final class TestServer: Sendable {
   /// What the log was told.
   let notices = Notices()
   /// The roles that the API decides by.
-  let keyRoles: ObjectKeyRoles
+  let keyAuthorizer: RegistryKeyAuthorizer
   private let transport = TransportMetrics()
   private let server = HTTPServer(eventLoops: 2)
   private let folder: TemporaryDirectory
@@ -109,19 +109,20 @@ final class TestServer: Sendable {
   init(
     auditLog: AuditLog? = nil, metrics: RequestMetrics = RequestMetrics(),
     slowRequestNanoseconds: Int64 = .max, member other: Member? = nil,
-    certificate: Bytes? = nil, _ change: (inout ClientAuthenticator) -> Void = { _ in }
+    certificate: Bytes? = nil, _ change: (inout AuthenticationOptions) -> Void = { _ in }
   ) async throws {
     folder = try TemporaryDirectory()
     member =
       try other
       ?? Member.start(configuration: MemberConfiguration(dataDirectory: folder.path + "/data"))
-    keyRoles = ObjectKeyRoles(member)
-    var clients = ClientAuthenticator(
+    keyAuthorizer = RegistryKeyAuthorizer(member)
+    var clients = AuthenticationOptions(
       administrator: "admin", token: Self.token, others: try StaticTokens(Bytes(Self.users.utf8)))
     change(&clients)
     let log = notices
     api = KubernetesAPI(
-      member: member, clients: clients, keyRoles: keyRoles, serverAddress: "127.0.0.1:6443",
+      member: member, clients: clients, keyAuthorizer: keyAuthorizer,
+      serverAddress: "127.0.0.1:6443",
       metrics: metrics, auditLog: auditLog, slowRequestNanoseconds: slowRequestNanoseconds
     ) { log.append($0) }
     var configuration = ServerConfiguration()

@@ -16,7 +16,7 @@ struct TokenTests {
   private static let accounts = "/api/v1/namespaces/shop/serviceaccounts"
 
   private static func start(
-    _ change: (inout ClientAuthenticator) -> Void = { _ in }
+    _ change: (inout AuthenticationOptions) -> Void = { _ in }
   ) async throws -> TestServer {
     let server = try await TestServer(change)
     _ = try await server.text("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)

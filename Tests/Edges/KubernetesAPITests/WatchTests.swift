@@ -11,7 +11,7 @@ struct WatchTests {
   private static let path = "/api/v1/namespaces/shop/configmaps"
 
   private static func start(
-    _ change: (inout ClientAuthenticator) -> Void = { _ in }
+    _ change: (inout AuthenticationOptions) -> Void = { _ in }
   ) async throws -> TestServer {
     let server = try await TestServer(change)
     _ = try await server.text("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
@@ -112,7 +112,7 @@ struct WatchTests {
 
   @Test("that end within a transaction say that the client has to begin anew, whatever ends them")
   func endWithinTransaction() async throws {
-    var known: ClientAuthenticator?
+    var known: AuthenticationOptions?
     let server = try await Self.start { known = $0 }
     let clients = try #require(known)
     // More than the buffers between the two take.

@@ -78,10 +78,10 @@ struct WebhookClientTests {
     let client = WebhookClient(server.member.store, metrics, server.api.context.readers)
     let tooMany = Array(repeating: call, count: KubernetesLimits.callsOfOneWebhook + 1)
     #expect(throws: APIError.tooManyRequests) {
-      try client.ask(tooMany, seconds: 30, holding: client.share()) { _ in }
+      try client.invoke(tooMany, seconds: 30, holding: client.share()) { _ in }
     }
     for _ in 0..<2 {
-      let replies = try await Self.ask(client, Array(tooMany.dropLast(100)), client.share())
+      let replies = try await Self.invoke(client, Array(tooMany.dropLast(100)), client.share())
       #expect(replies.count == tooMany.count - 100)
       let areRefused = replies.allSatisfy {
         if case .failure(let failure) = $0.verdict {
@@ -101,12 +101,12 @@ struct WebhookClientTests {
     await server.stop()
   }
 
-  private static func ask(
+  private static func invoke(
     _ client: WebhookClient, _ calls: [WebhookCall], _ share: ByteBudget.Share
   ) async throws -> [WebhookReply] {
     try await withCheckedThrowingContinuation { continuation in
       do {
-        try client.ask(calls, seconds: 30, holding: share) { outcome in
+        try client.invoke(calls, seconds: 30, holding: share) { outcome in
           continuation.resume(with: outcome)
         }
       } catch { continuation.resume(throwing: error) }

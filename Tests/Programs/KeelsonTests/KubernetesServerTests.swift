@@ -24,7 +24,7 @@ struct KubernetesServerTests {
       ], environment: [:])
     let settings = try ServerSettings(values)
     let kubernetes = KubernetesServer(
-      settings, keyRoles: nil, auditLog: nil, try LogSetup.logger(values)
+      settings, keyAuthorizer: nil, auditLog: nil, try LogSetup.logger(values)
     ) { _ in }
     return (try Member.start(configuration: settings.member), kubernetes)
   }

@@ -33,8 +33,8 @@ extension AuditLog: CallAudit {
   /// The method with what the request names, as if it were a URL.
   private static func target(of call: AuditedCall) -> String {
     var target = call.path
-    for (place, name) in call.names.enumerated() {
-      target += (place == 0 ? "?" : "&") + name.field + "=" + PercentEncoding.encoded(name.text)
+    for (index, name) in call.names.enumerated() {
+      target += (index == 0 ? "?" : "&") + name.field + "=" + PercentEncoding.encoded(name.text)
     }
     return target
   }
@@ -71,14 +71,14 @@ extension RequestAttributes {
   /// What a call does with keys, in the words of the Kubernetes API.
   fileprivate init(_ use: KeyUse, of keys: KeyRange, by method: String) {
     let object = KeyedObject(keys)
-    let isOne = object.map { !$0.name.isEmpty } ?? keys.isSingleKey
+    let isSingle = object.map { !$0.name.isEmpty } ?? keys.isSingleKey
     let verb =
       switch use {
-      case .read, .condition: isOne ? "get" : "list"
+      case .read, .condition: isSingle ? "get" : "list"
       case .watch: "watch"
       case .write(isThere: .some(false), value: _): "create"
       case .write: "update"
-      case .delete: isOne ? "delete" : "deletecollection"
+      case .delete: isSingle ? "delete" : "deletecollection"
       }
     self.init(
       call: method, verb: verb, group: object?.group ?? "", resource: object?.resource ?? "",
@@ -96,10 +96,10 @@ private struct KeyedObject {
   /// Nil if no objects lie there.
   init?(_ keys: KeyRange) {
     guard keys.divided(by: KeyRequests.keys).inside != nil else { return nil }
-    let place = KeyRequests(.kubernetes).place(of: keys)
-    if let type = place.type {
+    let location = KeyRequests(.kubernetes).location(of: keys)
+    if let type = location.type {
       (group, resource) = (type.group, type.plural)
-      (namespace, name) = (place.namespace, place.name)
+      (namespace, name) = (location.namespace, location.name)
       return
     }
     // Objects of definitions lie at /registry/GROUP/PLURAL/, and have a namespace or none.
@@ -107,11 +107,11 @@ private struct KeyedObject {
       .split(separator: "/", omittingEmptySubsequences: false).map(String.init)
     guard (5...6).contains(parts.count), parts[2].contains(".") else { return }
     let prefix = parts.prefix(4).joined(separator: "/") + "/"
-    guard KeyRequests.lies(keys, below: Bytes(prefix.utf8)) else { return }
+    guard KeyRequests.isRange(keys, below: Bytes(prefix.utf8)) else { return }
     (group, resource) = (parts[2], parts[3])
     if parts.count == 6 {
       let inner = Bytes((prefix + parts[4] + "/").utf8)
-      if KeyRequests.lies(keys, below: inner) { namespace = parts[4] }
+      if KeyRequests.isRange(keys, below: inner) { namespace = parts[4] }
     }
     if keys.isSingleKey { name = parts[parts.count - 1] }
   }

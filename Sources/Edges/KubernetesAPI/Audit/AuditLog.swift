@@ -34,13 +34,13 @@ public final class AuditLog: Sendable {
   private let hasEnded = Atomic<Bool>(false)
 
   /// Bytes that are written at once, about.
-  private static let pieceBytes = 262_144
+  private static let batchBytes = 262_144
   /// For how many microseconds events gather, so that a busy server writes seldom.
-  private static let gatherMicroseconds: UInt32 = 10_000
+  private static let batchMicroseconds: UInt32 = 10_000
   /// Seconds from one notice about lost events to the next.
   private static let noticeSeconds = 60
   /// For how many milliseconds a server that stops waits for a disk that takes nothing.
-  private static let patienceMilliseconds = 2_000
+  private static let stopTimeoutMilliseconds = 2_000
 
   /// - Parameter policy: which requests are noted.
   /// - Parameter log: hears of events that are lost.
@@ -63,7 +63,7 @@ public final class AuditLog: Sendable {
     state.withLock { $0.isClosed = true }
     wake.signal()
     guard let thread = thread.withLock({ $0.take() }) else { return }
-    for _ in 0..<Self.patienceMilliseconds where !hasEnded.load(ordering: .acquiring) {
+    for _ in 0..<Self.stopTimeoutMilliseconds where !hasEnded.load(ordering: .acquiring) {
       usleep(1_000)
     }
     if hasEnded.load(ordering: .acquiring) { thread.join() }
@@ -94,7 +94,7 @@ public final class AuditLog: Sendable {
   func add(_ record: AuditRecord, _ stage: AuditStage, at time: Int64 = now) {
     if !record.tells(of: stage) { return }
     let event = Event(record: record, stage: stage, time: time, byteCount: record.byteCount)
-    let isTaken = state.withLock { state in
+    let isAccepted = state.withLock { state in
       if state.isClosed || state.byteCount + event.byteCount > KubernetesLimits.auditQueueBytes {
         return false
       }
@@ -102,18 +102,18 @@ public final class AuditLog: Sendable {
       state.events.append(event)
       return true
     }
-    if isTaken { wake.signal() } else { lost.add() }
+    if isAccepted { wake.signal() } else { lost.add() }
   }
 
   // MARK: Writing
 
   private func run() {
-    var told = 0 as Int64
-    var toldAt = nil as ContinuousClock.Instant?
+    var reported = 0 as Int64
+    var reportedAt = nil as ContinuousClock.Instant?
     var isClosed = false
     while !isClosed {
       wake.wait(timeoutNanoseconds: Int64(Self.noticeSeconds) * 1_000_000_000)
-      usleep(Self.gatherMicroseconds)
+      usleep(Self.batchMicroseconds)
       let events: [Event]
       (events, isClosed) = state.withLock { state in
         defer { state.events = [] }
@@ -121,12 +121,12 @@ public final class AuditLog: Sendable {
       }
       write(events)
       let (count, now) = (lost.value, ContinuousClock.now)
-      if count > told, toldAt.map({ now >= $0 + .seconds(Self.noticeSeconds) }) ?? true {
+      if count > reported, reportedAt.map({ now >= $0 + .seconds(Self.noticeSeconds) }) ?? true {
         log(
           MemberNotice(
             .warning, "the audit log lacks events: it was too slow, or its disk took nothing",
-            [.init("events", "\(count - told)")]))
-        (told, toldAt) = (count, now)
+            [.init("events", "\(count - reported)")]))
+        (reported, reportedAt) = (count, now)
       }
     }
     hasEnded.store(true, ordering: .releasing)
@@ -139,7 +139,7 @@ public final class AuditLog: Sendable {
       event.record.append(event.stage, at: event.time, to: &lines)
       count += 1
       byteCount += event.byteCount
-      if lines.count < Self.pieceBytes, index + 1 < events.count { continue }
+      if lines.count < Self.batchBytes, index + 1 < events.count { continue }
       (file.write(lines) ? written : lost).add(count)
       state.withLock { $0.byteCount -= byteCount }
       lines.removeAll(keepingCapacity: true)

@@ -13,7 +13,7 @@ final class AuditedRequest: @unchecked Sendable {
   private let query: QueryParameters
   private let log: AuditLog
   private let received = AuditLog.now
-  private var isKnown = false
+  private var isAuthenticated = false
   /// Nil before the policy was asked, and if it wants nothing told.
   private var record: AuditRecord?
 
@@ -28,12 +28,12 @@ final class AuditedRequest: @unchecked Sendable {
   deinit {
     guard let record else { return }
     // Of those who are not who they say there is no other stage, as with kube-apiserver.
-    log.add(record, isKnown ? .responseComplete : .responseStarted)
+    log.add(record, isAuthenticated ? .responseComplete : .responseStarted)
   }
 
   /// Takes note of who sends the request.
   func begin(from sender: UserInfo) {
-    isKnown = true
+    isAuthenticated = true
     record = record(of: sender)
     if let record { log.add(record, .requestReceived, at: received) }
   }
@@ -53,15 +53,15 @@ final class AuditedRequest: @unchecked Sendable {
   func impersonate(_ user: UserInfo) { record?.impersonated = user }
 
   /// Takes note of a decision, and of what allows the request.
-  func decide(
+  func recordDecision(
     _ isAllowed: Bool, _ access: AuthorizationAttributes, for requester: UserInfo,
-    by authority: any Authorizer
+    by authorizer: any Authorizer
   ) {
     guard record != nil else { return }
     // Who is refused although roles would allow it is so for another reason, which the answer says.
-    let isByRoles = authority.allows(access, to: requester) == isAllowed
+    let matchesAuthorizer = authorizer.allows(access, to: requester) == isAllowed
     record?.decide(
-      isAllowed, because: isByRoles ? authority.reason(for: access, of: requester) : "")
+      isAllowed, because: matchesAuthorizer ? authorizer.reason(for: access, of: requester) : "")
   }
 
   /// Takes note of the object that was sent.
@@ -86,14 +86,14 @@ final class AuditedRequest: @unchecked Sendable {
   }
 
   /// Takes note of why the request is refused.
-  func refuse(_ error: APIError) {
-    if !isKnown, record == nil { record = record(of: nil) }
+  func reject(_ error: APIError) {
+    if !isAuthenticated, record == nil { record = record(of: nil) }
     record?.refuse(error)
   }
 
   /// Takes note of an answer that begins.
-  func answer(_ code: Int) {
+  func recordResponse(_ code: Int) {
     record?.answer(code)
-    if isKnown, let record, record.isLong { log.add(record, .responseStarted) }
+    if isAuthenticated, let record, record.isLong { log.add(record, .responseStarted) }
   }
 }

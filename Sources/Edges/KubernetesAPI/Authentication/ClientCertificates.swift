@@ -27,7 +27,7 @@ final class ClientCertificates: Sendable {
   /// It goes by what was read last. So `isUpToDate` or `refresh` comes first, and what is revoked after that counts for the next
   /// request.
   /// - Parameter seconds: the present, since 1970.
-  func errorMessage(about client: KnownClient, at seconds: Int64) -> String? {
+  func errorMessage(about client: ConnectionIdentity, at seconds: Int64) -> String? {
     guard let user = client.user?.name else { return nil }
     if let lifetime = client.lifetime, lifetime.end < seconds {
       return "the certificate of \(user) has ended: renew it"

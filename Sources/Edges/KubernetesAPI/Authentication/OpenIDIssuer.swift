@@ -34,7 +34,7 @@ public struct OpenIDConfiguration: Sendable {
 ///
 /// They are fetched when somebody needs them: no thread waits for that, only the requests with tokens of this issuer do.
 final class OpenIDIssuer: Sendable {
-  private struct Checked: Sendable {
+  private struct Verified: Sendable {
     var requester: UserInfo
     var end: Int64
   }
@@ -57,10 +57,10 @@ final class OpenIDIssuer: Sendable {
   private let log: @Sendable (MemberNotice) -> Void
   private let clock = LinuxClock()
   private let state = Mutex(State())
-  private let checked = TokenVerificationCache<Checked>()
+  private let verified = TokenVerificationCache<Verified>()
 
   /// Between two attempts to get the keys, whoever brings tokens of unknown ones.
-  private static let pause = Duration.seconds(10)
+  private static let fetchInterval = Duration.seconds(10)
   /// After this time keys are fetched again, since the issuer may have taken some back.
   private static let lifetime = Duration.seconds(3_600)
   private static let fetchSeconds = 10.0
@@ -78,17 +78,17 @@ final class OpenIDIssuer: Sendable {
   // MARK: Tokens
 
   /// Whether a token's signature has been checked.
-  func knows(_ token: String) -> Bool { checked.finding(for: token) != nil }
+  func hasVerified(_ token: String) -> Bool { verified.finding(for: token) != nil }
 
   /// Whose a token is that names the issuer; nil if newer keys may tell.
-  /// - Parameter isLast: whether newer ones have been asked for.
-  func finding(
-    of text: String, for audiences: [String], _ rules: TokenRules, isLast: Bool
+  /// - Parameter isFinalAttempt: whether newer ones have been asked for.
+  func review(
+    _ text: String, for audiences: [String], _ rules: TokenRules, isFinalAttempt: Bool
   ) -> TokenResult? {
     let now = clock.wallTime().seconds
-    if isOld { fetch() }
-    if let known = checked.finding(for: text), known.end >= now {
-      return TokenResult(known.requester, for: audiences, rules)
+    if areKeysStale { fetch() }
+    if let cached = verified.finding(for: text), cached.end >= now {
+      return TokenResult(cached.requester, for: audiences, rules)
     }
     guard let token = JSONWebToken(Bytes(text.utf8), bytesMax: KubernetesLimits.bearerTokenBytes)
     else {
@@ -101,14 +101,14 @@ final class OpenIDIssuer: Sendable {
     let named = keys.filter { token.keyID == nil || $0.id == token.keyID }
     guard named.contains(where: { $0.hasSigned(token) }) else {
       // A new key may have the name of an old one.
-      if !isLast, mayFetch { return nil }
+      if !isFinalAttempt, canFetch { return nil }
       return .nobody(failure ?? "oidc: verify token: no key of the issuer's has signed it")
     }
     do throws(OpenIDRules.Refusal) {
       let (requester, end) = try configuration.rules.user(of: token.claims, at: now)
-      checked.note(Checked(requester: requester, end: end), for: text)
+      verified.note(Verified(requester: requester, end: end), for: text)
       // The key may have been taken back meanwhile.
-      if state.withLock({ $0.arrival }) != arrival { checked.forgetAll() }
+      if state.withLock({ $0.arrival }) != arrival { verified.forgetAll() }
       return TokenResult(requester, for: audiences, rules)
     } catch {
       return .nobody(error.reason)
@@ -117,19 +117,19 @@ final class OpenIDIssuer: Sendable {
 
   // MARK: Keys
 
-  private var isOld: Bool {
+  private var areKeysStale: Bool {
     let now = clock.now()
     return state.withLock { state in state.arrival.map { now - $0 > Self.lifetime } ?? false }
   }
 
   /// Whether an attempt is under way, or may begin.
-  private var mayFetch: Bool {
+  private var canFetch: Bool {
     let now = clock.now()
-    return state.withLock { $0.isFetching || Self.mayBegin($0, at: now) }
+    return state.withLock { $0.isFetching || Self.canStart($0, at: now) }
   }
 
-  private static func mayBegin(_ state: State, at now: MonotonicTime) -> Bool {
-    state.attempt.map { now - $0 >= pause } ?? true
+  private static func canStart(_ state: State, at now: MonotonicTime) -> Bool {
+    state.attempt.map { now - $0 >= fetchInterval } ?? true
   }
 
   /// Fetches the keys, with others who want that, unless it was tried a moment ago.
@@ -137,7 +137,7 @@ final class OpenIDIssuer: Sendable {
   func fetch(_ completion: (@Sendable () -> Void)? = nil) {
     let now = clock.now()
     let (begins, waits) = state.withLock { state -> (Bool, Bool) in
-      let begins = !state.isFetching && Self.mayBegin(state, at: now)
+      let begins = !state.isFetching && Self.canStart(state, at: now)
       if begins { (state.isFetching, state.attempt) = (true, now) }
       guard let completion, state.isFetching,
         state.waiting.count < KubernetesLimits.waitingTokenChecks
@@ -158,10 +158,10 @@ final class OpenIDIssuer: Sendable {
       guard document["issuer"]?.text == issuer else {
         return self.end(nil, "its configuration names another issuer")
       }
-      guard let place = document["jwks_uri"]?.text, place.hasPrefix(HTTPSAddress.start) else {
+      guard let keysURL = document["jwks_uri"]?.text, keysURL.hasPrefix(HTTPSAddress.start) else {
         return self.end(nil, "its configuration names no https URL of keys")
       }
-      self.get(place) { document in
+      self.get(keysURL) { document in
         let keys = (document["keys"]?.elements ?? []).prefix(Self.keysMax).compactMap { key in
           var members: [String: String] = [:]
           for member in key.object?.members ?? [] { members[member.name] = member.value.text }
@@ -184,10 +184,10 @@ final class OpenIDIssuer: Sendable {
     ) { result in
       switch result {
       case .failure(let error): self.end(nil, "\(url): \(error.message)")
-      case .success(let answer) where answer.status != 200:
-        self.end(nil, "\(url): it answers \(answer.status)")
-      case .success(let answer):
-        guard let document = try? Value(json: answer.body) else {
+      case .success(let response) where response.status != 200:
+        self.end(nil, "\(url): it answers \(response.status)")
+      case .success(let response):
+        guard let document = try? Value(json: response.body) else {
           return self.end(nil, "\(url): it answers no JSON")
         }
         body(document)
@@ -212,7 +212,7 @@ final class OpenIDIssuer: Sendable {
           [.init("issuer", configuration.rules.issuer), .init("error", problem)]))
     } else {
       // What was signed with a key that is gone counts no longer.
-      checked.forgetAll()
+      verified.forgetAll()
     }
     for completion in waiting { completion() }
   }

@@ -12,7 +12,7 @@ internal import Serialization
 /// there.
 final class ServiceAccountTokens: Sendable {
   /// What is known of a token that one of the keys has signed.
-  private struct Checked: Sendable {
+  private struct Verified: Sendable {
     let claims: ServiceAccountClaims
     let keyID: String?
     /// The keys of the objects that it ends with.
@@ -27,56 +27,56 @@ final class ServiceAccountTokens: Sendable {
   private let rules: TokenRules
   private let keyring: TokenKeyring
   private let store: Store
-  private let counts: IdentificationCounts
+  private let metrics: AuthenticationMetrics
   private let clock = LinuxClock()
-  private let checked = TokenVerificationCache<Checked>()
+  private let verified = TokenVerificationCache<Verified>()
 
   init(
-    _ rules: TokenRules, _ keyring: TokenKeyring, _ store: Store, _ counts: IdentificationCounts
+    _ rules: TokenRules, _ keyring: TokenKeyring, _ store: Store, _ metrics: AuthenticationMetrics
   ) {
     self.rules = rules
     self.keyring = keyring
     self.store = store
-    self.counts = counts
+    self.metrics = metrics
   }
 
   /// Whether a token's signature has been checked.
-  func knows(_ token: String) -> Bool { checked.finding(for: token) != nil }
+  func hasVerified(_ token: String) -> Bool { verified.finding(for: token) != nil }
 
   /// Whose a token is that names one of the issuers; nil if that cannot be told yet.
   /// - Parameters:
   ///   - audiences: for whom it has to be.
   ///   - isLast: whether the store is as new as it can be here, and the thread may wait for the engine: else no refusal is
   ///     sure that depends on the store.
-  func finding(of text: String, for audiences: [String], isLast: Bool) -> TokenResult? {
+  func review(_ text: String, for audiences: [String], isFinalAttempt: Bool) -> TokenResult? {
     do throws(APIError) {
-      guard let keys = isLast ? try keyring.refresh() : keyring.current else { return nil }
-      if var known = checked.finding(for: text), keys.contains(where: { $0.id == known.keyID }) {
-        return try finding(of: text, &known, for: audiences, isLast: isLast)
+      guard let keys = isFinalAttempt ? try keyring.refresh() : keyring.current else { return nil }
+      if var cached = verified.finding(for: text), keys.contains(where: { $0.id == cached.keyID }) {
+        return try review(text, &cached, for: audiences, isFinalAttempt: isFinalAttempt)
       }
       guard let token = JSONWebToken(Bytes(text.utf8), bytesMax: KubernetesLimits.bearerTokenBytes)
       else {
         return .nobody(nil)
       }
       let named = keys.filter { token.keyID == nil || $0.id == token.keyID }
-      if named.isEmpty { return isLast ? .nobody("invalid signature, no keys found") : nil }
+      if named.isEmpty { return isFinalAttempt ? .nobody("invalid signature, no keys found") : nil }
       guard let key = named.first(where: { $0.hasSigned(token) }) else {
         return .nobody("invalid signature")
       }
       guard let claims = ServiceAccountClaims(token.claims), rules.accepts(issuer: claims.issuer)
       else { return .nobody("service account token claims could not be validated") }
-      var new = Checked(
+      var new = Verified(
         claims: claims, keyID: key.id, needs: claims.needs, requester: claims.requester)
-      return try finding(of: text, &new, for: audiences, isLast: isLast)
+      return try review(text, &new, for: audiences, isFinalAttempt: isFinalAttempt)
     } catch {
       return .nobody(error.message)
     }
   }
 
-  private func finding(
-    of text: String, _ known: inout Checked, for audiences: [String], isLast: Bool
+  private func review(
+    _ text: String, _ cached: inout Verified, for audiences: [String], isFinalAttempt: Bool
   ) throws(APIError) -> TokenResult? {
-    let claims = known.claims
+    let claims = cached.claims
     let shared = (claims.isStored ? rules.audiences : claims.audiences).filter(audiences.contains)
     guard !shared.isEmpty else {
       return .nobody(
@@ -85,24 +85,24 @@ final class ServiceAccountTokens: Sendable {
     }
     let now = clock.wallTime().seconds
     if let errorMessage = claims.errorMessage(at: now) { return .nobody(errorMessage) }
-    let records = known.needs.map { store.get($0, in: 0..<$0.count).record }
+    let records = cached.needs.map { store.get($0, in: 0..<$0.count).record }
     let revisions = records.map { $0?.revision.main ?? .zero }
-    if revisions != known.revisions || now > known.end {
-      if !isLast, records.contains(where: { $0?.lacksValue == true }) { return nil }
-      known.end = .max
+    if revisions != cached.revisions || now > cached.end {
+      if !isFinalAttempt, records.contains(where: { $0?.lacksValue == true }) { return nil }
+      cached.end = .max
       var found: [StoredRecord?] = []
-      for (key, record) in zip(known.needs, records) {
+      for (key, record) in zip(cached.needs, records) {
         found.append(
           record?.lacksValue == true ? try store.readRecord(key) : record.map(StoredRecord.init))
       }
-      if let errorMessage = claims.errorMessage(of: text, about: found, at: now, end: &known.end) {
-        return isLast ? .nobody(errorMessage) : nil
+      if let errorMessage = claims.errorMessage(of: text, about: found, at: now, end: &cached.end) {
+        return isFinalAttempt ? .nobody(errorMessage) : nil
       }
-      known.revisions = found.map { $0?.modRevision ?? .zero }
-      checked.note(known, for: text)
+      cached.revisions = found.map { $0?.modRevision ?? .zero }
+      verified.note(cached, for: text)
     }
-    if let renewal = claims.renewal { counts.noteRenewable(isLate: now > renewal) }
-    return .user(known.requester, audiences: shared)
+    if let renewal = claims.renewal { metrics.noteRenewable(isStale: now > renewal) }
+    return .user(cached.requester, audiences: shared)
   }
 
   private static func list(_ audiences: [String]) -> String {

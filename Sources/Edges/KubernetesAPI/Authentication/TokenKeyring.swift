@@ -76,7 +76,7 @@ final class TokenKeyring: Sendable {
       transaction.success = [.put(PutOperation(key: name, value: StoredTokenKeys([key]).encoded))]
       member.propose(.store(.transaction(transaction)), by: member.administrator) { result, _ in
         if case .failure(let error) = result { return self.finish(.failure(APIError(error))) }
-        let isTaken = self.member.runRead {
+        let isAccepted = self.member.runRead {
           self.finish(
             Result { () throws(APIError) in
               let keys = try self.refresh()
@@ -84,7 +84,7 @@ final class TokenKeyring: Sendable {
               return keys
             })
         }
-        if !isTaken { self.finish(.failure(.tooManyRequests)) }
+        if !isAccepted { self.finish(.failure(.tooManyRequests)) }
       }
     } catch { finish(.failure(error)) }
   }

@@ -17,7 +17,7 @@ final class DocumentCache: Sendable {
 
   /// A document that is kept.
   struct Document: Sendable {
-    var answer: DocumentResponse
+    var response: DocumentResponse
     /// The body for clients that take it compressed; nil if that is not worth it.
     var compressed: Bytes?
   }
@@ -28,17 +28,17 @@ final class DocumentCache: Sendable {
   }
 
   /// A document that is to be made, and who waits for it.
-  private struct Order {
+  private struct Job {
     let key: Key
     let kinds: ResourceTable
     var completions: [Completion]
   }
 
   /// Where somebody stands who asks for a document.
-  private enum Place {
-    case answered(Result<Document, APIError>)
+  private enum Lookup {
+    case ready(Result<Document, APIError>)
     case first
-    case behindOthers
+    case queued
   }
 
   private struct State {
@@ -46,9 +46,9 @@ final class DocumentCache: Sendable {
     var documents: [Key: Document] = [:]
     var byteCount = 0
     /// The first one is being made.
-    var orders: [Order] = []
+    var jobs: [Job] = []
 
-    mutating func forget(_ new: ResourceTable) {
+    mutating func reset(_ new: ResourceTable) {
       kinds = new
       documents = [:]
       byteCount = 0
@@ -73,72 +73,73 @@ final class DocumentCache: Sendable {
 
   /// Hands a document over: at once if it is kept, else on a thread that may take long. On such a one itself: to compare
   /// kinds takes a while when they have changed.
-  func answer(
+  func get(
     _ document: APIDocument, accept: String, _ kinds: ResourceTable,
     _ completion: @escaping Completion
   ) {
     let key = Key(document: document, form: document.form(accept: accept))
-    let place = state.withLock { state -> Place in
-      if state.kinds != kinds { state.forget(kinds) }
-      if let kept = state.documents[key] { return .answered(.success(kept)) }
-      if state.orders.reduce(0, { $0 + $1.completions.count })
+    let lookup = state.withLock { state -> Lookup in
+      if state.kinds != kinds { state.reset(kinds) }
+      if let cached = state.documents[key] { return .ready(.success(cached)) }
+      if state.jobs.reduce(0, { $0 + $1.completions.count })
         >= KubernetesLimits.waitingObjectReads
       {
-        return .answered(.failure(.tooManyRequests))
+        return .ready(.failure(.tooManyRequests))
       }
-      if let order = state.orders.firstIndex(where: { $0.key == key && $0.kinds == kinds }) {
-        state.orders[order].completions.append(completion)
-        return .behindOthers
+      if let job = state.jobs.firstIndex(where: { $0.key == key && $0.kinds == kinds }) {
+        state.jobs[job].completions.append(completion)
+        return .queued
       }
-      state.orders.append(Order(key: key, kinds: kinds, completions: [completion]))
-      return state.orders.count == 1 ? .first : .behindOthers
+      state.jobs.append(Job(key: key, kinds: kinds, completions: [completion]))
+      return state.jobs.count == 1 ? .first : .queued
     }
-    switch place {
-    case .answered(let result): completion(result)
-    case .first: makeNext()
-    case .behindOthers: break
+    switch lookup {
+    case .ready(let result): completion(result)
+    case .first: scheduleNext()
+    case .queued: break
     }
   }
 
   /// Has the first document made that is wanted; if there is no thread for that, nobody gets any.
-  private func makeNext() {
-    if run({ self.make() }) { return }
-    let orders = state.withLock { state in
-      defer { state.orders = [] }
-      return state.orders
+  private func scheduleNext() {
+    if run({ self.buildFirst() }) { return }
+    let jobs = state.withLock { state in
+      defer { state.jobs = [] }
+      return state.jobs
     }
-    for completion in orders.flatMap(\.completions) { completion(.failure(.tooManyRequests)) }
+    for completion in jobs.flatMap(\.completions) { completion(.failure(.tooManyRequests)) }
   }
 
-  private func make() {
-    guard let order = state.withLock({ $0.orders.first }) else { return }
-    let made = Result { () throws(APIError) in try document(order.key, order.kinds) }
-    let (completions, goesOn) = state.withLock { state in
-      if case .success(let document) = made, state.kinds == order.kinds {
-        Self.keep(document, as: order.key, in: &state)
+  private func buildFirst() {
+    guard let job = state.withLock({ $0.jobs.first }) else { return }
+    let result = Result { () throws(APIError) in try document(job.key, job.kinds) }
+    let (completions, hasMore) = state.withLock { state in
+      if case .success(let document) = result, state.kinds == job.kinds {
+        Self.insert(document, as: job.key, in: &state)
       }
-      return (state.orders.removeFirst().completions, !state.orders.isEmpty)
+      return (state.jobs.removeFirst().completions, !state.jobs.isEmpty)
     }
-    for completion in completions { completion(made) }
-    if goesOn { makeNext() }
+    for completion in completions { completion(result) }
+    if hasMore { scheduleNext() }
   }
 
   private func document(_ key: Key, _ kinds: ResourceTable) throws(APIError) -> Document {
     let documents = APIDocuments(
       kinds, serverAddress: serverAddress,
       otherPaths: ["/healthz", "/livez", "/readyz"] + IssuerDocument.allCases.map(\.rawValue))
-    let answer = try documents.answer(key.document, accept: key.form)
-    let isLong = answer.body.count >= SizeThreshold.compression
+    let response = try documents.answer(key.document, accept: key.form)
+    let isLong = response.body.count >= SizeThreshold.compression
     return Document(
-      answer: answer, compressed: isLong ? GzipStream().compress(answer.body, isLast: true) : nil)
+      response: response,
+      compressed: isLong ? GzipStream().compress(response.body, isLast: true) : nil)
   }
 
-  private static func keep(_ document: Document, as key: Key, in state: inout State) {
-    if state.byteCount > bytesMax { state.forget(state.kinds) }
+  private static func insert(_ document: Document, as key: Key, in state: inout State) {
+    if state.byteCount > bytesMax { state.reset(state.kinds) }
     state.documents[key] = document
     // What clients accept is theirs to say, and may be long.
     state.byteCount +=
-      document.answer.body.count + (document.compressed?.count ?? 0) + key.form.utf8.count
+      document.response.body.count + (document.compressed?.count ?? 0) + key.form.utf8.count
       + overheadBytes
   }
 }

@@ -16,7 +16,7 @@ final class QuotaIndex: Sendable {
   /// How many changes there had been when there were no quotas.
   private let emptyCount = Atomic<Int64>(-1)
   /// By namespaces.
-  let turns = TurnQueue(waitingMax: KubernetesLimits.waitingQuotaChanges)
+  let locks = KeyedMutex(waitingMax: KubernetesLimits.waitingQuotaChanges)
 
   init(_ store: Store) {
     self.store = store

@@ -17,18 +17,18 @@ final class ServiceIndex: Sendable {
     /// Everything up to here is in `claims`, and in the network's notes of addresses.
     var revision = Revision.zero
     /// All that is taken; and what the records of the ranges hold when the last service is there that is on its way.
-    var network = ServiceAllocator(ranges: ServiceIndex.ranges)
+    var allocator = ServiceAllocator(ranges: ServiceIndex.ranges)
     /// What services take that are on their way, by the numbers that they were given.
-    var underWay: [Int: ServiceAllocations] = [:]
+    var inFlight: [Int: ServiceAllocations] = [:]
     var lastNumber = 0
     /// What services have given back, and others may have all the same.
-    var returned = ServiceAllocations()
+    var released = ServiceAllocations()
   }
 
   /// Where services get their addresses, as with kubeadm.
   private static let ranges = ["10.96.0.0/12"]
   /// The address of the service `kubernetes`: the first of the range.
-  static let ownAddress = "10.96.0.1"
+  static let kubernetesClusterIP = "10.96.0.1"
   private static let prefix = ResourceType.builtIn("services").prefix()
 
   /// How many changes, of whatever objects, are looked at instead of all services.
@@ -40,21 +40,21 @@ final class ServiceIndex: Sendable {
   init(_ store: Store) { self.store = store }
 
   /// What is taken. It may wait for the engine.
-  func network() throws(StoreError) -> ServiceAllocator {
+  func allocator() throws(StoreError) -> ServiceAllocator {
     try state.withLock { (state) throws(StoreError) in
       // Before the services: whoever finds these records unchanged later knows all that took something.
       var states: [Bytes: RecordState] = [:]
       var newest = Revision.zero
-      for key in state.network.rangeKeys {
+      for key in state.allocator.rangeKeys {
         let revision = store.get(key, in: 0..<key.count).record?.revision.main ?? .zero
         states[key] = .changed(at: revision)
         newest = max(newest, revision)
       }
       if !follow(&state, atLeast: newest) { try refresh(&state) }
       release(&state)
-      var network = state.network
-      network.rangeStates = states.merging(network.rangeStates) { $1 }
-      return network
+      var allocator = state.allocator
+      allocator.rangeStates = states.merging(allocator.rangeStates) { $1 }
+      return allocator
     }
   }
 
@@ -62,10 +62,10 @@ final class ServiceIndex: Sendable {
   /// - Returns: by which number to tell what has become of it; nil: nobody need know.
   func begin(_ plan: WritePlan) -> Int? {
     state.withLock { state in
-      guard let claims = state.network.note(plan) else { return nil }
+      guard let claims = state.allocator.note(plan) else { return nil }
       state.lastNumber += 1
       // What a service takes with it is not taken once it is gone.
-      state.underWay[state.lastNumber] = plan.change == .delete ? ServiceAllocations() : claims
+      state.inFlight[state.lastNumber] = plan.change == .delete ? ServiceAllocations() : claims
       return state.lastNumber
     }
   }
@@ -73,17 +73,17 @@ final class ServiceIndex: Sendable {
   /// Says what has become of such a plan. Any thread.
   func end(_ number: Int, isWritten: Bool) {
     state.withLock { state in
-      let claims = state.underWay.removeValue(forKey: number)
-      if !isWritten, let claims { state.returned.formUnion(claims) }
+      let claims = state.inFlight.removeValue(forKey: number)
+      if !isWritten, let claims { state.released.formUnion(claims) }
       // What comes next is held to what is in the store then: those behind a failed one fail as well.
-      if !isWritten || state.underWay.isEmpty { state.network.rangeStates = [:] }
+      if !isWritten || state.inFlight.isEmpty { state.allocator.rangeStates = [:] }
     }
   }
 
   // MARK: What has changed
 
   /// Goes on with the latest changes of the store.
-  /// - Parameter needed: up to where everything must be known.
+  /// - Parameter admissionRecords: up to where everything must be known.
   /// - Returns: false if the store does not remember them all, or they are too many.
   private func follow(_ state: inout State, atLeast needed: Revision) -> Bool {
     let last = store.completeRevision
@@ -93,13 +93,13 @@ final class ServiceIndex: Sendable {
     guard let recent, recent.through >= needed else { return false }
     for event in recent.events {
       let record = event.record
-      if Self.lies(record, below: Self.prefix) {
+      if Self.isRecord(record, below: Self.prefix) {
         note(record.isTombstone ? nil : Self.claims(of: record), of: record.key, in: &state)
-      } else if Self.lies(record, below: ServiceAllocator.addressPrefix) {
+      } else if Self.isRecord(record, below: ServiceAllocator.addressPrefix) {
         if record.isTombstone {
-          state.network.forget(addressAt: record.key)
+          state.allocator.forget(addressAt: record.key)
         } else {
-          state.network.note(address: StoredRecord(record))
+          state.allocator.note(address: StoredRecord(record))
         }
       }
     }
@@ -107,7 +107,7 @@ final class ServiceIndex: Sendable {
     return true
   }
 
-  private static func lies(_ record: Record, below prefix: Bytes) -> Bool {
+  private static func isRecord(_ record: Record, below prefix: Bytes) -> Bool {
     unsafe record.withKey { unsafe $0.starts(with: prefix) }
   }
 
@@ -118,9 +118,9 @@ final class ServiceIndex: Sendable {
   /// Looks at all services and addresses for those that have changed.
   private func refresh(_ state: inout State) throws(StoreError) {
     let addresses = try changes(below: ServiceAllocator.addressPrefix, since: state.revision)
-    for record in addresses.records { state.network.note(address: StoredRecord(record)) }
-    if Int64(state.network.addressNoteCount) != addresses.count {
-      state.network.keepAddresses(
+    for record in addresses.records { state.allocator.note(address: StoredRecord(record)) }
+    if Int64(state.allocator.addressNoteCount) != addresses.count {
+      state.allocator.keepAddresses(
         at: try keys(below: ServiceAllocator.addressPrefix, at: addresses.revision))
     }
     let services = try changes(below: Self.prefix, since: state.revision)
@@ -149,19 +149,19 @@ final class ServiceIndex: Sendable {
 
   /// - Parameter claims: what a service has; nil: it is gone.
   private func note(_ claims: ServiceAllocations?, of key: Bytes, in state: inout State) {
-    let former = state.claims[key]
-    if former == claims { return }
+    let previous = state.claims[key]
+    if previous == claims { return }
     state.claims[key] = claims
-    if let claims { state.network.take(claims) }
-    if let former { state.returned.formUnion(former) }
+    if let claims { state.allocator.take(claims) }
+    if let previous { state.released.formUnion(previous) }
   }
 
   /// Counts as free what services have given back, but for what others have.
   private func release(_ state: inout State) {
-    if state.returned.isEmpty { return }
-    for claims in state.claims.values { state.returned.subtract(claims) }
-    for claims in state.underWay.values { state.returned.subtract(claims) }
-    state.network.release(state.returned)
-    state.returned = ServiceAllocations()
+    if state.released.isEmpty { return }
+    for claims in state.claims.values { state.released.subtract(claims) }
+    for claims in state.inFlight.values { state.released.subtract(claims) }
+    state.allocator.release(state.released)
+    state.released = ServiceAllocations()
   }
 }

@@ -5,7 +5,7 @@ internal import Synchronization
 
 /// Where an index is read, and waited for.
 struct IndexThreads: Sendable {
-  let readers: ReaderThreads
+  let readers: ReaderScheduler
   /// Whether the server stops, which waits for all that has begun.
   let isStopping: @Sendable () -> Bool
   /// Runs something after some seconds, where nobody may be held up.
@@ -23,12 +23,12 @@ struct IndexWaiters: Sendable {
 
   var all: [Waiter] = []
   /// Whether somebody sees to it that they go on.
-  var areServed = false
+  var isServing = false
 
   /// Who has waited longest; nil: nobody waits, and nobody needs to see to it.
   var first: Waiter? {
     mutating get {
-      if all.isEmpty { areServed = false }
+      if all.isEmpty { isServing = false }
       return all.first
     }
   }
@@ -43,18 +43,18 @@ extension StoredIndex {
   ///
   /// One thread reads, however many requests wait, and the others are there for those who need nothing of it. None waits for
   /// watches to be told.
-  func afterReading(
+  func sync(
     through revision: Revision, on threads: IndexThreads,
     _ body: @escaping @Sendable (APIError?) -> Void
   ) {
     if isUpToDate(through: revision) { return body(nil) }
     let new = IndexWaiters.Waiter(
-      revision: needed(through: revision), since: RequestTimes.now, body: body)
+      revision: requiredRevision(through: revision), since: RequestTimes.now, body: body)
     let isFirst = waiters.withLock { waiters -> Bool? in
       if waiters.all.count >= KubernetesLimits.waitingObjectReads { return nil }
       waiters.all.append(new)
-      defer { waiters.areServed = true }
-      return !waiters.areServed
+      defer { waiters.isServing = true }
+      return !waiters.isServing
     }
     guard let isFirst else { return body(.tooManyRequests) }
     if isFirst { serveWaiters(on: threads) }
@@ -63,33 +63,33 @@ extension StoredIndex {
   /// Has all go on, one after the other or together.
   private func serveWaiters(on threads: IndexThreads) {
     while let first = waiters.withLock({ $0.first }) {
-      if isKnown(through: first.revision) {
-        endWait()
+      if tryCatchUp(through: first.revision) {
+        resumeReady()
         continue
       }
       if threads.isStopping() {
-        endWaits(.stopping)
+        failAll(.stopping)
         continue
       }
-      if isAboutToHear(of: first.revision, since: first.since) {
+      if expectsWatchDelivery(of: first.revision, since: first.since) {
         return threads.pause(Self.pauseSeconds) { self.serveWaiters(on: threads) }
       }
-      let isTaken = threads.readers.run(isLong: mayTakeLong(through: first.revision)) {
+      let isAccepted = threads.readers.run(isLong: mayTakeLong(through: first.revision)) {
         if !threads.isStopping() {
           do throws(APIError) {
             try self.read(through: first.revision)
-            self.endWait()
-          } catch { self.endWaits(error) }
+            self.resumeReady()
+          } catch { self.failAll(error) }
         }
         self.serveWaiters(on: threads)
       }
-      if isTaken { return }
-      endWaits(.tooManyRequests)
+      if isAccepted { return }
+      failAll(.tooManyRequests)
     }
   }
 
   /// Has the first one go on, for whom enough has been read, and those behind for whom that is true as well.
-  private func endWait() {
+  private func resumeReady() {
     let ready = waiters.withLock { waiters in
       let count = max(1, waiters.all.prefix { covers($0.revision) }.count)
       defer { waiters.all.removeFirst(count) }
@@ -98,7 +98,7 @@ extension StoredIndex {
     for waiter in ready { waiter.body(nil) }
   }
 
-  private func endWaits(_ error: APIError) {
+  private func failAll(_ error: APIError) {
     let all = waiters.withLock { waiters in
       defer { waiters.all = [] }
       return waiters.all

@@ -45,9 +45,9 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
   /// How long it took to read all objects.
   private let readingNanoseconds = Atomic<Int64>(0)
   /// Whether the watch has something to tell.
-  private let hasNews = Atomic<Bool>(true)
+  private let hasPendingEvents = Atomic<Bool>(true)
   /// The changes that have been counted up to here are in the index.
-  private let known = Atomic<Int64>(-1)
+  private let appliedCount = Atomic<Int64>(-1)
   /// Every change up to this revision is in the index.
   private let reached = Atomic<Int64>(0)
   /// The last change that was made through this member: whoever is told of it finds it in force.
@@ -81,23 +81,23 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
   /// - Parameter revision: one that the store has reached; zero: the present one.
   func isUpToDate(through revision: Revision = .zero) -> Bool {
     // Watches may be told late of changes that decide nothing. Nobody waits for that.
-    hasAll || isKnown(through: needed(through: revision))
+    hasAllChanges || tryCatchUp(through: requiredRevision(through: revision))
   }
 
   /// Up to where whoever asks now has to know of changes. That stays as it is while he waits, however much is written.
-  func needed(through revision: Revision) -> Revision {
+  func requiredRevision(through revision: Revision) -> Revision {
     // What was acknowledged counts whoever has written it, and though watches may not have been told.
     revision == .zero
       ? store.currentRevision
       : max(revision, Revision(written.load(ordering: .sequentiallyConsistent)))
   }
 
-  /// The same as `isUpToDate`, for who has found out before what is `needed`.
-  func isKnown(through revision: Revision) -> Bool {
-    if hasAll { return true }
-    if covers(revision), !hasNews.load(ordering: .acquiring) { return true }
+  /// The same as `isUpToDate`, for who has found out before what is `requiredRevision`.
+  func tryCatchUp(through revision: Revision) -> Bool {
+    if hasAllChanges { return true }
+    if covers(revision), !hasPendingEvents.load(ordering: .acquiring) { return true }
     for _ in 0..<Self.shortRounds {
-      switch readOn(Self.shortBytes) {
+      switch applyEvents(Self.shortBytes) {
       case .complete: return covers(revision)
       case .partial: continue
       case .behind, .lost: return false
@@ -107,20 +107,20 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
   }
 
   /// Whether nothing that matters has changed since it was read.
-  private var hasAll: Bool { known.load(ordering: .acquiring) == changes.count }
+  private var hasAllChanges: Bool { appliedCount.load(ordering: .acquiring) == changes.count }
 
   /// Whether everything up to a revision has been read, however much was told since.
   func covers(_ revision: Revision) -> Bool {
-    hasAll || reached.load(ordering: .acquiring) >= revision.rawValue
+    hasAllChanges || reached.load(ordering: .acquiring) >= revision.rawValue
   }
 
   /// Reads some of the changes that the watch tells of.
-  private func readOn(_ bytesMax: Int) -> Progress {
+  private func applyEvents(_ bytesMax: Int) -> Progress {
     feed.withLock { feed in
       guard let current = feed.stream else { return .lost }
       if isBehind.load(ordering: .acquiring) { return .behind(current) }
       let published = watches.published
-      hasNews.store(false, ordering: .sequentiallyConsistent)
+      hasPendingEvents.store(false, ordering: .sequentiallyConsistent)
       while true {
         switch current.next(maxBytes: bytesMax) {
         case .none:
@@ -133,15 +133,15 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
             let value = event.record.isTombstone ? nil : event.record.value
             index.withLock { $0.update(event.record.key, value) }
           }
-          hasNews.store(true, ordering: .sequentiallyConsistent)
+          hasPendingEvents.store(true, ordering: .sequentiallyConsistent)
           return .partial
         case .needsHistory:
-          hasNews.store(true, ordering: .sequentiallyConsistent)
+          hasPendingEvents.store(true, ordering: .sequentiallyConsistent)
           isBehind.store(true, ordering: .releasing)
           return .behind(current)
         case .canceled:
           // Until all objects have been read again nothing may be decided by the old ones.
-          hasNews.store(true, ordering: .sequentiallyConsistent)
+          hasPendingEvents.store(true, ordering: .sequentiallyConsistent)
           current.close()
           feed.stream = nil
           return .lost
@@ -152,17 +152,19 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
 
   /// Finds out whether the index has all changes that were counted, now that it has those up to a revision.
   private func compareCounts(_ feed: inout Feed, through revision: Revision) {
-    if feed.counted.revision <= revision { known.max(feed.counted.changes, ordering: .releasing) }
+    if feed.counted.revision <= revision {
+      appliedCount.max(feed.counted.changes, ordering: .releasing)
+    }
     let count = changes.count
     if feed.counted.changes == count { return }
     // A change is counted before it can be read: this revision is not older than any of them.
     feed.counted = (count, store.get([], in: 0..<0).revision)
-    if feed.counted.revision <= revision { known.max(count, ordering: .releasing) }
+    if feed.counted.revision <= revision { appliedCount.max(count, ordering: .releasing) }
   }
 
   /// Whether a revision has yet to be told to watches, and is likely to be before all objects could be read.
   /// - Parameter since: from when on that is waited for.
-  func isAboutToHear(of revision: Revision, since: MonotonicTime) -> Bool {
+  func expectsWatchDelivery(of revision: Revision, since: MonotonicTime) -> Bool {
     watches.published < revision && feed.withLock { $0.stream != nil }
       && (RequestTimes.now - since).saturatingNanoseconds
         < readingNanoseconds.load(ordering: .relaxed)
@@ -173,7 +175,7 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
     let readsMuch =
       isBehind.load(ordering: .acquiring) || watches.published < revision
       || feed.withLock { $0.stream == nil }
-    return readsMuch && costOfAll > ReaderThreads.longReadObjects
+    return readsMuch && costOfAll > ReaderScheduler.longReadObjects
   }
 
   /// About how many objects there are.
@@ -186,23 +188,23 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
   private var isHistoryShorter: Bool {
     let cost = costOfAll
     let revisions = store.currentRevision.rawValue - reached.load(ordering: .acquiring)
-    return cost > ReaderThreads.longReadObjects && revisions <= Int64(cost)
+    return cost > ReaderScheduler.longReadObjects && revisions <= Int64(cost)
   }
 
   /// Reads all that there is up to a revision, as for `isUpToDate`. It may take long, and wait for the engine, but not for
   /// watches to be told.
   /// - Throws: if the store cannot be read: who may do what must not be guessed.
   func refresh(through revision: Revision = .zero) throws(APIError) {
-    try read(through: needed(through: revision))
+    try read(through: requiredRevision(through: revision))
   }
 
-  /// The same for who has found out before what is `needed`.
+  /// The same for who has found out before what is `requiredRevision`.
   func read(through revision: Revision) throws(APIError) {
     try reading.withLock { (_) throws(APIError) in
-      if hasAll { return }
+      if hasAllChanges { return }
       var isComplete = false
       while !isComplete {
-        switch readOn(Self.longBytes) {
+        switch applyEvents(Self.longBytes) {
         case .complete: isComplete = true
         case .partial: continue
         case .behind(let stream):
@@ -232,7 +234,7 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
     var attempts = 0
     while true {
       do throws(StoreError) {
-        let begun = RequestTimes.now
+        let startTime = RequestTimes.now
         // Before the objects: what changes meanwhile is told of.
         let count = changes.count
         var (index, revision) = try read()
@@ -246,15 +248,15 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
           // The old index is let go of later, which may take long.
           self.index.withLock { swap(&$0, &index) }
           isBehind.store(false, ordering: .releasing)
-          hasNews.store(true, ordering: .sequentiallyConsistent)
+          hasPendingEvents.store(true, ordering: .sequentiallyConsistent)
           reached.max(revision.rawValue, ordering: .releasing)
-          known.max(count, ordering: .releasing)
+          appliedCount.max(count, ordering: .releasing)
           defer { feed.stream = stream }
           return feed.stream
         }
         unneeded?.close()
         readingNanoseconds.store(
-          (RequestTimes.now - begun).saturatingNanoseconds, ordering: .relaxed)
+          (RequestTimes.now - startTime).saturatingNanoseconds, ordering: .relaxed)
         return
       } catch {
         attempts += 1
@@ -284,7 +286,7 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
   /// Nil if no watch can be had: then the next request has all of them read again.
   private func follow(from revision: Revision) -> WatchStream? {
     let stream = watches.openStream { [weak self] in
-      self?.hasNews.store(true, ordering: .sequentiallyConsistent)
+      self?.hasPendingEvents.store(true, ordering: .sequentiallyConsistent)
     }
     for type in Index.types {
       var request = WatchRequest(.prefix(type.prefix()))
@@ -298,35 +300,35 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
   }
 
   /// Asks what was read so far.
-  func ask<Answer>(_ question: (Index) -> Answer) -> Answer { index.withLock { question($0) } }
+  func query<Output>(_ body: (Index) -> Output) -> Output { index.withLock { body($0) } }
 }
 
 /// The roles and bindings of the store, as requests are held to them.
-typealias StoredRoles = StoredIndex<RBACIndex>
+typealias StoredRBACIndex = StoredIndex<RBACIndex>
 
-extension StoredRoles: Authorizer {
+extension StoredRBACIndex: Authorizer {
   func allows(_ request: AuthorizationAttributes, to requester: UserInfo) -> Bool {
-    ask { $0.allows(request, to: requester) }
+    query { $0.allows(request, to: requester) }
   }
 
   func reason(for request: AuthorizationAttributes, of requester: UserInfo) -> String {
-    ask { $0.reason(for: request, of: requester) }
+    query { $0.reason(for: request, of: requester) }
   }
 
   func rules(
     for requester: UserInfo, in namespace: String
   ) -> (rules: [PolicyRule], problem: String) {
-    ask { $0.rules(for: requester, in: namespace) }
+    query { $0.rules(for: requester, in: namespace) }
   }
 
   func rules(ofRole name: String, in namespace: String) -> [PolicyRule]? {
-    ask { $0.rules(ofRole: name, in: namespace) }
+    query { $0.rules(ofRole: name, in: namespace) }
   }
 }
 
 /// What is on the nodes of the store, as the requests of kubelets are held to it.
-typealias StoredNodes = StoredIndex<NodeIndex>
+typealias StoredNodeIndex = StoredIndex<NodeIndex>
 
-extension StoredNodes: NodeRelations {
-  func isNeeded(_ key: Bytes, by node: String) -> Bool { ask { $0.isNeeded(key, by: node) } }
+extension StoredNodeIndex: NodeRelations {
+  func isNeeded(_ key: Bytes, by node: String) -> Bool { query { $0.isNeeded(key, by: node) } }
 }

@@ -65,10 +65,10 @@ extension KubernetesCall {
     if authorization.isBypassed, audit == nil { return }
     let attributes = attributes()
     do throws(APIError) { try enforce(attributes) } catch {
-      audit?.decide(false, attributes, for: requester, by: context.authority)
+      audit?.recordDecision(false, attributes, for: requester, by: context.authorizer)
       throw error
     }
-    audit?.decide(true, attributes, for: requester, by: context.authority)
+    audit?.recordDecision(true, attributes, for: requester, by: context.authorizer)
     authorization.granted = attributes
   }
 
@@ -78,7 +78,7 @@ extension KubernetesCall {
     if let impersonation = authorization.impersonation {
       // Throws unless RBAC lets the sender impersonate this user.
       authorization.impersonated = try impersonation.requester(
-        for: attributes, from: sender, context.authority)
+        for: attributes, from: sender, context.authorizer)
       audit?.impersonate(requester)
     }
     // Anonymous users never get resources, whatever RBAC grants them.
@@ -86,7 +86,7 @@ extension KubernetesCall {
       throw attributes.refusal(of: requester.name)
     }
     // RBAC denies the request here: `check` throws 403 unless a role or the Node authorizer allows it.
-    try context.authority.check(attributes, for: requester)
+    try context.authorizer.check(attributes, for: requester)
   }
 
   // MARK: Reauthorization
@@ -94,11 +94,11 @@ extension KubernetesCall {
   /// Authorizes the request again as of `revision`, and then runs `body` on the event loop. The first decision may have
   /// used roles or revocations that were already outdated on the leader.
   func reauthorize(through revision: Revision, then body: @escaping @Sendable () -> Void) {
-    answering { () throws(APIError) in
+    rejectingErrors { () throws(APIError) in
       if try canReauthorize(through: revision) { return try reauthorize(then: body) }
       prepareReauthorization(through: revision) { error in
-        if let error { return self.refuse(error) }
-        self.answering { () throws(APIError) in try self.reauthorize(then: body) }
+        if let error { return self.reject(error) }
+        self.rejectingErrors { () throws(APIError) in try self.reauthorize(then: body) }
       }
     }
   }
@@ -153,9 +153,9 @@ extension KubernetesCall {
     do throws(APIError) { if try verifyCredentials(canBlock: false) { return sync() } } catch {
       return completion(error)
     }
-    let start = RequestTimes.now
-    let isTaken = context.readers.run {
-      self.times.add(.queue, since: start)
+    let startTime = RequestTimes.now
+    let isAccepted = context.readers.run {
+      self.times.add(.queue, since: startTime)
       do throws(APIError) {
         // Shutdown waits for the queue to drain, so queued work fails fast.
         if self.context.streams.isClosed { throw .stopping }
@@ -163,7 +163,7 @@ extension KubernetesCall {
         self.responder.execute(sync)
       } catch { self.responder.execute { completion(error) } }
     }
-    if !isTaken { completion(.tooManyRequests) }
+    if !isAccepted { completion(.tooManyRequests) }
   }
 
   /// Verifies a client certificate every time, which is cheap, and a token only if it is marked stale.
@@ -171,7 +171,7 @@ extension KubernetesCall {
   /// - Throws: 401 if the credentials have expired or were revoked.
   private func verifyCredentials(canBlock: Bool) throws(APIError) -> Bool {
     if !authorization.isTokenStale, request.peer.certificates.isEmpty { return true }
-    guard try context.clients.checkAgain(request, from: sender, isLast: canBlock) else {
+    guard try context.authenticator.reverify(request, from: sender, isFinalAttempt: canBlock) else {
       return false
     }
     authorization.isTokenStale = false
@@ -190,7 +190,7 @@ extension KubernetesCall {
   /// Runs `body` on the event loop once the RBAC index is current, or rejects the request.
   func syncRBAC(then body: @escaping @Sendable () -> Void) {
     syncIndexes(including: nil, through: .zero) { error in
-      if let error { self.refuse(error) } else { body() }
+      if let error { self.reject(error) } else { body() }
     }
   }
 
@@ -209,7 +209,7 @@ extension KubernetesCall {
     let attributes = attributes()
     if !NodeRules(attributes, of: node).dependsOnPods { return false }
     authorization.usesNodeGraph = true
-    return !(nodes.isUpToDate() && context.authority.allows(attributes, to: sender))
+    return !(nodes.isUpToDate() && context.authorizer.allows(attributes, to: sender))
   }
 
   /// Runs `body` on the event loop once the indexes include all acknowledged writes, or rejects the request.
@@ -225,13 +225,13 @@ extension KubernetesCall {
     let nodes = subject.node == nil ? nil : context.nodes
     if context.roles?.isUpToDate() ?? true, nodes?.isUpToDate() ?? true { return try body() }
     syncIndexes(including: nodes, through: .zero) { error in
-      if let error { self.refuse(error) } else { self.answering(body) }
+      if let error { self.reject(error) } else { self.rejectingErrors(body) }
     }
   }
 
   /// Brings the RBAC index, and `nodes` if given, up to `revision`, and then calls `completion` on the event loop.
   private func syncIndexes(
-    including nodes: StoredNodes?, through revision: Revision,
+    including nodes: StoredNodeIndex?, through revision: Revision,
     _ completion: @escaping @Sendable (APIError?) -> Void
   ) {
     guard let roles = context.roles else { return responder.perform { completion(nil) } }
@@ -240,16 +240,16 @@ extension KubernetesCall {
       pause: { [responder] seconds, body in
         responder.perform { responder.schedule(afterSeconds: seconds, body) }
       })
-    let start = RequestTimes.now
+    let startTime = RequestTimes.now
     let finish: @Sendable (APIError?) -> Void = { error in
       self.responder.perform {
-        self.times.add(.queue, since: start)
+        self.times.add(.queue, since: startTime)
         completion(error)
       }
     }
-    roles.afterReading(through: revision, on: threads) { error in
+    roles.sync(through: revision, on: threads) { error in
       guard error == nil, let nodes else { return finish(error) }
-      nodes.afterReading(through: revision, on: threads, finish)
+      nodes.sync(through: revision, on: threads, finish)
     }
   }
 }

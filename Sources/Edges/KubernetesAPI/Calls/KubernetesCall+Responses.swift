@@ -14,11 +14,11 @@ extension KubernetesCall {
   func header(_ name: String) -> String { request.headers.first(named: name) ?? "" }
 
   /// Chooses the form of an answer about objects of a kind.
-  func chooseForm(
+  func negotiateFormat(
     for target: ResponseFormat.Target, isCustom: Bool = false
   ) throws(APIError) {
-    if target == .object, !isCustom, request.query == nil, let known = fields.objectForm {
-      form = known
+    if target == .object, !isCustom, request.query == nil, let cached = fields.objectFormat {
+      form = cached
       return
     }
     form = try ResponseFormat(
@@ -42,12 +42,14 @@ extension KubernetesCall {
     all.append(headers)
     if body.count >= SizeThreshold.compression, acceptsGzip {
       let plain = all
-      let isTaken = context.readers.run(in: .bulk, isLong: body.count >= Self.longCompressedBytes) {
+      let isAccepted = context.readers.run(
+        in: .bulk, isLong: body.count >= Self.longCompressedBytes
+      ) {
         var fields = plain
         fields.append(Self.compressionHeaders)
         self.send(status, fields, GzipStream().compress(body, isLast: true))
       }
-      if isTaken { return }
+      if isAccepted { return }
     }
     send(status, all, body)
   }
@@ -58,7 +60,7 @@ extension KubernetesCall {
     if body.count >= SizeThreshold.compression {
       return unsafe body.withUnsafeBufferPointer { unsafe respond(200, Bytes($0)) }
     }
-    noteAnswer(200)
+    recordResponse(200)
     responder.respond(status: 200, headers: responseHeaders(), lending: body)
   }
 
@@ -78,7 +80,7 @@ extension KubernetesCall {
     var headers = type == ObjectEncoding.json.mediaType ? Self.jsonHeaders : Self.headers(type)
     if deprecation == nil, warnings.isEmpty { return headers }
     let all = (deprecation.map { [$0] } ?? []) + warnings
-    for warning in ShownWarnings.texts(of: all) {
+    for warning in WarningHeaders.texts(of: all) {
       headers.append("warning", "299 - \(Self.quoted(warning))")
     }
     return headers
@@ -93,21 +95,21 @@ extension KubernetesCall {
 
   /// Answers with a body as it is. Any thread.
   func send(_ status: Int, _ headers: Headers, _ body: Bytes = []) {
-    noteAnswer(status)
+    recordResponse(status)
     responder.perform {
       self.responder.respond(status: status, headers: headers, body: body)
     }
   }
 
   /// Refuses the request. Any thread.
-  func refuse(_ error: APIError) {
-    audit?.refuse(error)
+  func reject(_ error: APIError) {
+    audit?.reject(error)
     var headers: Headers = []
     if let seconds = error.details?.retryAfterSeconds, seconds > 0 {
       headers.append("retry-after", "\(seconds)")
     }
     // Refusals come in the client's form too, even if it never was asked for.
-    if !hasForm { try? chooseForm(for: .object) }
+    if !hasFormat { try? negotiateFormat(for: .object) }
     var form = form
     form.shape = .whole
     respond(

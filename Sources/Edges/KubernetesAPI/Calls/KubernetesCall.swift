@@ -17,15 +17,15 @@ final class KubernetesCall: @unchecked Sendable {
   let context: KubernetesContext
   let request: HTTPRequest
   /// What its header fields say.
-  let fields: RequestFields
-  let client: KnownClient
+  let fields: ParsedHeaders
+  let client: ConnectionIdentity
   let responder: HTTPResponder
   let query: QueryParameters
   /// The form of the answer, once it is known.
-  var form = ResponseFormat(.json) { didSet { hasForm = true } }
-  private(set) var hasForm = false
+  var form = ResponseFormat(.json) { didSet { hasFormat = true } }
+  private(set) var hasFormat = false
   /// The kinds that are served, as of the request.
-  var served = ServedKinds.Version.kubernetes
+  var served = ResourceTableCache.Version.kubernetes
   /// What the client is told of the resource, whatever becomes of the request.
   var deprecation: String?
   /// When the request came, and what it is about, for the metrics.
@@ -54,7 +54,7 @@ final class KubernetesCall: @unchecked Sendable {
     query = QueryParameters(request.query ?? "")
     arrival = context.metrics.now
     context.metrics.inflight.begin(method: request.method)
-    client = KnownClient.at(request.peer)
+    client = ConnectionIdentity.at(request.peer)
     fields = client.fields(of: request.headers)
     let id = RequestIdentifier.of(requested: fields.identifier)
     // With those that each answer has besides.
@@ -62,7 +62,7 @@ final class KubernetesCall: @unchecked Sendable {
     audit = context.auditLog.map { [query] in AuditedRequest(id, request, query, in: $0) }
   }
 
-  deinit { endFlight() }
+  deinit { endInFlight() }
 
   /// Traps in debug builds if the caller is not on the connection's event loop.
   func assertOnLoop() {
@@ -78,32 +78,32 @@ final class KubernetesCall: @unchecked Sendable {
 
   /// Counts the request as answered.
   private func count(_ status: Int, after nanoseconds: Int64) {
-    endFlight()
-    audit?.answer(status)
+    endInFlight()
+    audit?.recordResponse(status)
     context.metrics.note(
       request, subject, code: status, nanoseconds: nanoseconds,
       ofWebhooks: times[.webhooks])
   }
 
   /// Takes note of an answer that is about to go out as a whole.
-  func noteAnswer(_ status: Int) {
+  func recordResponse(_ status: Int) {
     let nanoseconds = nanoseconds
     count(status, after: nanoseconds)
-    noteEnd(after: nanoseconds)
+    logIfSlow(after: nanoseconds)
   }
 
   /// The time since the request came.
   private var nanoseconds: Int64 { context.metrics.nanoseconds(since: arrival) }
 
-  private func endFlight() {
+  private func endInFlight() {
     if isInFlight { context.metrics.inflight.end(method: request.method) }
     isInFlight = false
   }
 
   /// Tells the log if the request has taken long, now that the last of its answer is about to go out.
-  func noteEnd() { noteEnd(after: nanoseconds) }
+  func logIfSlow() { logIfSlow(after: nanoseconds) }
 
-  private func noteEnd(after nanoseconds: Int64) {
+  private func logIfSlow(after nanoseconds: Int64) {
     guard context.slowRequests.includes(nanoseconds: nanoseconds, times) else { return }
     context.slowRequests.note(
       .init(
@@ -114,8 +114,8 @@ final class KubernetesCall: @unchecked Sendable {
   }
 
   /// Does something, and refuses the request if that fails.
-  func answering(_ body: () throws(APIError) -> Void) {
-    do throws(APIError) { try body() } catch { refuse(error) }
+  func rejectingErrors(_ body: () throws(APIError) -> Void) {
+    do throws(APIError) { try body() } catch { reject(error) }
   }
 
   // MARK: Order
@@ -124,17 +124,17 @@ final class KubernetesCall: @unchecked Sendable {
   /// requester may still have it done by then.
   func afterReadBarrier(_ body: @escaping @Sendable () -> Void) {
     if context.member.servesReadsLocally { return responder.perform(body) }
-    let asked = RequestTimes.now
+    let startTime = RequestTimes.now
     context.member.linearizableRead { result in
       let revision = self.context.member.store.currentRevision
       self.responder.execute {
-        self.times.add(.majority, since: asked)
+        self.times.add(.majority, since: startTime)
         switch result {
         case .success: self.reauthorize(through: revision, then: body)
-        case .failure(.tooManyRequests): self.refuse(.tooManyRequests)
-        case .failure(.stopped): self.refuse(.stopping)
+        case .failure(.tooManyRequests): self.reject(.tooManyRequests)
+        case .failure(.stopped): self.reject(.stopping)
         case .failure(let error):
-          self.refuse(.unavailable("this member cannot tell whether it is up to date: \(error)"))
+          self.reject(.unavailable("this member cannot tell whether it is up to date: \(error)"))
         }
       }
     }
@@ -148,20 +148,21 @@ final class KubernetesCall: @unchecked Sendable {
   }
 
   /// Where work on the request's body waits for a thread.
-  var readerLine: ReaderThreads.Line { request.body.count > Self.bulkBytes ? .bulk : .single }
+  var readerLane: ReaderScheduler.Lane { request.body.count > Self.bulkBytes ? .bulk : .single }
 
   /// Runs `body` on a thread that may wait for the engine; when too much waits there already, the request is refused.
-  /// - Parameter line: nil: the one for the request's body.
+  /// - Parameter lane: nil: the one for the request's body.
   func onReaderThread(
-    in line: ReaderThreads.Line? = nil, isLong: Bool = false, _ body: @escaping @Sendable () -> Void
+    in lane: ReaderScheduler.Lane? = nil, isLong: Bool = false,
+    _ body: @escaping @Sendable () -> Void
   ) {
-    let asked = RequestTimes.now
-    let isTaken = context.readers.run(in: line ?? readerLine, isLong: isLong) {
-      self.times.add(.queue, since: asked)
+    let startTime = RequestTimes.now
+    let isAccepted = context.readers.run(in: lane ?? readerLane, isLong: isLong) {
+      self.times.add(.queue, since: startTime)
       // A server that stops waits for all that is in the queue.
-      self.context.streams.isClosed ? self.refuse(.stopping) : body()
+      self.context.streams.isClosed ? self.reject(.stopping) : body()
     }
-    if !isTaken { refuse(.tooManyRequests) }
+    if !isAccepted { reject(.tooManyRequests) }
   }
 
   /// What the request wants, by its method and its path alone.
@@ -175,7 +176,7 @@ extension KubernetesCall {
   var threads: ObjectTransaction.Threads {
     ObjectTransaction.Threads(
       execute: { [responder] in responder.execute($0) },
-      read: { [readers = context.readers, readerLine] in readers.run(in: readerLine, $0) })
+      read: { [readers = context.readers, readerLane] in readers.run(in: readerLane, $0) })
   }
 }
 

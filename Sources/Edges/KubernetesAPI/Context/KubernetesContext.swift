@@ -12,9 +12,9 @@ internal import Synchronization
 /// Who may do what, by the names that kube-apiserver has for it.
 public enum AuthorizationMode: String, CaseIterable, Sendable {
   /// What stored roles and bindings allow, and kubelets what their nodes need.
-  case roles = "RBAC"
+  case rbac = "RBAC"
   /// The same, also for etcd's clients that use the keys of objects.
-  case rolesOnKeys = "registry"
+  case rbacWithRegistryKeys = "registry"
   /// Administrators everything, and all others nothing.
   case administrators = "AlwaysDeny"
 }
@@ -22,13 +22,13 @@ public enum AuthorizationMode: String, CaseIterable, Sendable {
 /// What requests share.
 final class KubernetesContext: Sendable {
   let member: Member
-  let clients: ClientIdentification
+  let authenticator: RequestAuthenticator
   /// Nil if roles decide nothing.
-  let roles: StoredRoles?
+  let roles: StoredRBACIndex?
   /// What kubelets may see besides; nil if roles decide nothing.
-  let nodes: StoredNodes?
-  let authority: any Authorizer
-  let kinds: ServedKinds
+  let nodes: StoredNodeIndex?
+  let authorizer: any Authorizer
+  let kinds: ResourceTableCache
   /// What there is.
   let discovery: DocumentCache
   /// What it is made of: these documents take longer, and nobody who wants the others waits for them.
@@ -39,8 +39,8 @@ final class KubernetesContext: Sendable {
   let slowRequests: SlowRequestLog
   let storeHealth: SharedHealthCheck
   let streams: OpenStreams
-  let events = SharedEvents()
-  let convertedChanges = ConvertedChanges()
+  let events = EncodedEventCache()
+  let convertedRecords = ConvertedRecordCache()
   /// Watches by the event loops that serve them.
   let watchGroups = PerLoop { loop in
     // A change is written down for each client, which takes some microseconds.
@@ -48,22 +48,22 @@ final class KubernetesContext: Sendable {
       loop.isTimeSliceExpired(after: 8 * $0)
     }
   }
-  let readers: ReaderThreads
+  let readers: ReaderScheduler
   let services: ServiceIndex
-  let policies: PolicyIndex
+  let policies: AdmissionPolicyCache
   let quotas: QuotaIndex
-  let needed: NeededRecords
+  let admissionRecords: AdmissionRecordCache
   let webhooks: WebhookClient
   /// Converts what is read. It has bounds of its own, so that no read takes from changes what these need.
   let readWebhooks: WebhookClient
   /// Pieces of answers that wait for a webhook to convert the rest.
-  let keptPieces = ByteBudget(limit: PieceSize.allKeptBytes)
+  let bufferedChunks = ByteBudget(limit: ChunkLimits.totalBufferedBytes)
   let objects = ObjectCache()
   let serverAddress: String
   /// Whether the ResourceQuota controller is enabled and started on this member.
   let countsQuotas = Atomic<Bool>(false)
   /// For changes of services, which may take something.
-  let serviceTurns = TurnQueue(waitingMax: KubernetesLimits.waitingServiceChanges)
+  let serviceLock = KeyedMutex(waitingMax: KubernetesLimits.waitingServiceChanges)
   private let revisionWindow: Duration?
 
   /// The oldest revision that clients may read.
@@ -75,8 +75,8 @@ final class KubernetesContext: Sendable {
   }
 
   init(
-    member: Member, clients: ClientAuthenticator, _ authorization: AuthorizationMode,
-    _ keyRoles: ObjectKeyRoles?, serverAddress: String, metrics: RequestMetrics,
+    member: Member, clients: AuthenticationOptions, _ authorization: AuthorizationMode,
+    _ keyAuthorizer: RegistryKeyAuthorizer?, serverAddress: String, metrics: RequestMetrics,
     _ auditLog: AuditLog?, _ slowRequests: SlowRequestLog, revisionWindow: Duration?,
     log: @escaping @Sendable (MemberNotice) -> Void
   ) {
@@ -89,20 +89,20 @@ final class KubernetesContext: Sendable {
     streams = metrics.streams
     let roles =
       authorization == .administrators
-      ? nil : keyRoles?.roles ?? StoredRoles(member.store, member.watches)
+      ? nil : keyAuthorizer?.roles ?? StoredRBACIndex(member.store, member.watches)
     self.roles = roles
-    nodes = roles.map { _ in StoredNodes(member.store, member.watches) }
+    nodes = roles.map { _ in StoredNodeIndex(member.store, member.watches) }
     if let roles, let nodes {
-      authority = NodeAuthorizer(roles, nodes)
+      authorizer = NodeAuthorizer(roles, nodes)
     } else {
-      authority = RBACIndex()
+      authorizer = RBACIndex()
     }
     self.serverAddress = serverAddress
-    kinds = ServedKinds(member.store)
-    let readers = ReaderThreads(member)
+    kinds = ResourceTableCache(member.store)
+    let readers = ReaderScheduler(member)
     self.readers = readers
-    self.clients = ClientIdentification(
-      clients, member, readers, metrics.identifications, log: log)
+    self.authenticator = RequestAuthenticator(
+      clients, member, readers, metrics.authentication, log: log)
     discovery = DocumentCache(serverAddress: serverAddress) { [streams] in
       !streams.isClosed && readers.run($0)
     }
@@ -110,9 +110,9 @@ final class KubernetesContext: Sendable {
       !streams.isClosed && readers.run(isLong: true, $0)
     }
     services = ServiceIndex(member.store)
-    policies = PolicyIndex(member.store)
+    policies = AdmissionPolicyCache(member.store)
     quotas = QuotaIndex(member.store)
-    needed = NeededRecords(member.store)
+    admissionRecords = AdmissionRecordCache(member.store)
     webhooks = WebhookClient(member.store, metrics.webhooks, readers)
     readWebhooks = WebhookClient(member.store, metrics.webhooks, readers)
   }

@@ -27,14 +27,14 @@ final class ControllerThread: Sendable {
   private let clock = LinuxClock()
 
   /// How often the thread looks whether the member leads, in seconds.
-  private static let lookSeconds: Int64 = 1
+  private static let pollSeconds: Int64 = 1
   /// From one look at changes to the next: many that come one after the other cost forty looks a second, and nobody notices
   /// that something happens so much later.
-  private static let gathering = Duration.milliseconds(25)
+  private static let batchInterval = Duration.milliseconds(25)
   /// For how long there is no such pause after a controller has written something: what follows from that is done at once.
-  private static let hurry = Duration.milliseconds(100)
+  private static let fastFollowWindow = Duration.milliseconds(100)
   /// How long a step waits for what it has decided. Later: the controllers whose writes are still under way are passed over.
-  private static let patience = Duration.seconds(1)
+  private static let stepTimeout = Duration.seconds(1)
   /// Calls of the controllers until a new cluster has what users expect to find.
   private static let firstSteps = 4
 
@@ -67,7 +67,7 @@ final class ControllerThread: Sendable {
     thread.withLock { $0.take() }?.join()
   }
 
-  private var goesOn: Bool { !isStopping.load(ordering: .acquiring) }
+  private var isRunning: Bool { !isStopping.load(ordering: .acquiring) }
 
   private var isPaused: Bool {
     let key = ControllerPause.key
@@ -77,13 +77,13 @@ final class ControllerThread: Sendable {
 
   private func run(_ onReady: @escaping @Sendable () -> Void) {
     var onReady: (@Sendable () -> Void)? = onReady
-    func noteReady() {
+    func signalReady() {
       onReady?()
       onReady = nil
     }
     var leases = ControlPlaneLeases()
     var wasPaused = false
-    while goesOn {
+    while isRunning {
       if wasPaused != isPaused {
         wasPaused.toggle()
         log(
@@ -92,7 +92,7 @@ final class ControllerThread: Sendable {
             wasPaused ? "the controllers are paused for a migration" : "the controllers resume"))
       }
       if context.member.isLeader, !wasPaused {
-        do throws(StoreFailure) { try lead(&leases, noteReady) } catch {
+        do throws(StoreFailure) { try lead(&leases, signalReady) } catch {
           log(
             MemberNotice(
               .warning, "the controllers of Kubernetes' objects begin anew",
@@ -102,16 +102,16 @@ final class ControllerThread: Sendable {
         // What is not looked at for long tells nothing.
         leases = ControlPlaneLeases()
       }
-      noteReady()
-      sleep(seconds: Self.lookSeconds)
+      signalReady()
+      sleep(seconds: Self.pollSeconds)
     }
-    noteReady()
+    signalReady()
   }
 
   /// Waits for a signal or until the time is over, and does what came meanwhile.
   private func sleep(seconds: Int64) {
-    if goesOn { wake.wait(timeoutNanoseconds: seconds * 1_000_000_000) }
-    work()
+    if isRunning { wake.wait(timeoutNanoseconds: seconds * 1_000_000_000) }
+    drainQueue()
   }
 
   // MARK: Leading
@@ -119,73 +119,75 @@ final class ControllerThread: Sendable {
   /// Works until another member leads, the controllers are paused, or the thread is stopped.
   /// - Throws: if the store cannot be read, or has dropped changes that nobody has heard of here.
   private func lead(
-    _ leases: inout ControlPlaneLeases, _ noteReady: () -> Void
+    _ leases: inout ControlPlaneLeases, _ signalReady: () -> Void
   ) throws(StoreFailure) {
-    let changes = try ConcerningChanges(context.member.watches, context.kinds) { [wake] in
+    let changes = try ControllerChangeFeed(context.member.watches, context.kinds) { [wake] in
       wake.signal()
     }
     defer { changes.close() }
     guard isUpToDate() else { return }
-    let others = try look(at: &leases)
-    note(others)
+    let others = try observe(at: &leases)
+    report(others)
     var controllers = ObjectControllers(cluster, selection, besides: others) { [context] in
-      context.clients.keyring.sign($0)
+      context.authenticator.keyring.sign($0)
     }
     if controllers.isEmpty {
       changes.close()
-      noteReady()
-      return try rest(&leases, while: others)
+      signalReady()
+      return try idle(&leases, while: others)
     }
-    let writes = ControllerWrites { [self] write, completion in carryOut(write, completion) }
+    let writes = ControllerWrites { [self] write, completion in execute(write, completion) }
     defer { writes.stop() }
-    var passedOver: Set<String> = []
-    var lookedAt = RequestStamp.currentSeconds
-    var heardAt = clock.now()
-    var hurryEnd = heardAt + Self.hurry
+    var skipped: Set<String> = []
+    var polledAt = RequestStamp.currentSeconds
+    var fetchedAt = clock.now()
+    var fastFollowEnd = fetchedAt + Self.fastFollowWindow
     var steps = 0
     var due = 0 as Int64?
-    while goesOn, context.member.isLeader, !isPaused {
-      work()
-      if RequestStamp.currentSeconds != lookedAt {
-        lookedAt = RequestStamp.currentSeconds
+    while isRunning, context.member.isLeader, !isPaused {
+      drainQueue()
+      if RequestStamp.currentSeconds != polledAt {
+        polledAt = RequestStamp.currentSeconds
         if try hasChanged(others, &leases) { return }
       }
-      if clock.now() >= hurryEnd {
-        _ = wait(atMost: Self.gathering - (clock.now() - heardAt)) { false }
+      if clock.now() >= fastFollowEnd {
+        _ = wait(atMost: Self.batchInterval - (clock.now() - fetchedAt)) { false }
       }
-      heardAt = clock.now()
+      fetchedAt = clock.now()
       let changed = try changes.next(for: &controllers)
-      let isAnyFree = !passedOver.isSubset(of: writes.controllers)
+      let isAnyFree = !skipped.isSubset(of: writes.controllers)
       if changed.isEmpty, !isAnyFree, due.map({ $0 > RequestStamp.currentSeconds }) ?? true {
-        if writes.controllers.isEmpty { noteReady() }
-        sleep(seconds: Self.lookSeconds)
+        if writes.controllers.isEmpty { signalReady() }
+        sleep(seconds: Self.pollSeconds)
         continue
       }
       // Else an object that another leader has just taken may count as missing.
       guard isUpToDate() else { return }
       let view = try context.storeView()
-      passedOver = writes.controllers
+      skipped = writes.controllers
       let step = try controllers.reconcile(
-        view, changed: changed, at: .now, passingOver: passedOver)
+        view, changed: changed, at: .now, passingOver: skipped)
       writes.add(step.writes)
-      _ = wait(atMost: Self.patience) { writes.controllers.isSubset(of: passedOver) }
-      if !step.writes.isEmpty || step.pauseSeconds == 0 { hurryEnd = clock.now() + Self.hurry }
+      _ = wait(atMost: Self.stepTimeout) { writes.controllers.isSubset(of: skipped) }
+      if !step.writes.isEmpty || step.pauseSeconds == 0 {
+        fastFollowEnd = clock.now() + Self.fastFollowWindow
+      }
       due = step.pauseSeconds.map { $0 + RequestStamp.currentSeconds }
       if writes.controllers.isEmpty { steps += 1 }
-      if steps == Self.firstSteps { noteReady() }
+      if steps == Self.firstSteps { signalReady() }
     }
   }
 
   /// Does nothing as long as other programs do all the work.
-  private func rest(
+  private func idle(
     _ leases: inout ControlPlaneLeases, while others: OtherControlPlane
   ) throws(StoreFailure) {
-    while goesOn, context.member.isLeader, try !hasChanged(others, &leases) {
-      sleep(seconds: Self.lookSeconds)
+    while isRunning, context.member.isLeader, try !hasChanged(others, &leases) {
+      sleep(seconds: Self.pollSeconds)
     }
   }
 
-  private func look(
+  private func observe(
     at leases: inout ControlPlaneLeases
   ) throws(StoreFailure) -> OtherControlPlane {
     try leases.look(in: try context.storeView(), at: RequestStamp.currentSeconds)
@@ -195,7 +197,7 @@ final class ControllerThread: Sendable {
   private func hasChanged(
     _ others: OtherControlPlane, _ leases: inout ControlPlaneLeases
   ) throws(StoreFailure) -> Bool {
-    let found = try look(at: &leases)
+    let found = try observe(at: &leases)
     if found == others { return false }
     if found == OtherControlPlane() {
       log(
@@ -206,7 +208,7 @@ final class ControllerThread: Sendable {
   }
 
   /// Says what is left to other programs.
-  private func note(_ others: OtherControlPlane) {
+  private func report(_ others: OtherControlPlane) {
     if others == OtherControlPlane() { return }
     log(
       MemberNotice(
@@ -220,17 +222,17 @@ final class ControllerThread: Sendable {
   /// Whether the store has everything that was acknowledged before the call.
   private func isUpToDate() -> Bool {
     if context.member.servesReadsLocally { return true }
-    let answer = Answer()
+    let barrier = BarrierResult()
     context.member.linearizableRead { result in
-      let isAnswered = if case .success = result { true } else { false }
-      self.perform { answer.isPositive = isAnswered }
+      let succeeded = if case .success = result { true } else { false }
+      self.perform { barrier.succeeded = succeeded }
     }
-    return wait { answer.isPositive != nil } && answer.isPositive == true
+    return wait { barrier.succeeded != nil } && barrier.succeeded == true
   }
 
   // MARK: Writing
 
-  private func carryOut(_ write: ControllerWrite, _ completion: @escaping () -> Void) {
+  private func execute(_ write: ControllerWrite, _ completion: @escaping () -> Void) {
     // The pause is stored before the first copied key, so this drops every write that was decided on a partial copy.
     if isPaused { return completion() }
     let threads = ObjectTransaction.Threads(
@@ -240,13 +242,13 @@ final class ControllerThread: Sendable {
         return true
       })
     ObjectTransaction(write.write, of: write.type, in: context, on: threads) { outcome in
-      if case .failure(let error) = outcome { self.note(error, write) }
+      if case .failure(let error) = outcome { self.report(error, write) }
       completion()
     }.run()
   }
 
   /// Tells of writes that failed, unless others were faster: those are decided anew.
-  private func note(_ error: APIError, _ write: ControllerWrite) {
+  private func report(_ error: APIError, _ write: ControllerWrite) {
     if ["AlreadyExists", "Conflict", "NotFound"].contains(error.reason) { return }
     log(
       MemberNotice(
@@ -267,14 +269,14 @@ final class ControllerThread: Sendable {
   }
 
   /// Does what others have left to this thread.
-  private func work() { while let body = waiting.withLock({ $0.popFirst() }) { body() } }
+  private func drainQueue() { while let body = waiting.withLock({ $0.popFirst() }) { body() } }
 
   /// Does what comes until something is so; false if the thread is stopped or the time is over before that.
-  private func wait(atMost time: Duration? = nil, until isSo: () -> Bool) -> Bool {
+  private func wait(atMost time: Duration? = nil, until condition: () -> Bool) -> Bool {
     let end = time.map { clock.now() + $0 }
-    while goesOn {
-      work()
-      if isSo() { return true }
+    while isRunning {
+      drainQueue()
+      if condition() { return true }
       let left = end.map { ($0 - clock.now()).saturatingNanoseconds }
       if let left, left <= 0 { return false }
       wake.wait(timeoutNanoseconds: left)
@@ -284,7 +286,7 @@ final class ControllerThread: Sendable {
 }
 
 /// An answer that is waited for. Used on one thread.
-private final class Answer: @unchecked Sendable {
+private final class BarrierResult: @unchecked Sendable {
   /// Nil as long as there is none.
-  var isPositive: Bool?
+  var succeeded: Bool?
 }

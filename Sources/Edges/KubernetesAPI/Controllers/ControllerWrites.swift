@@ -7,57 +7,57 @@ internal import Registry
 /// a worker of its own, and no other one. Used on one thread.
 final class ControllerWrites {
   /// What one controller wants to have written.
-  private struct Line {
+  private struct Queue {
     var waiting: ArraySlice<ControllerWrite> = []
-    var underWay = 0
+    var inFlight = 0
     /// Whether some are about to begin: those that end at once must not begin the next ones.
-    var isBeginning = false
+    var isStarting = false
   }
 
-  private let carryOut: (ControllerWrite, _ completion: @escaping () -> Void) -> Void
-  private var lines: [String: Line] = [:]
+  private let execute: (ControllerWrite, _ completion: @escaping () -> Void) -> Void
+  private var queues: [String: Queue] = [:]
 
   /// Writes of one controller that are under way at once, if none needs another.
   static let independentMax = 64
 
-  /// - Parameter carryOut: begins a write, and calls back on this thread when it has been done or has failed, perhaps at
+  /// - Parameter execute: begins a write, and calls back on this thread when it has been done or has failed, perhaps at
   ///   once.
-  init(carryOut: @escaping (ControllerWrite, _ completion: @escaping () -> Void) -> Void) {
-    self.carryOut = carryOut
+  init(execute: @escaping (ControllerWrite, _ completion: @escaping () -> Void) -> Void) {
+    self.execute = execute
   }
 
   /// The names of the controllers some of whose writes are still to be done.
-  var controllers: Set<String> { Set(lines.keys) }
+  var controllers: Set<String> { Set(queues.keys) }
 
   /// Has writes done, behind those that the same controllers wanted before.
   func add(_ writes: [ControllerWrite]) {
-    for write in writes { lines[write.controller, default: Line()].waiting.append(write) }
-    for controller in lines.keys.sorted() { begin(controller) }
+    for write in writes { queues[write.controller, default: Queue()].waiting.append(write) }
+    for controller in queues.keys.sorted() { startNext(controller) }
   }
 
   /// Begins no more of them. Those under way go on.
-  func stop() { for controller in lines.keys { lines[controller]?.waiting = [] } }
+  func stop() { for controller in queues.keys { queues[controller]?.waiting = [] } }
 
-  private func begin(_ controller: String) {
-    while let line = lines[controller], line.underWay == 0, !line.isBeginning {
-      if line.waiting.isEmpty {
-        lines[controller] = nil
+  private func startNext(_ controller: String) {
+    while let queue = queues[controller], queue.inFlight == 0, !queue.isStarting {
+      if queue.waiting.isEmpty {
+        queues[controller] = nil
         return
       }
       // Whatever is created may need what was created before; others need not wait for one another.
-      let independent = line.waiting.prefix(Self.independentMax).prefix { $0.write.isIndependent }
+      let independent = queue.waiting.prefix(Self.independentMax).prefix { $0.write.isIndependent }
         .count
-      let together = line.waiting.prefix(max(1, independent))
-      lines[controller]?.waiting.removeFirst(together.count)
-      lines[controller]?.underWay = together.count
-      lines[controller]?.isBeginning = true
-      for write in together { carryOut(write) { [self] in end(controller) } }
-      lines[controller]?.isBeginning = false
+      let batch = queue.waiting.prefix(max(1, independent))
+      queues[controller]?.waiting.removeFirst(batch.count)
+      queues[controller]?.inFlight = batch.count
+      queues[controller]?.isStarting = true
+      for write in batch { execute(write) { [self] in finish(controller) } }
+      queues[controller]?.isStarting = false
     }
   }
 
-  private func end(_ controller: String) {
-    lines[controller]?.underWay -= 1
-    begin(controller)
+  private func finish(_ controller: String) {
+    queues[controller]?.inFlight -= 1
+    startNext(controller)
   }
 }

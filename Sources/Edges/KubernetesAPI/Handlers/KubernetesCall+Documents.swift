@@ -5,24 +5,24 @@ internal import Requests
 
 extension KubernetesCall {
   /// Answers with a document about the API itself.
-  func answer(_ document: APIDocument) {
+  func serve(_ document: APIDocument) {
     let cache = document.isOpenAPI ? context.openAPI : context.discovery
     onReaderThread {
-      cache.answer(document, accept: self.header("accept"), self.kinds) { result in
-        self.answering { () throws(APIError) in try self.respond(result.get()) }
+      cache.get(document, accept: self.header("accept"), self.kinds) { result in
+        self.rejectingErrors { () throws(APIError) in try self.respond(result.get()) }
       }
     }
   }
 
   private func respond(_ document: DocumentCache.Document) {
-    let answer = document.answer
-    var headers: Headers = [("etag", answer.entityTag), ("vary", "Accept")]
-    if answer.isKnown(ifNoneMatch: header("if-none-match")) { return send(304, headers) }
+    let response = document.response
+    var headers: Headers = [("etag", response.entityTag), ("vary", "Accept")]
+    if response.isKnown(ifNoneMatch: header("if-none-match")) { return send(304, headers) }
     guard let compressed = document.compressed, acceptsGzip else {
-      return respond(200, answer.body, contentType: answer.contentType, headers: headers)
+      return respond(200, response.body, contentType: response.contentType, headers: headers)
     }
     headers.append(Self.compressionHeaders)
-    var all = responseHeaders(contentType: answer.contentType)
+    var all = responseHeaders(contentType: response.contentType)
     all.append(headers)
     send(200, all, compressed)
   }

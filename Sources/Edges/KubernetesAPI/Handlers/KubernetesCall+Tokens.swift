@@ -13,33 +13,34 @@ internal import Serialization
 extension KubernetesCall {
   /// Answers a request for a token.
   func issueToken(_ path: ObjectPath) throws(APIError) {
-    try chooseForm(for: .object)
+    try negotiateFormat(for: .object)
     let options = try writeOptions(.create)
-    let question = try ObjectBody(
+    let decoded = try ObjectBody(
       request.body, ObjectEncoding(contentType: header("content-type")), as: path.resource.kind,
       kinds: kinds, validation: options.fieldValidation)
-    let order = TokenRequest(
-      path.name ?? "", in: path.namespace ?? "", options: options, rules: context.clients.rules,
-      authority: context.authority, at: .now)
+    let tokenRequest = TokenRequest(
+      path.name ?? "", in: path.namespace ?? "", options: options,
+      rules: context.authenticator.rules,
+      authority: context.authorizer, at: .now)
     afterReadBarrier {
       self.withTokenKeys { keys throws(APIError) in
-        let (answer, warnings) = try order.answer(question.object) { key throws(APIError) in
+        let (response, warnings) = try tokenRequest.answer(decoded.object) { key throws(APIError) in
           try self.context.member.store.readRecord(key)
         } sign: { claims throws(APIError) in
           do throws(IdentityError) { return try keys[0].sign(claims) } catch {
             throw .internalError("failed to generate token: \(error)")
           }
         }
-        self.respond(201, self.form.answer(answer), warnings: question.warnings + warnings)
+        self.respond(201, self.form.answer(response), warnings: decoded.warnings + warnings)
       }
     }
   }
 
   /// Answers with a document about the issuer of these tokens.
-  func show(_ document: IssuerDocument) {
+  func serve(_ document: IssuerDocument) {
     withTokenKeys { keys throws(APIError) in
       let text = document.text(
-        self.context.clients.rules, keys: keys.compactMap(\.webKey),
+        self.context.authenticator.rules, keys: keys.compactMap(\.webKey),
         serverAddress: self.context.serverAddress)
       guard let text else { throw .unknownResource }
       // Whoever keeps keys for longer must ask again for one that is not among them.
@@ -55,8 +56,8 @@ extension KubernetesCall {
     _ body: @escaping @Sendable ([TokenKey]) throws(APIError) -> Void
   ) {
     onReaderThread {
-      self.context.clients.keyring.prepare { keys in
-        self.answering { () throws(APIError) in try body(keys.get()) }
+      self.context.authenticator.keyring.prepare { keys in
+        self.rejectingErrors { () throws(APIError) in try body(keys.get()) }
       }
     }
   }

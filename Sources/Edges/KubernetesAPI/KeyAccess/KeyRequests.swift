@@ -15,10 +15,10 @@ struct KeyRequests {
 
   /// The keys that roles decide about.
   static let keys = KeyRange.prefix(Bytes(ResourceType.root.utf8))
-  private static let accessGroup = "rbac.authorization.k8s.io"
+  private static let rbacGroup = "rbac.authorization.k8s.io"
 
   /// What some keys are.
-  struct Place {
+  struct Location {
     /// Nil if they are of several resources, or of none that is known.
     var type: ResourceType?
     /// Empty if they are of several namespaces, or of none.
@@ -32,62 +32,62 @@ struct KeyRequests {
 
   /// All that has to be allowed.
   func all(for use: KeyUse, of keys: KeyRange) -> [AuthorizationAttributes] {
-    let place = place(of: keys)
-    let isOne = !place.name.isEmpty
+    let location = location(of: keys)
+    let isSingle = !location.name.isEmpty
     switch use {
-    case .read: return [Self.request(isOne ? "get" : "list", place)]
-    case .watch: return [Self.request("watch", place)]
+    case .read: return [Self.request(isSingle ? "get" : "list", location)]
+    case .watch: return [Self.request("watch", location)]
     // The write that depends on it is checked as well.
     case .condition: return []
-    case .delete: return [Self.request(isOne ? "delete" : "deletecollection", place)]
+    case .delete: return [Self.request(isSingle ? "delete" : "deletecollection", location)]
     case .write(let isThere, let value):
-      var target = place
+      var target = location
       // What lies where no object does is shown as that which it says.
-      let isForeign = !isOne || value.map { Self.isForeign($0, to: place) } ?? false
-      if isForeign { target = Place() }
-      var requests = Self.rights(in: place)
+      let isForeign = !isSingle || value.map { Self.isForeign($0, to: location) } ?? false
+      if isForeign { target = Location() }
+      var requests = Self.extraPermissions(in: location)
       if isThere != true {
         // Nothing that is yet to be made has a name for roles.
         target.name = ""
         requests.append(Self.request("create", target))
       }
       if isThere != false {
-        target.name = target.type == nil ? "" : place.name
+        target.name = target.type == nil ? "" : location.name
         requests.append(Self.request("update", target))
       }
       return requests
     }
   }
 
-  private static func request(_ verb: String, _ place: Place) -> AuthorizationAttributes {
-    guard let type = place.type else { return AuthorizationAttributes(verb, "*", apiGroup: "*") }
+  private static func request(_ verb: String, _ location: Location) -> AuthorizationAttributes {
+    guard let type = location.type else { return AuthorizationAttributes(verb, "*", apiGroup: "*") }
     // A namespace counts as lying in itself, so that a role in it may show it.
     let isNamespace = type.isA(.namespaces)
     return AuthorizationAttributes(
-      verb, type.plural, apiGroup: type.group, name: place.name,
-      namespace: isNamespace ? place.name : place.namespace)
+      verb, type.plural, apiGroup: type.group, name: location.name,
+      namespace: isNamespace ? location.name : location.namespace)
   }
 
   // MARK: Where keys lie
 
-  func place(of keys: KeyRange) -> Place {
-    guard let type = table.type(ofKey: keys.key), Self.lies(keys, below: type.prefix()) else {
-      return Place()
+  func location(of keys: KeyRange) -> Location {
+    guard let type = table.type(ofKey: keys.key), Self.isRange(keys, below: type.prefix()) else {
+      return Location()
     }
     if keys.isSingleKey {
-      guard let identity = type.identity(ofKey: keys.key) else { return Place(type: type) }
-      return Place(type: type, namespace: identity.namespace ?? "", name: identity.name)
+      guard let identity = type.identity(ofKey: keys.key) else { return Location(type: type) }
+      return Location(type: type, namespace: identity.namespace ?? "", name: identity.name)
     }
     let rest = keys.key.dropFirst(type.prefix().count)
     guard type.isNamespaced, let end = rest.firstIndex(of: UInt8(ascii: "/")),
       let namespace = String(validating: rest[..<end], as: UTF8.self),
-      Self.lies(keys, below: type.prefix(namespace: namespace))
-    else { return Place(type: type) }
-    return Place(type: type, namespace: namespace)
+      Self.isRange(keys, below: type.prefix(namespace: namespace))
+    else { return Location(type: type) }
+    return Location(type: type, namespace: namespace)
   }
 
   /// Whether all keys of a range begin with something.
-  static func lies(_ keys: KeyRange, below prefix: Bytes) -> Bool {
+  static func isRange(_ keys: KeyRange, below prefix: Bytes) -> Bool {
     let area = KeyRange.prefix(prefix)
     if !area.contains(keys.key) { return false }
     return keys.isSingleKey || !keys.isOpen && !isOrdered(area.end, before: keys.end)
@@ -97,17 +97,17 @@ struct KeyRequests {
 
   /// What a write takes besides, where a value that comes as it is would pass the checks by which nobody gets more rights
   /// than he has.
-  private static func rights(in place: Place) -> [AuthorizationAttributes] {
-    guard let type = place.type else { return [] }
+  private static func extraPermissions(in location: Location) -> [AuthorizationAttributes] {
+    guard let type = location.type else { return [] }
     switch (type.group, type.plural) {
-    case (accessGroup, "clusterroles"), (accessGroup, "roles"):
+    case (rbacGroup, "clusterroles"), (rbacGroup, "roles"):
       return [
         AuthorizationAttributes(
-          "escalate", type.plural, apiGroup: accessGroup, namespace: place.namespace)
+          "escalate", type.plural, apiGroup: rbacGroup, namespace: location.namespace)
       ]
-    case (accessGroup, "clusterrolebindings"), (accessGroup, "rolebindings"):
+    case (rbacGroup, "clusterrolebindings"), (rbacGroup, "rolebindings"):
       return (type.isNamespaced ? ["clusterroles", "roles"] : ["clusterroles"]).map {
-        AuthorizationAttributes("bind", $0, apiGroup: accessGroup, namespace: place.namespace)
+        AuthorizationAttributes("bind", $0, apiGroup: rbacGroup, namespace: location.namespace)
       }
     case ("certificates.k8s.io", "certificatesigningrequests"):
       return ["approve", "sign"].map {
@@ -122,15 +122,15 @@ struct KeyRequests {
 
   /// Whether a value is another object than that of its key: an API server would show it as that. What this one cannot read
   /// counts as such, for another one may: a kube-apiserver takes YAML as well.
-  private static func isForeign(_ value: Bytes, to place: Place) -> Bool {
-    guard let type = place.type else { return false }
+  private static func isForeign(_ value: Bytes, to location: Location) -> Bool {
+    guard let type = location.type else { return false }
     guard let object = StoredValue(value).object else { return true }
     func group(_ apiVersion: String) -> Substring {
       apiVersion.contains("/") ? apiVersion.prefix { $0 != "/" } : ""
     }
     return object.text("kind") != type.kind
       || group(object.text("apiVersion")) != group(type.storageVersion)
-      || !isSame(object.text("metadata", "name"), place.name)
-      || !isSame(object.text("metadata", "namespace"), place.namespace)
+      || !isSame(object.text("metadata", "name"), location.name)
+      || !isSame(object.text("metadata", "namespace"), location.namespace)
   }
 }

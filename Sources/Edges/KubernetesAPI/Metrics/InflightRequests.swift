@@ -3,8 +3,8 @@ internal import Telemetry
 
 /// Counts requests that are being answered, in kube-apiserver's metric.
 final class InflightRequests: Sendable {
-  private let reading = Atomic<Int>(0)
-  private let changing = Atomic<Int>(0)
+  private let readOnly = Atomic<Int>(0)
+  private let mutations = Atomic<Int>(0)
 
   /// Takes note that a request has come.
   func begin(method: String) { add(1, method) }
@@ -14,8 +14,8 @@ final class InflightRequests: Sendable {
 
   private func add(_ count: Int, _ method: String) {
     switch method {
-    case "GET", "HEAD", "OPTIONS": reading.add(count, ordering: .relaxed)
-    default: changing.add(count, ordering: .relaxed)
+    case "GET", "HEAD", "OPTIONS": readOnly.add(count, ordering: .relaxed)
+    default: mutations.add(count, ordering: .relaxed)
     }
   }
 
@@ -26,8 +26,8 @@ final class InflightRequests: Sendable {
       help: "Requests to the Kubernetes API whose answer has not begun."
     ) { [self] in
       [
-        ([("request_kind", "mutating")], Double(changing.load(ordering: .relaxed))),
-        ([("request_kind", "readOnly")], Double(reading.load(ordering: .relaxed))),
+        ([("request_kind", "mutating")], Double(mutations.load(ordering: .relaxed))),
+        ([("request_kind", "readOnly")], Double(readOnly.load(ordering: .relaxed))),
       ]
     }
   }

@@ -39,8 +39,8 @@ public final class RequestMetrics: Sendable {
     var ownDurations: BucketedDurations?
 
     mutating func add(_ code: Int, seconds: Double?, ofWebhooks webhookSeconds: Double) {
-      if let place = codes.firstIndex(where: { $0.code == code }) {
-        codes[place].count += 1
+      if let index = codes.firstIndex(where: { $0.code == code }) {
+        codes[index].count += 1
       } else {
         codes.append((code, 1))
       }
@@ -69,7 +69,7 @@ public final class RequestMetrics: Sendable {
   /// Watches and long lists, which last.
   let streams = OpenStreams()
   /// Who was known.
-  let identifications = IdentificationCounts()
+  let authentication = AuthenticationMetrics()
   /// What came of calls of webhooks.
   let webhooks = WebhookMetrics()
   /// What is to be answered.
@@ -122,10 +122,10 @@ public final class RequestMetrics: Sendable {
       (series.group, series.version, series.resource) =
         (resource.group, resource.version, resource.name)
     }
-    if let known = state.counts[series] { return known }
+    if let cached = state.counts[series] { return cached }
     if state.counts.count >= seriesMax {
       (series.group, series.version, series.resource) = ("", "", "")
-      if let known = state.counts[series] { return known }
+      if let cached = state.counts[series] { return cached }
     }
     let new = SeriesCounts()
     state.counts[series] = new
@@ -137,7 +137,7 @@ public final class RequestMetrics: Sendable {
 
   /// Adds what was counted to the metrics of a process.
   public func register(in registry: MetricRegistry) {
-    identifications.register(in: registry)
+    authentication.register(in: registry)
     webhooks.register(in: registry)
     inflight.register(in: registry)
     registry.collected(

@@ -35,7 +35,7 @@ final class SlowRequestLog: Sendable {
 
   /// Takes note of a request that took too long.
   func note(_ request: Request, nanoseconds: Int64, _ times: RequestTimes) {
-    guard let untold = allowance.take() else { return }
+    guard let suppressed = allowance.take() else { return }
     var details = [
       MemberNotice.Detail("verb", request.verb), .init("request", Self.quoted(request.target)),
       .init("user", Self.quoted(request.user)), .init("remote", request.remoteAddress),
@@ -49,7 +49,7 @@ final class SlowRequestLog: Sendable {
       details.append(.init("\(name)-ms", "\(time / 1_000_000)"))
     }
     if let longest = parts.max(by: { $0.1 < $1.1 }) { details.append(.init("longest", longest.0)) }
-    if untold > 0 { details.append(.init("others", "\(untold)")) }
+    if suppressed > 0 { details.append(.init("others", "\(suppressed)")) }
     log(MemberNotice(.warning, "a request took long", details))
   }
 

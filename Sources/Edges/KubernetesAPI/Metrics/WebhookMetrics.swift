@@ -19,8 +19,8 @@ final class WebhookMetrics: Sendable {
   private struct Counts {
     var outcomes: [WebhookReply.Outcome: Int] = [:]
     /// Of calls after which the request went on, and of those that ended it.
-    var passing = BucketedDurations(WebhookMetrics.bounds)
-    var refusing = BucketedDurations(WebhookMetrics.bounds)
+    var admitted = BucketedDurations(WebhookMetrics.bounds)
+    var rejected = BucketedDurations(WebhookMetrics.bounds)
   }
 
   /// Those of kube-apiserver.
@@ -41,10 +41,10 @@ final class WebhookMetrics: Sendable {
     counts.withLock { counts in
       if counts.count >= Self.seriesMax, counts[series] == nil { series.webhook = "" }
       counts[series, default: Counts()].outcomes[outcome, default: 0] += 1
-      if outcome.isRefusal {
-        counts[series]?.refusing.add(seconds: seconds)
+      if outcome.isRejection {
+        counts[series]?.rejected.add(seconds: seconds)
       } else {
-        counts[series]?.passing.add(seconds: seconds)
+        counts[series]?.admitted.add(seconds: seconds)
       }
     }
   }
@@ -57,15 +57,15 @@ final class WebhookMetrics: Sendable {
       help: "Time that calls of admission webhooks took, in seconds."
     ) { [self] in
       counts.withLock { $0 }.flatMap { series, counts in
-        [("false", counts.passing), ("true", counts.refusing)].map { isRefusal, durations in
+        [("false", counts.admitted), ("true", counts.rejected)].map { isRejection, durations in
           durations.sample(
-            series.labels + [("operation", series.operation), ("rejected", isRefusal)])
+            series.labels + [("operation", series.operation), ("rejected", isRejection)])
         }
       }
     }
     add("apiserver_admission_webhook_request_total", "Calls of admission webhooks.", to: registry) {
       $0.labels + [
-        ("operation", $0.operation), ("code", "\($1.code)"), ("rejected", "\($1.isRefusal)"),
+        ("operation", $0.operation), ("code", "\($1.code)"), ("rejected", "\($1.isRejection)"),
       ]
     }
     add(
@@ -73,7 +73,7 @@ final class WebhookMetrics: Sendable {
       "Requests that were refused because an admission webhook denied them, or failed.",
       to: registry
     ) { series, outcome in
-      guard outcome.isRefusal else { return nil }
+      guard outcome.isRejection else { return nil }
       let isDenial = if case .denied = outcome { true } else { false }
       return series.labels + [
         ("operation", series.operation), ("rejection_code", "\(outcome.code)"),
@@ -111,7 +111,7 @@ final class WebhookMetrics: Sendable {
 
 extension WebhookReply.Outcome {
   /// Whether the request ends there.
-  fileprivate var isRefusal: Bool {
+  fileprivate var isRejection: Bool {
     switch self {
     case .allowed, .failed(_, isIgnored: true): false
     case .denied, .failed: true

@@ -7,8 +7,9 @@ internal import Synchronization
 
 extension KubernetesContext {
   /// The quotas that a change is held to; nil if they are many or long, in the engine, or somebody has to count first.
-  func quotasAtHand(in namespace: String, for write: WriteRequest) -> NamespaceQuotas? {
-    guard let records = needed.records(at: [QuotaIndex.type.prefix(namespace: namespace)]) else {
+  func cachedQuotas(in namespace: String, for write: WriteRequest) -> NamespaceQuotas? {
+    guard let records = admissionRecords.records(at: [QuotaIndex.type.prefix(namespace: namespace)])
+    else {
       return nil
     }
     return NamespaceQuotas(

@@ -47,11 +47,11 @@ final class ObjectTransaction: @unchecked Sendable {
   /// Whether the store is full, and the write is repeated as a step of a deletion.
   private var isCleanup = false
   /// Whether others wait for this one to take its addresses.
-  private var hasTurn = false
+  private var holdsServiceLock = false
   /// The namespace whose quotas this one may use up, while others wait for that; nil: it is held to none.
   private var quotaNamespace: String?
   /// When the change has waited long enough for others.
-  private lazy var deadline = ContinuousClock.now + Self.patience
+  private lazy var deadline = ContinuousClock.now + Self.waitTimeout
   /// When webhooks have taken too long; nil while none has been asked.
   private var webhookDeadline: ContinuousClock.Instant?
   /// What was sent to them, and what they answered.
@@ -60,9 +60,9 @@ final class ObjectTransaction: @unchecked Sendable {
   /// How often a change is tried again that others overtake.
   private static let attemptsMax = 64
   /// How long a change may wait for its turn, as long as kube-apiserver takes for a request at most.
-  private static let patience = Duration.seconds(60)
+  private static let waitTimeout = Duration.seconds(60)
   /// How often somebody counts for a quota that others overtake: nobody creates anything in the namespace meanwhile.
-  private static let countsMax = 4
+  private static let recountsMax = 4
 
   /// - Parameter isLong: whether the request says so much that it alone takes long.
   /// - Parameter completion: called once, on either kind of thread.
@@ -89,7 +89,7 @@ final class ObjectTransaction: @unchecked Sendable {
       write.policies = policies
       return begin()
     }
-    let isTaken = onReader {
+    let isAccepted = onReader {
       do throws(StoreError) {
         self.write.policies = try self.context.policies.refresh()
         self.threads.execute { self.begin() }
@@ -97,69 +97,71 @@ final class ObjectTransaction: @unchecked Sendable {
         self.completion(.failure(.unavailable("the store cannot be read: \(error)")))
       }
     }
-    if !isTaken { completion(.failure(.tooManyRequests)) }
+    if !isAccepted { completion(.failure(.tooManyRequests)) }
   }
 
   private func begin(_ current: Current = .unread) {
     let isThere: Bool? = if case .found(let record) = current { record != nil } else { nil }
     guard quotaNamespace == nil,
       let namespace = context.quotas.namespace(limiting: write, isThere: isThere)
-    else { return takeAddresses(current) }
-    awaitTurn(in: context.quotas.turns, for: namespace) {
+    else { return lockAllocator(current) }
+    acquire(in: context.quotas.locks, for: namespace) {
       self.quotaNamespace = namespace
     } then: {
-      self.takeAddresses(current)
+      self.lockAllocator(current)
     }
   }
 
-  private func takeAddresses(_ current: Current) {
+  private func lockAllocator(_ current: Current) {
     guard needsAllocator else { return attempt(current) }
     // Two that take an address at once would have to begin anew, and again.
-    awaitTurn(in: context.serviceTurns) {
-      self.hasTurn = true
+    acquire(in: context.serviceLock) {
+      self.holdsServiceLock = true
     } then: {
       self.attempt(current)
     }
   }
 
-  /// - Parameter note: notes that the turn has come, and has to be ended.
-  private func awaitTurn(
-    in queue: TurnQueue, for name: String = "", note: @escaping @Sendable () -> Void,
+  /// - Parameter onAcquire: notes that the turn has come, and has to be ended.
+  private func acquire(
+    in queue: KeyedMutex, for name: String = "", onAcquire: @escaping @Sendable () -> Void,
     then body: @escaping @Sendable () -> Void
   ) {
     let deadline = deadline
-    let asked = RequestTimes.now
-    let isTaken = queue.awaitTurn(for: name) {
+    let startTime = RequestTimes.now
+    let isAccepted = queue.lock(for: name) {
       self.threads.execute {
-        self.times?.add(.queue, since: asked)
-        note()
+        self.times?.add(.queue, since: startTime)
+        onAcquire()
         // While there is no leader, each of those in front waits for its own time to run out.
         if ContinuousClock.now > deadline { return self.end(.failure(.tooManyRequests)) }
         body()
       }
     }
-    if !isTaken { end(.failure(.tooManyRequests)) }
+    if !isAccepted { end(.failure(.tooManyRequests)) }
   }
 
   private func end(_ outcome: Outcome) {
-    endTurns()
+    releaseLocks()
     completion(outcome)
   }
 
-  private func endTurns() {
-    if hasTurn { context.serviceTurns.endTurn() }
-    hasTurn = false
+  private func releaseLocks() {
+    if holdsServiceLock { context.serviceLock.unlock() }
+    holdsServiceLock = false
     guard let namespace = quotaNamespace else { return }
     quotaNamespace = nil
     write.quotas = nil
-    context.quotas.turns.endTurn(for: namespace)
+    context.quotas.locks.unlock(for: namespace)
   }
 
   private func attempt(_ current: Current) {
     write.quotas = nil
     // What is short, and in memory, is not worth another thread.
-    if let (record, others) = inMemory(current), hasQuotas() { return change(record, others, nil) }
-    let isTaken = onReader {
+    if let (record, others) = inMemory(current), loadCachedQuotas() {
+      return change(record, others, nil)
+    }
+    let isAccepted = onReader {
       do throws(StoreError) {
         let record =
           switch current {
@@ -168,20 +170,20 @@ final class ObjectTransaction: @unchecked Sendable {
           }
         if self.write.needsKinds { self.write.kinds = try self.context.kinds.refresh() }
         let others = try self.related()
-        let network = self.needsAllocator ? try self.context.services.network() : nil
-        self.change(record, others, network)
+        let allocator = self.needsAllocator ? try self.context.services.allocator() : nil
+        self.change(record, others, allocator)
       } catch {
         self.end(.failure(.unavailable("the store cannot be read: \(error)")))
       }
     }
-    if !isTaken { end(.failure(.tooManyRequests)) }
+    if !isAccepted { end(.failure(.tooManyRequests)) }
   }
 
   /// Runs something that may take long; false if too much of that waits.
   private func onReader(_ body: @escaping @Sendable () -> Void) -> Bool {
-    let asked = RequestTimes.now
+    let startTime = RequestTimes.now
     return threads.read {
-      self.times?.add(.queue, since: asked)
+      self.times?.add(.queue, since: startTime)
       body()
     }
   }
@@ -193,10 +195,10 @@ final class ObjectTransaction: @unchecked Sendable {
     // Each look at a part of it would copy it as a whole.
     let write = write
     if isLong || needsAllocator || write.needsSlowAdmission { return nil }
-    guard let others = context.needed.records(at: write.needs) else { return nil }
+    guard let others = context.admissionRecords.records(at: write.needs) else { return nil }
     switch current {
     case .unread:
-      guard let record = short(write.key, SizeThreshold.inlineWrite) else {
+      guard let record = smallRecord(write.key, SizeThreshold.inlineWrite) else {
         return nil
       }
       return (record, others)
@@ -207,13 +209,13 @@ final class ObjectTransaction: @unchecked Sendable {
   }
 
   /// Reads the quotas that the change is held to; false if that could take long.
-  private func hasQuotas() -> Bool {
-    write.quotas = quotaNamespace.flatMap { context.quotasAtHand(in: $0, for: write) }
+  private func loadCachedQuotas() -> Bool {
+    write.quotas = quotaNamespace.flatMap { context.cachedQuotas(in: $0, for: write) }
     return quotaNamespace == nil || write.quotas != nil
   }
 
   /// A record, or that there is none; nil if it is longer than `bytesMax`, or its value is in the engine.
-  private func short(_ key: Bytes, _ bytesMax: Int) -> StoredRecord?? {
+  private func smallRecord(_ key: Bytes, _ bytesMax: Int) -> StoredRecord?? {
     guard let record = context.member.store.get(key, in: 0..<key.count).record else {
       return .some(nil)
     }
@@ -237,13 +239,13 @@ final class ObjectTransaction: @unchecked Sendable {
   // MARK: What becomes of it
 
   private func change(
-    _ current: StoredRecord?, _ others: [Bytes: StoredRecord], _ network: ServiceAllocator?
+    _ current: StoredRecord?, _ others: [Bytes: StoredRecord], _ allocator: ServiceAllocator?
   ) {
     // What was to be changed may be gone, and comes to be anew: then quotas have a say after all.
     if current == nil, quotaNamespace == nil,
       context.quotas.namespace(limiting: write, isThere: false) != nil
     {
-      endTurns()
+      releaseLocks()
       return threads.execute { self.begin() }
     }
     do throws(APIError) {
@@ -252,10 +254,10 @@ final class ObjectTransaction: @unchecked Sendable {
       }
       // Each look at a part of it would copy it as a whole.
       let request = write
-      let plan = try request.plan(current, others, network: network)
-      if !plan.calls.isEmpty || plan.conversion != nil { return ask(plan) }
+      let plan = try request.plan(current, others, network: allocator)
+      if !plan.calls.isEmpty || plan.conversion != nil { return invoke(plan) }
       attempts += 1
-      carryOut(plan, current, at: request.key)
+      commit(plan, current, at: request.key)
     } catch {
       attempts += 1
       // A name that was made up may be taken.
@@ -267,27 +269,29 @@ final class ObjectTransaction: @unchecked Sendable {
   }
 
   /// Asks webhooks, and begins anew with their answers: what is there may have changed meanwhile.
-  private func ask(_ plan: WritePlan) {
+  private func invoke(_ plan: WritePlan) {
     // Whoever wants an address does not wait for somebody else's webhook.
-    endTurns()
+    releaseLocks()
     let deadline =
       webhookDeadline ?? ContinuousClock.now + .seconds(KubernetesLimits.webhookSeconds)
     webhookDeadline = deadline
     let rest = deadline - ContinuousClock.now
-    if rest <= .zero { return completion(.failure(.webhooksTooSlow)) }
-    let (asked, seconds) = (RequestTimes.now, rest / .seconds(1))
+    if rest <= .zero { return completion(.failure(.webhookTimeout)) }
+    let (startTime, seconds) = (RequestTimes.now, rest / .seconds(1))
     do throws(APIError) {
       if let conversion = plan.conversion {
-        try context.webhooks.ask(conversion, seconds: seconds, holding: webhookMemory) { outcome in
+        try context.webhooks.invoke(conversion, seconds: seconds, holding: webhookMemory) {
+          outcome in
           self.threads.execute {
-            self.times?.add(.conversion, since: asked)
+            self.times?.add(.conversion, since: startTime)
             self.begin(with: outcome) { self.write.note($0) }
           }
         }
       } else {
-        try context.webhooks.ask(plan.calls, seconds: seconds, holding: webhookMemory) { outcome in
+        try context.webhooks.invoke(plan.calls, seconds: seconds, holding: webhookMemory) {
+          outcome in
           self.threads.execute {
-            self.times?.add(.webhooks, since: asked)
+            self.times?.add(.webhooks, since: startTime)
             self.begin(with: outcome) { self.write.note($0) }
           }
         }
@@ -297,16 +301,16 @@ final class ObjectTransaction: @unchecked Sendable {
     }
   }
 
-  private func begin<Reply>(with outcome: Result<Reply, APIError>, _ note: (Reply) -> Void) {
+  private func begin<Reply>(with outcome: Result<Reply, APIError>, _ record: (Reply) -> Void) {
     switch outcome {
     case .success(let reply):
-      note(reply)
+      record(reply)
       begin()
     case .failure(let error): completion(.failure(error))
     }
   }
 
-  private func carryOut(_ plan: WritePlan, _ current: StoredRecord?, at key: Bytes) {
+  private func commit(_ plan: WritePlan, _ current: StoredRecord?, at key: Bytes) {
     guard let changes = plan.transaction(key, replacing: current) else {
       return end(.success((plan, current?.modRevision ?? .zero)))
     }
@@ -323,9 +327,9 @@ final class ObjectTransaction: @unchecked Sendable {
         ?? .deleteRange(DeleteRangeOperation(KeyRange(key)))
     }
     transaction.failure = [.range(RangeOperation(KeyRange(key)))]
-    let endsTurn = hasTurn
-    hasTurn = false
-    let number = endsTurn ? context.services.begin(plan) : nil
+    let releasesLock = holdsServiceLock
+    holdsServiceLock = false
+    let number = releasesLock ? context.services.begin(plan) : nil
     context.member.propose(
       isCleanup ? .cleanup(transaction) : .store(.transaction(transaction)),
       by: context.member.administrator
@@ -336,15 +340,15 @@ final class ObjectTransaction: @unchecked Sendable {
       }
     }
     // Whoever takes something next goes by what this one takes, and comes behind it.
-    if endsTurn { context.serviceTurns.endTurn() }
+    if releasesLock { context.serviceLock.unlock() }
   }
 
   /// Whether others have been faster often enough.
-  private var hasLost: Bool {
-    if write.isQuotaRecount { return attempts >= Self.countsMax }
+  private var hasExhaustedRetries: Bool {
+    if write.isQuotaRecount { return attempts >= Self.recountsMax }
     // Other members may have many who use up the same quota, and tire only then.
-    let isPatient = quotaNamespace != nil && ContinuousClock.now < deadline
-    return attempts >= Self.attemptsMax && !isPatient
+    let canKeepRetrying = quotaNamespace != nil && ContinuousClock.now < deadline
+    return attempts >= Self.attemptsMax && !canKeepRetrying
   }
 
   /// - Parameter number: by which the services' index knows what the plan takes.
@@ -364,7 +368,7 @@ final class ObjectTransaction: @unchecked Sendable {
       end(.success((plan, done.revision)))
     case .success(.store(.transaction(let done))):
       write.conflictCount += 1
-      if hasLost {
+      if hasExhaustedRetries {
         return end(
           .failure(
             .conflict(

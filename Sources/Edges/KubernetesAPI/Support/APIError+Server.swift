@@ -16,21 +16,21 @@ extension APIError {
 
   /// The server answers nothing more that takes long. Who tries again in a second reaches another member, or nobody, and
   /// then goes on where he was; a plain refusal would have watches begin anew.
-  static let stopping = passing(503, "ServiceUnavailable", "the server stops")
+  static let stopping = retryable(503, "ServiceUnavailable", "the server stops")
 
   /// More is asked for than can be done at once.
-  static let tooManyRequests = passing(
+  static let tooManyRequests = retryable(
     429, "TooManyRequests", "the server has received too many requests; try again later")
 
   /// Nothing was done, and clients try again by themselves.
-  private static func passing(_ code: Int, _ reason: String, _ message: String) -> APIError {
+  private static func retryable(_ code: Int, _ reason: String, _ message: String) -> APIError {
     var details = Details()
     details.retryAfterSeconds = 1
     return APIError(code, reason, message, details)
   }
 
   /// The webhooks of a request have taken all the time that it has.
-  static let webhooksTooSlow = APIError(
+  static let webhookTimeout = APIError(
     504, "Timeout",
     "Timeout: request did not complete within requested timeout - context deadline exceeded",
     Details())
@@ -66,9 +66,9 @@ extension APIError {
   }
 
   /// Why a range cannot be read, or not to its end.
-  init(reading error: StoreError, goesOn: Bool = false) {
+  init(reading error: StoreError, isContinuation: Bool = false) {
     switch error {
-    case .compacted: self = goesOn ? .expiredContinue : .expiredList
+    case .compacted: self = isContinuation ? .expiredContinue : .expiredList
     default: self = .unavailable("the store cannot be read: \(error)")
     }
   }

@@ -10,7 +10,7 @@ final class OpenStreams: Sendable {
 
   private struct Stream: Sendable {
     var end: @Sendable () -> Void
-    var onDoubt: (@Sendable () -> Void)?
+    var onRecheck: (@Sendable () -> Void)?
   }
 
   private struct State {
@@ -29,16 +29,16 @@ final class OpenStreams: Sendable {
 
   /// Adds an answer.
   /// - Parameter end: ends it; called on any thread.
-  /// - Parameter onDoubt: has it end if its client may have no more of it; called on any thread. Nil: it ends soon anyway.
+  /// - Parameter onRecheck: has it end if its client may have no more of it; called on any thread. Nil: it ends soon anyway.
   /// - Throws: if the server stops, or has too many.
   func add(
-    _ end: @escaping @Sendable () -> Void, onDoubt: (@Sendable () -> Void)? = nil
+    _ end: @escaping @Sendable () -> Void, onRecheck: (@Sendable () -> Void)? = nil
   ) throws(APIError) -> Token {
     try state.withLock { (state) throws(APIError) in
       if state.isClosed { throw .stopping }
       if state.open.count >= KubernetesLimits.openObjectStreams { throw .tooManyRequests }
       state.last += 1
-      state.open[state.last] = Stream(end: end, onDoubt: onDoubt)
+      state.open[state.last] = Stream(end: end, onRecheck: onRecheck)
       return state.last
     }
   }
@@ -50,8 +50,8 @@ final class OpenStreams: Sendable {
   }
 
   /// Has all look whether their clients may have more of them.
-  func doubt() {
-    for stream in state.withLock({ Array($0.open.values) }) { stream.onDoubt?() }
+  func recheckAll() {
+    for stream in state.withLock({ Array($0.open.values) }) { stream.onRecheck?() }
   }
 
   /// Ends all, and lets none begin.

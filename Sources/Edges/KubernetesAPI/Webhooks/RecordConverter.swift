@@ -11,7 +11,7 @@ struct RecordConverter: Sendable {
   typealias Completion = @Sendable (Result<[Record], APIError>) -> Void
 
   let conversion: RecordConversion
-  let readers: ReaderThreads
+  let readers: ReaderScheduler
   let webhooks: WebhookClient
 
   /// What tells conversions apart that may lead to different objects.
@@ -48,29 +48,29 @@ struct RecordConverter: Sendable {
     completion: @escaping @Sendable (Result<[Bytes?], APIError>) -> Void
   ) {
     var (count, byteCount) = (0, 0)
-    while count < min(values.count, PieceSize.records), byteCount < PieceSize.bytes {
+    while count < min(values.count, ChunkLimits.records), byteCount < ChunkLimits.bytes {
       byteCount += values[count].count
       count += 1
     }
     let rest = Array(values.dropFirst(count))
-    let goOn: @Sendable ([Bytes?]) -> Void = { converted in
+    let resume: @Sendable ([Bytes?]) -> Void = { converted in
       let done = done + converted
       if rest.isEmpty { return completion(.success(done)) }
-      let isTaken =
+      let isAccepted =
         isWanted()
         && readers.run(in: .stream) {
           convert(rest, behind: done, while: isWanted, completion: completion)
         }
-      if !isTaken { completion(.failure(.tooManyRequests)) }
+      if !isAccepted { completion(.failure(.tooManyRequests)) }
     }
     do throws(APIError) {
       let batch = try conversion.batch(Array(values.prefix(count)), at: .now)
-      guard let call = batch.call else { return goOn(batch.replacements) }
+      guard let call = batch.call else { return resume(batch.replacements) }
       let share = webhooks.share()
-      try webhooks.ask(
+      try webhooks.invoke(
         call, seconds: Double(ObjectLimits.conversionSeconds), holding: share
       ) { outcome in
-        do throws(APIError) { goOn(try batch.replacements(with: outcome.get())) } catch {
+        do throws(APIError) { resume(try batch.replacements(with: outcome.get())) } catch {
           completion(.failure(error))
         }
       }

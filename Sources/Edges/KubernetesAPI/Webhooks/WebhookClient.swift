@@ -15,7 +15,7 @@ internal import Synchronization
 /// reader threads, so that others need not wait for that.
 final class WebhookClient: Sendable {
   private struct State {
-    /// Calls without an answer yet, of all webhooks and of each.
+    /// Calls without an response yet, of all webhooks and of each.
     var count = 0
     var counts: [String: Int] = [:]
     /// By the certificates that they were made of.
@@ -27,7 +27,7 @@ final class WebhookClient: Sendable {
 
   private let store: Store
   private let metrics: WebhookMetrics
-  private let readers: ReaderThreads
+  private let readers: ReaderScheduler
   private let memory = ByteBudget(limit: KubernetesLimits.webhookBytes)
   private let connections = HTTP1ConnectionPool(
     countMax: KubernetesLimits.idleWebhookConnections,
@@ -35,7 +35,7 @@ final class WebhookClient: Sendable {
   private let clock = LinuxClock()
   private let state = Mutex(State())
 
-  init(_ store: Store, _ metrics: WebhookMetrics, _ readers: ReaderThreads) {
+  init(_ store: Store, _ metrics: WebhookMetrics, _ readers: ReaderScheduler) {
     self.store = store
     self.metrics = metrics
     self.readers = readers
@@ -49,7 +49,7 @@ final class WebhookClient: Sendable {
   /// - Parameter share: takes what is sent and answered. It is to be kept as long as the replies are.
   /// - Parameter completion: called once, on any thread, with the replies in the order of the calls.
   /// - Throws: if too much is under way.
-  func ask(
+  func invoke(
     _ calls: [WebhookCall], seconds: Double, holding share: ByteBudget.Share,
     completion: @escaping @Sendable (Result<[WebhookReply], APIError>) -> Void
   ) throws(APIError) {
@@ -61,7 +61,7 @@ final class WebhookClient: Sendable {
   }
 
   /// Has a webhook convert objects, under the same conditions.
-  func ask(
+  func invoke(
     _ call: ConversionCall, seconds: Double, holding share: ByteBudget.Share,
     completion: @escaping @Sendable (Result<ConversionReply, APIError>) -> Void
   ) throws(APIError) {
@@ -75,7 +75,7 @@ final class WebhookClient: Sendable {
     }
   }
 
-  /// - Parameter read: reads the answer to a call, which has taken some seconds.
+  /// - Parameter read: reads the response to a call, which has taken some seconds.
   private func send<Call: WebhookRequest, Reply: Sendable>(
     _ calls: [Call], seconds: Double, holding share: ByteBudget.Share,
     completion: @escaping @Sendable (Result<[Reply], APIError>) -> Void,
@@ -89,15 +89,17 @@ final class WebhookClient: Sendable {
       // No failure policy is meant for that.
       completion(share.isRefused ? .failure(.tooManyRequests) : .success($0))
     }
-    for (place, call) in calls.enumerated() {
-      let begun = clock.now()
+    for (index, call) in calls.enumerated() {
+      let startTime = clock.now()
       let rest = min(seconds, Double(call.timeoutSeconds))
-      ask(call, bodies[place], seconds: rest, share) { answer in
+      invoke(call, bodies[index], seconds: rest, share) { response in
         self.end(call)
-        let taken = Double((self.clock.now() - begun).saturatingNanoseconds) / 1e9
-        let finish: @Sendable () -> Void = { replies.note(read(call, answer, taken), at: place) }
+        let elapsed = Double((self.clock.now() - startTime).saturatingNanoseconds) / 1e9
+        let finish: @Sendable () -> Void = {
+          replies.note(read(call, response, elapsed), at: index)
+        }
         // What has been answered counts, however many wait for a thread.
-        if answer.byteCount > SizeThreshold.inlineRead, self.readers.run(finish) { return }
+        if response.byteCount > SizeThreshold.inlineRead, self.readers.run(finish) { return }
         finish()
       }
     }
@@ -129,7 +131,7 @@ final class WebhookClient: Sendable {
 
   // MARK: One call
 
-  private func ask(
+  private func invoke(
     _ call: some WebhookRequest, _ body: Bytes, seconds: Double, _ share: ByteBudget.Share,
     completion: @escaping @Sendable (WebhookResponse) -> Void
   ) {
@@ -168,7 +170,7 @@ final class WebhookClient: Sendable {
     }
   }
 
-  /// Why there was no answer, in the words that people know from kube-apiserver.
+  /// Why there was no response, in the words that people know from kube-apiserver.
   private static func reason(_ error: TransportError, _ endpoint: Endpoint) -> String {
     switch error.code {
     case .timeout: "context deadline exceeded"
@@ -183,12 +185,12 @@ final class WebhookClient: Sendable {
     do throws(StoreError) { records = try store.readRecords(at: address.needs) } catch {
       throw WebhookFailure("the store cannot be read: \(error)")
     }
-    let place = try address.place(records, random: LinuxEntropy().next())
-    return .tcp(host: place.host, port: place.port)
+    let target = try address.place(records, random: LinuxEntropy().next())
+    return .tcp(host: target.host, port: target.port)
   }
 
   private func trust(_ authorities: Bytes) throws(TransportError) -> ServerTrust {
-    if let known = state.withLock({ $0.trusts[authorities] }) { return known }
+    if let cached = state.withLock({ $0.trusts[authorities] }) { return cached }
     let trust = try ServerTrust(authorities: authorities)
     state.withLock { state in
       if state.trusts.count >= Self.trustsMax { state.trusts = [:] }
@@ -213,9 +215,9 @@ private final class PendingReplies<Reply: Sendable>: Sendable {
     self.completion = completion
   }
 
-  func note(_ reply: Reply, at place: Int) {
+  func note(_ reply: Reply, at index: Int) {
     let all = state.withLock { state -> [Reply]? in
-      state.replies[place] = reply
+      state.replies[index] = reply
       state.missing -= 1
       return state.missing == 0 ? state.replies.compactMap(\.self) : nil
     }

@@ -5,7 +5,7 @@ internal import KubernetesAPI
 
 /// The authentication and authorization flags of the Kubernetes API.
 struct KubernetesAccessFlags: Sendable {
-  var authorization = AuthorizationMode.roles
+  var authorization = AuthorizationMode.rbac
   /// The users of `--token-auth-file`.
   var tokens = StaticTokens()
   /// How service account tokens are issued and validated.

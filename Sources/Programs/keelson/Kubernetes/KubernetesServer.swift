@@ -23,7 +23,7 @@ final class KubernetesServer: Sendable {
   private let files: KubernetesFiles
   private let controllers: ControllerSelection
   private let access: KubernetesAccessFlags
-  private let keyRoles: ObjectKeyRoles?
+  private let keyAuthorizer: RegistryKeyAuthorizer?
   private let log: @Sendable (MemberNotice) -> Void
   /// The SANs from the flags.
   private let names: [String]
@@ -36,13 +36,14 @@ final class KubernetesServer: Sendable {
   /// The interval between reads of the cluster's CA.
   private static let pause = Duration.seconds(1)
 
-  /// - Parameter keyRoles: the RBAC index that the etcd API already maintains, if any.
+  /// - Parameter keyAuthorizer: the RBAC index that the etcd API already maintains, if any.
   /// - Parameter log: receives the failures of background work, such as controllers.
   init(
-    _ settings: ServerSettings, keyRoles: ObjectKeyRoles?, auditLog: AuditLog?, _ logger: Logger,
+    _ settings: ServerSettings, keyAuthorizer: RegistryKeyAuthorizer?, auditLog: AuditLog?,
+    _ logger: Logger,
     log: @escaping @Sendable (MemberNotice) -> Void
   ) {
-    self.keyRoles = keyRoles
+    self.keyAuthorizer = keyAuthorizer
     controllers = settings.kubernetesControllers
     access = settings.kubernetesAccess
     self.auditLog = auditLog
@@ -125,13 +126,14 @@ final class KubernetesServer: Sendable {
     tls.otherAuthorityFile = access.clientCAFile
     tls.crlFile = access.crlFile
     let address = first.reachable.split(separator: "/").last.map(String.init) ?? ""
-    var clients = ClientAuthenticator(
+    var clients = AuthenticationOptions(
       administrator: StoredCA.administrator, token: authority.token, others: access.tokens)
     clients.tokenRules = access.tokenRules
     clients.openID = access.openID
     clients.acceptsBootstrapTokens = access.acceptsBootstrapTokens
     let new = KubernetesAPI(
-      member: member, clients: clients, authorization: access.authorization, keyRoles: keyRoles,
+      member: member, clients: clients, authorization: access.authorization,
+      keyAuthorizer: keyAuthorizer,
       serverAddress: address, metrics: metrics, auditLog: auditLog,
       slowRequestNanoseconds: slowRequestNanoseconds, revisionWindow: revisionWindow, log: log)
     // Publish the API, so that `stop` can stop it.
@@ -186,7 +188,7 @@ final class KubernetesServer: Sendable {
   /// Reissues the member's certificates after a revocation, and when they are not valid now or expire soon. The listeners reload
   /// them. A failure is retried each second, and logged once.
   private func follow(
-    _ first: ClusterCA, of member: Member, for clients: ClientAuthenticator,
+    _ first: ClusterCA, of member: Member, for clients: AuthenticationOptions,
     of api: KubernetesAPI, hosts: [String], url: String
   ) async throws {
     var authority = first

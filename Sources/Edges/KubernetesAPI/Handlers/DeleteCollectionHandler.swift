@@ -1,0 +1,106 @@
+internal import APIMachinery
+internal import Encoding
+internal import HTTPTransport
+internal import MVCC
+internal import Member
+internal import Primitives
+internal import Registry
+internal import Requests
+internal import Serialization
+internal import Synchronization
+
+/// Deletes the objects of a kind that a selector names, one after the other, and answers with what they were.
+///
+/// A reader thread finds them; all else happens on the connection's event loop, and ends when the client goes.
+final class DeleteCollectionHandler: @unchecked Sendable {
+  private let call: KubernetesCall
+  private let path: ObjectPath
+  private let type: ResourceType
+  private let selector: ObjectSelector
+  private let writer: ResponseEncoder
+  private let options: WriteOptions
+  private var records: [Record] = []
+  /// At which they were found.
+  private var revision = Revision.zero
+  private var next = 0
+  private let isAbandoned = Atomic<Bool>(false)
+
+  init(_ call: KubernetesCall, _ path: ObjectPath, _ type: ResourceType) throws(APIError) {
+    self.call = call
+    self.path = path
+    self.type = type
+    let version = path.resource.version
+    selector = try ListOptions(call.query, type, version: version).selector
+    try call.negotiateFormat(for: .list, isCustom: type.isCustom)
+    writer = ResponseEncoder(type, version: version, form: call.form)
+    options = try call.deletionOptions(call.writeOptions(.deleteCollection))
+  }
+
+  func start() {
+    call.afterReadBarrier {
+      self.call.responder.onCancel = { self.isAbandoned.store(true, ordering: .relaxed) }
+      self.call.onReaderThread(in: .bulk, isLong: self.isLong) { self.read() }
+    }
+  }
+
+  /// Whether there are so many objects that others should not wait until all have been looked through.
+  private var isLong: Bool {
+    let all = RangeOperation(.prefix(type.prefix(namespace: path.namespace)))
+    return call.context.member.store.estimatedCost(of: all) > ReaderScheduler.longReadObjects
+  }
+
+  private func read() {
+    find { outcome in
+      if self.isAbandoned.load(ordering: .relaxed) { return }
+      self.call.rejectingErrors { () throws(APIError) in
+        self.records = try outcome.get().filter { self.selector.matches(StoredRecord($0)) }
+        self.call.responder.execute { self.deleteNext() }
+      }
+    }
+  }
+
+  /// Finds all objects of the kind, in the version that the request speaks.
+  private func find(completion: @escaping RecordConverter.Completion) {
+    let prefix = type.prefix(namespace: path.namespace)
+    guard let found = try? call.context.member.store.range(RangeOperation(.prefix(prefix))) else {
+      return call.reject(.unreadableStore)
+    }
+    revision = found.revision
+    let records = found.records.filter { type.identity(ofKey: $0.key) != nil }
+    guard let converter = RecordConverter(type, version: path.resource.version, for: call) else {
+      return completion(.success(records))
+    }
+    converter.convert(
+      records, while: { !self.isAbandoned.load(ordering: .relaxed) }, completion: completion)
+  }
+
+  private func deleteNext() {
+    call.assertOnLoop()
+    if call.responder.isFinished { return }
+    guard next < records.count, let object = type.identity(ofKey: records[next].key) else {
+      return respond()
+    }
+    next += 1
+    call.rejectingErrors { () throws(APIError) in
+      let write = try WriteRequest(
+        .delete, type: type, version: path.resource.version, namespace: object.namespace,
+        name: object.name, body: nil, options: options, kinds: call.kinds, at: .now)
+      ObjectTransaction(
+        write, of: type, in: call.context, on: call.threads, noting: call.times
+      ) { outcome in
+        // What is gone already is as it should be.
+        if case .failure(let error) = outcome, error.code != 404 { return self.call.reject(error) }
+        self.call.responder.execute { self.deleteNext() }
+      }.run()
+    }
+  }
+
+  private func respond() {
+    let source = ListSource.records(records[...], at: revision)
+    call.onReaderThread(in: .bulk) {
+      ChunkedResponse(
+        self.call, ListChunks(RecordSource(source, nil), self.selector, self.writer)
+      ).start()
+    }
+  }
+}

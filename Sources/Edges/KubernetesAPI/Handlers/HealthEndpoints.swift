@@ -1,0 +1,57 @@
+internal import HTTPTransport
+internal import Member
+internal import Primitives
+internal import ReplicaCore
+internal import Requests
+
+/// `/healthz`, `/livez` and `/readyz`, with what they consist of.
+enum HealthEndpoints {
+  /// Answers a request for one of the pages; false if it is for something else.
+  /// - Parameter isAuthorized: whether the client may do more than get a whole page, which everybody may.
+  static func serve(_ call: KubernetesCall, isAuthorized: Bool) -> Bool {
+    // Almost every request is for something else, whose path begins otherwise.
+    if call.request.path.begins(with: "/api") { return false }
+    let parts = call.request.path.split(separator: "/", maxSplits: 1).map(String.init)
+    guard let page = parts.first, ["healthz", "livez", "readyz"].contains(page) else {
+      return false
+    }
+    if !isAuthorized, parts.count > 1 || call.request.method != "GET" { return false }
+    // Unlike kube-apiserver's, /livez has no check of the store: a restart does not bring a quorum back.
+    var checks = ["ping", "log"]
+    if page != "livez" { checks.append("etcd") }
+    if page == "readyz" { checks += ["etcd-readiness", "shutdown"] }
+    var excluded = Set(call.query.all.lazy.filter { $0.name == "exclude" }.map(\.value))
+    let isSingle = parts.count == 2
+    if isSingle {
+      guard checks.contains(parts[1]) else {
+        call.respondPageNotFound()
+        return true
+      }
+      (checks, excluded) = ([parts[1]], [])
+    }
+    let report: SharedHealthCheck.Completion = { [checks, excluded] storeFailure in
+      var failed = storeFailure == nil ? [] : storeChecks
+      if call.context.streams.isClosed { failed.insert("shutdown") }
+      failed = failed.intersection(checks).subtracting(excluded)
+      let lines = checks.map { name in
+        if excluded.contains(name) { return "[+]\(name) excluded: ok\n" }
+        return failed.contains(name) ? "[-]\(name) failed: reason withheld\n" : "[+]\(name) ok\n"
+      }.joined()
+      var text = failed.isEmpty ? "ok" : "failed"
+      if !isSingle, !failed.isEmpty || call.query.flag("verbose") == true {
+        text = lines + "\(page) check \(failed.isEmpty ? "passed" : "failed")\n"
+      }
+      call.respond(
+        failed.isEmpty ? 200 : 500, Bytes(text.utf8), contentType: "text/plain; charset=utf-8",
+        headers: [("x-content-type-options", "nosniff")])
+    }
+    if storeChecks.subtracting(excluded).isDisjoint(with: checks) {
+      report(nil)
+    } else {
+      call.context.storeHealth.run(for: call.responder, completion: report)
+    }
+    return true
+  }
+
+  private static let storeChecks: Set = ["etcd", "etcd-readiness"]
+}

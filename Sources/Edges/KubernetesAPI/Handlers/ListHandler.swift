@@ -1,0 +1,99 @@
+internal import APIMachinery
+internal import Encoding
+internal import HTTPTransport
+internal import MVCC
+internal import Member
+internal import Primitives
+internal import Requests
+
+/// Answers a list: objects of one kind as they are at one revision.
+///
+/// Records are read and written down by a reader thread, piece by piece as the client takes them.
+final class ListHandler: Sendable {
+  private let call: KubernetesCall
+  private let options: ListOptions
+  private let writer: ResponseEncoder
+  private let prefix: Bytes
+  private let converter: RecordConverter?
+
+  /// Pages of more objects take longer to be written down than others should wait.
+  private static let longPageObjects: Int64 = 1_000
+
+  init(_ call: KubernetesCall, _ path: ObjectPath, _ type: ResourceType) throws(APIError) {
+    self.call = call
+    let version = path.resource.version
+    options = try ListOptions(call.query, type, version: version, path: path)
+    try call.negotiateFormat(for: .list, isCustom: type.isCustom)
+    writer = ResponseEncoder(type, version: version, form: call.form)
+    prefix = type.prefix(namespace: path.namespace)
+    converter = RecordConverter(type, version: version, for: call)
+    call.restart = options.start?.inNewestState
+  }
+
+  func start() {
+    let read: @Sendable () -> Void = {
+      self.call.onReaderThread(in: .bulk, isLong: self.hasLongPage || self.countsMany) {
+        self.read()
+      }
+    }
+    switch options.state {
+    case .newest: call.afterReadBarrier(read)
+    case .notOlderThan(let requested), .exactly(let requested): call.afterReaching(requested, read)
+    }
+  }
+
+  /// A list without a limit is read and written down in turns, which are short.
+  private var hasLongPage: Bool { options.limit > Self.longPageObjects }
+
+  /// Whether very many objects have to be counted first, as they were at an older revision.
+  private var countsMany: Bool {
+    guard case .exactly(let requested) = options.state else { return false }
+    var operation = RangeOperation(keys)
+    operation.revision = requested
+    return call.context.member.store.estimatedCost(of: operation) > ReaderScheduler.longCountKeys
+  }
+
+  private var keys: KeyRange {
+    var keys = KeyRange.prefix(prefix)
+    if let start = options.start { keys.key = start.key(prefix: prefix) }
+    return keys
+  }
+
+  private func read() {
+    do throws(APIError) {
+      var operation = RangeOperation(keys)
+      switch options.state {
+      case .newest: break
+      case .notOlderThan(let requested): try check(requested)
+      case .exactly(let requested):
+        try check(requested)
+        if requested < call.context.oldestReadableRevision {
+          throw APIError(reading: .compacted, isContinuation: options.start != nil)
+        }
+        operation.revision = requested
+      }
+      let cursor: RangeCursor
+      do throws(StoreError) {
+        cursor = try call.context.member.store.cursor(operation)
+      } catch {
+        throw APIError(reading: error, isContinuation: options.start != nil)
+      }
+      let source = RecordSource(.store(cursor), converter)
+      if options.limit > 0 {
+        ChunkedResponse(
+          call, PageChunks(source, count: cursor.count, options, prefix: prefix, writer),
+          isLong: hasLongPage
+        ).start()
+      } else {
+        ChunkedResponse(call, ListChunks(source, options.selector, writer)).start()
+      }
+    } catch {
+      call.reject(error)
+    }
+  }
+
+  private func check(_ requested: Revision) throws(APIError) {
+    let current = call.context.member.store.currentRevision
+    if requested > current { throw .tooLargeRevision(requested, current: current) }
+  }
+}

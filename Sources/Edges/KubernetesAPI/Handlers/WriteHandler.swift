@@ -1,0 +1,117 @@
+internal import APIMachinery
+internal import Admission
+internal import Documents
+internal import Encoding
+internal import FieldManager
+internal import HTTPTransport
+internal import Primitives
+internal import Registry
+internal import Requests
+
+/// Answers a request that changes one object.
+struct WriteHandler {
+  private let call: KubernetesCall
+  private let type: ResourceType
+  private let version: String
+  private let write: WriteRequest
+  private let warnings: [String]
+
+  /// Reads the request's parameters and its body.
+  init(
+    _ call: KubernetesCall, _ verb: Verb, _ path: ObjectPath, _ type: ResourceType
+  ) throws(APIError) {
+    self.call = call
+    self.type = type
+    let request = call.request
+    try call.negotiateFormat(for: .object, isCustom: type.isCustom)
+    var options = try call.writeOptions(verb)
+    let contentType = call.header("content-type")
+    let version = path.resource.version
+    self.version = version
+    var body: Value?
+    var patch: ObjectPatch?
+    var warnings: [String] = []
+    let action: WriteRequest.Verb
+    switch verb {
+    case .delete:
+      action = .delete
+      options = try call.deletionOptions(options)
+    case .patch:
+      action = .patch
+      patch = try ObjectPatch(contentType: contentType, request.body, isCustom: type.isCustom)
+      if let patch { call.audit?.note(body: patch.body) }
+    default:
+      action = verb == .update ? .update : .create
+      let written = try ObjectBody(
+        request.body, ObjectEncoding(contentType: contentType, isCustom: type.isCustom),
+        as: ObjectBody.bodyKind(of: type, version: version, subresource: path.part),
+        kinds: call.kinds, validation: options.fieldValidation)
+      body = written.object
+      warnings = written.warnings
+      call.audit?.note(written.object)
+    }
+    self.warnings = warnings
+    var write = try WriteRequest(
+      action, type: type, version: version, namespace: path.namespace, name: path.name ?? "",
+      subresource: path.part, body: body, patch: patch, options: options, kinds: call.kinds,
+      at: .now)
+    if !call.requester.isAdministrator { write.authority = call.context.authorizer }
+    write.auditAnnotations = call.audit?.annotations
+    self.write = write
+  }
+
+  /// Carries the change out and answers.
+  func start() {
+    let (call, type, version, warnings) = (call, type, version, warnings)
+    let transaction = ObjectTransaction(
+      write, of: type, isLong: call.request.body.count > SizeThreshold.inlineWrite,
+      in: call.context, on: call.threads, noting: call.times
+    ) { outcome in
+      let respond: @Sendable () -> Void = {
+        call.rejectingErrors { () throws(APIError) in
+          let (plan, revision) = try outcome.get()
+          let writer = ResponseEncoder(type, version: version, form: call.form)
+          let body = try writer.answer(plan, at: revision)
+          call.respond(plan.status, body, warnings: warnings + plan.warnings)
+        }
+      }
+      // What is done has to be answered, however many wait for a thread.
+      if (try? outcome.get())?.plan.isLong == true, call.context.readers.run(respond) { return }
+      respond()
+    }
+    call.afterReadBarrier { transaction.run() }
+  }
+}
+
+extension WritePlan {
+  /// Whether it takes long to write the answer down.
+  fileprivate var isLong: Bool {
+    if case .write(let value) = change { value.count > SizeThreshold.inlineRead } else { false }
+  }
+}
+
+extension KubernetesCall {
+  /// What the query says of a change.
+  func writeOptions(_ verb: Verb) throws(APIError) -> WriteOptions {
+    let kind =
+      switch verb {
+      case .update: "UpdateOptions"
+      case .patch: "PatchOptions"
+      case .delete, .deleteCollection: "DeleteOptions"
+      default: "CreateOptions"
+      }
+    var options = try WriteOptions(query.all, kind: kind)
+    options.userAgent = header("user-agent")
+    options.requester = requester
+    return options
+  }
+
+  /// What the body of a deletion says, if there is one; else what the query does.
+  func deletionOptions(_ options: WriteOptions) throws(APIError) -> WriteOptions {
+    if request.body.isEmpty { return options }
+    var written = try WriteOptions(deletion: request.body, contentType: header("content-type"))
+    audit?.noteDeletion()
+    (written.requester, written.userAgent) = (options.requester, options.userAgent)
+    return written
+  }
+}

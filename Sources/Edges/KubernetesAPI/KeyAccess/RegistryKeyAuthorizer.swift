@@ -1,0 +1,64 @@
+internal import APIMachinery
+public import Access
+internal import MVCC
+public import Member
+public import Primitives
+internal import Synchronization
+
+/// Holds those who use the keys of objects directly, as etcd's clients do, to the roles of Kubernetes.
+public final class RegistryKeyAuthorizer: KeyAuthorizerSource {
+  /// The roles, which the Kubernetes API of the same member may share.
+  let roles: StoredRBACIndex
+  private let kinds: ResourceTableCache
+  private let crdChanges: WatchInvalidator
+  private let table = Mutex(ResourceTable.kubernetes)
+
+  /// Follows the roles in a member's store, from the first question on.
+  public init(_ member: Member) {
+    roles = StoredRBACIndex(member.store, member.watches)
+    kinds = ResourceTableCache(member.store)
+    crdChanges = WatchInvalidator(member.watches, below: [ResourceTableCache.crdKeys.key])
+  }
+
+  public var keys: KeyRange { KeyRequests.keys }
+
+  public func isUpToDate(through revision: Revision) -> Bool {
+    crdChanges.isUpToDate && roles.isUpToDate(through: revision)
+  }
+
+  public func refresh(through revision: Revision) -> Bool {
+    do {
+      try roles.refresh(through: revision)
+      return try crdChanges.refresh { () throws(StoreError) in
+        let new = try kinds.refresh()
+        table.withLock { $0 = new }
+      }
+    } catch { return false }
+  }
+
+  public func authority(over user: String, in groups: [String]) -> any KeyAuthorizer {
+    CallerAuthorizer(
+      source: self, requester: UserInfo(user, groups: groups),
+      isReady: isUpToDate(through: .zero))
+  }
+
+  /// What one caller may do. It asks for nothing that lies in the store, whose lock may be held.
+  private struct CallerAuthorizer: KeyAuthorizer {
+    let source: RegistryKeyAuthorizer
+    let requester: UserInfo
+    let isReady: Bool
+
+    var keys: KeyRange { KeyRequests.keys }
+
+    func allows(_ use: KeyUse, of keys: KeyRange) -> Bool? {
+      if requester.isAdministrator { return true }
+      // What kubelets write is held to rules that only the Kubernetes API knows.
+      if requester.isAnonymous || requester.node != nil { return false }
+      guard isReady else { return nil }
+      let requests = KeyRequests(source.table.withLock { $0 })
+      return requests.all(for: use, of: keys).allSatisfy {
+        source.roles.allows($0, to: requester)
+      }
+    }
+  }
+}

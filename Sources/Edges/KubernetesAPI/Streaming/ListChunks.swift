@@ -1,0 +1,220 @@
+internal import APIMachinery
+internal import CPrefetch
+internal import Encoding
+internal import MVCC
+internal import Primitives
+internal import Requests
+internal import Serialization
+
+/// Where the objects of a list come from, some at a time.
+enum ListSource: Sendable {
+  /// The store, as it is at one revision.
+  case store(RangeCursor)
+  /// Records that somebody has, and the revision that the list is to name.
+  case records(ArraySlice<Record>, at: Revision)
+
+  /// The revision of the list.
+  var revision: Revision {
+    switch self {
+    case .store(let cursor): cursor.revision
+    case .records(_, let revision): revision
+    }
+  }
+
+  /// The next records.
+  /// - Parameter isContinuation: whether the client has the beginning of the list.
+  mutating func next(isContinuation: Bool) throws(APIError) -> RecordSource.Batch {
+    switch self {
+    case .store(var cursor):
+      let batch = try cursor.next(isContinuation: isContinuation)
+      self = .store(cursor)
+      return (batch.records, batch.summary != nil)
+    case .records(let records, let revision):
+      let rest = records.dropFirst(ChunkLimits.records)
+      self = .records(rest, at: revision)
+      return (Array(records.prefix(ChunkLimits.records)), rest.isEmpty)
+    }
+  }
+}
+
+/// A list without a limit.
+struct ListChunks: ResponseChunks {
+  private let writer: ResponseEncoder
+  private let selector: ObjectSelector
+  var source: RecordSource
+  private var list: ListResponse?
+  /// What is yet to be measured, for an answer that begins with its length, and the length of what was. No webhook converts
+  /// such objects.
+  private var unmeasured: RecordSource?
+  private var byteCount = 0
+
+  init(_ source: RecordSource, _ selector: ObjectSelector, _ writer: ResponseEncoder) {
+    self.source = source
+    self.selector = selector
+    self.writer = writer
+    if writer.form.encoding == .protobuf { unmeasured = source }
+  }
+
+  mutating func appendNext(to chunk: inout Bytes) throws(APIError) -> ResponseProgress {
+    if try !measure() { return .pending }
+    if list == nil, byteCount > 0 {
+      chunk.reserveCapacity(min(byteCount + 512, 2 * ChunkLimits.bytes))
+    }
+    var list =
+      self.list
+      ?? ListResponse(
+        writer, ListPage(revision: source.revision), itemByteCount: byteCount, to: &chunk)
+    for _ in 0..<ChunkLimits.batchesPerSlice where chunk.count < ChunkLimits.bytes {
+      guard let (records, isLast) = try source.next() else {
+        self.list = list
+        return .unconverted
+      }
+      try append(records, to: &list, &chunk)
+      if isLast {
+        list.end(to: &chunk)
+        return .complete
+      }
+    }
+    self.list = list
+    return chunk.isEmpty ? .pending : .partial
+  }
+
+  private func append(
+    _ records: [Record], to list: inout ListResponse, _ chunk: inout Bytes
+  ) throws(APIError) {
+    guard selector.isEverything, writer.form.encoding == .protobuf else {
+      let stored = records.map { StoredRecord($0) }
+      return try list.append(
+        selector.isEverything ? stored : stored.filter(selector.matches), to: &chunk)
+    }
+    for (offset, record) in records.enumerated() {
+      records.prefetch(at: offset + 2, bytes: 4_096)
+      let isDone = unsafe record.withValue {
+        unsafe list.append(
+          $0.assumingMemoryBound(to: UInt8.self).span, at: record.revision.main, to: &chunk)
+      }
+      if !isDone { try list.append([StoredRecord(record)], to: &chunk) }
+    }
+  }
+
+  /// The length of an object in the list; zero if it is not in it.
+  private func itemByteCount(of record: Record) throws(APIError) -> Int {
+    if selector.isEverything {
+      let count = unsafe record.withValue {
+        unsafe ListResponse.itemByteCount(
+          of: $0.assumingMemoryBound(to: UInt8.self).span, at: record.revision.main, writer)
+      }
+      if let count { return count }
+    }
+    let stored = StoredRecord(record)
+    return selector.matches(stored) ? try ListResponse.itemByteCount(of: stored, writer) : 0
+  }
+
+  /// Looks through some more of the objects; whether all have been.
+  private mutating func measure() throws(APIError) -> Bool {
+    for _ in 0..<ChunkLimits.batchesPerSlice {
+      guard let (records, isLast) = try unmeasured?.next() else { return true }
+      for (offset, record) in records.enumerated() {
+        records.prefetch(at: offset + 4, bytes: 256)
+        byteCount += try itemByteCount(of: record)
+      }
+      if isLast { unmeasured = nil }
+    }
+    return unmeasured == nil
+  }
+}
+
+extension [Record] {
+  /// Has the beginning of a value loaded that is needed soon, if there is a record at that place. Values lie all over the heap,
+  /// and a list that only copies them would spend much of its time waiting for memory.
+  fileprivate func prefetch(at offset: Int, bytes: Int) {
+    guard offset < count else { return }
+    unsafe self[offset].withValue {
+      unsafe keelson_prefetch($0.baseAddress, Swift.min($0.count, bytes))
+    }
+  }
+}
+
+/// As many objects as were asked for, and where the list goes on: one piece, since its beginning says that.
+struct PageChunks: ResponseChunks {
+  private let writer: ResponseEncoder
+  private let options: ListOptions
+  private let prefix: Bytes
+  private let limit: Int
+  var source: RecordSource
+  /// Objects that the list has from here on, whatever the limit.
+  private let count: Int
+  private var records: [StoredRecord] = []
+  private var byteCount = 0
+  /// Objects that were looked at.
+  private var seen: Int64 = 0
+
+  init(
+    _ source: RecordSource, count: Int, _ options: ListOptions, prefix: Bytes,
+    _ writer: ResponseEncoder
+  ) {
+    self.source = source
+    self.count = count
+    self.options = options
+    self.prefix = prefix
+    self.writer = writer
+    limit = Int(min(options.limit, KubernetesLimits.listPageObjects))
+  }
+
+  mutating func appendNext(to chunk: inout Bytes) throws(APIError) -> ResponseProgress {
+    for _ in 0..<ChunkLimits.batchesPerSlice {
+      guard let batch = try source.next(isContinuation: options.start != nil) else {
+        return .unconverted
+      }
+      for (index, record) in batch.records.enumerated() {
+        seen += 1
+        let stored = StoredRecord(record)
+        guard options.selector.matches(stored) else { continue }
+        records.append(stored)
+        byteCount += stored.value.count
+        guard records.count == limit || byteCount >= KubernetesLimits.listPageBytes else {
+          continue
+        }
+        let isLast = index + 1 == batch.records.count && batch.isLast
+        chunk = try page(isLast ? nil : stored.key)
+        return .complete
+      }
+      if batch.isLast {
+        chunk = try page(nil)
+        return .complete
+      }
+    }
+    return .pending
+  }
+
+  /// - Parameter last: the last object's key, if others follow.
+  private func page(_ last: Bytes?) throws(APIError) -> Bytes {
+    var page = ListPage(revision: source.revision)
+    // Nobody has counted what a selector leaves.
+    let remaining = options.selector.isEverything ? Int64(count) - seen : nil
+    if let last, remaining.map({ $0 > 0 }) ?? true {
+      page.next = ContinueToken(behind: last, prefix: prefix, revision: source.revision)
+      page.remaining = remaining
+    }
+    var length = 0
+    for record in records { length += try ListResponse.itemByteCount(of: record, writer) }
+    var body: Bytes = []
+    body.reserveCapacity(length + 3 * byteCount + 256)
+    var list = ListResponse(writer, page, itemByteCount: length, to: &body)
+    try list.append(records, to: &body)
+    list.end(to: &body)
+    return body
+  }
+}
+
+extension RangeCursor {
+  /// The next records; the last ones come with a summary.
+  /// - Parameter isContinuation: whether the range is the rest of one that a client has the beginning of.
+  mutating func next(isContinuation: Bool = false) throws(APIError) -> Chunk {
+    do throws(StoreError) {
+      return try read(maxRecords: ChunkLimits.records, maxBytes: ChunkLimits.bytes)
+    } catch {
+      throw APIError(reading: error, isContinuation: isContinuation)
+    }
+  }
+}

@@ -1,0 +1,139 @@
+internal import APIMachinery
+internal import DequeModule
+internal import MVCC
+internal import Primitives
+internal import Synchronization
+
+/// The last changes as webhooks have converted them for watches, so that of a thousand watches of one kind the first one asks.
+///
+/// Each record counts by itself: watches take the same changes in other portions.
+final class ConvertedRecordCache: Sendable {
+  /// One record in one version.
+  private struct Item: Hashable {
+    var conversion: String
+    var revision: SubRevision
+  }
+
+  /// Somebody who waits for records.
+  ///
+  /// `@unchecked`: changed with the lock only.
+  private final class Request: @unchecked Sendable {
+    var records: [Record]
+    var missing = 0
+    /// Nil once it has been called.
+    var completion: RecordConverter.Completion?
+
+    init(_ records: [Record], _ completion: @escaping RecordConverter.Completion) {
+      self.records = records
+      self.completion = completion
+    }
+  }
+
+  /// Who waits for a record, and for which of theirs it is.
+  ///
+  /// `@unchecked`: changed with the lock only.
+  private final class Waiting: @unchecked Sendable {
+    var all: [(request: Request, offset: Int)] = []
+  }
+
+  private enum Entry {
+    case inFlight(Waiting)
+    case done(Record)
+  }
+
+  private struct State {
+    var entries: [Item: Entry] = [:]
+    /// Those that are done, the oldest first.
+    var done: Deque<Item> = []
+    var byteCount = 0
+  }
+
+  /// Records that are kept, and their bytes: those that many watches need at about the same time.
+  private static let recordsMax = 1_024
+  private static let bytesMax = 16 * 1024 * 1024
+
+  private let state = Mutex(State())
+
+  /// Converts records. To be called where the engine may be waited for.
+  /// - Parameter completion: called once, on any thread; after `tooManyRequests` the caller is to try again.
+  func convert(
+    _ records: [Record], by converter: RecordConverter,
+    completion: @escaping RecordConverter.Completion
+  ) {
+    let request = Request(records, completion)
+    let items = records.map { Item(conversion: converter.identity, revision: $0.revision) }
+    let (misses, cached) = state.withLock { state -> ([Int], [Record]?) in
+      let misses = Self.add(request, items, to: &state)
+      return (misses, request.missing == 0 ? request.records : nil)
+    }
+    if let cached { return completion(.success(cached)) }
+    if misses.isEmpty { return }
+    converter.convert(misses.map { records[$0] }) { outcome in
+      let ended = self.state.withLock { Self.end(misses.map { items[$0] }, outcome, in: &$0) }
+      for (completion, outcome) in ended { completion(outcome) }
+    }
+  }
+
+  /// Takes what is known for somebody, and has him wait for the rest.
+  /// - Returns: the places of the records that nobody has asked for yet.
+  private static func add(_ request: Request, _ items: [Item], to state: inout State) -> [Int] {
+    var misses: [Int] = []
+    for (offset, item) in items.enumerated() {
+      let waiting: Waiting
+      switch state.entries[item] {
+      case .done(let record)?:
+        request.records[offset] = record
+        continue
+      case .inFlight(let others)?: waiting = others
+      case nil:
+        waiting = Waiting()
+        state.entries[item] = .inFlight(waiting)
+        misses.append(offset)
+      }
+      waiting.all.append((request, offset))
+      request.missing += 1
+    }
+    return misses
+  }
+
+  /// Keeps what has been converted; what has failed is tried anew by whoever needs it next.
+  /// - Returns: those who have waited for it and for nothing else, and what they get.
+  private static func end(
+    _ items: [Item], _ outcome: Result<[Record], APIError>, in state: inout State
+  ) -> [(RecordConverter.Completion, Result<[Record], APIError>)] {
+    let requested = Set(items.map(\.revision))
+    var ended: [(RecordConverter.Completion, Result<[Record], APIError>)] = []
+    for (index, item) in items.enumerated() {
+      guard case .inFlight(let waiting)? = state.entries.removeValue(forKey: item) else { continue }
+      for (request, offset) in waiting.all {
+        if case .success(let records) = outcome {
+          request.records[offset] = records[index]
+          request.missing -= 1
+          if request.missing > 0 { continue }
+        }
+        guard let completion = request.completion.take() else { continue }
+        var result = outcome.map { _ in request.records }
+        // Nobody fails, or hears what is wrong, because of objects that he has not asked for.
+        if case .failure = outcome, !requested.isSubset(of: request.records.map(\.revision)) {
+          result = .failure(.tooManyRequests)
+        }
+        ended.append((completion, result))
+      }
+      if case .success(let records) = outcome { insert(records[index], as: item, in: &state) }
+    }
+    return ended
+  }
+
+  private static func insert(_ record: Record, as item: Item, in state: inout State) {
+    state.entries[item] = .done(record)
+    state.done.append(item)
+    state.byteCount += record.byteCount
+    while state.done.count > recordsMax || state.byteCount > bytesMax,
+      let oldest = state.done.popFirst()
+    {
+      if case .done(let record)? = state.entries.removeValue(forKey: oldest) {
+        state.byteCount -= record.byteCount
+      }
+    }
+  }
+}

@@ -1,0 +1,69 @@
+import Member
+import Synchronization
+import Testing
+
+@testable import KubernetesAPI
+
+@Suite("Turns")
+struct KeyedMutexTests {
+  private final class Log: Sendable {
+    private let numbers = Mutex<[Int]>([])
+
+    var all: [Int] { numbers.withLock { $0 } }
+
+    func add(_ number: Int) { numbers.withLock { $0.append(number) } }
+  }
+
+  @Test("come one at a time, in order, and not to more than may wait")
+  func order() {
+    let queue = KeyedMutex(waitingMax: 3)
+    let log = Log()
+    let taken = (0..<6).map { number in queue.lock { log.add(number) } }
+    #expect(taken == [true, true, true, true, false, false])
+    #expect(log.all == [0])
+    for count in 2...4 {
+      queue.unlock()
+      #expect(log.all == Array(0..<count))
+    }
+    queue.unlock()
+    let isTaken = queue.lock { log.add(9) }
+    #expect(isTaken && log.all.last == 9)
+  }
+
+  @Test("for one thing come whoever has the turn for another")
+  func names() {
+    let queue = KeyedMutex(waitingMax: 1)
+    let log = Log()
+    let taken = ["a", "b", "a", "a", "b"].enumerated().map { number, name in
+      queue.lock(for: name) { log.add(number) }
+    }
+    #expect(taken == [true, true, true, false, true])
+    #expect(log.all == [0, 1])
+    queue.unlock(for: "b")
+    #expect(log.all == [0, 1, 4])
+    queue.unlock(for: "a")
+    #expect(log.all == [0, 1, 4, 2])
+  }
+
+  @Test("what has been taken from the queue is let go of")
+  func memory() {
+    var work = WaitingWork()
+    weak var kept: Log?
+    do {
+      let log = Log()
+      kept = log
+      work.append { log.add(1) }
+      for _ in 0..<100 { work.append {} }
+    }
+    #expect(kept != nil)
+    work.popFirst()?()
+    #expect(kept == nil)
+    #expect(work.count == 100)
+    var count = 0
+    while let next = work.popFirst() {
+      next()
+      count += 1
+    }
+    #expect(count == 100)
+  }
+}

@@ -1,0 +1,36 @@
+import TestSupport
+import Member
+import Primitives
+import Synchronization
+import Testing
+
+@testable import KubernetesAPI
+
+@Suite("Changes of objects", .serialized)
+struct PrefixWatchTests {
+
+  @Test("are told below the prefixes that matter, and again after they were passed over")
+  func prefixes() async throws {
+    let server = try await TestServer()
+    let calls = Atomic<Int>(0)
+    let changes = try PrefixWatch(
+      server.member.watches, below: [Bytes("/a/".utf8), Bytes("/b/".utf8)]
+    ) { calls.add(1, ordering: .relaxed) }
+    for key in ["/a/1", "/b/1", "/c/1", "/a/2"] { try await server.put(key, "x") }
+    var keys: Set<String> = []
+    try await waitUntil("three changes") {
+      for key in try changes.next() { keys.insert(String(decoding: key, as: UTF8.self)) }
+      return keys.count >= 3
+    }
+    #expect(keys == ["/a/1", "/b/1", "/a/2"])
+
+    try changes.discardPending()
+    let before = calls.load(ordering: .relaxed)
+    try await server.put("/b/2", "x")
+    try await waitUntil("another notification") { calls.load(ordering: .relaxed) > before }
+    try changes.discardPending()
+    #expect(try changes.next() == [])
+    changes.close()
+    await server.stop()
+  }
+}

@@ -1,0 +1,130 @@
+import MVCC
+import Member
+import Primitives
+import Testing
+
+@testable import KubernetesAPI
+
+@Suite("Reads that may take seconds", .timeLimit(.minutes(2)))
+struct ReaderSchedulerTests {
+
+  @Test("leave a thread for others, and one for those of etcd's clients")
+  func threads() async throws {
+    let server = try await TestServer()
+    let readers = ReaderScheduler(server.member)
+    let held = HeldThreads()
+    for _ in 0..<4 { #expect(readers.run(isLong: true) { held.hold() }) }
+    #expect(server.member.runLongRead { held.hold() })
+    try await held.wait(for: 3)
+    let others = HeldThreads()
+    #expect(server.member.runRead { others.hold() })
+    try await others.wait(for: 1)
+    others.release(1)
+    held.release(5)
+    try await held.wait(for: 5)
+    await server.stop()
+  }
+
+  @Test("let the lines take turns, and keep the order in each")
+  func lines() async throws {
+    let server = try await TestServer()
+    let readers = ReaderScheduler(server.member)
+    let held = HeldThreads()
+    for _ in 0..<3 { #expect(readers.run { held.hold() }) }
+    try await held.wait(for: 3)
+    let done = Notices()
+    for (line, count) in [(ReaderScheduler.Lane.stream, 4), (.bulk, 2), (.single, 1)] {
+      for number in 1...count {
+        #expect(readers.run(in: line) { done.append("\(line) \(number)") })
+      }
+    }
+    let last = HeldThreads()
+    #expect(readers.run(in: .stream) { last.hold() })
+    held.release(1)
+    try await last.wait(for: 1)
+    #expect(
+      done.all == ["bulk 1", "stream 1", "single 1", "bulk 2", "stream 2", "stream 3", "stream 4"])
+    last.release(1)
+    held.release(2)
+    await server.stop()
+  }
+
+  @Test("have kubelets wait for what is on their nodes, and nobody else")
+  func pods() async throws {
+    let server = try await TestServer()
+    try await NodeTests.prepare(server)
+    try await server.putMany(ReaderScheduler.longReadObjects + 1, below: "/registry/pods/shop/")
+    let held = HeldThreads()
+    for _ in 0..<3 { #expect(server.member.runLongRead { held.hold() }) }
+    try await held.wait(for: 3)
+    let answers = Notices()
+    try await withThrowingTaskGroup(of: Void.self) { group in
+      for _ in 0..<8 {
+        group.addTask {
+          let status = try await server.ask("GET", NodeTests.secret, as: "n1").status
+          answers.append("\(status)")
+        }
+      }
+      try await server.waitForConnections(8)
+      // Requests that did not wait would complete during this time.
+      try await Task.sleep(for: .milliseconds(500))
+      // It is read by a thread.
+      #expect(try await server.ask("GET", "/api/v1/namespaces").status == 200)
+      #expect(answers.all == [])
+      held.release(3)
+      try await group.waitForAll()
+    }
+    #expect(answers.all == Array(repeating: "403", count: 8))
+    await server.stop()
+  }
+
+  private static let maps = "/api/v1/namespaces/shop/configmaps"
+
+  @Test("are those of very many objects at once, and of the longest documents")
+  func requests() async throws {
+    let server = try await TestServer()
+    try await server.putMany(ReaderScheduler.longCountKeys, below: "/registry/configmaps/shop/")
+    let revision = server.member.store.currentRevision.rawValue
+    try await server.put("/elsewhere", "")
+    let held = HeldThreads()
+    for _ in 0..<3 { #expect(server.member.runLongRead { held.hold() }) }
+    try await held.wait(for: 3)
+
+    let requests = [
+      ("GET", "/openapi/v2"), ("GET", Self.maps + "?limit=5000"),
+      ("DELETE", Self.maps + "?fieldSelector=metadata.name%3Da"),
+      ("GET", Self.maps + "?limit=1&resourceVersionMatch=Exact&resourceVersion=\(revision)"),
+    ]
+    let completed = Notices()
+    try await withThrowingTaskGroup(of: Void.self) { group in
+      for (method, path) in requests {
+        group.addTask {
+          let status = try await server.ask(method, path).status
+          completed.append("\(method) \(path)")
+          #expect(status == 200, "\(method) \(path)")
+        }
+      }
+      // A request that did not wait would complete during this time.
+      try await Task.sleep(for: .seconds(2))
+      #expect(try await server.ask("GET", Self.maps + "?limit=1").status == 200)
+      #expect(completed.all == [])
+      held.release(3)
+      try await group.waitForAll()
+    }
+    await server.stop()
+  }
+}
+
+extension TestServer {
+  /// Writes very many records, as etcd's clients do.
+  fileprivate func putMany(_ count: Int, below prefix: String) async throws {
+    for start in stride(from: 0, to: count, by: 10_000) {
+      var writes = TransactionOperation()
+      for number in start..<min(count, start + 10_000) {
+        let key = Bytes("\(prefix)\(number)".utf8)
+        writes.success.append(.put(PutOperation(key: key, value: Bytes("{}".utf8))))
+      }
+      try await carryOut(.transaction(writes))
+    }
+  }
+}

@@ -1,0 +1,110 @@
+import Foundation
+import KubernetesAPI
+import Primitives
+import ProcessHarness
+import TestSupport
+import Testing
+
+@testable import APIMachinery
+@testable import Documents
+
+/// `KEELSON_TEST_DATA=FOLDER make check FILTER=RecordedAccessTests` checks both APIs against the decisions of a kube-apiserver.
+@Suite(
+  "Recorded decisions are the same by each door",
+  .enabled(
+    if: AccessRecording.folder != nil, "\(TestSettings.dataReason)"))
+struct RecordedAccessTests {
+  /// Whose keys take more than the verb: a value that is written as it is could give rights.
+  private static let guarded: Set<String> = [
+    "certificatesigningrequests", "clusterrolebindings", "clusterroles", "rolebindings", "roles",
+  ]
+
+  private static let gadgets =
+    #"{"apiVersion":"apiextensions.k8s.io/v1","kind":"CustomResourceDefinition","#
+    + #""metadata":{"name":"gadgets.shop.example"},"spec":{"group":"shop.example","scope":"Namespaced","#
+    + #""names":{"kind":"Gadget","plural":"gadgets"},"versions":[{"name":"v1","served":true,"#
+    + #""storage":true,"schema":{"openAPIV3Schema":{"type":"object"}}}]}}"#
+
+  @Test("the API, its reviews, the webhook and keys")
+  func decisions() async throws {
+    let lines = try AccessRecording.lines()
+    let server = try await TestServer()
+    try await server.startControllers()
+    for name in ["team", "other"] {
+      let namespace = #"{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"\#(name)"}}"#
+      try await AccessChecks.make(server, try Value(json: Bytes(namespace.utf8)))
+    }
+    let definition = try Value(json: Bytes(Self.gadgets.utf8))
+    try await AccessChecks.make(server, definition)
+    var askers: [String: TestUser] = [:]
+    for line in lines {
+      if let object = line["object"] { try await AccessChecks.make(server, object) }
+      guard let groups = line["groups"]?.elements, let user = line["user"]?.text else { continue }
+      askers[user] = TestUser(name: user, groups: groups.compactMap(\.text))
+    }
+    try await Self.waitForAggregation(server)
+    server.api.stopControllers()
+
+    var kinds = ResourceTable.kubernetes
+    kinds.define(definition)
+    let checks = try await AccessChecks(server, kinds)
+    var questions: [String: [(question: AccessRequest, isAllowed: Bool)]] = [:]
+    for line in lines {
+      questions[line["user"]?.text ?? "", default: []] += Self.questions(in: line)
+    }
+    try await checks.occupy(questions.values.flatMap { $0.map(\.question) })
+    var counts: [AccessChecks.Method: Int] = [:]
+    for (user, all) in questions.sorted(by: { $0.key < $1.key }) {
+      guard let asker = askers[user] else { continue }
+      let decisions = try await checks.decisions(about: asker, all.map(\.question))
+      for ((question, isAllowed), decision) in zip(all, decisions) {
+        // A request about a namespace is one within it; a review may leave that out.
+        let isOutside = question.resource == "namespaces" && question.namespace.isEmpty
+        for (method, answer) in decision {
+          counts[method, default: 0] += 1
+          if isOutside, !question.name.isEmpty, method == .api || method == .keys { continue }
+          let isGuarded =
+            method == .keys && Self.guarded.contains(question.resource)
+            && ["create", "update"].contains(question.verb)
+          // The recorded server had no Node authorization, by which kubelets may do more: `NodeTests` hold them to another one.
+          let isForNode = method != .keys && answer && user.hasPrefix("system:node:")
+          #expect(
+            answer == isAllowed || isGuarded && !answer || isForNode,
+            "\(method) \(user): \(question)")
+        }
+      }
+    }
+    #expect(counts[.review] == 11_238 && counts[.webhook] == 11_238, "\(counts)")
+    #expect(counts[.api, default: 0] > 8_000 && counts[.keys, default: 0] > 4_000, "\(counts)")
+    await checks.etcd.stop()
+    await server.stop()
+  }
+
+  /// Some roles take up the rules of others a moment later.
+  private static func waitForAggregation(_ server: TestServer) async throws {
+    try await waitUntil("aggregated roles") {
+      let role = try await server.text(
+        "GET", "/apis/rbac.authorization.k8s.io/v1/clusterroles/admin")
+      let own = try await server.text(
+        "GET", "/apis/rbac.authorization.k8s.io/v1/clusterroles/monitoring")
+      return role.contains("gadgets") && own.contains("endpoints") && own.contains("jobs")
+    }
+  }
+
+  private static func questions(
+    in line: Value
+  ) -> [(question: AccessRequest, isAllowed: Bool)] {
+    func text(_ name: String) -> String { line[name]?.text ?? "" }
+    return [("allowed", true), ("denied", false)].flatMap { field, isAllowed in
+      (line[field]?.object?.members ?? []).flatMap { $0.value.elements ?? [] }
+        .compactMap(\.text).map { verb in
+          var question = AccessRequest(verb: verb)
+          question.path = line["path"]?.text
+          (question.group, question.resource) = (text("group"), text("resource"))
+          (question.subresource, question.name) = (text("subresource"), text("name"))
+          question.namespace = text("namespace")
+          return (question, isAllowed)
+        }
+    }
+  }
+}

@@ -1,0 +1,199 @@
+import EtcdProtocol
+import Foundation
+import HTTPTransport
+import ProcessHarness
+import SwiftProtobuf
+
+@testable import APIMachinery
+@testable import Documents
+
+/// Somebody who asks a server.
+struct TestUser: Hashable, Sendable {
+  var name: String
+  var groups: [String] = []
+
+  var isAnonymous: Bool { name == "system:anonymous" }
+}
+
+/// Whether somebody may do something, in the forms in which each door can be asked.
+struct AccessRequest: Hashable, Sendable {
+  var verb: String
+  var group = ""
+  var resource = ""
+  var subresource = ""
+  var name = ""
+  var namespace = ""
+  /// In place of a resource.
+  var path: String?
+
+  /// What no object is called, where a request has to name one.
+  static let nobody = "zz-none"
+
+  // MARK: The Kubernetes API
+
+  /// A request that changes nothing, and is refused in other words where it is allowed; nil if the API has none for it.
+  func request(as asker: TestUser) -> PlainRequest? {
+    let headers =
+      asker.groups.map { "Impersonate-Group: \($0)" } + [
+        "Impersonate-User: \(asker.name)", "Authorization: Bearer \(TestServer.token)",
+      ]
+    if let path {
+      return PlainRequest(method: verb.uppercased(), path: path, headers: headers)
+    }
+    var target = (group.isEmpty ? "/api/v1" : "/apis/\(group)/v1")
+    if !namespace.isEmpty { target += "/namespaces/\(namespace)" }
+    target += "/" + resource
+    let object =
+      target + "/" + (name.isEmpty ? Self.nobody : name)
+      + (subresource.isEmpty ? "" : "/" + subresource)
+    let isWhole = subresource.isEmpty
+    let selector = name.isEmpty ? "" : "&fieldSelector=metadata.name%3D\(name)"
+    let (method, place): (String, String)
+    switch verb {
+    case "get": (method, place) = ("GET", object)
+    case "update": (method, place) = ("PUT", object)
+    case "patch": (method, place) = ("PATCH", object)
+    case "delete": (method, place) = ("DELETE", object + "?dryRun=All")
+    case "create" where !isWhole: (method, place) = ("POST", object)
+    case "create" where name.isEmpty: (method, place) = ("POST", target)
+    case "list" where isWhole: (method, place) = ("GET", target + "?limit=1" + selector)
+    // No such revision can be watched from, so that the answer has an end.
+    case "watch" where isWhole:
+      (method, place) = ("GET", target + "?watch=1&resourceVersion=x" + selector)
+    case "deletecollection" where isWhole && name.isEmpty:
+      (method, place) = ("DELETE", target + "?dryRun=All&labelSelector=none%3Dnone")
+    default: return nil
+    }
+    return PlainRequest(method: method, path: place, headers: headers)
+  }
+
+  // MARK: Reviews
+
+  /// The question as a SubjectAccessReview; in the form that an API server has for its webhook, or in the present one.
+  func review(of asker: TestUser, forWebhook: Bool) -> PlainRequest {
+    func object(_ members: KeyValuePairs<String, String>) -> Value {
+      var object = Value.Object()
+      for (name, text) in members where !text.isEmpty { object[name] = .string(text) }
+      return .object(object)
+    }
+    var spec: Value.Object = ["user": .string(asker.name)]
+    spec[forWebhook ? "group" : "groups"] = .array(asker.groups.map(Value.string))
+    if let path {
+      spec["nonResourceAttributes"] = object(["path": path, "verb": verb])
+    } else {
+      spec["resourceAttributes"] = object([
+        "verb": verb, "group": group, "resource": resource, "subresource": subresource,
+        "name": name, "namespace": namespace,
+      ])
+    }
+    let version = forWebhook ? "v1beta1" : "v1"
+    let review = Value.object([
+      "apiVersion": .string("authorization.k8s.io/\(version)"), "kind": "SubjectAccessReview",
+      "spec": .object(spec),
+    ])
+    return PlainRequest(
+      method: "POST", path: "/apis/authorization.k8s.io/v1/subjectaccessreviews",
+      headers: ["Authorization: Bearer \(TestServer.token)", "Content-Type: application/json"],
+      body: String(decoding: review.json, as: UTF8.self))
+  }
+
+  // MARK: Keys
+
+  /// Where the objects lie; nil if it has no form there.
+  /// - Parameter kinds: the kinds that are stored.
+  func type(in kinds: ResourceTable) -> ResourceType? {
+    guard path == nil, subresource.isEmpty, verb != "patch",
+      let type = kinds.type(group: group, plural: resource),
+      type.isNamespaced || namespace.isEmpty
+    else { return nil }
+    return type
+  }
+
+  /// Whether a client of etcd may do it; nil if it has no form there. Nothing changes.
+  func isAllowed(_ client: WireClient, _ type: ResourceType) async throws -> Bool? {
+    let isEverywhere = type.isNamespaced && namespace.isEmpty
+    let place = type.prefix(namespace: namespace.isEmpty ? nil : namespace)
+    let end = Data(place.dropLast() + [UInt8(ascii: "0")])
+    let key = Data(place + Array((name.isEmpty ? Self.nobody : name).utf8))
+    switch verb {
+    case "get" where !isEverywhere:
+      return try await client.may("KV/Range", Etcdserverpb_RangeRequest.with { $0.key = key })
+    case "list" where name.isEmpty:
+      return try await client.may(
+        "KV/Range",
+        Etcdserverpb_RangeRequest.with {
+          $0.key = Data(place)
+          $0.rangeEnd = end
+          $0.countOnly = true
+        })
+    case "watch" where name.isEmpty:
+      return try await client.mayWatch(
+        String(decoding: place, as: UTF8.self), String(decoding: end, as: UTF8.self))
+    case "watch" where !isEverywhere:
+      return try await client.mayWatch(String(decoding: key, as: UTF8.self))
+    case "create" where name.isEmpty && !isEverywhere:
+      return try await mayPut(client, key, object(type), at: 0)
+    case "update" where !isEverywhere:
+      return try await mayPut(client, key, object(type), at: .max)
+    case "delete" where !isEverywhere: return try await mayDelete(client, key)
+    case "deletecollection" where name.isEmpty:
+      return try await mayDelete(client, Data(place), end)
+    default: return nil
+    }
+  }
+
+  /// The object that the question is about, as it lies in the store.
+  private func object(_ type: ResourceType) -> Data {
+    var metadata: Value.Object = ["name": .string(name.isEmpty ? Self.nobody : name)]
+    if type.isNamespaced { metadata["namespace"] = .string(namespace) }
+    return Data(
+      Value.object([
+        "apiVersion": .string(type.storageVersion), "kind": .string(type.kind),
+        "metadata": .object(metadata),
+      ]).json)
+  }
+
+  /// A transaction whose condition does not hold: of a new key, because the key is there.
+  private func mayPut(
+    _ client: WireClient, _ key: Data, _ value: Data, at revision: Int64
+  ) async throws -> Bool {
+    try await client.may(
+      "KV/Txn",
+      Etcdserverpb_TxnRequest.with {
+        $0.compare = [
+          .with {
+            $0.key = key
+            $0.target = .mod
+            $0.result = .equal
+            $0.modRevision = revision
+          }
+        ]
+        $0.success = [
+          .with {
+            $0.requestPut = .with {
+              $0.key = key
+              $0.value = value
+            }
+          }
+        ]
+      })
+  }
+
+  /// A transaction whose second branch never runs.
+  private func mayDelete(
+    _ client: WireClient, _ key: Data, _ end: Data = Data()
+  ) async throws -> Bool {
+    try await client.may(
+      "KV/Txn",
+      Etcdserverpb_TxnRequest.with {
+        $0.failure = [
+          .with {
+            $0.requestDeleteRange = .with {
+              $0.key = key
+              $0.rangeEnd = end
+            }
+          }
+        ]
+      })
+  }
+}
