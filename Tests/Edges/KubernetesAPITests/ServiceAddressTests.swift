@@ -5,6 +5,7 @@ import Testing
 
 @testable import Admission
 @testable import KubernetesAPI
+@testable import Registry
 @testable import Serialization
 
 @Suite("Addresses of services that come at once", .serialized)

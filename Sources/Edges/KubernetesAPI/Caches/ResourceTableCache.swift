@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Glibc
+internal import Kinds
 internal import MVCC
 internal import Primitives
 internal import Serialization

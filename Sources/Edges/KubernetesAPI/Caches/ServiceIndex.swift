@@ -3,6 +3,7 @@ internal import Admission
 internal import MVCC
 internal import Member
 internal import Primitives
+internal import Registry
 internal import Serialization
 internal import Synchronization
 
