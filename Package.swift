@@ -96,7 +96,7 @@ let package = Package(
     // No traits: SwiftPM passes their flags in a varying order, which recompiles the library after every new build plan.
     .package(url: "https://github.com/apple/swift-protobuf", from: "1.39.0", traits: []),
     .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
-    .package(url: "https://github.com/apple/swift-collections", from: "1.1.0"),
+    .package(url: "https://github.com/apple/swift-collections.git", from: "1.1.0"),
     .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
     .package(url: "https://github.com/apple/swift-metrics", from: "2.13.0"),
     .package(url: "https://github.com/apple/swift-distributed-tracing", from: "1.7.3"),
@@ -123,21 +123,27 @@ let package = Package(
     module("Base/Descriptors", ["Primitives"]),
     module("Base/Environment", ["Primitives"]),
     module("Base/LinuxEnvironment", ["Environment", "Primitives"]),
-    module("Base/Simulation", ["Primitives", "Environment"]),
+    module(
+      "Base/Simulation",
+      ["Primitives", "Environment", .product(name: "HeapModule", package: "swift-collections")]),
     module("Base/ClientHistory", ["Primitives"]),
     module(
       "Base/Telemetry",
       ["Primitives", "Descriptors", .product(name: "Logging", package: "swift-log")]),
 
     // Core: the replicated store, synchronous and deterministic.
-    module("Core/Raft", ["Primitives"]),
+    module(
+      "Core/Raft", ["Primitives", .product(name: "DequeModule", package: "swift-collections")]),
     module("Core/WriteAheadLog", ["Primitives", "Environment"]),
     module("Core/Engine", ["Primitives", "CRocksDB", "CRocksFlush"]),
     module("Core/MVCC", ["Primitives", "Engine"]),
     module("Core/Access", ["Primitives"]),
     module(
       "Core/ReplicaCore",
-      ["Primitives", "Environment", "Raft", "WriteAheadLog", "MVCC", "Engine", "Access"]),
+      [
+        "Primitives", "Environment", "Raft", "WriteAheadLog", "MVCC", "Engine", "Access",
+        .product(name: "HeapModule", package: "swift-collections"),
+      ]),
     module(
       "Core/Storage",
       ["Primitives", "Environment", "Raft", "WriteAheadLog", "MVCC", "Engine", "ReplicaCore"]),
@@ -155,7 +161,7 @@ let package = Package(
 
     // Kubernetes: the behaviour of kube-apiserver and its controllers, without I/O.
     module("Kubernetes/Documents", ["CYAML", "Primitives"]),
-    module("Kubernetes/CEL", ["Primitives"]),
+    module("Kubernetes/CEL", ["Primitives", "Documents"]),
     module("Kubernetes/APIMachinery", ["Primitives", "Documents", "CEL"]),
     module("Kubernetes/Kinds", ["Certificates", "Primitives", "Documents", "APIMachinery"]),
     module("Kubernetes/Serialization", ["Primitives", "Documents", "APIMachinery", "Kinds"]),
@@ -166,7 +172,10 @@ let package = Package(
       ["Primitives", "Documents", "APIMachinery", "Kinds", "Serialization", "Requests"]),
     module(
       "Kubernetes/Encoding",
-      ["Primitives", "Documents", "APIMachinery", "Kinds", "Serialization", "Requests"]),
+      [
+        "Primitives", "Documents", "APIMachinery", "Kinds", "Serialization", "Requests",
+        "Certificates",
+      ]),
     module(
       "Kubernetes/Authorization",
       [
@@ -190,6 +199,8 @@ let package = Package(
       [
         "Certificates", "Primitives", "Documents", "APIMachinery", "Kinds", "Serialization",
         "Requests", "FieldManager", "Authorization", "Admission", "Registry",
+        .product(name: "DequeModule", package: "swift-collections"),
+        .product(name: "HeapModule", package: "swift-collections"),
       ]),
     module(
       "Kubernetes/Manifests",
@@ -232,7 +243,10 @@ let package = Package(
     // Edges: what others talk to, and how others are talked to.
     module(
       "Edges/PeerTransport",
-      nio + ["Primitives", "Raft", "ReplicaCore", "Member", "HTTPTransport", "Telemetry"]),
+      nio + [
+        "Primitives", "Raft", "ReplicaCore", "Member", "HTTPTransport", "Telemetry",
+        .product(name: "DequeModule", package: "swift-collections"),
+      ]),
     module(
       "Edges/EtcdAPI",
       nio + [
@@ -310,7 +324,7 @@ let package = Package(
       ["keelson-simulator", "Storage", "ReplicaCore", "Environment", "Primitives"]),
     tests("Base/ClientHistory", ["ClientHistory", "Primitives"]),
     tests("Core/Access", ["Access", "Primitives"]),
-    tests("Kubernetes/CEL", ["CEL", "Primitives"]),
+    tests("Kubernetes/CEL", ["CEL", "Primitives", "Documents"]),
     tests("Services/Identity", ["Identity", "Access", "Environment", "Primitives", "Simulation"]),
     tests(
       "Core/Raft", ["Raft", "Primitives", "Simulation", "Environment"], exclude: ["Scenarios"]),

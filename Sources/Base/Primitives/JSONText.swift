@@ -20,6 +20,19 @@ public enum JSONText {
     return result + "\""
   }
 
+  /// Returns whether a byte is `<`, `>` or `&`, which Go escapes for HTML.
+  @inlinable @inline(__always)
+  public static func isMarkup(_ byte: UInt8) -> Bool {
+    byte == UInt8(ascii: "<") || byte == UInt8(ascii: ">") || byte == UInt8(ascii: "&")
+  }
+
+  /// Returns whether U+2028 or U+2029 starts at `index`. Go escapes them because they end a line in JavaScript.
+  @inlinable @inline(__always)
+  public static func isLineSeparator(_ bytes: Span<UInt8>, at index: Int) -> Bool {
+    bytes[index] == 0xe2 && index + 2 < bytes.count && bytes[index + 1] == 0x80
+      && bytes[index + 2] | 1 == 0xa9
+  }
+
   private static func escape(_ scalar: Unicode.Scalar) -> String {
     let digits = String(scalar.value, radix: 16)
     return "\\u" + String(repeating: "0", count: 4 - digits.count) + digits

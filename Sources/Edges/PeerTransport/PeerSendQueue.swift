@@ -1,3 +1,4 @@
+internal import DequeModule
 internal import Member
 internal import Primitives
 internal import Raft
@@ -17,15 +18,15 @@ struct PeerSendQueue: Sendable {
   /// The size limit of the queue. Further items are rejected.
   let limitBytes: Int
   private(set) var byteCount = 0
-  private var items: [PeerItem] = []
-  /// The index of the first queued item.
-  private var head = 0
+  private var items: Deque<PeerItem> = []
+  /// The largest length of the queue. Large storage is freed when the queue has drained.
+  private var peakCount = 0
   private(set) var calls: [UInt64: Call] = [:]
   private var lastCall: UInt64 = 0
 
   init(limitBytes: Int) { self.limitBytes = limitBytes }
 
-  var isEmpty: Bool { head == items.count }
+  var isEmpty: Bool { items.isEmpty }
 
   /// Queues a message. Returns false if the queue is full.
   mutating func append(_ message: Message) -> Bool {
@@ -62,43 +63,28 @@ struct PeerSendQueue: Sendable {
     calls[lastCall] = Call(deadline: deadline, completion: completion)
     let item = PeerItem.request(number: lastCall, .ping, [])
     byteCount += item.byteCount
-    if head > 0 {
-      head -= 1
-      items[head] = item
-    } else {
-      items.insert(item, at: 0)
-    }
+    items.prepend(item)
   }
 
   /// Dequeues up to `bytes` of items for one frame, and at least one if the queue is not empty.
   mutating func take(upTo bytes: Int) -> [PeerItem] {
     var taken: [PeerItem] = []
     var sum = 0
-    while head < items.count {
-      let item = items[head]
+    peakCount = max(peakCount, items.count)
+    while let item = items.first {
       let count = item.byteCount
       if sum > 0, sum + count > bytes { break }
+      items.removeFirst()
       sum += count
+      byteCount -= count
       if case .request(let number, _, _) = item {
         // Skip requests that have already timed out.
-        if calls[number] == nil {
-          head += 1
-          byteCount -= count
-          continue
-        }
+        if calls[number] == nil { continue }
         calls[number]?.isSent = true
       }
       taken.append(item)
-      head += 1
-      byteCount -= count
     }
-    if head == items.count {
-      items.removeAll(keepingCapacity: items.count < 1_024)
-      head = 0
-    } else if head > 1_024 {
-      items.removeFirst(head)
-      head = 0
-    }
+    if items.isEmpty, peakCount >= 1_024 { (items, peakCount) = ([], 0) }
     return taken
   }
 
@@ -117,9 +103,8 @@ struct PeerSendQueue: Sendable {
   mutating func removeAll() -> (calls: [(Completion, isSent: Bool)], messages: Int) {
     let ended = calls.sorted { $0.key < $1.key }.map { ($0.value.completion, $0.value.isSent) }
     var messages = 0
-    for item in items[head...] { if case .message = item { messages += 1 } }
+    for item in items { if case .message = item { messages += 1 } }
     items = []
-    head = 0
     byteCount = 0
     calls = [:]
     return (ended, messages)

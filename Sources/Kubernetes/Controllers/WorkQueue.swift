@@ -1,15 +1,15 @@
+internal import DequeModule
+internal import HeapModule
 internal import Primitives
 
 /// Which objects a controller has to look at, each once, and when.
 struct WorkQueue: Sendable {
-  private var ready: [Bytes] = []
-  /// How many of `ready` have been taken.
-  private var taken = 0
+  private var ready = Deque<Bytes>()
   private var isReady: Set<Bytes> = []
   /// When objects are looked at though nothing has changed.
   private var times: [Bytes: Int64] = [:]
   /// The same in order, with times that no longer count.
-  private var timers = TimerHeap()
+  private var timers = Heap<Timer>()
   /// How often something was written for an object in vain.
   private var attempts: [Bytes: Int] = [:]
 
@@ -17,10 +17,10 @@ struct WorkQueue: Sendable {
   private static let pauseSecondsMax: Int64 = 256
 
   /// Whether there is something to look at now.
-  var isEmpty: Bool { taken == ready.count }
+  var isEmpty: Bool { ready.isEmpty }
 
   /// Whether there is nothing to look at, now or later.
-  var isIdle: Bool { isEmpty && timers.first == nil }
+  var isIdle: Bool { isEmpty && timers.isEmpty }
 
   /// Has an object looked at as soon as possible.
   mutating func add(_ key: Bytes) {
@@ -32,27 +32,19 @@ struct WorkQueue: Sendable {
   mutating func add(_ key: Bytes, at seconds: Int64) {
     if let time = times[key], time <= seconds { return }
     times[key] = seconds
-    timers.insert(seconds, key)
+    timers.insert(Timer(seconds: seconds, key: key))
     if timers.count > 2 * times.count + 64 {
-      timers = TimerHeap()
-      for (key, time) in times { timers.insert(time, key) }
+      timers = Heap(times.map { Timer(seconds: $0.value, key: $0.key) })
     }
   }
 
   /// Takes out the next object.
   mutating func next(at now: Int64) -> Bytes? {
-    while let timer = timers.first, timer.seconds <= now {
-      timers.removeFirst()
+    while let timer = timers.min, timer.seconds <= now {
+      timers.removeMin()
       if times[timer.key] == timer.seconds { add(timer.key) }
     }
-    guard taken < ready.count else { return nil }
-    let key = ready[taken]
-    taken += 1
-    // What has been taken is forgotten in large pieces, so that each object is moved about once.
-    if taken * 2 > ready.count {
-      ready.removeFirst(taken)
-      taken = 0
-    }
+    guard let key = ready.popFirst() else { return nil }
     isReady.remove(key)
     times[key] = nil
     return key
@@ -61,8 +53,8 @@ struct WorkQueue: Sendable {
   /// When the next object's time comes; nil if none has one.
   var nextSeconds: Int64? {
     mutating get {
-      while let timer = timers.first, times[timer.key] != timer.seconds { timers.removeFirst() }
-      return timers.first?.seconds
+      while let timer = timers.min, times[timer.key] != timer.seconds { timers.removeMin() }
+      return timers.min?.seconds
     }
   }
 
@@ -83,41 +75,13 @@ struct WorkQueue: Sendable {
   }
 }
 
-/// Keys by their times, the earliest first: a binary heap.
-private struct TimerHeap: Sendable {
-  private var timers: [(seconds: Int64, key: Bytes)] = []
+private struct Timer: Comparable {
+  var seconds: Int64
+  var key: Bytes
 
-  var count: Int { timers.count }
-
-  var first: (seconds: Int64, key: Bytes)? { timers.first }
-
-  mutating func insert(_ seconds: Int64, _ key: Bytes) {
-    var place = timers.count
-    timers.append((seconds, key))
-    while place > 0, isBefore(place, (place - 1) / 2) {
-      timers.swapAt(place, (place - 1) / 2)
-      place = (place - 1) / 2
-    }
-  }
-
-  mutating func removeFirst() {
-    timers.swapAt(0, timers.count - 1)
-    timers.removeLast()
-    var place = 0
-    while true {
-      var least = place
-      for child in [2 * place + 1, 2 * place + 2]
-      where child < timers.count && isBefore(child, least) { least = child }
-      if least == place { return }
-      timers.swapAt(place, least)
-      place = least
-    }
-  }
-
-  /// Keys decide between equal times, so that the order is the same everywhere.
-  private func isBefore(_ left: Int, _ right: Int) -> Bool {
-    timers[left].seconds == timers[right].seconds
-      ? isOrdered(timers[left].key, before: timers[right].key)
-      : timers[left].seconds < timers[right].seconds
+  /// Keys break ties, so that the order is deterministic.
+  static func < (left: Self, right: Self) -> Bool {
+    left.seconds == right.seconds
+      ? isOrdered(left.key, before: right.key) : left.seconds < right.seconds
   }
 }

@@ -1,4 +1,3 @@
-internal import COpenSSL
 public import Primitives
 
 /// A block of PEM text (RFC 7468), found where Go's `encoding/pem` finds one.
@@ -45,7 +44,9 @@ public struct PEMBlock: Sendable {
     else { return nil }
     let body = lines.dropFirst().dropLast()
     let data = body.drop { $0.contains(UInt8(ascii: ":")) }
-    guard let bytes = Self.decoded(data.joined().filter { !Self.isBlank($0) }) else { return nil }
+    let digits = data.joined().filter { !Self.isBlank($0) }
+    guard !digits.contains(0x0D), let bytes = Base64.decoded(String(decoding: digits, as: UTF8.self))
+    else { return nil }
     type = String(decoding: label.dropLast(Self.dashes.count), as: UTF8.self)
     hasHeaders = data.count < body.count
     self.bytes = bytes
@@ -63,18 +64,5 @@ public struct PEMBlock: Sendable {
       while line.last.map(isBlank) ?? false { line.removeLast() }
       return line
     }
-  }
-
-  /// Decodes padded base64. libcrypto alone would accept misplaced padding and trailing dashes.
-  private static func decoded(_ text: Bytes) -> Bytes? {
-    let padding = text.reversed().prefix { $0 == UInt8(ascii: "=") }.count
-    let hasOnlyDigits = text.dropLast(padding).allSatisfy { byte in
-      (0x61...0x7A).contains(byte | 0x20) || (0x2F...0x39).contains(byte) || byte == 0x2B
-    }
-    guard hasOnlyDigits, padding <= 2, text.count.isMultiple(of: 4) else { return nil }
-    if text.isEmpty { return [] }
-    var bytes = Bytes(repeating: 0, count: text.count / 4 * 3)
-    let count = unsafe EVP_DecodeBlock(&bytes, text, Int32(clamping: text.count))
-    return count == bytes.count ? bytes.dropLast(padding) : nil
   }
 }

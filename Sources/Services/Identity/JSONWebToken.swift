@@ -16,16 +16,19 @@ public struct JSONWebToken: Sendable {
   public init?(_ token: Bytes, bytesMax: Int = IdentityLimits.signedTokenBytes) {
     guard token.count <= bytesMax else { return nil }
     let parts = token.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
-    guard parts.count == 3, let header = Base64URL.decode(parts[0]).flatMap(FlatJSON.init),
-      let method = header.text("alg").flatMap(SigningMethod.init), !header.contains("crit"),
-      let claims = Base64URL.decode(parts[1]), let signature = Base64URL.decode(parts[2])
+    guard parts.count == 3, let header = Base64.urlDecoded(parts[0]).flatMap(Self.members),
+      let method = header["alg"]?.string.flatMap(SigningMethod.init), header["crit"] == nil,
+      let claims = Base64.urlDecoded(parts[1]), let signature = Base64.urlDecoded(parts[2])
     else { return nil }
     self.method = method
-    keyID = header.text("kid")
+    keyID = header["kid"]?.string
     self.claims = claims
     self.signature = signature
     signed = Bytes(token[..<parts[1].endIndex])
   }
+
+  /// Parses a header or the claims. Returns nil unless they are a JSON object with unique keys.
+  static func members(_ json: Bytes) -> [String: RawJSON]? { RawJSON(json, depthMax: 17)?.members }
 
   /// Signs claims.
   /// - Parameter header: as JSON.
@@ -33,7 +36,7 @@ public struct JSONWebToken: Sendable {
     header: String, claims: Bytes, by key: SigningKey
   ) throws(IdentityError) -> Bytes {
     let dot = UInt8(ascii: ".")
-    let signed = Base64URL.encode(Bytes(header.utf8)) + [dot] + Base64URL.encode(claims)
-    return signed + [dot] + Base64URL.encode(try key.sign(signed))
+    let signed = Base64.urlEncoded(Bytes(header.utf8)) + [dot] + Base64.urlEncoded(claims)
+    return signed + [dot] + Base64.urlEncoded(try key.sign(signed))
   }
 }

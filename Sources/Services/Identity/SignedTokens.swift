@@ -94,17 +94,25 @@ final class SignedTokens: Sendable {
   private func check(_ token: Bytes) -> Verified? {
     guard let token = JSONWebToken(token), token.method == method,
       keys.contains(where: { $0.verify(token.signature, of: token.signed) }),
-      let claims = FlatJSON(token.claims),
-      let user = claims.text("username"), let revision = claims.whole("revision"),
-      let end = claims.whole("exp")
+      let claims = JSONWebToken.members(token.claims),
+      let user = claims["username"]?.string, let revision = Self.unsigned(claims["revision"]),
+      let end = Self.unsigned(claims["exp"])
     else { return nil }
-    if claims.contains("nbf") {
-      guard let begin = claims.whole("nbf"), begin <= now else { return nil }
+    if claims["nbf"] != nil {
+      guard let begin = Self.unsigned(claims["nbf"]), begin <= now else { return nil }
     }
-    if claims.contains("cluster"), claims.text("cluster") == nil { return nil }
+    if claims["cluster"] != nil, claims["cluster"]?.string == nil { return nil }
     return Verified(
       proof: VerifiedCaller(user: AccessName(user), revision: AuthRevision(revision)), end: end,
-      cluster: claims.text("cluster"))
+      cluster: claims["cluster"]?.string)
+  }
+
+  /// Returns a non-negative numeric claim, rounded down.
+  private static func unsigned(_ claim: RawJSON?) -> UInt64? {
+    guard let literal = claim?.literal else { return nil }
+    if let integer = UInt64(literal) { return integer }
+    guard let number = Double(literal), number >= 0, number < 0x1p63 else { return nil }
+    return UInt64(number)
   }
 
   private static func quoted(_ text: String) -> String {

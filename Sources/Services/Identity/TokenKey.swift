@@ -46,7 +46,7 @@ public struct TokenKey: Sendable {
     let information = key.publicKey
     var hash = Bytes(repeating: 0, count: 32)
     unsafe _ = SHA256(information, information.count, &hash)
-    id = String(decoding: Base64URL.encode(hash), as: UTF8.self)
+    id = String(decoding: Base64.urlEncoded(hash), as: UTF8.self)
   }
 
   /// Signs a token with these JSON claims.
@@ -64,7 +64,7 @@ public struct TokenKey: Sendable {
       let (modulus, exponent) = PublicKeyInformation.rsaNumbers(key.publicKey)
     else { return nil }
     func text(_ number: Bytes) -> String {
-      String(decoding: Base64URL.encode(number), as: UTF8.self)
+      String(decoding: Base64.urlEncoded(number), as: UTF8.self)
     }
     return "{\"use\":\"sig\",\"kty\":\"RSA\",\"kid\":\"\(id)\",\"alg\":\"\(method.name)\","
       + "\"n\":\"\(text(modulus))\",\"e\":\"\(text(exponent))\"}"
@@ -76,7 +76,7 @@ public struct TokenKey: Sendable {
   /// - Parameter members: the JWK's string members.
   public init?(webKey members: [String: String], for methods: [SigningMethod]) {
     func number(_ name: String) -> Bytes? {
-      members[name].flatMap { Base64URL.decode(Bytes($0.utf8)[...]) }
+      members[name].flatMap { Base64.urlDecoded(Bytes($0.utf8)[...]) }
     }
     let information: Bytes?
     switch members["kty"] {

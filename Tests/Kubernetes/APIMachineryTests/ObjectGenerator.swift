@@ -58,7 +58,7 @@ struct ObjectGenerator {
     case .time:
       return .string(Timestamp.text(Int64.random(in: 1...253_402_300_799, using: &random)))
     case .microTime:
-      let stamp = ProtobufTimestamp(
+      let stamp = Timestamp(
         seconds: Int64.random(in: -62_135_596_799...253_402_300_799, using: &random),
         nanoseconds: Int32.random(in: 0..<1_000_000, using: &random) * 1000)
       return .string(stamp.microText)

@@ -96,6 +96,7 @@ struct FunctionTests {
       ("ip.isCanonical('::0')", "false"), ("cidr('10.1.2.3/8').containsIP('10.200.0.1')", "true"),
       ("cidr('10.0.0.0/8').containsCIDR('10.0.0.0/7') || isCIDR('10.0.0.0/33')", "false"),
       ("string(cidr('10.1.2.3/12').masked())", "'10.0.0.0/12'"),
+      ("isIP('2001:+db8::-0') || isIP('::ffff:1.2.3.4') || isCIDR('10.0.0.0/08')", "false"),
       ("cidr('::/0').containsIP('fe80::1')", "true"),
       ("url('https://u:p@a.com:80/x y?k=1&k=%32#f').getEscapedPath()", "'/x%20y'"),
       ("url('https://a.com/?k=1&k=%32&j').getQuery()", "{'j': [''], 'k': ['1', '2']}"),

@@ -1,3 +1,4 @@
+import Documents
 import CEL
 
 extension ExpressionValue {
@@ -11,7 +12,7 @@ extension ExpressionValue {
     case .double(let number): return "\(number)d"
     case .string(let text): return "'\(text)'"
     case .bytes(let bytes): return "b\(bytes)"
-    case .timestamp(let moment): return moment.text
+    case .timestamp(let moment): return moment.nanoText
     case .duration(let nanoseconds): return "\(nanoseconds)ns"
     case .list(let list):
       let parts = ((try? list.elements()) ?? []).map(\.described)

@@ -346,4 +346,10 @@ struct AdmissionTests {
     #expect(IPAddress("2001:0db8:0:0:1:0:0:1")?.text == "2001:db8::1:0:0:1")
     #expect(IPAddress("1:0:3:4:5:6:7:8")?.text == "1:0:3:4:5:6:7:8")
   }
+
+  @Test("a group of an IPv6 address has no sign", arguments: ["2001:+db8::-0", "::+1", "::-0"])
+  func signedGroups(text: String) {
+    #expect(IPAddress(text) == nil)
+    #expect(IPRange(text + "/64") == nil)
+  }
 }

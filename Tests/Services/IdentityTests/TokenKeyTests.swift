@@ -42,7 +42,7 @@ struct TokenKeyTests {
           .joined()))
     let point = Bytes(information.suffix(64))
     func text(_ number: ArraySlice<UInt8>) -> String {
-      String(decoding: Base64URL.encode(Bytes(number)), as: UTF8.self)
+      String(decoding: Base64.urlEncoded(Bytes(number)), as: UTF8.self)
     }
     var members = [
       "kty": "EC", "crv": "P-256", "x": text(point[..<32]), "y": text(point[32...]),

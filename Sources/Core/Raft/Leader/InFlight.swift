@@ -1,3 +1,4 @@
+internal import DequeModule
 internal import Primitives
 
 /// A sliding window of unacknowledged batches of entries and their sizes, for flow control.
@@ -9,12 +10,11 @@ struct InFlight: Sendable {
     var bytes: Int
   }
 
-  private var batches: [Batch] = []
-  private var head = 0
+  private var batches: Deque<Batch> = []
   /// The total size of the batches.
   private(set) var bytes = 0
 
-  var count: Int { batches.count - head }
+  var count: Int { batches.count }
 
   /// Adds a batch that ends at `last`.
   mutating func add(through last: LogIndex, bytes: Int) {
@@ -24,25 +24,15 @@ struct InFlight: Sendable {
 
   /// Removes the batches that end at or before `index`.
   mutating func remove(through index: LogIndex) {
-    while head < batches.count, batches[head].last <= index { removeFirst() }
+    while let first = batches.first, first.last <= index { removeFirst() }
   }
 
   mutating func removeFirst() {
-    guard head < batches.count else { return }
-    bytes -= batches[head].bytes
-    head += 1
-    if head == batches.count {
-      batches.removeAll(keepingCapacity: true)
-      head = 0
-    } else if head >= 64, head * 2 >= batches.count {
-      batches.removeFirst(head)
-      head = 0
-    }
+    bytes -= batches.popFirst()?.bytes ?? 0
   }
 
   mutating func removeAll() {
     batches.removeAll(keepingCapacity: true)
-    head = 0
     bytes = 0
   }
 }

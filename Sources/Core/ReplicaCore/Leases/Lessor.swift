@@ -1,3 +1,4 @@
+internal import HeapModule
 internal import Environment
 internal import MVCC
 internal import Primitives
@@ -53,8 +54,8 @@ struct Lessor {
   let checkpointInterval: Duration
 
   private var leases: [LeaseID: Lease] = [:]
-  private var expiries = LeaseQueue()
-  private var checkpoints = LeaseQueue()
+  private var expiries = Heap<LeaseTimer>()
+  private var checkpoints = Heap<LeaseTimer>()
   /// The number of leases whose expiry is proposed but not yet applied.
   private var expiring = 0
   private var nextCheckpoints = MonotonicTime(nanoseconds: 0)
@@ -68,8 +69,8 @@ struct Lessor {
 
   /// When `takeDue` next has work to do, or nil if nothing is scheduled.
   var nextDeadline: MonotonicTime? {
-    let end = expiring < Self.maxExpiring ? expiries.first?.time : nil
-    guard let checkpoint = checkpoints.first.map({ max($0.time, nextCheckpoints) }) else {
+    let end = expiring < Self.maxExpiring ? expiries.min?.time : nil
+    guard let checkpoint = checkpoints.min.map({ max($0.time, nextCheckpoints) }) else {
       return end
     }
     return end.map { min($0, checkpoint) } ?? checkpoint
@@ -104,13 +105,13 @@ struct Lessor {
     // Rebuild a queue when its stale entries outnumber the valid ones.
     let most = 2 * leases.count + 1024
     if expiries.count > most {
-      expiries.removeAll()
-      for (id, lease) in leases where !lease.isExpiring { expiries.insert(lease.queuedFor, id) }
+      expiries = Heap()
+      for (id, lease) in leases where !lease.isExpiring { expiries.insert(LeaseTimer(time: lease.queuedFor, lease: id)) }
     }
     if checkpoints.count > most {
-      checkpoints.removeAll()
+      checkpoints = Heap()
       for (id, lease) in leases {
-        if let next = lease.nextCheckpoint { checkpoints.insert(next, id) }
+        if let next = lease.nextCheckpoint { checkpoints.insert(LeaseTimer(time: next, lease: id)) }
       }
     }
   }
@@ -151,8 +152,8 @@ struct Lessor {
   }
 
   /// The deadline of each lease, in no particular order.
-  var deadlines: [LeaseQueue.Entry] {
-    leases.map { LeaseQueue.Entry(time: $0.value.deadline, lease: $0.key) }
+  var deadlines: [LeaseTimer] {
+    leases.map { LeaseTimer(time: $0.value.deadline, lease: $0.key) }
   }
 
   /// Returns the expired leases, each only once, and the checkpoints to replicate, which are recorded as proposed.
@@ -166,10 +167,10 @@ struct Lessor {
   private mutating func takeExpired(now: MonotonicTime) -> [LeaseID] {
     var expired: [LeaseID] = []
     var examined = 0
-    while expiring < Self.maxExpiring, examined < Self.maxExamined, let first = expiries.first,
+    while expiring < Self.maxExpiring, examined < Self.maxExamined, let first = expiries.min,
       first.time <= now
     {
-      expiries.removeFirst()
+      expiries.removeMin()
       examined += 1
       guard var lease = leases[first.lease], lease.queuedFor == first.time, !lease.isExpiring
       else { continue }
@@ -190,10 +191,10 @@ struct Lessor {
     guard now >= nextCheckpoints else { return due }
     var examined = 0
     while due.count < Self.checkpointBatch, examined < Self.maxExamined,
-      let first = checkpoints.first,
+      let first = checkpoints.min,
       first.time <= now
     {
-      checkpoints.removeFirst()
+      checkpoints.removeMin()
       examined += 1
       guard var lease = leases[first.lease], lease.nextCheckpoint == first.time else { continue }
       let remaining = lease.remainingSeconds(at: now)
@@ -244,56 +245,21 @@ struct Lessor {
     let next = now + checkpointInterval
     guard now.later(bySeconds: lease.grantedSeconds) > next else { return }
     lease.nextCheckpoint = next
-    checkpoints.insert(next, id)
+    checkpoints.insert(LeaseTimer(time: next, lease: id))
   }
 
   private mutating func enqueue(_ id: LeaseID, _ lease: inout Lease) {
     lease.queuedFor = lease.deadline
-    expiries.insert(lease.queuedFor, id)
+    expiries.insert(LeaseTimer(time: lease.queuedFor, lease: id))
   }
 }
 
-/// A binary min-heap of leases by due time. Ties are broken by ID, so the order does not depend on insertion order.
-struct LeaseQueue {
-  struct Entry {
-    var time: MonotonicTime
-    var lease: LeaseID
+/// The time at which a lease is due. Ties are broken by ID, so the order does not depend on insertion order.
+struct LeaseTimer: Comparable {
+  var time: MonotonicTime
+  var lease: LeaseID
 
-    func isBefore(_ other: Entry) -> Bool {
-      time != other.time ? time < other.time : lease < other.lease
-    }
-  }
-
-  private var heap: [Entry] = []
-
-  var count: Int { heap.count }
-  var first: Entry? { heap.first }
-
-  mutating func removeAll() { heap.removeAll() }
-
-  mutating func insert(_ time: MonotonicTime, _ lease: LeaseID) {
-    heap.append(Entry(time: time, lease: lease))
-    var child = heap.count - 1
-    while child > 0 {
-      let parent = (child - 1) / 2
-      guard heap[child].isBefore(heap[parent]) else { return }
-      heap.swapAt(child, parent)
-      child = parent
-    }
-  }
-
-  mutating func removeFirst() {
-    heap.swapAt(0, heap.count - 1)
-    heap.removeLast()
-    var parent = 0
-    while true {
-      var least = parent
-      for child in [2 * parent + 1, 2 * parent + 2] where child < heap.count {
-        if heap[child].isBefore(heap[least]) { least = child }
-      }
-      if least == parent { return }
-      heap.swapAt(parent, least)
-      parent = least
-    }
+  static func < (left: Self, right: Self) -> Bool {
+    left.time != right.time ? left.time < right.time : left.lease < right.lease
   }
 }

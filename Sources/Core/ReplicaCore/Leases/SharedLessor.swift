@@ -56,7 +56,7 @@ public final class SharedLessor: Sendable {
 
   /// All leases in order of expiry, as etcd lists them. Cost: a sort, outside the lock.
   var byDeadline: [LeaseID] {
-    withClock { $0.deadlines }.sorted { $0.isBefore($1) }.map(\.lease)
+    withClock { $0.deadlines }.sorted().map(\.lease)
   }
 
   /// Runs `body` with the lessor under the lock.

@@ -1,3 +1,4 @@
+internal import Primitives
 public import Documents
 internal import Primitives
 

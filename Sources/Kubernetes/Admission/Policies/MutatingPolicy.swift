@@ -1,3 +1,4 @@
+internal import Primitives
 internal import APIMachinery
 internal import CEL
 internal import Documents

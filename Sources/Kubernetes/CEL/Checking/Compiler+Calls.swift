@@ -1,3 +1,5 @@
+internal import Documents
+
 extension Compiler {
   mutating func call(
     _ name: String, on target: Syntax?, _ arguments: [Syntax], at offset: Int
@@ -80,7 +82,7 @@ extension Compiler {
     if name == "duration", DurationText.nanoseconds(text) == nil {
       report("invalid duration argument", at: offset)
     }
-    if name == "timestamp", Timestamp(text) == nil {
+    if name == "timestamp", Timestamp(dateTime: text) == nil {
       report("invalid timestamp argument", at: offset)
     }
   }

@@ -1,3 +1,5 @@
+internal import Documents
+
 /// Equality and order of values.
 ///
 /// Source: https://github.com/google/cel-spec/blob/master/doc/langdef.md, "Equality" and "Ordering". Numbers compare by
@@ -133,10 +135,10 @@ extension ExtendedValue {
 
   func isEqual(to other: ExtendedValue) -> Bool {
     switch (self, other) {
-    case (.address(let left), .address(let right)): left == right
-    case (.range(let left), .range(let right)): left == right
+    case (.address(let left), .address(let right)): left.unmapped == right.unmapped
+    case (.range(let left), .range(let right)): left.unmapped == right.unmapped
     case (.url(let left), .url(let right)): left == right
-    case (.quantity(let left), .quantity(let right)): left.compare(to: right) == 0
+    case (.quantity(let left), .quantity(let right)): left.capped == right.capped
     case (.version(let left), .version(let right)): left.compare(to: right) == 0
     case (.format(let left), .format(let right)): left == right
     default: false

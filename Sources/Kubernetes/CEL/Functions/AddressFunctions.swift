@@ -1,3 +1,5 @@
+internal import Documents
+
 /// IP addresses and their ranges.
 ///
 /// Source: "Kubernetes IP address library" and "Kubernetes CIDR library" in
@@ -11,9 +13,11 @@ enum AddressFunctions {
     Function("ip.isCanonical(string) -> bool") { values, frame in
       .bool(try address(values, 0, &frame).text == values.string(0))
     },
-    Function("(net.IP).family() -> int") { values, _ in .int(try own(values).family) },
+    Function("(net.IP).family() -> int") { values, frame in
+      .int(try address(values, 0, &frame).isVersion6 ? 6 : 4)
+    },
     Function("(net.IP).isUnspecified() -> bool") { values, _ in
-      .bool(try own(values).isUnspecified)
+      .bool(try own(values).bits == 0)
     },
     Function("(net.IP).isLoopback() -> bool") { values, _ in .bool(try own(values).isLoopback) },
     Function("(net.IP).isLinkLocalMulticast() -> bool") { values, _ in
@@ -34,10 +38,11 @@ enum AddressFunctions {
       .extended(.address(try range(values, 0, &frame).address))
     },
     Function("(net.CIDR).masked() -> net.CIDR") { values, frame in
-      .extended(.range(try range(values, 0, &frame).masked))
+      let cidr = try range(values, 0, &frame).unmapped
+      return .extended(.range(IPRange(address: cidr.network, length: cidr.length)))
     },
     Function("(net.CIDR).prefixLength() -> int") { values, frame in
-      .int(Int64(try range(values, 0, &frame).prefixLength))
+      .int(Int64(try range(values, 0, &frame).length))
     },
   ]
 
@@ -51,19 +56,20 @@ enum AddressFunctions {
   private static func containsAddress(
     _ values: [ExpressionValue], _ frame: inout Frame
   ) throws -> ExpressionValue {
-    let range = try range(values, 0, &frame)
-    return .bool(range.contains(try address(values, 1, &frame)))
+    let range = try range(values, 0, &frame).unmapped
+    return .bool(range.contains(try address(values, 1, &frame).unmapped))
   }
 
   private static func containsRange(
     _ values: [ExpressionValue], _ frame: inout Frame
   ) throws -> ExpressionValue {
-    let range = try range(values, 0, &frame)
-    return .bool(range.contains(try self.range(values, 1, &frame)))
+    let outer = try range(values, 0, &frame).unmapped
+    let inner = try range(values, 1, &frame).unmapped
+    return .bool(outer.length <= inner.length && outer.contains(inner.address))
   }
 
   private static func own(_ values: [ExpressionValue]) throws -> IPAddress {
-    if case .address(let address) = try values.extended(0) { return address }
+    if case .address(let address) = try values.extended(0) { return address.unmapped }
     throw EvaluationError.noOverload
   }
 
@@ -74,7 +80,7 @@ enum AddressFunctions {
     if case .extended(.address(let address)) = values[index] { return address }
     let text = try values.string(index)
     try frame.traverse(text.utf8.count)
-    guard let address = IPAddress(text) else {
+    guard let address = IPAddress(strict: text) else {
       throw EvaluationError("IP Address \(quoted(text)) parse error during conversion from string")
     }
     return address
@@ -83,11 +89,11 @@ enum AddressFunctions {
   /// A range, or a text that is one.
   private static func range(
     _ values: [ExpressionValue], _ index: Int, _ frame: inout Frame
-  ) throws -> AddressRange {
+  ) throws -> IPRange {
     if case .extended(.range(let range)) = values[index] { return range }
     let text = try values.string(index)
     try frame.traverse(text.utf8.count)
-    guard let range = AddressRange(text) else {
+    guard let range = IPRange(strict: text) else {
       throw EvaluationError(
         "network address parse error during conversion from string: \(quoted(text))")
     }

@@ -1,3 +1,6 @@
+internal import Primitives
+internal import Documents
+
 /// Sizes, types, and conversions between them.
 ///
 /// Source: https://github.com/google/cel-spec/blob/master/doc/langdef.md, "List of Standard Definitions".
@@ -51,13 +54,13 @@ enum ConversionFunctions {
       Function("timestamp(string) -> timestamp") { values, frame in
         let text = try values.string(0)
         try frame.traverse(text.utf8.count)
-        guard let moment = Timestamp(text) else {
+        guard let moment = Timestamp(dateTime: text) else {
           throw conversion("string", "google.protobuf.Timestamp")
         }
         return .timestamp(moment)
       },
       Function("timestamp(int) -> timestamp") { values, _ in
-        guard let moment = Timestamp(seconds: try values.int(0)) else {
+        guard let moment = Timestamp(validating: try values.int(0)) else {
           throw EvaluationError("timestamp overflow: out of range")
         }
         return .timestamp(moment)
@@ -74,12 +77,12 @@ enum ConversionFunctions {
       Function("base64.encode(bytes) -> string") { values, frame in
         guard case .bytes(let bytes) = values[0] else { throw EvaluationError.noOverload }
         try frame.traverse(bytes.count)
-        return .string(Base64.encode(bytes))
+        return .string(Base64.encoded(bytes))
       },
       Function("base64.decode(string) -> bytes") { values, frame in
         let text = try values.string(0)
         try frame.traverse(text.utf8.count)
-        guard let bytes = Base64.decode(text) else { throw EvaluationError("illegal base64 data") }
+        guard let bytes = Base64.decodedWithOptionalPadding(text) else { throw EvaluationError("illegal base64 data") }
         return .bytes(bytes)
       },
     ]

@@ -36,7 +36,7 @@ struct Function: Sendable {
     let libraries: [[Function]] = [
       ConversionFunctions.all, TextFunctions.all, TimeFunctions.all, OptionalFunctions.all,
       ListFunctions.all, SetFunctions.all, MathFunctions.all, PatternFunctions.all,
-      AddressFunctions.all, URLFunctions.all, AmountFunctions.all, VersionFunctions.all,
+      AddressFunctions.all, URLFunctions.all, QuantityFunctions.all, VersionFunctions.all,
       FormatFunctions.all, PatchFunctions.all,
     ]
     return Dictionary(grouping: libraries.flatMap { $0 }, by: \.name)

@@ -1,3 +1,5 @@
+internal import Documents
+
 /// Parts of moments and of time spans.
 ///
 /// Source: https://github.com/google/cel-spec/blob/master/doc/langdef.md, "Timestamps and durations".
@@ -36,17 +38,17 @@ enum TimeFunctions {
     ]
 
   private static func part(
-    _ name: String, _ part: @escaping @Sendable (CivilTime) -> Int64
+    _ name: String, _ part: @escaping @Sendable (CivilTime) -> Int
   ) -> [Function] {
     [
       Function("(timestamp).\(name)() -> int") { values, _ in
-        .int(part(CivilTime(seconds: try moment(values).seconds)))
+        .int(Int64(part(CivilTime(seconds: try moment(values).seconds))))
       },
       Function("(timestamp).\(name)(string) -> int") { values, frame in
         let seconds = try moment(values).seconds
         try frame.charge(10)
         let offset = try TimeZone.offset(values.string(1), at: seconds, frame.zones)
-        return .int(part(CivilTime(seconds: seconds + offset)))
+        return .int(Int64(part(CivilTime(seconds: seconds + offset))))
       },
     ]
   }

@@ -1,3 +1,6 @@
+internal import Primitives
+internal import Documents
+
 /// A part of somebody's own tree of data, which expressions read where it is: nothing is copied.
 public protocol DataNode: Sendable {
   /// What it is. Cost: O(1).
@@ -74,7 +77,7 @@ extension ExpressionValue {
   ) throws(EvaluationError) -> ExpressionValue {
     switch type {
     case .timestamp:
-      guard let moment = Timestamp(text) ?? Timestamp(date: text) else {
+      guard let moment = Timestamp(dateTime: text) ?? Timestamp(date: text) else {
         throw EvaluationError("\(quoted(text)) is no date")
       }
       return .timestamp(moment)
@@ -84,7 +87,7 @@ extension ExpressionValue {
       }
       return .duration(nanoseconds)
     case .bytes:
-      guard let bytes = Base64.decode(text) else {
+      guard let bytes = Base64.decodedWithOptionalPadding(text) else {
         throw EvaluationError("\(quoted(text)) is no base64")
       }
       return .bytes(bytes)

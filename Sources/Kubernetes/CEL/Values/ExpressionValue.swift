@@ -1,3 +1,5 @@
+public import Documents
+
 /// What an expression works on, and what it gives.
 public enum ExpressionValue: Sendable {
   /// The value `null`.
@@ -84,11 +86,11 @@ public enum ExtendedValue: Sendable {
   /// An IP address.
   case address(IPAddress)
   /// A range of IP addresses.
-  case range(AddressRange)
+  case range(IPRange)
   /// A URL in its parts.
   case url(URLParts)
   /// An amount with a unit, such as `500m` or `2Gi`.
-  case quantity(Amount)
+  case quantity(Quantity)
   /// A semantic version.
   case version(SemanticVersion)
   /// A named format of texts.

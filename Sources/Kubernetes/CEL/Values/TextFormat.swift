@@ -1,3 +1,6 @@
+internal import Primitives
+internal import Documents
+
 /// A form of texts that Kubernetes has a name for.
 ///
 /// Source: "Kubernetes format library" in https://kubernetes.io/docs/reference/using-api/cel.
@@ -50,9 +53,9 @@ public struct TextFormat: Hashable, Sendable {
     case "qualifiedName": return checkQualifiedName(text)
     case "uri": return URLParts(text) == nil ? ["must be an absolute URL or an absolute path"] : []
     case "uuid": return Self.uuid?.matches(text) == true ? [] : ["does not match the UUID format"]
-    case "byte": return Base64.decode(text) == nil ? ["invalid base64"] : []
+    case "byte": return Base64.decodedWithOptionalPadding(text) == nil ? ["invalid base64"] : []
     case "date": return Timestamp(date: text) == nil ? ["invalid date"] : []
-    default: return Timestamp(text) == nil ? ["invalid datetime"] : []
+    default: return Timestamp(dateTime: text) == nil ? ["invalid datetime"] : []
     }
   }
 

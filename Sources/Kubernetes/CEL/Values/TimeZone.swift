@@ -1,3 +1,5 @@
+internal import Documents
+
 /// Gives the file of a time zone by its name in the IANA database, such as `Europe/Paris`; nil if there is none. Expressions
 /// read no files themselves.
 public typealias TimeZoneSource = @Sendable (_ name: String) -> [UInt8]?
@@ -91,11 +93,11 @@ private struct ZoneRule {
     var time: Int64 = 7200
 
     /// Seconds since 1970, on that clock.
-    func seconds(in year: Int64) -> Int64 {
-      let first = CivilTime.days(year: year, month: month, day: 1)
+    func seconds(in year: Int) -> Int64 {
+      let first = Int64(CivilTime.epochDay(year: year, month: Int(month), day: 1))
       let ahead = (weekday - (first + 4) % 7 + 14) % 7
       var day = ahead + (week - 1) * 7
-      if day >= CivilTime.daysInMonth(month, of: year) { day -= 7 }
+      if day >= CivilTime.daysInMonth(Int(month), of: year) { day -= 7 }
       return (first + day) * 86_400 + time
     }
   }

@@ -1,3 +1,5 @@
+internal import Documents
+
 /// Values as texts.
 enum ValueText {
   /// What `string()` makes of a scalar.
@@ -13,10 +15,10 @@ enum ValueText {
         throw EvaluationError("invalid UTF-8 in bytes, cannot convert to string")
       }
       return text
-    case .timestamp(let moment): return moment.text
+    case .timestamp(let moment): return moment.nanoText
     case .duration(let nanoseconds): return DurationText.text(nanoseconds)
     case .extended(.address(let address)): return address.text
-    case .extended(.range(let range)): return range.text
+    case .extended(.range(let range)): return "\(range.address.text)/\(range.length)"
     default: throw EvaluationError.noOverload
     }
   }

@@ -82,7 +82,7 @@ extension TextBuffer {
           return appendText(repaired.span, in: repaired.indices, before: next)
         }
         isChecked = true
-      } else if Self.isLineEnd(bytes, at: place) {
+      } else if JSONText.isLineSeparator(bytes, at: place) {
         appendLineEnd(bytes, at: place)
         place += 3
       } else {
@@ -148,23 +148,10 @@ extension TextBuffer {
 
   /// Whether a byte of ASCII is escaped.
   private static func isSpecial(_ byte: UInt8) -> Bool {
-    byte < 0x20 || byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "\\") || isMarkup(byte)
+    byte < 0x20 || byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "\\") || JSONText.isMarkup(byte)
   }
 
-  /// Whether a byte is escaped though JSON would not ask for it.
-  @inline(__always)
-  public static func isMarkup(_ byte: UInt8) -> Bool {
-    byte == UInt8(ascii: "<") || byte == UInt8(ascii: ">") || byte == UInt8(ascii: "&")
-  }
-
-  /// Whether the character at a place is U+2028 or U+2029, which end a line in JavaScript, and are escaped as well.
-  @inline(__always)
-  public static func isLineEnd(_ bytes: Span<UInt8>, at place: Int) -> Bool {
-    bytes[place] == 0xe2 && place + 2 < bytes.count && bytes[place + 1] == 0x80
-      && bytes[place + 2] | 1 == 0xa9
-  }
-
-  /// Appends that character in its escaped form.
+  /// Appends the escape sequence of the U+2028 or U+2029 at an index.
   public mutating func appendLineEnd(_ bytes: Span<UInt8>, at place: Int) {
     append("\\u202")
     append(bytes[place + 2] - 0x70)
@@ -189,38 +176,17 @@ extension TextBuffer {
   /// Appends a moment, with its quotes.
   /// - Returns: whether it is one that RFC 3339 can write, and not Go's zero time, which means that there is none.
   public mutating func appendTime(seconds: Int64, nanoseconds: UInt64, isMicro: Bool) -> Bool {
-    let range = ProtobufTimestamp.range
+    let range = Timestamp.range
     guard range.contains(seconds), nanoseconds < 1_000_000_000,
       seconds > range.lowerBound || nanoseconds > 0
     else { return false }
-    let (days, rest) = Int(seconds).quotientAndRemainder(dividingBy: 86_400)
-    let date = Timestamp.date(rest < 0 ? days - 1 : days)
-    let second = rest < 0 ? rest + 86_400 : rest
+    let time = CivilTime(seconds: seconds)
     unsafe withRoom(for: 32) { text in
-      func write(_ number: Int, at place: Int, _ next: UInt8) {
-        let number = UInt8(truncatingIfNeeded: number)
-        unsafe text[place] = number / 10 + 0x30
-        unsafe text[place + 1] = number % 10 + 0x30
-        unsafe text[place + 2] = next
-      }
+      let microseconds = isMicro ? Int(nanoseconds / 1000) : nil
+      let count = unsafe time.write(microseconds: microseconds, to: text + 1)
       unsafe text[0] = UInt8(ascii: "\"")
-      write(date.year / 100, at: 1, 0)
-      write(date.year % 100, at: 3, UInt8(ascii: "-"))
-      write(date.month, at: 6, UInt8(ascii: "-"))
-      write(date.day, at: 9, UInt8(ascii: "T"))
-      write(second / 3600, at: 12, UInt8(ascii: ":"))
-      write(second / 60 % 60, at: 15, UInt8(ascii: ":"))
-      write(second % 60, at: 18, isMicro ? UInt8(ascii: ".") : UInt8(ascii: "Z"))
-      var count = 21
-      if isMicro {
-        let microseconds = Int(nanoseconds / 1000)
-        write(microseconds / 10_000, at: 21, 0)
-        write(microseconds / 100 % 100, at: 23, 0)
-        write(microseconds % 100, at: 25, UInt8(ascii: "Z"))
-        count = 28
-      }
-      unsafe text[count] = UInt8(ascii: "\"")
-      return count + 1
+      unsafe text[count + 1] = UInt8(ascii: "\"")
+      return count + 2
     }
     return true
   }
@@ -228,30 +194,9 @@ extension TextBuffer {
   /// Appends bytes as base64 (RFC 4648, section 4), with quotes.
   public mutating func appendBase64(_ bytes: Span<UInt8>, in range: Range<Int>) {
     append(UInt8(ascii: "\""))
-    var place = range.lowerBound
-    while place < range.upperBound {
-      let count = min(3, range.upperBound - place)
-      var group = UInt32(bytes[place]) << 16
-      if count > 1 { group |= UInt32(bytes[place + 1]) << 8 }
-      if count > 2 { group |= UInt32(bytes[place + 2]) }
-      append(Self.base64Digit(group >> 18))
-      append(Self.base64Digit(group >> 12 & 63))
-      append(count > 1 ? Self.base64Digit(group >> 6 & 63) : UInt8(ascii: "="))
-      append(count > 2 ? Self.base64Digit(group & 63) : UInt8(ascii: "="))
-      place += 3
+    unsafe withRoom(for: Base64.encodedCount(range.count)) {
+      unsafe Base64.encode(bytes.extracting(range), to: $0)
     }
     append(UInt8(ascii: "\""))
-  }
-
-  @inline(__always)
-  private static func base64Digit(_ number: UInt32) -> UInt8 {
-    let number = UInt8(truncatingIfNeeded: number)
-    return switch number {
-    case ..<26: number + 0x41
-    case ..<52: number + 0x47
-    case ..<62: number - 4
-    case 62: UInt8(ascii: "+")
-    default: UInt8(ascii: "/")
-    }
   }
 }

@@ -12,10 +12,20 @@ public struct Quantity: Hashable, Sendable {
   /// How it was written.
   private(set) var format: Format
 
-  /// A whole amount.
-  public init(_ count: Int) {
-    billionths = Int128(count) * 1_000_000_000
+  /// 2⁶³ − 1 in billionths. Kubernetes caps quantities with a binary suffix at this value.
+  public static let billionthsMax = Int128(Int64.max) * 1_000_000_000
+
+  public init(billionths: Int128) {
+    self.billionths = billionths
     format = .decimal
+  }
+
+  public init(_ count: Int) { self.init(billionths: Int128(count) * 1_000_000_000) }
+
+  /// Parses a quantity with any number of digits. A magnitude above `billionthsMax` stays above it, but is not exact.
+  public init?(saturating text: String) {
+    guard let billionths = QuantityText(text)?.saturatedBillionths(of: text) else { return nil }
+    self.init(billionths: billionths)
   }
 
   /// Reads an amount; nil if the text is none, or too large to be held.

@@ -116,9 +116,6 @@ struct QuantityText {
 
   // MARK: Meaning
 
-  /// The API holds no larger amount that has a binary suffix.
-  private static let binaryMost = Int128(Int64.max) * 1_000_000_000
-
   /// The amount, rounded up in its magnitude; nil if it is too large to be held.
   var billionths: Int128? {
     if isTooLong { return nil }
@@ -144,8 +141,33 @@ struct QuantityText {
       guard zeros <= 38 else { return nil }
       (amount, overflows) = amount.multipliedReportingOverflow(by: Self.ten(to: zeros))
     }
-    if power > 0 { return overflows ? Self.binaryMost : min(amount, Self.binaryMost) }
+    if power > 0 { return overflows ? Quantity.billionthsMax : min(amount, Quantity.billionthsMax) }
     return overflows ? nil : amount
+  }
+
+  /// Returns the value in billionths, rounded away from zero, for any number of digits. The result is inexact only if its
+  /// magnitude exceeds `Quantity.billionthsMax`. Returns nil if the exponent does not fit in 16 bits.
+  /// - Parameter text: the string that was parsed.
+  func saturatedBillionths(of text: String) -> Int128? {
+    guard Int16(exactly: exponent) != nil else { return nil }
+    // Signs and the decimal point precede the digits in ASCII, and suffixes follow them.
+    let digits = text.utf8.prefix { $0 <= 0x39 }.filter { $0 >= 0x30 }.drop { $0 == 0x30 }
+    // 20 digits leave room for a binary suffix: 10^20 × 2^60 has 127 bits.
+    let leading = digits.prefix(power == 0 ? 38 : 20)
+    var isInexact = digits.dropFirst(leading.count).contains { $0 != 0x30 }
+    var zeros = exponent - decimals + 9 + digits.count - leading.count
+    var result = leading.reduce(Int128(0)) { $0 * 10 + Int128($1 & 15) } << Int128(power)
+    while zeros < 0, result > 0 {
+      isInexact = isInexact || result % 10 != 0
+      result /= 10
+      zeros += 1
+    }
+    while zeros > 0, result > 0, result <= Quantity.billionthsMax {
+      result *= 10
+      zeros -= 1
+    }
+    if isInexact { result += 1 }
+    return isNegative ? -result : result
   }
 
   /// - Parameter power: at most 38.

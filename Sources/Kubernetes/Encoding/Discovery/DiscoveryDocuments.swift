@@ -1,3 +1,4 @@
+internal import Certificates
 internal import APIMachinery
 internal import Documents
 internal import Primitives
@@ -87,7 +88,7 @@ struct DiscoveryDocuments {
   private static func storageVersion(_ resource: ServedResource) -> OrderedValue? {
     guard let type = resource.type, resource.name == type.plural else { return nil }
     let version = (type.storageVersion.contains("/") ? "" : "/") + type.storageVersion
-    let hash = SHA256.hash(Bytes("\(version)/\(type.kind)".utf8))
+    let hash = sha256(Bytes("\(version)/\(type.kind)".utf8))
     return .scalar(.string(Base64.encoded(Bytes(hash.prefix(8)))))
   }
 

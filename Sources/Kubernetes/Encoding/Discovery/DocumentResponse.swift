@@ -1,3 +1,4 @@
+internal import Certificates
 public import Primitives
 
 /// A document about the API itself, ready to be sent.
@@ -20,7 +21,7 @@ public struct DocumentResponse: Hashable, Sendable {
   /// A text that stands for a document.
   static func hash(_ body: Bytes) -> String {
     let digits = Bytes("0123456789ABCDEF".utf8)
-    let text = SHA256.hash(body).flatMap { [digits[Int($0 >> 4)], digits[Int($0 & 15)]] }
+    let text = sha256(body).flatMap { [digits[Int($0 >> 4)], digits[Int($0 & 15)]] }
     return String(decoding: text, as: UTF8.self)
   }
 

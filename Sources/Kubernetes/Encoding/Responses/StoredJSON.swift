@@ -28,12 +28,12 @@ enum StoredJSON {
     guard hasMarkup else { return output.append(bytes.span.extracting(range)) }
     var place = range.lowerBound
     while place < range.upperBound {
-      if TextBuffer.isLineEnd(bytes.span, at: place) {
+      if JSONText.isLineSeparator(bytes.span, at: place) {
         output.appendLineEnd(bytes.span, at: place)
         place += 3
         continue
       }
-      if TextBuffer.isMarkup(bytes[place]) {
+      if JSONText.isMarkup(bytes[place]) {
         output.appendEscape(bytes[place])
       } else {
         output.append(bytes[place])

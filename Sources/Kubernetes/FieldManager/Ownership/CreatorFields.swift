@@ -237,7 +237,7 @@ public struct CreatorFields: ~Copyable {
       switch object[labels[index].key] {
       case .integer(let number)?: text.append(number: number)
       case .string(let key)?
-      where key.utf8.allSatisfy({ Self.isPlain($0) && !TextBuffer.isMarkup($0) }):
+      where key.utf8.allSatisfy({ Self.isPlain($0) && !JSONText.isMarkup($0) }):
         text.append("\\\"")
         append(key)
         text.append("\\\"")

@@ -127,7 +127,7 @@ struct PodStrategy: ResourceStrategy {
       let granted = pod.number("metadata", "deletionGracePeriodSeconds")
       if granted == 0 { return pod }
       guard let asked, asked < granted, let seconds = Timestamp.seconds(end) else { return nil }
-      let times = ProtobufTimestamp.range
+      let times = Timestamp.range
       // An end that is the last moment there is says nothing of the beginning.
       let isKnown = times.lowerBound..<times.upperBound ~= seconds
       return pod.withMetadata {

@@ -31,7 +31,7 @@ public struct DeletionContext: Sendable {
 
   /// Returns a future timestamp, capped at the end of the year 9999.
   func time(after seconds: Int64) -> Value {
-    .string(Timestamp.text(now + min(seconds, ProtobufTimestamp.range.upperBound - now)))
+    .string(Timestamp.text(now + min(seconds, Timestamp.range.upperBound - now)))
   }
 
   func withFinalizers(_ object: Value) -> Value {

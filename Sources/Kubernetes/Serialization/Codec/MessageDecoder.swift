@@ -240,13 +240,13 @@ struct MessageDecoder {
     let parts = try scalars(range)
     let seconds = Int64(bitPattern: parts.numbers.0 ?? 0)
     let nanoseconds = Int32(truncatingIfNeeded: parts.numbers.1 ?? 0)
-    guard ProtobufTimestamp.range.contains(seconds), (0..<1_000_000_000).contains(nanoseconds)
+    guard Timestamp.range.contains(seconds), (0..<1_000_000_000).contains(nanoseconds)
     else {
       report("is no time that RFC 3339 can write: \(seconds) s and \(nanoseconds) ns since 1970")
       return nil
     }
-    if seconds == ProtobufTimestamp.range.lowerBound, nanoseconds == 0 { return nil }
-    let stamp = ProtobufTimestamp(seconds: seconds, nanoseconds: nanoseconds)
+    if seconds == Timestamp.range.lowerBound, nanoseconds == 0 { return nil }
+    let stamp = Timestamp(seconds: seconds, nanoseconds: nanoseconds)
     return .string(isMicro ? stamp.microText : stamp.text)
   }
 

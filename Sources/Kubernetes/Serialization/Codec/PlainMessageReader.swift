@@ -210,10 +210,10 @@ struct PlainMessageReader {
       if range.isEmpty { return nil }
       let parts = try readSmall(range)
       let seconds = Int64(bitPattern: parts.first)
-      guard ProtobufTimestamp.range.contains(seconds), parts.second < 1_000_000_000,
-        seconds > ProtobufTimestamp.range.lowerBound
+      guard Timestamp.range.contains(seconds), parts.second < 1_000_000_000,
+        seconds > Timestamp.range.lowerBound
       else { throw Peculiarity() }
-      let stamp = ProtobufTimestamp(seconds: seconds, nanoseconds: Int32(parts.second))
+      let stamp = Timestamp(seconds: seconds, nanoseconds: Int32(parts.second))
       return .string(form.kind == .microTime ? stamp.microText : stamp.text)
     case .any:
       let content = Bytes(bytes[try readSmall(range, content: 1).content])

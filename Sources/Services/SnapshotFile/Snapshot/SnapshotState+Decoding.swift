@@ -30,9 +30,9 @@ extension SnapshotState {
       guard let revision = decodeRevision(value[...]) else { throw damaged("meta", name) }
       compacted = max(compacted, revision.main)
     case "confState":
-      guard let json = EtcdJSON.parse(value) else { throw damaged("meta", name) }
-      voters = try members(json["voters"], name)
-      learners = try members(json["learners"], name)
+      guard let json = RawJSON(value, depthMax: 16) else { throw damaged("meta", name) }
+      voters = try members(json.members?["voters"], name)
+      learners = try members(json.members?["learners"], name)
     default: break
     }
   }
@@ -48,11 +48,11 @@ extension SnapshotState {
   }
 
   private func members(
-    _ list: EtcdJSON.Value?, _ name: String
+    _ list: RawJSON?, _ name: String
   ) throws(SnapshotError) -> [MemberID] {
     var members: [MemberID] = []
     for element in list?.elements ?? [] {
-      guard let number = element.unsigned else { throw damaged("meta", name) }
+      guard let number = UInt64(element.literal) else { throw damaged("meta", name) }
       members.append(MemberID(number))
     }
     return members
@@ -62,14 +62,14 @@ extension SnapshotState {
 extension SnapshotMember {
   fileprivate init(key: Bytes, json: Bytes) throws(SnapshotError) {
     let id = try memberID(key)
-    guard let value = EtcdJSON.parse(json), case .object = value else {
+    guard let value = RawJSON(json, depthMax: 16)?.members else {
       throw damaged("members", id.description)
     }
     self.init(
-      id: id, name: value["name"]?.text ?? "",
-      peerURLs: (value["peerURLs"]?.elements ?? []).compactMap(\.text),
-      clientURLs: (value["clientURLs"]?.elements ?? []).compactMap(\.text),
-      isLearner: value["isLearner"]?.isTrue ?? false)
+      id: id, name: value["name"]?.string ?? "",
+      peerURLs: (value["peerURLs"]?.elements ?? []).compactMap(\.string),
+      clientURLs: (value["clientURLs"]?.elements ?? []).compactMap(\.string),
+      isLearner: value["isLearner"]?.literal == "true")
   }
 }
 

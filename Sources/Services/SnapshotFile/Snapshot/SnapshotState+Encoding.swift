@@ -135,10 +135,14 @@ extension SnapshotAlarm {
 
 extension SnapshotMember {
   var json: String {
-    var json = "{\"id\":\(id.rawValue),\"peerURLs\":\(EtcdJSON.array(peerURLs))"
+    var json = "{\"id\":\(id.rawValue),\"peerURLs\":\(jsonArray(peerURLs))"
     if isLearner { json += ",\"isLearner\":true" }
     if !name.isEmpty { json += ",\"name\":\(JSONText.quoted(name))" }
-    if !clientURLs.isEmpty { json += ",\"clientURLs\":\(EtcdJSON.array(clientURLs))" }
+    if !clientURLs.isEmpty { json += ",\"clientURLs\":\(jsonArray(clientURLs))" }
     return json + "}"
   }
+}
+
+private func jsonArray(_ strings: [String]) -> String {
+  "[" + strings.map { JSONText.quoted($0) }.joined(separator: ",") + "]"
 }

@@ -1,41 +1,37 @@
-public import Primitives
-
-/// Finds out whether bytes are JSON, and where its parts lie, without reading them as values.
+/// Validates JSON (RFC 8259) and locates its values, without decoding them.
 public struct JSONScanner {
   private let bytes: Bytes
-  /// What comes next.
+  /// The offset of the next unread byte.
   public private(set) var place: Int
   private let end: Int
-  /// Whether there has been no space between the parts.
+  /// Whether no whitespace was found between tokens.
   public private(set) var isCompact = true
-  /// Whether a text has something that Go's encoder would have escaped.
+  /// Whether a string contains a character that Go's encoder would have escaped for HTML.
   public private(set) var hasMarkup = false
-  /// Whether a text goes beyond ASCII.
+  /// Whether a string contains non-ASCII bytes.
   public private(set) var hasUnicode = false
   private var depth = 0
+  private let depthMax: Int
 
-  private static let depthMax = 100
-
-  /// Reads a part of `bytes`.
-  public init(_ bytes: Bytes, in range: Range<Int>) {
+  public init(_ bytes: Bytes, in range: Range<Int>, depthMax: Int = 100) {
     self.bytes = bytes
+    self.depthMax = depthMax
     place = range.lowerBound
     end = range.upperBound
   }
 
-  /// Whether everything has been read, but for space.
+  /// Returns whether only whitespace remains.
   public mutating func isAtEnd() -> Bool {
     _ = next()
     return place == end
   }
 
-  /// Passes one value.
-  /// - Returns: whether it is one.
+  /// Skips one value. Returns false if it is invalid.
   public mutating func skipValue() -> Bool {
     switch next() {
     case UInt8(ascii: "{"): skipMembers { scanner, _ in scanner.skipValue() }
-    case UInt8(ascii: "["): skipElements()
-    case UInt8(ascii: "\""): skipText()
+    case UInt8(ascii: "["): skipElements { $0.skipValue() }
+    case UInt8(ascii: "\""): skipString()
     case UInt8(ascii: "t"): skip("true")
     case UInt8(ascii: "f"): skip("false")
     case UInt8(ascii: "n"): skip("null")
@@ -43,11 +39,10 @@ public struct JSONScanner {
     }
   }
 
-  /// Passes an object.
-  /// - Parameter value: passes the value of a member, whose name it gets without its quotes.
-  /// - Returns: whether it is an object.
+  /// Skips an object. Returns false if it is invalid.
+  /// - Parameter value: must skip the value of a member. It receives the range of the name, without the quotes.
   public mutating func skipMembers(_ value: (inout JSONScanner, Range<Int>) -> Bool) -> Bool {
-    guard next() == UInt8(ascii: "{"), depth < Self.depthMax else { return false }
+    guard next() == UInt8(ascii: "{"), depth < depthMax else { return false }
     depth += 1
     defer { depth -= 1 }
     place += 1
@@ -57,7 +52,7 @@ public struct JSONScanner {
     }
     while next() == UInt8(ascii: "\"") {
       let start = place
-      guard skipText() else { return false }
+      guard skipString() else { return false }
       let name = start + 1..<place - 1
       guard next() == UInt8(ascii: ":") else { return false }
       place += 1
@@ -71,8 +66,10 @@ public struct JSONScanner {
     return false
   }
 
-  private mutating func skipElements() -> Bool {
-    guard depth < Self.depthMax else { return false }
+  /// Skips an array. Returns false if it is invalid.
+  /// - Parameter element: must skip one element.
+  mutating func skipElements(_ element: (inout JSONScanner) -> Bool) -> Bool {
+    guard next() == UInt8(ascii: "["), depth < depthMax else { return false }
     depth += 1
     defer { depth -= 1 }
     place += 1
@@ -80,7 +77,7 @@ public struct JSONScanner {
       place += 1
       return true
     }
-    while skipValue() {
+    while element(&self) {
       let mark = next()
       place += 1
       if mark == UInt8(ascii: "]") { return true }
@@ -89,8 +86,8 @@ public struct JSONScanner {
     return false
   }
 
-  /// The next byte that is no space; zero at the end.
-  private mutating func next() -> UInt8 {
+  /// Skips whitespace and returns the next byte, or 0 at the end.
+  mutating func next() -> UInt8 {
     while place < end {
       let byte = bytes[place]
       guard byte == 0x20 || (0x09...0x0d).contains(byte) else { return byte }
@@ -100,7 +97,7 @@ public struct JSONScanner {
     return 0
   }
 
-  private mutating func skipText() -> Bool {
+  private mutating func skipString() -> Bool {
     place += 1
     while place < end {
       let byte = bytes[place]
@@ -110,9 +107,9 @@ public struct JSONScanner {
       if byte == UInt8(ascii: "\\"), !skipEscape() { return false }
       if byte >= 0x80 {
         hasUnicode = true
-        if TextBuffer.isLineEnd(bytes.span, at: place - 1) { hasMarkup = true }
+        if JSONText.isLineSeparator(bytes.span, at: place - 1) { hasMarkup = true }
       }
-      if TextBuffer.isMarkup(byte) { hasMarkup = true }
+      if JSONText.isMarkup(byte) { hasMarkup = true }
     }
     return false
   }

@@ -46,6 +46,9 @@ public struct IPAddress: Hashable, Sendable {
     return text(0..<longest.lowerBound) + "::" + text(longest.upperBound..<8)
   }
 
+  public var isLoopback: Bool { isVersion6 ? bits == 1 : bits >> 24 == 127 }
+  public var isLinkLocalUnicast: Bool { isVersion6 ? bits >> 118 == 0x3fa : bits >> 16 == 0xa9fe }
+
   private static func version4(_ text: Substring) -> UInt128? {
     let parts = text.split(separator: ".", omittingEmptySubsequences: false)
     guard parts.count == 4 else { return nil }
@@ -70,7 +73,9 @@ public struct IPAddress: Hashable, Sendable {
       for (place, part) in parts.enumerated() {
         if index == halves.count - 1, place == parts.count - 1, let last = version4(part) {
           own += [last >> 16, last & 0xffff]
-        } else if (1...4).contains(part.utf8.count), let group = UInt16(part, radix: 16) {
+        } else if (1...4).contains(part.utf8.count), part.first != "+", part.first != "-",
+          let group = UInt16(part, radix: 16)
+        {
           own.append(UInt128(group))
         } else {
           return nil
@@ -93,6 +98,11 @@ public struct IPRange: Hashable, Sendable {
   /// The length of the common part, in bits.
   public var length: Int
 
+  public init(address: IPAddress, length: Int) {
+    self.address = address
+    self.length = length
+  }
+
   /// Reads CIDR notation; nil if it is none.
   public init?(_ text: String) {
     let parts = text.split(separator: "/", omittingEmptySubsequences: false)
@@ -100,23 +110,26 @@ public struct IPRange: Hashable, Sendable {
       !parts[1].isEmpty, parts[1].utf8.allSatisfy({ (0x30...0x39).contains($0) }),
       let length = Int(parts[1]), length <= address.bitCount
     else { return nil }
-    self.address = address
-    self.length = length
+    self.init(address: address, length: length)
   }
 
-  /// Whether the address has bits beyond the common part.
-  public var hasHostBits: Bool {
-    let rest = address.bitCount - length
-    return rest == 128 ? address.bits != 0 : address.bits & ((1 << UInt128(rest)) - 1) != 0
+  /// The first address of the range.
+  public var network: IPAddress {
+    let hostBits = address.bitCount - length
+    return IPAddress(bits: (address.bits >> hostBits) << hostBits, isVersion6: address.isVersion6)
   }
 
-  /// Whether all addresses of another range are in this one, and this one has more.
+  /// Whether the address has bits set after the prefix.
+  public var hasHostBits: Bool { address != network }
+
+  public func contains(_ other: IPAddress) -> Bool {
+    other.isVersion6 == address.isVersion6
+      && IPRange(address: other, length: length).network == network
+  }
+
+  /// Returns whether `other` is a proper subrange of this range.
   public func isLarger(than other: IPRange) -> Bool {
-    guard address.isVersion6 == other.address.isVersion6, length < other.length else {
-      return false
-    }
-    let rest = UInt128(address.bitCount - length)
-    return rest == 128 || address.bits >> rest == other.address.bits >> rest
+    length < other.length && contains(other.address)
   }
 }
 
@@ -132,22 +145,14 @@ public enum IPAddressText {
 
   /// Why an address cannot be that of an endpoint outside of its own machine; nil if it can.
   public static func endpointMessage(_ address: IPAddress) -> String? {
-    let bits = address.bits
-    if address.isVersion6 {
-      if bits == 0 { return "may not be unspecified (::)" }
-      if bits == 1 { return "may not be in the loopback range (127.0.0.0/8, ::1/128)" }
-      if bits >> 118 == 0x3fa {
-        return "may not be in the link-local range (169.254.0.0/16, fe80::/10)"
-      }
-      if bits >> 112 == 0xff02 { return "may not be in the link-local multicast range (ff02::/16)" }
-      return nil
+    if address.bits == 0 { return "may not be unspecified (\(address.text))" }
+    if address.isLoopback { return "may not be in the loopback range (127.0.0.0/8, ::1/128)" }
+    if address.isLinkLocalUnicast {
+      return "may not be in the link-local range (169.254.0.0/16, fe80::/10)"
     }
-    switch (bits >> 24, bits >> 16, bits >> 8) {
-    case _ where bits == 0: return "may not be unspecified (0.0.0.0)"
-    case (127, _, _): return "may not be in the loopback range (127.0.0.0/8, ::1/128)"
-    case (_, 0xa9fe, _): return "may not be in the link-local range (169.254.0.0/16, fe80::/10)"
-    case (_, _, 0xe00000): return "may not be in the link-local multicast range (224.0.0.0/24)"
-    default: return nil
-    }
+    guard address.isVersion6 ? address.bits >> 112 == 0xff02 : address.bits >> 8 == 0xe00000
+    else { return nil }
+    let range = address.isVersion6 ? "ff02::/16" : "224.0.0.0/24"
+    return "may not be in the link-local multicast range (\(range))"
   }
 }

@@ -1,63 +1,67 @@
+internal import Documents
+
 /// Amounts with units.
 ///
 /// Source: "Kubernetes quantity library" in https://kubernetes.io/docs/reference/using-api/cel.
-enum AmountFunctions {
+enum QuantityFunctions {
   static let all: [Function] = reading + arithmetic + comparisons
 
   private static let reading: [Function] = [
     Function("quantity(string) -> kubernetes.Quantity") { values, frame in
       let text = try values.string(0)
       try frame.traverse(text.utf8.count)
-      guard let amount = Amount(text) else {
+      guard let parsed = Quantity(saturating: text) else {
         throw EvaluationError("quantities must match the regular expression: \(quoted(text))")
       }
-      return .extended(.quantity(amount))
+      return .extended(.quantity(parsed))
     },
     Function("isQuantity(string) -> bool") { values, frame in
       let text = try values.string(0)
       try frame.traverse(text.utf8.count)
-      return .bool(Amount(text) != nil)
+      return .bool(Quantity(saturating: text) != nil)
     },
-    Function("sign(kubernetes.Quantity) -> int") { values, _ in .int(try amount(values, 0).sign) },
+    Function("sign(kubernetes.Quantity) -> int") { values, _ in .int(try Int64(quantity(values, 0).capped.signum())) },
     Function("(kubernetes.Quantity).sign() -> int") { values, _ in
-      .int(try amount(values, 0).sign)
+      .int(try Int64(quantity(values, 0).capped.signum()))
     },
     Function("(kubernetes.Quantity).isInteger() -> bool") { values, _ in
-      .bool(try amount(values, 0).whole != nil)
+      .bool(try quantity(values, 0).integer != nil)
     },
     Function("(kubernetes.Quantity).asInteger() -> int") { values, _ in
-      guard let whole = try amount(values, 0).whole else {
+      guard let integer = try quantity(values, 0).integer else {
         throw EvaluationError("cannot convert value to integer")
       }
-      return .int(whole)
+      return .int(integer)
     },
     Function("(kubernetes.Quantity).asApproximateFloat() -> double") { values, _ in
-      .double(try amount(values, 0).approximate)
+      .double(try Double(quantity(values, 0).capped) / 1e9)
     },
   ]
 
-  private static let arithmetic: [Function] = [
-    Function("(kubernetes.Quantity).add(kubernetes.Quantity) -> kubernetes.Quantity") { values, _ in
-      .extended(.quantity(try amount(values, 0).adding(amount(values, 1))))
-    },
-    Function("(kubernetes.Quantity).add(int) -> kubernetes.Quantity") { values, _ in
-      .extended(.quantity(try amount(values, 0).adding(values.int(1))))
-    },
-    Function("(kubernetes.Quantity).sub(kubernetes.Quantity) -> kubernetes.Quantity") { values, _ in
-      .extended(.quantity(try amount(values, 0).subtracting(amount(values, 1))))
-    },
-    Function("(kubernetes.Quantity).sub(int) -> kubernetes.Quantity") { values, _ in
-      .extended(.quantity(try amount(values, 0).subtracting(values.int(1))))
-    },
-  ]
+  private static let arithmetic: [Function] = ["kubernetes.Quantity", "int"].flatMap { type in
+    [
+      Function("(kubernetes.Quantity).add(\(type)) -> kubernetes.Quantity") { values, _ in
+        .extended(.quantity(Quantity(billionths: try operand(values, 0) + operand(values, 1))))
+      },
+      Function("(kubernetes.Quantity).sub(\(type)) -> kubernetes.Quantity") { values, _ in
+        .extended(.quantity(Quantity(billionths: try operand(values, 0) - operand(values, 1))))
+      },
+    ]
+  }
 
   private static let comparisons: [Function] = Function.comparisons("kubernetes.Quantity") {
     values, _ in
-    try amount(values, 0).compare(to: amount(values, 1))
+    Int(try (quantity(values, 0).capped - quantity(values, 1).capped).signum())
   }
 
-  private static func amount(_ values: [ExpressionValue], _ index: Int) throws -> Amount {
-    if case .quantity(let amount) = try values.extended(index) { return amount }
+  /// Returns a quantity or integer argument in billionths.
+  private static func operand(_ values: [ExpressionValue], _ index: Int) throws -> Int128 {
+    if index == 1, case .int(let number) = values[index] { return Int128(number) * 1_000_000_000 }
+    return try quantity(values, index).capped
+  }
+
+  private static func quantity(_ values: [ExpressionValue], _ index: Int) throws -> Quantity {
+    if case .quantity(let quantity) = try values.extended(index) { return quantity }
     throw EvaluationError.noOverload
   }
 }

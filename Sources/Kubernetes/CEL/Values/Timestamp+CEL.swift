@@ -1,0 +1,46 @@
+internal import Documents
+
+extension Timestamp {
+  /// Go's zero time: the start of the year 1.
+  static let zero = Timestamp(seconds: range.lowerBound, nanoseconds: 0)
+
+  /// Parses RFC 3339. Unlike in API objects, a space may replace the `T`, and the offset is at most 23:59.
+  init?(dateTime text: String) {
+    var bytes = Array(text.utf8)
+    guard bytes.count >= 20, !bytes.suffix(5).starts(with: "24:".utf8),
+      !bytes.suffix(3).starts(with: ":60".utf8)
+    else { return nil }
+    if bytes[10] == UInt8(ascii: " ") { bytes[10] = UInt8(ascii: "T") }
+    self.init(String(decoding: bytes, as: UTF8.self))
+  }
+
+  /// Parses a date: `2006-01-02`.
+  init?(date text: String) { self.init(text + "T00:00:00Z") }
+
+  /// Returns nil for a time outside the years 1 to 9999.
+  init?(validating seconds: Int64, nanoseconds: Int32 = 0) {
+    guard Self.range.contains(seconds) else { return nil }
+    self.init(seconds: seconds, nanoseconds: nanoseconds)
+  }
+
+  /// - Parameter duration: in nanoseconds.
+  func adding(_ duration: Int64) throws(EvaluationError) -> Timestamp {
+    let sum = Int64(nanoseconds) + duration % 1_000_000_000
+    let carry: Int64 = sum < 0 ? -1 : sum >= 1_000_000_000 ? 1 : 0
+    guard
+      let result = Timestamp(
+        validating: seconds + duration / 1_000_000_000 + carry,
+        nanoseconds: Int32(sum - carry * 1_000_000_000))
+    else { throw EvaluationError("timestamp overflow: out of range") }
+    return result
+  }
+
+  func nanoseconds(since other: Timestamp) throws(EvaluationError) -> Int64 {
+    let duration =
+      Int128(seconds - other.seconds) * 1_000_000_000 + Int128(nanoseconds - other.nanoseconds)
+    guard let duration = Int64(exactly: duration) else {
+      throw EvaluationError("duration overflow: out of range")
+    }
+    return duration
+  }
+}
