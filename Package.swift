@@ -260,7 +260,8 @@ let package = Package(
         "Primitives", "Environment", "LinuxEnvironment", "Access", "MVCC", "ReplicaCore", "Member",
         "Identity", "Registry", "HTTPTransport", "Telemetry", "CPrefetch", "Documents",
         "APIMachinery", "Serialization", "Requests", "FieldManager", "Encoding", "Authorization",
-        "Admission", "Controllers", .product(name: "DequeModule", package: "swift-collections"),
+        "Admission", "Controllers", "Kinds",
+        .product(name: "DequeModule", package: "swift-collections"),
       ]),
     module(
       "Edges/KeelsonClient",

@@ -9,10 +9,9 @@ public import Primitives
 internal import Requests
 internal import Serialization
 
-/// The Kubernetes API of a member: typed objects over HTTP, for kubectl and every other client of Kubernetes.
+/// The Kubernetes API of a member: typed objects over HTTP, for kubectl and other Kubernetes clients.
 ///
-/// It reads and writes the records that etcd's clients see under `/registry/`, in the forms in which a kube-apiserver
-/// stores them, so that both may serve the same store.
+/// It stores objects under `/registry/` in kube-apiserver's formats, so that both can serve the same store.
 public struct KubernetesAPI: HTTPHandler {
   let context: KubernetesContext
   private let controllers = ControllerLifecycle()
@@ -20,17 +19,12 @@ public struct KubernetesAPI: HTTPHandler {
   /// How long old revisions stay readable, as with a kube-apiserver's compaction interval.
   public static let defaultRevisionWindow = Duration.seconds(300)
 
-  /// Serves the objects of `member`.
-  /// - Parameter clients: knows who sends requests.
-  /// - Parameter authorization: who may do what.
-  /// - Parameter keyAuthorizer: follows the roles already, for etcd's clients; nil: nobody does.
-  /// - Parameter serverAddress: where clients reach the server, as `HOST:PORT`.
-  /// - Parameter metrics: count the requests.
-  /// - Parameter auditLog: is told who does what; nil: nobody is.
+  /// - Parameter keyAuthorizer: the etcd API's authorizer, if any, whose RBAC index is then shared.
+  /// - Parameter serverAddress: the address that clients connect to, as `HOST:PORT`.
   /// - Parameter slowRequestNanoseconds: requests that take longer are logged.
-  /// - Parameter revisionWindow: lists and watches get 410 for a revision that was superseded longer ago; nil: only for
-  ///   compacted ones.
-  /// - Parameter log: hears of them, and why tokens are refused.
+  /// - Parameter revisionWindow: lists and watches get 410 for a revision that was superseded longer ago. With nil,
+  ///   only compacted revisions do.
+  /// - Parameter log: receives slow requests and authentication failures.
   public init(
     member: Member, clients: AuthenticationOptions, authorization: AuthorizationMode = .rbac,
     keyAuthorizer: RegistryKeyAuthorizer? = nil, serverAddress: String,
@@ -48,7 +42,7 @@ public struct KubernetesAPI: HTTPHandler {
 
   public func handle(_ request: HTTPRequest, responder: HTTPResponder) {
     if !request.body.isEmpty, request.method == "GET" {
-      // It means nothing (RFC 9110, section 9.3.1), and a watch would hold it for hours.
+      // The body of a GET has no meaning (RFC 9110, section 9.3.1), and a watch would retain it for hours.
       var request = request
       request.body = []
       return handle(request, responder: responder)
@@ -56,7 +50,7 @@ public struct KubernetesAPI: HTTPHandler {
     RequestPipeline.start(KubernetesCall(context, request, responder))
   }
 
-  /// What a client is told whose object is longer than any may be: what a server needs that reads no such body.
+  /// The 413 response that the HTTP server sends, without reading the body, if a request is too large.
   public static var bodyTooLargeResponse: (contentType: String, body: Bytes) {
     let form = ResponseFormat(.json)
     return (
@@ -64,16 +58,12 @@ public struct KubernetesAPI: HTTPHandler {
     )
   }
 
-  /// Has done what happens to objects after the answer, whenever the member leads: namespaces empty themselves, dependents
-  /// of deleted owners go, definitions are served. Once, and not after `stopControllers`: then nothing begins.
-  /// - Parameters:
-  ///   - selection: which controllers run.
-  ///   - rootCertificates: by which clients know the members' servers, in PEM.
-  ///   - authorityKey: the private key of the first of them, in PEM, for the certificates of users; empty: there are none.
-  ///   - proxyCertificates: by which other programs know servers that send them the requests of users, in PEM; empty: none
-  ///     are published.
-  ///   - log: hears of what fails.
-  ///   - onReady: called once, when everything is there that every cluster has, another member sees to that, or nobody will.
+  /// Starts the controllers, which run while this member is the leader. Call it once. It does nothing after
+  /// `stopControllers`.
+  /// - Parameter rootCertificates: the CA certificates that verify the members' servers, in PEM.
+  /// - Parameter caKey: the first CA's private key in PEM, which signs users' certificates. May be empty.
+  /// - Parameter proxyCertificates: the front proxy CA certificates to publish, in PEM. May be empty.
+  /// - Parameter onReady: called once, when the default objects exist or this member is not going to create them.
   public func startControllers(
     _ selection: ControllerSelection, rootCertificates: Bytes, caKey: Bytes = [],
     proxyCertificates: Bytes = [], log: @escaping @Sendable (MemberNotice) -> Void,
@@ -92,13 +82,13 @@ public struct KubernetesAPI: HTTPHandler {
     if try !controllers.start(thread, onReady: onReady) { onReady() }
   }
 
-  /// Ends the controllers, and lets none begin. To be called before the member stops.
+  /// Stops the controllers for good. Call it before the member stops.
   public func stopControllers() { controllers.stop() }
 
-  /// Ends the watches whose clients' certificates or tokens count no longer. Without changes to tell, they would notice that
-  /// only within a minute. Any thread.
+  /// Ends the watches whose client certificate or token is no longer valid. An idle watch would otherwise take up to a
+  /// minute to notice. Thread-safe.
   public func endRevokedWatches() { context.streams.recheckAll() }
 
-  /// Ends all watches, so that a server that stops needs to wait for short requests only. Any thread.
+  /// Ends all watches, so that shutdown only waits for short requests. Thread-safe.
   public func endWatches() { context.streams.endAll() }
 }

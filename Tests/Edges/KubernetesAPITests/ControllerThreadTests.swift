@@ -32,10 +32,10 @@ struct ControllerThreadTests {
        "spec": {"holderIdentity": "a", "leaseDurationSeconds": 600,
                 "renewTime": "\(Date.now.ISO8601Format())"}}
       """)
-    try await server.notices.wait(for: "another control plane looks after")
+    try await server.notices.wait(for: "another control plane is active")
     #expect(!server.notices.all.contains { $0.contains("no other control plane") })
     try await server.delete(prefix: lease)
-    try await server.notices.wait(for: "no other control plane looks after")
+    try await server.notices.wait(for: "no other control plane is active")
     await server.stop()
   }
 

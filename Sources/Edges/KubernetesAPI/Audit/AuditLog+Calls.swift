@@ -5,7 +5,7 @@ internal import Documents
 internal import Primitives
 internal import Requests
 
-/// What etcd's clients do is noted by the same policy as requests to the Kubernetes API.
+/// Audits calls to the etcd API with the same policy as requests to the Kubernetes API.
 extension AuditLog: CallAudit {
   public func begin(_ call: AuditedCall) -> (any AuditedResponse)? {
     let received = Self.now
@@ -18,7 +18,7 @@ extension AuditLog: CallAudit {
         from: RequestSource.addresses(forwardedFor: "", realAddress: "", peer: call.address),
         userAgent: call.program, at: received, policy)
     }
-    // A transaction is noted if one of its parts would be: it must not hide that behind others.
+    // A transaction is audited if any of its operations would be, so that one cannot hide behind the others.
     let found =
       call.uses.isEmpty
       ? record(RequestAttributes(call: call.path, verb: "post"))
@@ -30,7 +30,7 @@ extension AuditLog: CallAudit {
     return AuditedCallResponse(found, in: self)
   }
 
-  /// The method with what the request names, as if it were a URL.
+  /// Formats the gRPC method and the names in the request as a URL.
   private static func target(of call: AuditedCall) -> String {
     var target = call.path
     for (index, name) in call.names.enumerated() {
@@ -40,14 +40,14 @@ extension AuditLog: CallAudit {
   }
 }
 
-/// Tells the audit log of a call's answer, and of its end when it is let go.
+/// Audits the response to a gRPC call, and its completion on `deinit`.
 ///
-/// Used on the call's event loop.
+/// `@unchecked Sendable`: confined to the call's event loop.
 private final class AuditedCallResponse: AuditedResponse, @unchecked Sendable {
   private let log: AuditLog
   private var record: AuditRecord
 
-  /// What HTTP's codes are called by the Kubernetes API.
+  /// The Kubernetes `Status` reasons of HTTP status codes.
   private static let reasons = [
     400: "BadRequest", 401: "Unauthorized", 403: "Forbidden", 404: "NotFound", 409: "Conflict",
     429: "TooManyRequests", 503: "ServiceUnavailable", 504: "Timeout",
@@ -68,7 +68,7 @@ private final class AuditedCallResponse: AuditedResponse, @unchecked Sendable {
 }
 
 extension RequestAttributes {
-  /// What a call does with keys, in the words of the Kubernetes API.
+  /// Translates an operation on keys into Kubernetes request attributes.
   fileprivate init(_ use: KeyUse, of keys: KeyRange, by method: String) {
     let object = KeyedObject(keys)
     let isSingle = object.map { !$0.name.isEmpty } ?? keys.isSingleKey
@@ -86,14 +86,14 @@ extension RequestAttributes {
   }
 }
 
-/// The object, or the objects, that lie at some keys.
+/// The Kubernetes object or collection that a key range addresses.
 private struct KeyedObject {
   private(set) var group = RequestAttributes.all
   private(set) var resource = RequestAttributes.all
   private(set) var namespace = ""
   private(set) var name = ""
 
-  /// Nil if no objects lie there.
+  /// Returns nil if the range is outside `/registry/`.
   init?(_ keys: KeyRange) {
     guard keys.divided(by: KeyRequests.keys).inside != nil else { return nil }
     let location = KeyRequests(.kubernetes).location(of: keys)
@@ -102,7 +102,7 @@ private struct KeyedObject {
       (namespace, name) = (location.namespace, location.name)
       return
     }
-    // Objects of definitions lie at /registry/GROUP/PLURAL/, and have a namespace or none.
+    // Custom resources are stored under /registry/GROUP/PLURAL/, with or without a namespace.
     let parts = String(decoding: keys.key, as: UTF8.self)
       .split(separator: "/", omittingEmptySubsequences: false).map(String.init)
     guard (5...6).contains(parts.count), parts[2].contains(".") else { return }

@@ -5,9 +5,9 @@ internal import Primitives
 internal import Synchronization
 public import Telemetry
 
-/// The audit log: who did what with the Kubernetes API of a member.
+/// The audit log of a member.
 ///
-/// A thread of its own writes it. What comes faster than that is dropped and counted, so that no request waits for it.
+/// A dedicated thread writes it. If the queue is full, events are dropped and counted, so that requests never wait.
 public final class AuditLog: Sendable {
   private struct Event: Sendable {
     var record: AuditRecord
@@ -18,7 +18,7 @@ public final class AuditLog: Sendable {
 
   private struct State {
     var events: [Event] = []
-    /// About how much memory these take, and those that are being written.
+    /// The approximate memory of the queued events and of the batch that is being written.
     var byteCount = 0
     var isClosed = false
   }
@@ -33,17 +33,16 @@ public final class AuditLog: Sendable {
   private let thread = Mutex<MemberThread?>(nil)
   private let hasEnded = Atomic<Bool>(false)
 
-  /// Bytes that are written at once, about.
+  /// The approximate size of one write.
   private static let batchBytes = 262_144
-  /// For how many microseconds events gather, so that a busy server writes seldom.
+  /// How long events accumulate before a write, so that a busy server writes rarely.
   private static let batchMicroseconds: UInt32 = 10_000
-  /// Seconds from one notice about lost events to the next.
+  /// The minimum interval between warnings about dropped events.
   private static let noticeSeconds = 60
-  /// For how many milliseconds a server that stops waits for a disk that takes nothing.
+  /// How long shutdown waits for a stalled disk.
   private static let stopTimeoutMilliseconds = 2_000
 
-  /// - Parameter policy: which requests are noted.
-  /// - Parameter log: hears of events that are lost.
+  /// - Parameter log: receives warnings about dropped events.
   public init(
     _ policy: AuditPolicy, to file: LogFile, log: @escaping @Sendable (MemberNotice) -> Void
   ) {
@@ -52,13 +51,13 @@ public final class AuditLog: Sendable {
     self.log = log
   }
 
-  /// Begins to write; once.
+  /// Starts the writer thread. Call it once.
   public func start() throws(MemberError) {
     let started = try MemberThread("keelson-audit") { [self] in run() }
     thread.withLock { $0 = started }
   }
 
-  /// Writes what there is, and takes no more. A server that stops calls it when the last request is answered.
+  /// Flushes the queue and drops later events. Call it after the last request has completed.
   public func stop() {
     state.withLock { $0.isClosed = true }
     wake.signal()
@@ -69,8 +68,7 @@ public final class AuditLog: Sendable {
     if hasEnded.load(ordering: .acquiring) { thread.join() }
   }
 
-  /// Adds what is counted to the metrics of a process.
-  /// - Parameter log: nil if there is none: then nothing is counted.
+  /// Registers the audit metrics, which stay zero if `log` is nil.
   public static func register(_ log: AuditLog?, in registry: MetricRegistry) {
     registry.computed(
       "apiserver_audit_event_total", help: "Events written to the audit log.", isCounter: true
@@ -83,14 +81,14 @@ public final class AuditLog: Sendable {
     ) { Double(log?.lost.value ?? 0) }
   }
 
-  /// The present, in microseconds since 1970.
+  /// The current time, in microseconds since 1970.
   static var now: Int64 {
     var stamp = timespec()
     unsafe clock_gettime(CLOCK_REALTIME, &stamp)
     return Int64(stamp.tv_sec) * 1_000_000 + Int64(stamp.tv_nsec) / 1_000
   }
 
-  /// Has a stage of a request written down, if the policy wants that. Any thread.
+  /// Queues the event for one stage of a request, unless the policy omits that stage. Thread-safe.
   func add(_ record: AuditRecord, _ stage: AuditStage, at time: Int64 = now) {
     if !record.tells(of: stage) { return }
     let event = Event(record: record, stage: stage, time: time, byteCount: record.byteCount)
@@ -124,7 +122,7 @@ public final class AuditLog: Sendable {
       if count > reported, reportedAt.map({ now >= $0 + .seconds(Self.noticeSeconds) }) ?? true {
         log(
           MemberNotice(
-            .warning, "the audit log lacks events: it was too slow, or its disk took nothing",
+            .warning, "audit events were dropped: the queue was full, or a write failed",
             [.init("events", "\(count - reported)")]))
         (reported, reportedAt) = (count, now)
       }

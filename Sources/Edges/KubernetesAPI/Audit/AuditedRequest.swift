@@ -4,9 +4,9 @@ internal import Documents
 internal import HTTPTransport
 internal import Requests
 
-/// Tells the audit log of a request, from its arrival until nobody works on it any more: then its answer has ended.
+/// Emits the audit events of one request. The last one is emitted on `deinit`, when the response is complete.
 ///
-/// Used like the call that it belongs to, by one thread at a time.
+/// `@unchecked Sendable`: like its `KubernetesCall`, used by one thread at a time.
 final class AuditedRequest: @unchecked Sendable {
   private let id: String
   private let request: HTTPRequest
@@ -14,10 +14,9 @@ final class AuditedRequest: @unchecked Sendable {
   private let log: AuditLog
   private let received = AuditLog.now
   private var isAuthenticated = false
-  /// Nil before the policy was asked, and if it wants nothing told.
+  /// Nil before the audit policy is evaluated, and if the policy skips the request.
   private var record: AuditRecord?
 
-  /// - Parameter id: what tells the request apart.
   init(_ id: String, _ request: HTTPRequest, _ query: QueryParameters, in log: AuditLog) {
     self.id = id
     self.request = request
@@ -27,11 +26,11 @@ final class AuditedRequest: @unchecked Sendable {
 
   deinit {
     guard let record else { return }
-    // Of those who are not who they say there is no other stage, as with kube-apiserver.
+    // As in kube-apiserver, a failed authentication has only the `ResponseStarted` stage.
     log.add(record, isAuthenticated ? .responseComplete : .responseStarted)
   }
 
-  /// Takes note of who sends the request.
+  /// Records the authenticated user, and emits the `RequestReceived` event.
   func begin(from sender: UserInfo) {
     isAuthenticated = true
     record = record(of: sender)
@@ -49,34 +48,33 @@ final class AuditedRequest: @unchecked Sendable {
     )
   }
 
-  /// Takes note of in whose name the request counts.
   func impersonate(_ user: UserInfo) { record?.impersonated = user }
 
-  /// Takes note of a decision, and of what allows the request.
+  /// Records the authorization decision and its reason.
   func recordDecision(
     _ isAllowed: Bool, _ access: AuthorizationAttributes, for requester: UserInfo,
     by authorizer: any Authorizer
   ) {
     guard record != nil else { return }
-    // Who is refused although roles would allow it is so for another reason, which the answer says.
+    // If the authorizer would allow a denied request, the denial has another cause, which the response states.
     let matchesAuthorizer = authorizer.allows(access, to: requester) == isAllowed
     record?.decide(
       isAllowed, because: matchesAuthorizer ? authorizer.reason(for: access, of: requester) : "")
   }
 
-  /// Takes note of the object that was sent.
+  /// Records the object in the request body.
   func note(_ object: Value) { record?.note(object) }
 
-  /// Where policies and webhooks say what is to be noted; nil if nothing is.
+  /// Collects the audit annotations of admission policies and webhooks. Nil if the request is not audited.
   var annotations: AuditAnnotations? {
     if record != nil, record?.annotations == nil { record?.annotations = AuditAnnotations() }
     return record?.annotations
   }
 
-  /// Takes note of what was sent that is no object.
+  /// Records a request body that is not an object, such as a patch.
   func note(body: Value) { record?.note(body: body) }
 
-  /// Takes note of how something is to be deleted, if the log is to have what was sent.
+  /// Records the `DeleteOptions`, if the audit level includes request bodies.
   func noteDeletion() {
     guard record?.level == .request else { return }
     let options = try? ObjectBody(
@@ -85,13 +83,12 @@ final class AuditedRequest: @unchecked Sendable {
     if let options { record?.note(body: options.object) }
   }
 
-  /// Takes note of why the request is refused.
   func reject(_ error: APIError) {
     if !isAuthenticated, record == nil { record = record(of: nil) }
     record?.refuse(error)
   }
 
-  /// Takes note of an answer that begins.
+  /// Records the status code, and emits `ResponseStarted` for a long-running request.
   func recordResponse(_ code: Int) {
     record?.answer(code)
     if isAuthenticated, let record, record.isLong { log.add(record, .responseStarted) }

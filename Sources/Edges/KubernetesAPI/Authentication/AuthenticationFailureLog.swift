@@ -1,15 +1,14 @@
 internal import Member
 
-/// Tells the log why proofs are refused, and never what they are: a line for each, unless they are too many.
+/// Logs why credentials were rejected, with a rate limit. It never logs the credentials themselves.
 final class AuthenticationFailureLog: Sendable {
   private let log: @Sendable (MemberNotice) -> Void
   private let allowance = LogRateLimiter()
 
   init(_ log: @escaping @Sendable (MemberNotice) -> Void) { self.log = log }
 
-  /// Takes note of a refusal.
-  /// - Parameter credential: what is refused, such as `a bearer token`.
-  /// - Parameter address: where the request came from.
+  /// - Parameter credential: the kind of credential, such as `a bearer token`.
+  /// - Parameter address: the client's address.
   func note(_ credential: String, _ reason: String, from address: String) {
     guard let suppressed = allowance.take() else { return }
     var details = [

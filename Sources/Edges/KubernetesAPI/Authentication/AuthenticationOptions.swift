@@ -4,33 +4,34 @@ public import Identity
 internal import Primitives
 internal import Synchronization
 
-/// What is known of clients before any of them comes: how they prove who they are.
+/// Configures how clients of the Kubernetes API authenticate.
 public struct AuthenticationOptions: Sendable {
-  /// How the tokens of service accounts are made, and which count.
+  /// How service account tokens are issued and validated.
   public var tokenRules = TokenRules()
-  /// Somebody else whose tokens count; nil: nobody's do.
+  /// The trusted OIDC issuer, if any.
   public var openID: OpenIDConfiguration?
-  /// Whether those tokens count by which machines become nodes.
+  /// Whether bootstrap tokens, with which nodes join, are accepted.
   public var acceptsBootstrapTokens = false
   private let administrator: UserInfo
   private let administratorToken: SharedToken
   private let tokens: StaticTokens
 
-  /// - Parameter administrator: the name of whoever has `token`, and may do everything.
-  /// - Parameter token: the bearer token; nil: there is none.
-  /// - Parameter others: the tokens of others.
+  /// - Parameter administrator: the user name that `token` authenticates, which bypasses authorization.
+  /// - Parameter token: the administrator's bearer token, if any.
+  /// - Parameter others: the static tokens of other users.
   public init(administrator: String, token: String?, others: StaticTokens = StaticTokens()) {
     self.administrator = .administrator(administrator)
     administratorToken = SharedToken(token)
     tokens = others
   }
 
-  /// Gives the administrator another token, and has the former one end, for all copies of this value.
+  /// Replaces the administrator's token in all copies of this value. The old token stops working.
   public func replaceAdministratorToken(_ token: String) {
     administratorToken.bytes.withLock { $0 = Bytes(token.utf8) }
   }
 
-  /// Whose token a text is; nil if nobody wrote it down. The time that it takes does not tell where it differs from another.
+  /// Returns the user of a static token, or nil if the token is unknown. The timing does not reveal where tokens
+  /// differ.
   func requester(withToken text: String) -> UserInfo? {
     if administratorToken.isSame(as: text) { return administrator }
     return tokens.user(of: text).map {
@@ -39,13 +40,12 @@ public struct AuthenticationOptions: Sendable {
   }
 }
 
-/// A token that can be replaced.
 private final class SharedToken: Sendable {
   let bytes: Mutex<Bytes?>
 
   init(_ token: String?) { bytes = Mutex(token.map { Bytes($0.utf8) }) }
 
-  /// Whether a text is the token. The time that it takes tells at most how long that is.
+  /// Compares in constant time, which reveals at most the token's length.
   func isSame(as text: String) -> Bool {
     var text = text
     return bytes.withLock { token in

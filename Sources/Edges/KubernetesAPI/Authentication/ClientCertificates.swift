@@ -4,9 +4,9 @@ internal import Identity
 internal import MVCC
 internal import Primitives
 
-/// Tells which client certificates count: since a connection has shown its own, that may have ended or been revoked.
+/// Checks whether a client certificate has expired or was revoked since the TLS handshake.
 ///
-/// What was revoked lies in the store, so that it counts on every member as soon as that has applied it.
+/// Revocations are in the store, so each member enforces one as soon as it has applied it.
 final class ClientCertificates: Sendable {
   private let revocations: RecordCache<StoredRevocations>
 
@@ -22,11 +22,10 @@ final class ClientCertificates: Sendable {
   /// Reads the revocations if they have changed. May block on the engine.
   func refresh() throws(APIError) { _ = try revocations.refresh() }
 
-  /// Why a client's certificate counts no longer, for a person; nil if it does, or there is none.
+  /// Returns why the client's certificate is no longer valid, or nil if it is valid or absent.
   ///
-  /// It goes by what was read last. So `isUpToDate` or `refresh` comes first, and what is revoked after that counts for the next
-  /// request.
-  /// - Parameter seconds: the present, since 1970.
+  /// It uses the cached revocations, so call `isUpToDate` or `refresh` first.
+  /// - Parameter seconds: the current time, since 1970.
   func errorMessage(about client: ConnectionIdentity, at seconds: Int64) -> String? {
     guard let user = client.user?.name else { return nil }
     if let lifetime = client.lifetime, lifetime.end < seconds {

@@ -7,13 +7,13 @@ internal import Primitives
 internal import Requests
 internal import Synchronization
 
-/// What a connection's client says of itself: read once, and kept with the connection.
+/// Caches the parsed client certificate and request headers of a connection.
 ///
-/// Whether it still counts is for each request to find out: certificates end, and are revoked.
+/// Certificates expire and can be revoked, so each request must still check their validity.
 final class ConnectionIdentity: Sendable {
-  /// Whom the client's certificate stands for; nil if there is none. Whoever signed it was checked with the connection.
+  /// The user in the client certificate, if any. The TLS handshake has verified the chain.
   let user: UserInfo?
-  /// When the certificate counts; nil if it does not say that.
+  /// The certificate's validity period, if it can be parsed.
   let lifetime: CertificateLifetime?
   private let fields = Mutex<ParsedHeaders?>(nil)
 
@@ -25,7 +25,7 @@ final class ConnectionIdentity: Sendable {
     lifetime = certificate.flatMap(CertificateLifetime.init)
   }
 
-  /// The client at the other end of a connection.
+  /// Returns the connection's cached identity, and creates it on first use.
   static func at(_ peer: PeerIdentity) -> ConnectionIdentity {
     if let cached = peer.findings as? ConnectionIdentity { return cached }
     let new = ConnectionIdentity(peer)
@@ -33,7 +33,7 @@ final class ConnectionIdentity: Sendable {
     return new
   }
 
-  /// What the header fields of a request say. Most clients send the same ones each time.
+  /// Parses a request's headers. The last result is cached, because most clients repeat their headers.
   func fields(of headers: Headers) -> ParsedHeaders {
     fields.withLock { cached in
       if let cached, cached.headers.isShared(with: headers) { return cached }
@@ -44,21 +44,17 @@ final class ConnectionIdentity: Sendable {
   }
 }
 
-/// What the header fields of requests say that matters for nearly all of them.
+/// The header values that nearly every request needs.
 final class ParsedHeaders: Sendable {
-  /// All of them.
   let headers: Headers
-  /// The bearer token; nil if there is none.
+  /// The bearer token, if any.
   let token: String?
-  /// What the client calls the request; empty: nothing.
+  /// The `Audit-ID` that the client chose, or empty.
   let identifier: String
-  /// The forms that the client takes.
   let accept: String
-  /// What the client is.
   let userAgent: String
-  /// Whether the request is made in another name.
   let isImpersonating: Bool
-  /// The form in which objects of Kubernetes' own kinds are answered where the query says nothing; nil if there is none.
+  /// The response format for a built-in object if there is no query. Nil if no format is acceptable.
   let objectFormat: ResponseFormat?
 
   init(_ headers: Headers) {

@@ -9,20 +9,19 @@ internal import Member
 internal import Primitives
 internal import Synchronization
 
-/// An issuer of OpenID Connect whose tokens count.
+/// A trusted OpenID Connect issuer.
 public struct OpenIDConfiguration: Sendable {
-  /// Whom its tokens stand for.
+  /// Maps a token's claims to a user.
   public var rules: OpenIDRules
-  /// How tokens may be signed, by the names in them.
+  /// The accepted signing algorithms, by their JWS names.
   public var allowedMethods: [String]
-  /// How the issuer's server is known.
+  /// Verifies the issuer's TLS certificate.
   public var trust: ServerTrust
 
-  /// The names that there are.
+  /// The supported signing algorithms.
   public static let methods =
     ["RS", "PS", "ES"].flatMap { family in [256, 384, 512].map { "\(family)\($0)" } }
 
-  /// Describes an issuer.
   public init(_ rules: OpenIDRules, methods: [String], trust: ServerTrust) {
     self.rules = rules
     allowedMethods = methods
@@ -30,9 +29,9 @@ public struct OpenIDConfiguration: Sendable {
   }
 }
 
-/// Checks the tokens of an issuer by the keys that it publishes.
+/// Verifies OIDC tokens against the keys that the issuer publishes.
 ///
-/// They are fetched when somebody needs them: no thread waits for that, only the requests with tokens of this issuer do.
+/// Keys are fetched asynchronously, so only requests with this issuer's tokens wait for them.
 final class OpenIDIssuer: Sendable {
   private struct Verified: Sendable {
     var requester: UserInfo
@@ -41,14 +40,14 @@ final class OpenIDIssuer: Sendable {
 
   private struct State {
     var keys: [TokenKey] = []
-    /// When the keys came.
+    /// The time of the last successful fetch.
     var arrival: MonotonicTime?
-    /// When they were last asked for.
+    /// The start of the last fetch.
     var attempt: MonotonicTime?
-    /// Why they did not come; nil if they did.
+    /// The error of the last fetch, if it failed.
     var failure: String?
     var isFetching = false
-    /// Who waits for them.
+    /// The completions that wait for the current fetch.
     var waiting: [@Sendable () -> Void] = []
   }
 
@@ -59,9 +58,9 @@ final class OpenIDIssuer: Sendable {
   private let state = Mutex(State())
   private let verified = TokenVerificationCache<Verified>()
 
-  /// Between two attempts to get the keys, whoever brings tokens of unknown ones.
+  /// The minimum interval between fetches, however many tokens name unknown keys.
   private static let fetchInterval = Duration.seconds(10)
-  /// After this time keys are fetched again, since the issuer may have taken some back.
+  /// Keys are fetched again after this time, because the issuer may have revoked some.
   private static let lifetime = Duration.seconds(3_600)
   private static let fetchSeconds = 10.0
   private static let keysMax = 100
@@ -72,16 +71,16 @@ final class OpenIDIssuer: Sendable {
     methods = configuration.allowedMethods.compactMap(SigningMethod.init)
   }
 
-  /// What tokens call the issuer.
+  /// The `iss` claim of this issuer's tokens.
   var name: String { configuration.rules.issuer }
 
   // MARK: Tokens
 
-  /// Whether a token's signature has been checked.
+  /// Returns whether the token's signature is cached as valid.
   func hasVerified(_ token: String) -> Bool { verified.finding(for: token) != nil }
 
-  /// Whose a token is that names the issuer; nil if newer keys may tell.
-  /// - Parameter isFinalAttempt: whether newer ones have been asked for.
+  /// Authenticates a token of this issuer. Returns nil if fetching the keys might change the result.
+  /// - Parameter isFinalAttempt: whether a fetch was already attempted for this token.
   func review(
     _ text: String, for audiences: [String], _ rules: TokenRules, isFinalAttempt: Bool
   ) -> TokenResult? {
@@ -95,19 +94,19 @@ final class OpenIDIssuer: Sendable {
       return .nobody(nil)
     }
     guard methods.contains(token.method) else {
-      return .nobody("oidc: verify token: \(token.method.name) is no method that is allowed")
+      return .nobody("oidc: verify token: \(token.method.name) is not an allowed signing algorithm")
     }
     let (keys, arrival, failure) = state.withLock { ($0.keys, $0.arrival, $0.failure) }
     let named = keys.filter { token.keyID == nil || $0.id == token.keyID }
     guard named.contains(where: { $0.hasSigned(token) }) else {
-      // A new key may have the name of an old one.
+      // A new key may reuse the ID of an old one.
       if !isFinalAttempt, canFetch { return nil }
-      return .nobody(failure ?? "oidc: verify token: no key of the issuer's has signed it")
+      return .nobody(failure ?? "oidc: verify token: no key of the issuer matches the signature")
     }
     do throws(OpenIDRules.Refusal) {
       let (requester, end) = try configuration.rules.user(of: token.claims, at: now)
       verified.note(Verified(requester: requester, end: end), for: text)
-      // The key may have been taken back meanwhile.
+      // A concurrent fetch may have removed the signing key.
       if state.withLock({ $0.arrival }) != arrival { verified.forgetAll() }
       return TokenResult(requester, for: audiences, rules)
     } catch {
@@ -122,7 +121,7 @@ final class OpenIDIssuer: Sendable {
     return state.withLock { state in state.arrival.map { now - $0 > Self.lifetime } ?? false }
   }
 
-  /// Whether an attempt is under way, or may begin.
+  /// Whether a fetch is running or may start.
   private var canFetch: Bool {
     let now = clock.now()
     return state.withLock { $0.isFetching || Self.canStart($0, at: now) }
@@ -132,8 +131,8 @@ final class OpenIDIssuer: Sendable {
     state.attempt.map { now - $0 >= fetchInterval } ?? true
   }
 
-  /// Fetches the keys, with others who want that, unless it was tried a moment ago.
-  /// - Parameter completion: called once, on any thread, whatever comes of it; nil: nobody waits.
+  /// Starts a fetch of the keys or joins the running one, unless the last one was too recent.
+  /// - Parameter completion: called once, on any thread, even if the fetch fails or is skipped.
   func fetch(_ completion: (@Sendable () -> Void)? = nil) {
     let now = clock.now()
     let (begins, waits) = state.withLock { state -> (Bool, Bool) in
@@ -159,7 +158,7 @@ final class OpenIDIssuer: Sendable {
         return self.end(nil, "its configuration names another issuer")
       }
       guard let keysURL = document["jwks_uri"]?.text, keysURL.hasPrefix(HTTPSAddress.start) else {
-        return self.end(nil, "its configuration names no https URL of keys")
+        return self.end(nil, "its configuration has no https jwks_uri")
       }
       self.get(keysURL) { document in
         let keys = (document["keys"]?.elements ?? []).prefix(Self.keysMax).compactMap { key in
@@ -167,12 +166,12 @@ final class OpenIDIssuer: Sendable {
           for member in key.object?.members ?? [] { members[member.name] = member.value.text }
           return TokenKey(webKey: members, for: self.methods)
         }
-        self.end(keys, keys.isEmpty ? "it publishes no key that can be used" : nil)
+        self.end(keys, keys.isEmpty ? "it publishes no usable key" : nil)
       }
     }
   }
 
-  /// Gets a document of the issuer's. Where that fails, the attempt ends, and `body` is not called.
+  /// Downloads a JSON document. A failure ends the fetch without calling `body`.
   private func get(_ url: String, _ body: @escaping @Sendable (Value) -> Void) {
     let address = HTTPSAddress(url)
     var request = HTTP1Request("GET", address.path)
@@ -185,23 +184,23 @@ final class OpenIDIssuer: Sendable {
       switch result {
       case .failure(let error): self.end(nil, "\(url): \(error.message)")
       case .success(let response) where response.status != 200:
-        self.end(nil, "\(url): it answers \(response.status)")
+        self.end(nil, "\(url): the response has status \(response.status)")
       case .success(let response):
         guard let document = try? Value(json: response.body) else {
-          return self.end(nil, "\(url): it answers no JSON")
+          return self.end(nil, "\(url): the response is not JSON")
         }
         body(document)
       }
     }
   }
 
-  /// Ends an attempt: new keys take the place of the old ones, and without any those stay.
+  /// Completes a fetch. If it yielded no keys, the old ones stay in use.
   private func end(_ keys: [TokenKey]?, _ problem: String?) {
     let now = clock.now()
     let waiting = state.withLock { state in
       state.isFetching = false
       if let keys, !keys.isEmpty { (state.keys, state.arrival) = (keys, now) }
-      state.failure = problem.map { "oidc: the issuer's keys are not known: \($0)" }
+      state.failure = problem.map { "oidc: the issuer's keys are unavailable: \($0)" }
       defer { state.waiting = [] }
       return state.waiting
     }
@@ -211,7 +210,7 @@ final class OpenIDIssuer: Sendable {
           .warning, "the keys of an OpenID Connect issuer can't be fetched",
           [.init("issuer", configuration.rules.issuer), .init("error", problem)]))
     } else {
-      // What was signed with a key that is gone counts no longer.
+      // Tokens that were signed with a removed key are no longer valid.
       verified.forgetAll()
     }
     for completion in waiting { completion() }

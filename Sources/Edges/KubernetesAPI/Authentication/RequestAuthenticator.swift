@@ -10,7 +10,7 @@ internal import Primitives
 internal import Serialization
 internal import Synchronization
 
-/// Finds out who sends requests: by a client certificate of the cluster's authority, or by a bearer token of any kind.
+/// Authenticates requests by a client certificate from the cluster's CA, or by any kind of bearer token.
 final class RequestAuthenticator: Sendable {
   let keyring: TokenKeyring
   private let configuration: AuthenticationOptions
@@ -21,10 +21,10 @@ final class RequestAuthenticator: Sendable {
   private let readers: ReaderScheduler
   private let metrics: AuthenticationMetrics
   private let failureLog: AuthenticationFailureLog
-  /// For whom tokens have to be that count for requests.
+  /// The audiences that a token must match to authenticate a request.
   private let audiences: [String]
 
-  /// - Parameter log: hears why tokens are refused.
+  /// - Parameter log: receives authentication failures.
   init(
     _ configuration: AuthenticationOptions, _ member: Member, _ readers: ReaderScheduler,
     _ metrics: AuthenticationMetrics, log: @escaping @Sendable (MemberNotice) -> Void
@@ -39,17 +39,16 @@ final class RequestAuthenticator: Sendable {
     accounts = ServiceAccountTokens(configuration.tokenRules, keyring, member.store, metrics)
     openID = configuration.openID.map { OpenIDIssuer($0, log: log) }
     failureLog = AuthenticationFailureLog(log)
-    // So that nobody has to wait, and an issuer that cannot be reached is told at the start.
+    // Prefetch the keys, so that no request waits for them and an unreachable issuer is logged at startup.
     openID?.fetch()
   }
 
-  /// How tokens are made, and for whom they are.
   var rules: TokenRules { configuration.tokenRules }
 
   // MARK: Requests
 
-  /// Who sends a request; nil if `findSender` has to find out. Cheap enough for an event loop.
-  /// - Throws: if a certificate or a token is sent that does not count.
+  /// Authenticates a request without blocking. Returns nil if `findSender` is needed.
+  /// - Throws: 401 for an invalid certificate or token.
   func sender(
     of request: HTTPRequest, at seconds: Int64? = nil
   ) throws(APIError) -> UserInfo? {
@@ -57,7 +56,7 @@ final class RequestAuthenticator: Sendable {
     return try sender(of: request, client, client.fields(of: request.headers), at: seconds)
   }
 
-  /// The same if it is known what the client and the header fields say.
+  /// Authenticates a request whose certificate and headers are already parsed.
   func sender(
     of request: HTTPRequest, _ client: ConnectionIdentity, _ fields: ParsedHeaders,
     at seconds: Int64? = nil
@@ -84,7 +83,7 @@ final class RequestAuthenticator: Sendable {
     return try requester(result, of: request)
   }
 
-  /// Finds out who sends a request that cannot be judged at once.
+  /// Authenticates a request that needs the store or an OIDC issuer.
   /// - Parameter completion: called once, on any thread.
   func findSender(
     of request: HTTPRequest,
@@ -120,11 +119,11 @@ final class RequestAuthenticator: Sendable {
     case .nobody(let reason):
       throw unauthorized(
         of: request, "a bearer token",
-        reason ?? "nobody wrote it down, and no issuer that is known signed it")
+        reason ?? "it is not a static token, and no trusted issuer signed it")
     }
   }
 
-  /// What somebody is told whose proof counts for nothing; the log is told why.
+  /// Logs the reason for an authentication failure, and returns a 401 that does not reveal it.
   private func unauthorized(of request: HTTPRequest, _ credential: String, _ reason: String)
     -> APIError
   {
@@ -133,22 +132,21 @@ final class RequestAuthenticator: Sendable {
     return APIError(401, "Unauthorized", "Unauthorized")
   }
 
-  /// The same for a certificate. Who has shown it has its key, and may know why it does not count.
+  /// Returns a 401 with the reason. The client has proved that it holds the certificate's key, so it may learn why.
   private func unauthorized(of request: HTTPRequest, certificate reason: String) -> APIError {
     var error = unauthorized(of: request, "a client certificate", reason)
-    // What follows is what those can do about it who run the server.
+    // The text after the colon is advice for the server's operator.
     let end = reason.firstRange(of: ": ")?.lowerBound ?? reason.endIndex
     error.message = String(reason[..<end])
     return error
   }
 
-  // MARK: Answers that last
+  // MARK: Long-running requests
 
-  /// Looks again whether that counts by which the sender of a request was known: the certificate that the connection has
-  /// shown, or the token that came with the request.
-  /// - Parameter isFinalAttempt: whether the thread may wait for the engine.
-  /// - Returns: false if it cannot be told yet, which it always can with `isFinalAttempt`.
-  /// - Throws: if it does not count.
+  /// Verifies again the certificate or token that authenticated `sender`.
+  /// - Parameter isFinalAttempt: whether this thread may block on the engine.
+  /// - Returns: false if the check would block, which never happens with `isFinalAttempt`.
+  /// - Throws: 401 if the credential is no longer valid.
   func reverify(
     _ request: HTTPRequest, from sender: UserInfo, isFinalAttempt: Bool
   ) throws(APIError) -> Bool {
@@ -175,18 +173,17 @@ final class RequestAuthenticator: Sendable {
       case nil: return false
       }
     } else if errorMessage == nil {
-      // Who has shown nothing is nobody, and stays that.
+      // An anonymous client has no credential that could expire.
       return true
     }
     if let errorMessage { throw unauthorized(of: request, certificate: errorMessage) }
-    throw unauthorized(of: request, "a bearer token", reason ?? "it counts no longer")
+    throw unauthorized(of: request, "a bearer token", reason ?? "it is no longer valid")
   }
 
   // MARK: Tokens
 
-  /// Finds out whose a token is, whatever that takes.
-  /// - Parameter audiences: for whom it has to be.
-  /// - Parameter completion: called once, on any thread; with a failure if it cannot be found out.
+  /// Authenticates a token for `audiences`, and waits for the store or the OIDC issuer if necessary.
+  /// - Parameter completion: called once, on any thread. A failure means that the token could not be checked.
   func reviewToken(
     _ token: String, for audiences: [String],
     completion: @escaping @Sendable (Result<TokenResult, APIError>) -> Void
@@ -198,7 +195,7 @@ final class RequestAuthenticator: Sendable {
     }
   }
 
-  /// Finds out whose a token is once it is known all that may decide about it.
+  /// Authenticates a token after a fetch of the OIDC keys or after a read barrier.
   private func reviewAfterSync(
     _ token: String, for audiences: [String],
     completion: @escaping @Sendable (Result<TokenResult, APIError>) -> Void
@@ -211,14 +208,14 @@ final class RequestAuthenticator: Sendable {
       if !isAccepted { completion(.failure(.tooManyRequests)) }
     }
     if let openID, issuer(of: token) == .openID { return openID.fetch(last) }
-    // Another member may have signed it a moment ago, for an account that is as new.
+    // Another member may just have created the service account and signed the token.
     member.linearizableRead { result in
       if case .failure(let error) = result { return completion(.failure(APIError(error))) }
       last()
     }
   }
 
-  /// Whose a token is; nil if that cannot be told at once, which it always can with `isFinalAttempt`.
+  /// Authenticates a token. Returns nil if the result must wait, which never happens with `isFinalAttempt`.
   private func review(
     _ token: String, for audiences: [String], isFinalAttempt: Bool
   ) -> TokenResult? {
@@ -236,7 +233,7 @@ final class RequestAuthenticator: Sendable {
     }
   }
 
-  /// The same for a token of which a Secret knows: it is read each time, for few requests come with one.
+  /// Authenticates a bootstrap token. Its Secret is not cached, because such requests are rare.
   private func review(
     _ token: BootstrapToken, for audiences: [String], isFinalAttempt: Bool
   ) -> TokenResult? {
@@ -248,7 +245,7 @@ final class RequestAuthenticator: Sendable {
       record = try? member.store.readRecord(key)
     }
     let requester = record.flatMap { token.requester(by: $0, at: Int64(time(nil))) }
-    // Another member may have made the Secret a moment ago.
+    // Another member may just have created the Secret.
     if requester == nil, !isFinalAttempt { return nil }
     return TokenResult(requester, for: audiences, rules)
   }
@@ -257,9 +254,9 @@ final class RequestAuthenticator: Sendable {
     case accounts, openID
   }
 
-  /// Who has issued a signed token, as it says; nil if nobody has whose tokens count.
+  /// Returns the issuer that a JWT claims, without verifying it. Nil if the issuer is not trusted.
   private func issuer(of token: String) -> Issuer? {
-    // What was checked before need not be read again.
+    // Cached tokens need no parsing.
     if accounts.hasVerified(token) { return .accounts }
     if let openID, openID.hasVerified(token) { return .openID }
     guard let read = JSONWebToken(Bytes(token.utf8), bytesMax: KubernetesLimits.bearerTokenBytes)

@@ -8,19 +8,19 @@ internal import Member
 internal import Primitives
 internal import Serialization
 
-/// Checks the tokens of service accounts: a signature once, and with each request whether what the token ends with is still
-/// there.
+/// Authenticates service account tokens. The signature is verified once, and every request checks that the bound
+/// objects still exist.
 final class ServiceAccountTokens: Sendable {
-  /// What is known of a token that one of the keys has signed.
+  /// A token with a valid signature.
   private struct Verified: Sendable {
     let claims: ServiceAccountClaims
     let keyID: String?
-    /// The keys of the objects that it ends with.
+    /// The store keys of the objects that the token is bound to.
     let needs: [Bytes]
     let requester: UserInfo
-    /// The revisions of those objects at which it was found to count; empty: it was not yet.
+    /// The mod revisions of the bound objects at the last successful validation. Empty before the first.
     var revisions: [Revision] = []
-    /// Until when that holds, if they stay as they are.
+    /// When that validation expires even if the objects do not change.
     var end = Int64.max
   }
 
@@ -40,14 +40,12 @@ final class ServiceAccountTokens: Sendable {
     self.metrics = metrics
   }
 
-  /// Whether a token's signature has been checked.
+  /// Returns whether the token's signature is cached as valid.
   func hasVerified(_ token: String) -> Bool { verified.finding(for: token) != nil }
 
-  /// Whose a token is that names one of the issuers; nil if that cannot be told yet.
-  /// - Parameters:
-  ///   - audiences: for whom it has to be.
-  ///   - isLast: whether the store is as new as it can be here, and the thread may wait for the engine: else no refusal is
-  ///     sure that depends on the store.
+  /// Authenticates a token for `audiences`. Returns nil if the result must wait.
+  /// - Parameter isFinalAttempt: whether a read barrier has passed and this thread may block on the engine. Otherwise a
+  ///   rejection that depends on the store is not final.
   func review(_ text: String, for audiences: [String], isFinalAttempt: Bool) -> TokenResult? {
     do throws(APIError) {
       guard let keys = isFinalAttempt ? try keyring.refresh() : keyring.current else { return nil }

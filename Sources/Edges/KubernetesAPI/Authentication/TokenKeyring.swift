@@ -8,17 +8,15 @@ internal import Primitives
 internal import ReplicaCore
 internal import Synchronization
 
-/// The keys of service accounts' tokens, as the store has them at the time: all members have the same, and whoever changes
-/// them there changes them everywhere.
+/// The signing keys of service account tokens. They are in the store, so all members share them.
 final class TokenKeyring: Sendable {
-  /// Hears of the keys, or why there are none.
   typealias Completion = @Sendable (Result<[TokenKey], APIError>) -> Void
 
   private let member: Member
   private let makeKey: @Sendable () throws -> Bytes
   private let cache: RecordCache<[TokenKey]>
-  /// Who waits for the first key; nil: nobody makes it. That takes a processor for up to some seconds, so it is done once for
-  /// all who ask meanwhile. They are no more than there may be requests.
+  /// The callers that wait for the first key, or nil if none is being generated. Generation takes up to seconds of CPU
+  /// time, so concurrent callers share it. The number of requests bounds the list.
   private let waiting = Mutex<[Completion]?>(nil)
 
   init(
@@ -35,20 +33,20 @@ final class TokenKeyring: Sendable {
     }
   }
 
-  /// The keys, the one that signs first; nil if they have to be read. Cheap enough for an event loop.
+  /// The keys, with the signing key first, or nil if `refresh` is needed. Cheap enough for an event loop.
   var current: [TokenKey]? { cache.current }
 
-  /// Reads the keys if they have changed. It may wait for the engine.
+  /// Reads the keys if they have changed. May block on the engine.
   func refresh() throws(APIError) -> [TokenKey] { try cache.refresh() }
 
-  /// A token that says something; nil if there is no key yet: then one is made. It may wait for the engine.
+  /// Signs `claims` as a JWT. If there is no key yet, generates one and returns nil. May block on the engine.
   func sign(_ claims: Bytes) -> String? {
     guard let keys = try? refresh() else { return nil }
     if keys.isEmpty { prepare { _ in } }
     return keys.first.flatMap { try? $0.sign(claims) }
   }
 
-  /// Hands the keys over, and makes the first one if there is none. To be called where something may take long.
+  /// Passes the keys to `completion`, and generates the first key if there is none. May block.
   /// - Parameter completion: called once, on any thread.
   func prepare(_ completion: @escaping Completion) {
     do throws(APIError) {
@@ -65,13 +63,15 @@ final class TokenKeyring: Sendable {
 
   private func makeFirst() {
     do throws(APIError) {
-      // Somebody may have been done with it a moment ago.
+      // Another caller may just have stored a key.
       let keys = try refresh()
       if !keys.isEmpty { return finish(.success(keys)) }
-      guard let key = try? makeKey() else { throw .internalError("no key for tokens can be made") }
+      guard let key = try? makeKey() else {
+        throw .internalError("the token signing key cannot be generated")
+      }
       let name = StoredTokenKeys.key
       var transaction = TransactionOperation()
-      // Of several members that make one at once the first one wins.
+      // If several members generate a key at once, the first write wins.
       transaction.comparisons = [Comparison(KeyRange(name), .equal, .modRevision(0))]
       transaction.success = [.put(PutOperation(key: name, value: StoredTokenKeys([key]).encoded))]
       member.propose(.store(.transaction(transaction)), by: member.administrator) { result, _ in
@@ -80,7 +80,7 @@ final class TokenKeyring: Sendable {
           self.finish(
             Result { () throws(APIError) in
               let keys = try self.refresh()
-              if keys.isEmpty { throw .unavailable("the key for tokens is not there yet") }
+              if keys.isEmpty { throw .unavailable("the token signing key does not exist yet") }
               return keys
             })
         }

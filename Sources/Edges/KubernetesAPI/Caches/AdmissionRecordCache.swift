@@ -3,16 +3,14 @@ internal import MVCC
 internal import Primitives
 internal import Serialization
 
-/// The records that changes of objects go by: namespaces, limits, accounts, classes. Most changes need the same few, and
-/// these seldom change.
-///
-/// Whoever asks after a change was acknowledged gets it.
+/// Caches the records that admission reads: namespaces, LimitRanges, service accounts and classes. Most writes need the
+/// same few, which rarely change.
 final class AdmissionRecordCache: Sendable {
-  /// What is asked for together.
+  /// The keys of one lookup.
   private struct Needs: Hashable {
     let keys: [Bytes]
 
-    // An array would have each byte hashed by itself.
+    // `Array` would hash byte by byte.
     func hash(into hasher: inout Hasher) {
       for key in keys { unsafe key.withUnsafeBytes { unsafe hasher.combine(bytes: $0) } }
     }
@@ -21,11 +19,11 @@ final class AdmissionRecordCache: Sendable {
   private let store: Store
   private let cache: PrefixCache<[Needs: [Bytes: StoredRecord]]>
 
-  /// Records of one kind that may decide about a change which is worked on where the request lives.
+  /// The most records under one prefix that are read on an event loop.
   private static let recordsMax = 16
-  /// Answers that are kept. Beyond: all are read anew.
+  /// At this limit the cache is cleared.
   private static let entriesMax = 512
-  /// What the keys begin with whose records are kept.
+  /// Only records under these prefixes are cached.
   private static let prefixes = [
     "ingressclasses", "limitranges", "namespaces", "priorityclasses", "runtimeclasses",
     "serviceaccounts", "storageclasses",
@@ -36,7 +34,8 @@ final class AdmissionRecordCache: Sendable {
     cache = PrefixCache(store, prefixes: Self.prefixes, initial: [:])
   }
 
-  /// The records at some keys, and those behind keys that end with a slash; nil if they are many or long, or in the engine.
+  /// Returns the records at `needs`, where a key that ends with a slash is a prefix. Nil if they are too many, too
+  /// large, or not in memory.
   func records(at needs: [Bytes]) -> [Bytes: StoredRecord]? {
     if needs.isEmpty { return [:] }
     let generation = cache.generation
@@ -65,7 +64,7 @@ final class AdmissionRecordCache: Sendable {
     return found
   }
 
-  /// The records whose keys begin with a prefix; nil if they are many or long, or in the engine.
+  /// Returns the records under a prefix, or nil if they are too many or too large for an event loop.
   private func few(behind prefix: Bytes) -> [StoredRecord]? {
     let range = RangeOperation(.prefix(prefix))
     guard store.estimatedCost(of: range) <= Self.recordsMax,

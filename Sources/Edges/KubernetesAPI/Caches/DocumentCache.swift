@@ -6,19 +6,18 @@ internal import Primitives
 internal import Requests
 internal import Synchronization
 
-/// Keeps the documents about the API until definitions change: the longest takes more than a second to make.
+/// Caches discovery or OpenAPI documents until CRDs change. The largest takes more than a second to build.
 ///
-/// They are made one after the other, so that there are threads for those who want objects, however many want documents.
-/// Who asks for one that is being made gets it together with the first who did.
+/// Documents are built one at a time, which leaves reader threads for other requests. Concurrent requests for the same
+/// document share one build.
 final class DocumentCache: Sendable {
-  /// Runs something that takes long; false if too much of that waits, or the server stops.
+  /// Runs slow work. Returns false if the queue is full or the server is shutting down.
   typealias Threads = @Sendable (@escaping @Sendable () -> Void) -> Bool
   typealias Completion = @Sendable (Result<Document, APIError>) -> Void
 
-  /// A document that is kept.
   struct Document: Sendable {
     var response: DocumentResponse
-    /// The body for clients that take it compressed; nil if that is not worth it.
+    /// The gzipped body, or nil if the body is too small to compress.
     var compressed: Bytes?
   }
 
@@ -27,14 +26,13 @@ final class DocumentCache: Sendable {
     var form: String
   }
 
-  /// A document that is to be made, and who waits for it.
+  /// A pending build, and the requests that wait for it.
   private struct Job {
     let key: Key
     let kinds: ResourceTable
     var completions: [Completion]
   }
 
-  /// Where somebody stands who asks for a document.
   private enum Lookup {
     case ready(Result<Document, APIError>)
     case first
@@ -45,7 +43,7 @@ final class DocumentCache: Sendable {
     var kinds = ResourceTable.kubernetes
     var documents: [Key: Document] = [:]
     var byteCount = 0
-    /// The first one is being made.
+    /// The first job is running.
     var jobs: [Job] = []
 
     mutating func reset(_ new: ResourceTable) {
@@ -55,7 +53,7 @@ final class DocumentCache: Sendable {
     }
   }
 
-  /// Bytes of documents that are kept; of more, all are made again.
+  /// Above this size the cache is cleared.
   private static let bytesMax = 32 * 1024 * 1024
   private static let overheadBytes = 512
 
@@ -68,11 +66,11 @@ final class DocumentCache: Sendable {
     self.run = run
   }
 
-  /// Bytes of documents that are kept, and of what they are found by.
+  /// The size of the cached documents and their keys.
   var byteCount: Int { state.withLock { $0.byteCount } }
 
-  /// Hands a document over: at once if it is kept, else on a thread that may take long. On such a one itself: to compare
-  /// kinds takes a while when they have changed.
+  /// Passes a document to `completion`: immediately if it is cached, and otherwise after its build. Call it on a reader
+  /// thread, because comparing resource tables can be slow.
   func get(
     _ document: APIDocument, accept: String, _ kinds: ResourceTable,
     _ completion: @escaping Completion
@@ -100,7 +98,7 @@ final class DocumentCache: Sendable {
     }
   }
 
-  /// Has the first document made that is wanted; if there is no thread for that, nobody gets any.
+  /// Schedules the first pending build. If the reader queue is full, all waiting requests get 429.
   private func scheduleNext() {
     if run({ self.buildFirst() }) { return }
     let jobs = state.withLock { state in
@@ -137,7 +135,7 @@ final class DocumentCache: Sendable {
   private static func insert(_ document: Document, as key: Key, in state: inout State) {
     if state.byteCount > bytesMax { state.reset(state.kinds) }
     state.documents[key] = document
-    // What clients accept is theirs to say, and may be long.
+    // The key counts too, because it comes from the client's `Accept` header and may be long.
     state.byteCount +=
       document.response.body.count + (document.compressed?.count ?? 0) + key.form.utf8.count
       + overheadBytes

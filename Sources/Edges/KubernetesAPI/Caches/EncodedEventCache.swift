@@ -6,16 +6,16 @@ internal import Primitives
 internal import Serialization
 internal import Synchronization
 
-/// The last changes as they were written for a watch, so that of a thousand watches of one kind the first one writes them.
+/// Caches recently encoded watch events, so that the watches of a resource encode each event only once.
 final class EncodedEventCache: Sendable {
-  /// A change in one form. There are few of each: a change is told of one object.
+  /// One encoding of an event. An event has few, because it concerns a single object.
   private struct Event {
     var kind: ChangeKind
     var apiVersion: String
-    /// By which definition a webhook has converted the object; nil: none has.
+    /// The revision of the CRD whose webhook converted the object, if any.
     var crdRevision: String?
     var form: ResponseFormat
-    /// Whether it says the columns of a table.
+    /// Whether the event includes a Table's column definitions.
     var hasColumns: Bool
     var bytes: Bytes
   }
@@ -27,15 +27,15 @@ final class EncodedEventCache: Sendable {
     var byteCount = 0
   }
 
-  /// Changes that are kept, and their bytes: those that many watches are told of at about the same time.
+  /// The cache is small, because watches deliver the same event at about the same time.
   private static let changesMax = 256
   private static let bytesMax = 16 * 1024 * 1024
 
   private let state = Mutex(State())
 
-  /// A change in the writer's form.
-  /// - Parameter isFirst: whether it is the first one of its watch.
-  /// - Parameter record: the object, which is asked for if nobody has written the change yet.
+  /// Returns an event in the format of `writer`.
+  /// - Parameter isFirst: whether this is the first event of its watch.
+  /// - Parameter record: evaluated only on a cache miss.
   func encoded(
     _ kind: ChangeKind, _ revision: SubRevision, _ writer: ResponseEncoder, isFirst: Bool,
     _ record: () -> StoredRecord

@@ -2,16 +2,16 @@ internal import MVCC
 internal import Primitives
 internal import Serialization
 
-/// The keys of objects that change, for whoever asks for them: one thread at a time.
+/// A polled watch on key prefixes. Only one thread may poll it at a time.
 final class PrefixWatch: Sendable {
   private let stream: WatchStream
 
-  /// Bytes of changes that are taken at once.
+  /// The size of one batch of events.
   private static let bytesMax = 1 << 20
 
-  /// Hears of every change from now on.
-  /// - Parameter prefixes: what the keys begin with that matter.
-  /// - Parameter onReady: called on any thread when there may be changes; again only after `next` had none.
+  /// Starts watching at the current revision.
+  /// - Parameter onReady: called on any thread when events may be available, and not again until a poll has returned
+  ///   none.
   init(
     _ watches: WatchHub, below prefixes: [Bytes], onReady: @escaping @Sendable () -> Void
   ) throws(StoreFailure) {
@@ -24,16 +24,15 @@ final class PrefixWatch: Sendable {
     }
   }
 
-  /// The keys that have changed since the last call, each once; not all of them if they are many. It may wait for the
-  /// engine.
-  /// - Throws: if changes are lost.
+  /// Returns the distinct keys of the next batch of events. May block on the engine.
+  /// - Throws: if events were lost.
   func next() throws(StoreFailure) -> [Bytes] {
     var seen: Set<Bytes> = []
     return try nextEvents().map(\.record.key).filter { seen.insert($0).inserted }
   }
 
-  /// The changes since the last call, in their order; not all of them if they are many. It may wait for the engine.
-  /// - Throws: if changes are lost.
+  /// Returns the next batch of events, in order. May block on the engine.
+  /// - Throws: if events were lost.
   func nextEvents() throws(StoreFailure) -> [WatchEvent] {
     var isReading = false
     while true {
@@ -43,7 +42,7 @@ final class PrefixWatch: Sendable {
       case .events(_, _, let events, _): return events
       case .canceled(_, _, _, let reason): throw StoreFailure(reason, isFinal: false)
       case .needsHistory:
-        // Nothing has come of the last read: more is told when it is there.
+        // The last history read yielded nothing. `onReady` reports further events.
         if isReading { return [] }
         isReading = true
         stream.readHistory()
@@ -51,10 +50,9 @@ final class PrefixWatch: Sendable {
     }
   }
 
-  /// Passes over all that has changed, for whoever looks at the store anyway: the next change is told of again.
-  /// - Throws: if changes are lost.
+  /// Discards all pending events, so that the next one calls `onReady` again.
+  /// - Throws: if events were lost.
   func discardPending() throws(StoreFailure) { while try !nextEvents().isEmpty {} }
 
-  /// Hears of nothing more.
   func close() { stream.close() }
 }

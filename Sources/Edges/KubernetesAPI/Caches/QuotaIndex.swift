@@ -6,16 +6,16 @@ internal import Registry
 internal import Serialization
 internal import Synchronization
 
-/// Knows which changes are held to quotas, and lets one at a time use up those of a namespace: of two at once, one would have
-/// to begin anew, and again. Most stores have no quotas, and then every change costs a look at a number.
+/// Determines which writes are subject to a ResourceQuota, and serializes them per namespace, because concurrent ones
+/// would keep conflicting. In a store without quotas, the check only compares a counter.
 final class QuotaIndex: Sendable {
   static let type = ResourceType.builtIn("resourcequotas")
 
   private let store: Store
   private let changes: ChangeCounter
-  /// How many changes there had been when there were no quotas.
+  /// The value of `changes` when the store was last found to have no quotas.
   private let emptyCount = Atomic<Int64>(-1)
-  /// By namespaces.
+  /// One lock for each namespace.
   let locks = KeyedMutex(waitingMax: KubernetesLimits.waitingQuotaChanges)
 
   init(_ store: Store) {
@@ -23,11 +23,10 @@ final class QuotaIndex: Sendable {
     changes = store.countChanges(below: [Self.type.prefix()])
   }
 
-  /// The namespace whose quotas a change is held to; nil: there are none. Cheap enough for an event loop, and for every change
-  /// if the store has no quotas.
-  /// - Parameter isThere: whether there is the object already; nil: that is looked for.
+  /// Returns the namespace whose quotas apply to a write, or nil if none apply. Cheap enough for an event loop.
+  /// - Parameter isThere: whether the object exists. With nil, it is looked up.
   func namespace(limiting write: @autoclosure () -> WriteRequest, isThere: Bool?) -> String? {
-    // Before the quotas: one that comes meanwhile is looked for again.
+    // Read the counter first, so that a concurrently created quota invalidates the result.
     let count = changes.count
     if emptyCount.load(ordering: .relaxed) == count { return nil }
     let write = write()

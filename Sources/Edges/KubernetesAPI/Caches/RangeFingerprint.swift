@@ -1,20 +1,19 @@
 internal import MVCC
 internal import Primitives
 
-/// Which records of a range somebody has read, to tell whether they are still those that are there.
+/// The count and the highest mod revision of the records in a range, to detect whether the range has changed.
 ///
-/// The store itself is asked. A watch hears of a change a moment after readers see it, and much later where many watch: who
-/// went by that would overlook what was acknowledged before.
+/// It queries the store, because a watch reports a change later than readers see it, and so could miss an acknowledged
+/// write.
 struct RangeFingerprint: Sendable {
   private let keys: KeyRange
-  /// The highest revision at which one of them was written.
   private var revision = Revision.zero
   private var count: Int64 = 0
 
-  /// None were read, which is right as long as there are none.
+  /// Creates the fingerprint of an empty range.
   init(_ keys: KeyRange) { self.keys = keys }
 
-  /// Reads all that there are now. It may wait for the engine.
+  /// Reads the range and updates the fingerprint. May block on the engine.
   mutating func read(from store: Store) throws(StoreError) -> [Record] {
     let found = try store.range(RangeOperation(keys))
     revision = found.records.map(\.revision.main).max() ?? .zero
@@ -22,7 +21,7 @@ struct RangeFingerprint: Sendable {
     return found.records
   }
 
-  /// Whether the same records are still there. Cost: O(their number), in memory.
+  /// Returns whether the range is unchanged. Cost: O(number of records), in memory.
   func areCurrent(in store: Store) -> Bool {
     var newer = RangeOperation(keys)
     newer.keysOnly = true

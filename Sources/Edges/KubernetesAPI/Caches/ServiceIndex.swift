@@ -7,32 +7,32 @@ internal import Registry
 internal import Serialization
 internal import Synchronization
 
-/// Knows which addresses and ports the services of the store have.
+/// Tracks the ClusterIPs and NodePorts that Services have allocated.
 ///
-/// Only what has changed is looked at each time: a cluster may have ten thousand services. What a service takes that is on its
-/// way into the store counts as well, so that the next one need not wait for it.
+/// It updates incrementally, because a cluster may have ten thousand Services. Allocations of uncommitted writes count
+/// too, so that the next write need not wait for them.
 final class ServiceIndex: Sendable {
   private struct State {
-    /// What each service has, by its key.
+    /// The allocations of each Service, by its key.
     var claims: [Bytes: ServiceAllocations] = [:]
-    /// Everything up to here is in `claims`, and in the network's notes of addresses.
+    /// `claims` and the allocator's IPAddress objects include all changes up to this revision.
     var revision = Revision.zero
-    /// All that is taken; and what the records of the ranges hold when the last service is there that is on its way.
+    /// All allocations, and the state that the range records will have once all in-flight writes are committed.
     var allocator = ServiceAllocator(ranges: ServiceIndex.ranges)
-    /// What services take that are on their way, by the numbers that they were given.
+    /// The allocations of uncommitted writes, by the number that `begin` returned.
     var inFlight: [Int: ServiceAllocations] = [:]
     var lastNumber = 0
-    /// What services have given back, and others may have all the same.
+    /// Allocations that a Service has released, but that another one may still hold.
     var released = ServiceAllocations()
   }
 
-  /// Where services get their addresses, as with kubeadm.
+  /// The Service CIDR, which is kubeadm's default.
   private static let ranges = ["10.96.0.0/12"]
-  /// The address of the service `kubernetes`: the first of the range.
+  /// The ClusterIP of the `kubernetes` Service: the first address of the range.
   static let kubernetesClusterIP = "10.96.0.1"
   private static let prefix = ResourceType.builtIn("services").prefix()
 
-  /// How many changes, of whatever objects, are looked at instead of all services.
+  /// Up to this many store events of any kind are replayed. Beyond that, all Services are scanned.
   private static let changesMax = 4_096
 
   private let store: Store
@@ -40,10 +40,10 @@ final class ServiceIndex: Sendable {
 
   init(_ store: Store) { self.store = store }
 
-  /// What is taken. It may wait for the engine.
+  /// Returns an allocator with the current allocations. May block on the engine.
   func allocator() throws(StoreError) -> ServiceAllocator {
     try state.withLock { (state) throws(StoreError) in
-      // Before the services: whoever finds these records unchanged later knows all that took something.
+      // Read the range records before the Services. If they are unchanged at commit time, no allocation was missed.
       var states: [Bytes: RecordState] = [:]
       var newest = Revision.zero
       for key in state.allocator.rangeKeys {
@@ -59,33 +59,32 @@ final class ServiceIndex: Sendable {
     }
   }
 
-  /// Notes what a plan takes that is about to be carried out. To be called before anybody else asks for the network.
-  /// - Returns: by which number to tell what has become of it; nil: nobody need know.
+  /// Reserves the allocations of a plan that is about to be proposed. Call it before the next `allocator()`.
+  /// - Returns: the number to pass to `end`, or nil if there is nothing to track.
   func begin(_ plan: WritePlan) -> Int? {
     state.withLock { state in
       guard let claims = state.allocator.note(plan) else { return nil }
       state.lastNumber += 1
-      // What a service takes with it is not taken once it is gone.
+      // A Service that is being deleted holds nothing afterwards.
       state.inFlight[state.lastNumber] = plan.change == .delete ? ServiceAllocations() : claims
       return state.lastNumber
     }
   }
 
-  /// Says what has become of such a plan. Any thread.
+  /// Reports whether a reserved plan was committed. Thread-safe.
   func end(_ number: Int, isWritten: Bool) {
     state.withLock { state in
       let claims = state.inFlight.removeValue(forKey: number)
       if !isWritten, let claims { state.released.formUnion(claims) }
-      // What comes next is held to what is in the store then: those behind a failed one fail as well.
+      // The next plan is compared with the store again. Plans that were proposed after a failed one fail too.
       if !isWritten || state.inFlight.isEmpty { state.allocator.rangeStates = [:] }
     }
   }
 
-  // MARK: What has changed
+  // MARK: Catching up
 
-  /// Goes on with the latest changes of the store.
-  /// - Parameter admissionRecords: up to where everything must be known.
-  /// - Returns: false if the store does not remember them all, or they are too many.
+  /// Replays the store's recent events, at least up to `needed`.
+  /// - Returns: false if those events are too many, or no longer in memory.
   private func follow(_ state: inout State, atLeast needed: Revision) -> Bool {
     let last = store.completeRevision
     if last <= state.revision { return needed <= state.revision }
@@ -116,7 +115,7 @@ final class ServiceIndex: Sendable {
     StoredValue(record.value).object.map(ServiceAllocations.init) ?? ServiceAllocations()
   }
 
-  /// Looks at all services and addresses for those that have changed.
+  /// Scans all Services and IPAddress objects for changes.
   private func refresh(_ state: inout State) throws(StoreError) {
     let addresses = try changes(below: ServiceAllocator.addressPrefix, since: state.revision)
     for record in addresses.records { state.allocator.note(address: StoredRecord(record)) }
@@ -148,7 +147,7 @@ final class ServiceIndex: Sendable {
     return Set(try store.range(present).records.map(\.key))
   }
 
-  /// - Parameter claims: what a service has; nil: it is gone.
+  /// - Parameter claims: the Service's allocations, or nil if it was deleted.
   private func note(_ claims: ServiceAllocations?, of key: Bytes, in state: inout State) {
     let previous = state.claims[key]
     if previous == claims { return }
@@ -157,7 +156,7 @@ final class ServiceIndex: Sendable {
     if let previous { state.released.formUnion(previous) }
   }
 
-  /// Counts as free what services have given back, but for what others have.
+  /// Frees the released allocations that no other Service holds.
   private func release(_ state: inout State) {
     if state.released.isEmpty { return }
     for claims in state.claims.values { state.released.subtract(claims) }

@@ -3,29 +3,29 @@ internal import Environment
 internal import Primitives
 internal import Synchronization
 
-/// Where an index is read, and waited for.
+/// The threads on which an index is read and waited for.
 struct IndexThreads: Sendable {
   let readers: ReaderScheduler
-  /// Whether the server stops, which waits for all that has begun.
+  /// Whether the server is shutting down, and so waits for all queued work.
   let isStopping: @Sendable () -> Bool
-  /// Runs something after some seconds, where nobody may be held up.
+  /// Runs a closure after a delay in seconds, on a thread that must not block.
   let pause: @Sendable (Double, @escaping @Sendable () -> Void) -> Void
 }
 
 /// Requests that wait until an index is up to date.
 struct IndexWaiters: Sendable {
   struct Waiter: Sendable {
-    /// Up to where it has to be.
+    /// The revision that the index must reach.
     var revision: Revision
     var since: MonotonicTime
     var body: @Sendable (APIError?) -> Void
   }
 
   var all: [Waiter] = []
-  /// Whether somebody sees to it that they go on.
+  /// Whether a `serveWaiters` loop is active.
   var isServing = false
 
-  /// Who has waited longest; nil: nobody waits, and nobody needs to see to it.
+  /// The oldest waiter. If there is none, reading this clears `isServing`.
   var first: Waiter? {
     mutating get {
       if all.isEmpty { isServing = false }
@@ -35,14 +35,12 @@ struct IndexWaiters: Sendable {
 }
 
 extension StoredIndex {
-  /// After how many seconds it is looked again whether watches have been told.
+  /// The interval for polling whether the watch has delivered a revision.
   private static var pauseSeconds: Double { 0.000_25 }
 
-  /// Calls `body` when decisions can rest on everything up to a revision, or with the reason why they cannot: at once, or later
-  /// on any thread.
+  /// Calls `body` when the index includes `revision`, or with an error: immediately, or later on any thread.
   ///
-  /// One thread reads, however many requests wait, and the others are there for those who need nothing of it. None waits for
-  /// watches to be told.
+  /// One reader thread serves all waiters, which leaves the others free. No thread blocks on watch delivery.
   func sync(
     through revision: Revision, on threads: IndexThreads,
     _ body: @escaping @Sendable (APIError?) -> Void
@@ -60,7 +58,7 @@ extension StoredIndex {
     if isFirst { serveWaiters(on: threads) }
   }
 
-  /// Has all go on, one after the other or together.
+  /// Updates the index until all waiters are resumed or have failed.
   private func serveWaiters(on threads: IndexThreads) {
     while let first = waiters.withLock({ $0.first }) {
       if tryCatchUp(through: first.revision) {
@@ -88,7 +86,7 @@ extension StoredIndex {
     }
   }
 
-  /// Has the first one go on, for whom enough has been read, and those behind for whom that is true as well.
+  /// Resumes the first waiter, whose revision was reached, and the following ones that the index also covers.
   private func resumeReady() {
     let ready = waiters.withLock { waiters in
       let count = max(1, waiters.all.prefix { covers($0.revision) }.count)

@@ -5,27 +5,26 @@ internal import MVCC
 internal import Primitives
 internal import Synchronization
 
-/// Objects of the store by which requests are decided.
+/// An in-memory index of the stored objects that authorization depends on.
 ///
-/// A watch tells which of them change, and only those are read. The first request that depends on them has all of them read:
-/// without one there is no watch, and nothing is kept.
+/// The first request that needs the index loads all objects, and a watch then keeps it current. Until then it costs no
+/// watch and no memory.
 final class StoredIndex<Index: ObjectIndex>: Sendable {
   private enum Progress {
-    /// Everything that was published has been read.
+    /// All published events were applied.
     case complete
-    /// There may be more.
+    /// More events may be pending.
     case partial
-    /// Older changes have to be read from the store's history first.
+    /// Older events must be read from the store's history first.
     case behind(WatchStream)
-    /// Nobody tells of changes.
+    /// There is no watch.
     case lost
   }
 
-  /// Where changes come from.
   private struct Feed {
-    /// Nil: nobody tells of changes.
+    /// Nil if there is no watch.
     var stream: WatchStream?
-    /// How many changes there had been when the store was at a revision. Whoever has read up to there has them all.
+    /// A value of the change counter, and a revision that includes all the changes that it counted.
     var counted: (changes: Int64, revision: Revision) = (-1, .zero)
   }
 
@@ -33,34 +32,31 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
   private let watches: WatchHub
   private let changes: ChangeCounter
   private let index = Mutex(Index())
-  /// Held for short: event loops wait for it.
+  /// Held only briefly, because event loops wait for it.
   private let feed = Mutex(Feed())
-  /// Whether older changes are yet to be read: meanwhile the watch has nothing to tell, and that means nothing. Set while
-  /// `feed` is held.
+  /// Whether older events are still unread, so that an idle watch does not mean a current index. Set while `feed` is
+  /// locked.
   private let isBehind = Atomic<Bool>(false)
-  /// One at a time does what takes long.
+  /// Serializes slow reads.
   private let reading = Mutex<Void>(())
-  /// Who waits until the index is up to date.
   let waiters = Mutex(IndexWaiters())
-  /// How long it took to read all objects.
+  /// The duration of the last full load.
   private let readingNanoseconds = Atomic<Int64>(0)
-  /// Whether the watch has something to tell.
   private let hasPendingEvents = Atomic<Bool>(true)
-  /// The changes that have been counted up to here are in the index.
+  /// The value of the change counter up to which the index is complete.
   private let appliedCount = Atomic<Int64>(-1)
   /// Every change up to this revision is in the index.
   private let reached = Atomic<Int64>(0)
-  /// The last change that was made through this member: whoever is told of it finds it in force.
+  /// The revision of the last relevant write through this member, which must be enforced once it is acknowledged.
   private let written = Atomic<Int64>(0)
 
-  /// Bytes of changes that an event loop reads at once, and how often.
+  /// The size and the number of the event batches that an event loop applies in one call.
   private static var shortBytes: Int { 8_192 }
   private static var shortRounds: Int { 4 }
-  /// The same for other threads.
+  /// The batch size on reader threads.
   private static var longBytes: Int { 1 << 20 }
-  /// Records that are read at once.
   private static var pageRecords: Int64 { 1_000 }
-  /// How often all objects are read that a compaction overtakes.
+  /// The number of attempts at a full load that compaction interrupts.
   private static var attemptsMax: Int { 3 }
 
   init(_ store: Store, _ watches: WatchHub) {
@@ -69,30 +65,31 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
     changes = store.countChanges(below: Index.types.map { $0.prefix() })
   }
 
-  /// Takes note of a change that was made through this member.
+  /// Records a write through this member to one of the indexed resources.
   func noteChange(at revision: Revision) {
     written.max(revision.rawValue, ordering: .sequentiallyConsistent)
   }
 
   // MARK: Changes
 
-  /// Whether decisions rest on everything up to a revision, and on what was told since; false if reading that may take long.
+  /// Returns whether the index includes `revision` and all delivered events, and false if catching up could be slow.
   /// Cheap enough for an event loop.
-  /// - Parameter revision: one that the store has reached; zero: the present one.
+  /// - Parameter revision: a revision that the store has reached, or zero for the current one.
   func isUpToDate(through revision: Revision = .zero) -> Bool {
-    // Watches may be told late of changes that decide nothing. Nobody waits for that.
+    // If no indexed key has changed, a lagging watch does not matter.
     hasAllChanges || tryCatchUp(through: requiredRevision(through: revision))
   }
 
-  /// Up to where whoever asks now has to know of changes. That stays as it is while he waits, however much is written.
+  /// Returns the revision that a request must see. It is fixed when the wait starts, so later writes cannot prolong the
+  /// wait.
   func requiredRevision(through revision: Revision) -> Revision {
-    // What was acknowledged counts whoever has written it, and though watches may not have been told.
+    // Every acknowledged write counts, through any member, even if the watch has not delivered it.
     revision == .zero
       ? store.currentRevision
       : max(revision, Revision(written.load(ordering: .sequentiallyConsistent)))
   }
 
-  /// The same as `isUpToDate`, for who has found out before what is `requiredRevision`.
+  /// Like `isUpToDate`, for a result of `requiredRevision`.
   func tryCatchUp(through revision: Revision) -> Bool {
     if hasAllChanges { return true }
     if covers(revision), !hasPendingEvents.load(ordering: .acquiring) { return true }
@@ -106,15 +103,15 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
     return false
   }
 
-  /// Whether nothing that matters has changed since it was read.
+  /// Whether no indexed key has changed since the index was updated.
   private var hasAllChanges: Bool { appliedCount.load(ordering: .acquiring) == changes.count }
 
-  /// Whether everything up to a revision has been read, however much was told since.
+  /// Returns whether the index includes `revision`, even if later events are pending.
   func covers(_ revision: Revision) -> Bool {
     hasAllChanges || reached.load(ordering: .acquiring) >= revision.rawValue
   }
 
-  /// Reads some of the changes that the watch tells of.
+  /// Applies one batch of watch events.
   private func applyEvents(_ bytesMax: Int) -> Progress {
     feed.withLock { feed in
       guard let current = feed.stream else { return .lost }
@@ -140,7 +137,7 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
           isBehind.store(true, ordering: .releasing)
           return .behind(current)
         case .canceled:
-          // Until all objects have been read again nothing may be decided by the old ones.
+          // The stale index must not be used for decisions until it is reloaded.
           hasPendingEvents.store(true, ordering: .sequentiallyConsistent)
           current.close()
           feed.stream = nil
@@ -150,27 +147,27 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
     }
   }
 
-  /// Finds out whether the index has all changes that were counted, now that it has those up to a revision.
+  /// Advances `appliedCount`, given that the index now includes `revision`.
   private func compareCounts(_ feed: inout Feed, through revision: Revision) {
     if feed.counted.revision <= revision {
       appliedCount.max(feed.counted.changes, ordering: .releasing)
     }
     let count = changes.count
     if feed.counted.changes == count { return }
-    // A change is counted before it can be read: this revision is not older than any of them.
+    // A change is counted before it is visible, so this revision includes all counted changes.
     feed.counted = (count, store.get([], in: 0..<0).revision)
     if feed.counted.revision <= revision { appliedCount.max(count, ordering: .releasing) }
   }
 
-  /// Whether a revision has yet to be told to watches, and is likely to be before all objects could be read.
-  /// - Parameter since: from when on that is waited for.
+  /// Returns whether the watch has yet to deliver `revision`, and the wait is still shorter than a full load.
+  /// - Parameter since: the start of the wait.
   func expectsWatchDelivery(of revision: Revision, since: MonotonicTime) -> Bool {
     watches.published < revision && feed.withLock { $0.stream != nil }
       && (RequestTimes.now - since).saturatingNanoseconds
         < readingNanoseconds.load(ordering: .relaxed)
   }
 
-  /// Whether `refresh` may take longer than others should wait.
+  /// Returns whether `refresh` should run as a long read.
   func mayTakeLong(through revision: Revision) -> Bool {
     let readsMuch =
       isBehind.load(ordering: .acquiring) || watches.published < revision
@@ -178,27 +175,27 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
     return readsMuch && costOfAll > ReaderScheduler.longReadObjects
   }
 
-  /// About how many objects there are.
+  /// The approximate number of indexed objects.
   private var costOfAll: Int {
     Index.types.reduce(0) { $0 + store.estimatedCost(of: RangeOperation(.prefix($1.prefix()))) }
   }
 
-  /// Whether a watch that is behind has less to read than all objects. It looks at the changes of all keys, and nobody has it go
-  /// on while nothing changes that matters: it may be hours behind.
+  /// Whether replaying history is cheaper than a full load. A replay scans the changes to all keys, and the watch may
+  /// be hours behind, because it is not polled while no indexed key changes.
   private var isHistoryShorter: Bool {
     let cost = costOfAll
     let revisions = store.currentRevision.rawValue - reached.load(ordering: .acquiring)
     return cost > ReaderScheduler.longReadObjects && revisions <= Int64(cost)
   }
 
-  /// Reads all that there is up to a revision, as for `isUpToDate`. It may take long, and wait for the engine, but not for
-  /// watches to be told.
-  /// - Throws: if the store cannot be read: who may do what must not be guessed.
+  /// Updates the index up to `revision`, as defined by `isUpToDate`. May be slow and block on the engine, but never
+  /// waits for watch delivery.
+  /// - Throws: if the store cannot be read. Authorization must not guess.
   func refresh(through revision: Revision = .zero) throws(APIError) {
     try read(through: requiredRevision(through: revision))
   }
 
-  /// The same for who has found out before what is `requiredRevision`.
+  /// Like `refresh`, for a result of `requiredRevision`.
   func read(through revision: Revision) throws(APIError) {
     try reading.withLock { (_) throws(APIError) in
       if hasAllChanges { return }
@@ -221,31 +218,31 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
         }
       }
       if covers(revision) { return }
-      // Readers see changes before watches are told of them: behind a deletion of very many keys that takes seconds.
+      // Watches lag behind readers, by seconds after a very large deletion.
       do throws(StoreError) { try readAll() } catch { throw .unreadableStore }
       if !covers(revision) {
-        throw .unavailable("this member does not know the newest roles or pods yet; try again")
+        throw .unavailable("this member's authorization index is not up to date yet; try again")
       }
     }
   }
 
-  /// Reads all objects as of one revision, and has a watch tell of what changes from there on.
+  /// Loads all objects at one revision, and starts a watch from there.
   private func readAll() throws(StoreError) {
     var attempts = 0
     while true {
       do throws(StoreError) {
         let startTime = RequestTimes.now
-        // Before the objects: what changes meanwhile is told of.
+        // Read the counter first, so that concurrent changes are not marked as applied.
         let count = changes.count
         var (index, revision) = try read()
         let stream = follow(from: revision)
         let unneeded = feed.withLock { feed in
-          // The former watch may have told of more meanwhile, even if it has ended since: nothing is taken back.
+          // The old watch may have advanced further, even if it has ended since. The index must never go back.
           let last = Revision(reached.load(ordering: .acquiring))
           if last > revision || last == revision && feed.stream != nil {
             return stream
           }
-          // The old index is let go of later, which may take long.
+          // Swap, so that the slow release of the old index happens outside the locks.
           self.index.withLock { swap(&$0, &index) }
           isBehind.store(false, ordering: .releasing)
           hasPendingEvents.store(true, ordering: .sequentiallyConsistent)
@@ -283,7 +280,7 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
     return (index, revision)
   }
 
-  /// Nil if no watch can be had: then the next request has all of them read again.
+  /// Opens a watch after `revision`. If that fails, returns nil, and the next request reloads all objects.
   private func follow(from revision: Revision) -> WatchStream? {
     let stream = watches.openStream { [weak self] in
       self?.hasPendingEvents.store(true, ordering: .sequentiallyConsistent)
@@ -299,11 +296,11 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
     return stream
   }
 
-  /// Asks what was read so far.
+  /// Reads the index in its present state, without catching up.
   func query<Output>(_ body: (Index) -> Output) -> Output { index.withLock { body($0) } }
 }
 
-/// The roles and bindings of the store, as requests are held to them.
+/// The stored roles and bindings that RBAC authorizes with.
 typealias StoredRBACIndex = StoredIndex<RBACIndex>
 
 extension StoredRBACIndex: Authorizer {
@@ -326,7 +323,7 @@ extension StoredRBACIndex: Authorizer {
   }
 }
 
-/// What is on the nodes of the store, as the requests of kubelets are held to it.
+/// The node graph that the Node authorizer uses: the objects that each node's pods reference.
 typealias StoredNodeIndex = StoredIndex<NodeIndex>
 
 extension StoredNodeIndex: NodeRelations {

@@ -3,39 +3,37 @@ internal import Primitives
 internal import Serialization
 internal import Synchronization
 
-/// Tells whether what was read of some objects still holds: a watch notes that one of them has changed, so that whoever
-/// asks looks at a number and no more.
+/// Invalidates a cache through a watch on key prefixes, so that validating the cache only compares two counters.
 final class WatchInvalidator: Sendable {
   private let watches: WatchHub
   private let prefixes: [Bytes]
-  /// How many changes there were, and how many of them count.
+  /// The number of notifications. The cache is valid while `validCount` equals it.
   private let changes = Atomic<UInt64>(1)
   private let validCount = Atomic<UInt64>(0)
-  /// One at a time reads the objects; nil: no watch tells of changes yet.
+  /// Nil while there is no watch. The lock also serializes `refresh`.
   private let watch = Mutex<PrefixWatch?>(nil)
 
-  /// - Parameter prefixes: what the keys of the objects begin with.
   init(_ watches: WatchHub, below prefixes: [Bytes]) {
     self.watches = watches
     self.prefixes = prefixes
   }
 
-  /// Whether nothing has changed since the objects were read. Cheap enough for an event loop.
+  /// Whether no change was reported since the last `refresh`. Cheap enough for an event loop.
   var isUpToDate: Bool {
     validCount.load(ordering: .acquiring) == changes.load(ordering: .sequentiallyConsistent)
   }
 
-  /// Has the objects read again. Any thread.
+  /// Invalidates the cache. Thread-safe.
   func noteChange() { changes.add(1, ordering: .sequentiallyConsistent) }
 
-  /// Reads the objects if they have changed. It may take long, and wait for the engine.
-  /// - Returns: false if no watch can be had: then they have to be read each time.
+  /// Calls `read` if the cache is invalid. May be slow, and block on the engine.
+  /// - Returns: false if no watch could be opened, in which case the cache stays invalid.
   @discardableResult
   func refresh<Failure: Error>(_ read: () throws(Failure) -> Void) throws(Failure) -> Bool {
     try watch.withLock { (watch) throws(Failure) in
       if isUpToDate { return true }
       watch = follow(watch)
-      // What changes from here on is read next time.
+      // A change after this point invalidates the cache again.
       let count = changes.load(ordering: .sequentiallyConsistent)
       try read()
       if watch != nil { validCount.store(count, ordering: .releasing) }
@@ -43,7 +41,7 @@ final class WatchInvalidator: Sendable {
     }
   }
 
-  /// A watch that tells of the next change: the former one as long as it goes on; nil if there can be none.
+  /// Returns a watch that will report the next change: `previous` if it is still open, or a new one. Nil on failure.
   private func follow(_ previous: PrefixWatch?) -> PrefixWatch? {
     if let previous, isReady(previous) { return previous }
     let new = try? PrefixWatch(watches, below: prefixes) { [weak self] in self?.noteChange() }
@@ -51,7 +49,7 @@ final class WatchInvalidator: Sendable {
     return new
   }
 
-  /// Passes over changes that are about to be read; false if the watch has ended.
+  /// Discards the events that the coming read covers. Returns false if the watch has ended.
   private func isReady(_ watch: PrefixWatch) -> Bool {
     do throws(StoreFailure) {
       try watch.discardPending()

@@ -10,10 +10,10 @@ extension KubernetesCall {
   /// From this size, compression counts as a long read.
   private static let longCompressedBytes = 4 * 1024 * 1024
 
-  /// A header of the request; empty if there is none.
+  /// Returns the value of a request header, or an empty string.
   func header(_ name: String) -> String { request.headers.first(named: name) ?? "" }
 
-  /// Chooses the form of an answer about objects of a kind.
+  /// Negotiates the response format from the `Accept` header and the query.
   func negotiateFormat(
     for target: ResponseFormat.Target, isCustom: Bool = false
   ) throws(APIError) {
@@ -26,14 +26,13 @@ extension KubernetesCall {
       for: target, isCustom: isCustom)
   }
 
-  /// Whether the client takes answers that are compressed.
   var acceptsGzip: Bool {
     header("accept-encoding").split(separator: ",").contains { part in
       part.utf8.filter { $0 != UInt8(ascii: " ") }.elementsEqual("gzip".utf8)
     }
   }
 
-  /// Answers with a whole body. Any thread.
+  /// Sends a complete response, compressed if it is large. Callable from any thread.
   func respond(
     _ status: Int, _ body: Bytes, contentType: String? = nil, headers: Headers = [],
     warnings: [String] = []
@@ -54,7 +53,7 @@ extension KubernetesCall {
     send(status, all, body)
   }
 
-  /// Answers with an object that lies in somebody else's memory. On the event loop only.
+  /// Sends an object from borrowed memory. Event loop only.
   func respond(lending body: Span<UInt8>) {
     assertOnLoop()
     if body.count >= SizeThreshold.compression {
@@ -69,12 +68,11 @@ extension KubernetesCall {
     respond(404, Bytes("404 page not found\n".utf8), contentType: "text/plain; charset=utf-8")
   }
 
-  /// What says that a body is compressed.
   static let compressionHeaders: Headers = [
     ("content-encoding", "gzip"), ("vary", "Accept-Encoding"),
   ]
 
-  /// The header fields that every answer has.
+  /// Returns the headers that every response has, and the `Warning` headers.
   func responseHeaders(contentType: String? = nil, warnings: [String] = []) -> Headers {
     let type = contentType ?? form.contentType
     var headers = type == ObjectEncoding.json.mediaType ? Self.jsonHeaders : Self.headers(type)
@@ -90,10 +88,10 @@ extension KubernetesCall {
     [("content-type", contentType), ("cache-control", "no-cache, private")]
   }
 
-  /// Those of most answers.
+  /// Prebuilt, because most responses are JSON.
   private static let jsonHeaders = headers(ObjectEncoding.json.mediaType)
 
-  /// Answers with a body as it is. Any thread.
+  /// Sends a response without adding headers or compression. Callable from any thread.
   func send(_ status: Int, _ headers: Headers, _ body: Bytes = []) {
     recordResponse(status)
     responder.perform {
@@ -101,14 +99,14 @@ extension KubernetesCall {
     }
   }
 
-  /// Refuses the request. Any thread.
+  /// Responds with an error `Status`. Callable from any thread.
   func reject(_ error: APIError) {
     audit?.reject(error)
     var headers: Headers = []
     if let seconds = error.details?.retryAfterSeconds, seconds > 0 {
       headers.append("retry-after", "\(seconds)")
     }
-    // Refusals come in the client's form too, even if it never was asked for.
+    // Errors use the client's format too, even if the request failed before negotiation.
     if !hasFormat { try? negotiateFormat(for: .object) }
     var form = form
     form.shape = .whole
@@ -117,7 +115,7 @@ extension KubernetesCall {
       contentType: form.encoding.mediaType, headers: headers, warnings: error.warnings)
   }
 
-  /// A text as RFC 9110 wants it in quotes, without what could end a header's line.
+  /// Returns a quoted-string (RFC 9110), with control characters replaced so that they cannot end the header line.
   private static func quoted(_ text: String) -> String {
     var quoted = "\""
     for scalar in text.unicodeScalars {

@@ -10,41 +10,38 @@ internal import ReplicaCore
 internal import Requests
 internal import Serialization
 
-/// One request on its way to its answer.
+/// The state of one request to the Kubernetes API, shared by `RequestPipeline` and the handlers.
 ///
-/// Used on the connection's event loop, or by the one reader thread that the request was handed to.
+/// `@unchecked Sendable`: used by one thread at a time, either the connection's event loop or a worker that the request
+/// was handed to.
 final class KubernetesCall: @unchecked Sendable {
   let context: KubernetesContext
   let request: HTTPRequest
-  /// What its header fields say.
   let fields: ParsedHeaders
   let client: ConnectionIdentity
   let responder: HTTPResponder
   let query: QueryParameters
-  /// The form of the answer, once it is known.
+  /// The response format. JSON until it is negotiated.
   var form = ResponseFormat(.json) { didSet { hasFormat = true } }
   private(set) var hasFormat = false
-  /// The kinds that are served, as of the request.
+  /// The resource table that the request uses throughout.
   var served = ResourceTableCache.Version.kubernetes
-  /// What the client is told of the resource, whatever becomes of the request.
+  /// The resource's deprecation warning, which error responses carry too.
   var deprecation: String?
-  /// When the request came, and what it is about, for the metrics.
   private let arrival: MonotonicTime
   var subject: RequestSubject?
-  /// Whether no answer has begun yet.
+  /// Whether the response has not started yet.
   private var isInFlight = true
-  /// What was waited for.
   let times = RequestTimes()
   var authorization = AuthorizationState()
-  /// Where a list may go on whose revision is gone.
+  /// The continue token for a 410 response, with which a list resumes at the newest revision.
   var restart: ContinueToken?
-  /// What the audit log is told; nil if there is none.
+  /// Nil if there is no audit log.
   let audit: AuditedRequest?
 
-  /// The kinds that are served, as of the request.
   var kinds: ResourceTable { served.table }
 
-  /// Bodies beyond this length take many times as long as that of a pod.
+  /// Larger bodies use the bulk lane, because they take many times as long as a Pod.
   private static let bulkBytes = 65_536
 
   init(_ context: KubernetesContext, _ request: HTTPRequest, _ responder: HTTPResponder) {
@@ -57,7 +54,7 @@ final class KubernetesCall: @unchecked Sendable {
     client = ConnectionIdentity.at(request.peer)
     fields = client.fields(of: request.headers)
     let id = RequestIdentifier.of(requested: fields.identifier)
-    // With those that each answer has besides.
+    // Reserve room for the headers that every response adds.
     responder.commonHeaders = Headers(RequestIdentifier.header, id, reserving: 256)
     audit = context.auditLog.map { [query] in AuditedRequest(id, request, query, in: $0) }
   }
@@ -69,14 +66,14 @@ final class KubernetesCall: @unchecked Sendable {
     assert(responder.loop.isCurrent, "a request for \(request.path) left its event loop")
   }
 
-  /// Begins an answer that is sent in pieces.
+  /// Starts a streamed response.
   func begin(_ headers: Headers) {
     assertOnLoop()
     count(200, after: nanoseconds)
     responder.begin(status: 200, headers: headers)
   }
 
-  /// Counts the request as answered.
+  /// Records the status in the audit log and the metrics.
   private func count(_ status: Int, after nanoseconds: Int64) {
     endInFlight()
     audit?.recordResponse(status)
@@ -85,14 +82,14 @@ final class KubernetesCall: @unchecked Sendable {
       ofWebhooks: times[.webhooks])
   }
 
-  /// Takes note of an answer that is about to go out as a whole.
+  /// Records a complete response in the audit log, the metrics and the slow request log.
   func recordResponse(_ status: Int) {
     let nanoseconds = nanoseconds
     count(status, after: nanoseconds)
     logIfSlow(after: nanoseconds)
   }
 
-  /// The time since the request came.
+  /// The time since the request arrived.
   private var nanoseconds: Int64 { context.metrics.nanoseconds(since: arrival) }
 
   private func endInFlight() {
@@ -100,7 +97,7 @@ final class KubernetesCall: @unchecked Sendable {
     isInFlight = false
   }
 
-  /// Tells the log if the request has taken long, now that the last of its answer is about to go out.
+  /// Logs the request if it was slow. Call it just before the last chunk of the response is sent.
   func logIfSlow() { logIfSlow(after: nanoseconds) }
 
   private func logIfSlow(after nanoseconds: Int64) {
@@ -113,15 +110,15 @@ final class KubernetesCall: @unchecked Sendable {
         remoteAddress: request.peer.remoteAddress), nanoseconds: nanoseconds, times)
   }
 
-  /// Does something, and refuses the request if that fails.
+  /// Runs `body`, and responds with the error if it throws.
   func rejectingErrors(_ body: () throws(APIError) -> Void) {
     do throws(APIError) { try body() } catch { reject(error) }
   }
 
-  // MARK: Order
+  // MARK: Waiting
 
-  /// Runs `body` on the event loop once everything that was acknowledged before the request is visible here, if the
-  /// requester may still have it done by then.
+  /// Runs `body` on the event loop once all writes that were acknowledged before the request are visible here, and the
+  /// request is still authorized.
   func afterReadBarrier(_ body: @escaping @Sendable () -> Void) {
     if context.member.servesReadsLocally { return responder.perform(body) }
     let startTime = RequestTimes.now
@@ -134,24 +131,23 @@ final class KubernetesCall: @unchecked Sendable {
         case .failure(.tooManyRequests): self.reject(.tooManyRequests)
         case .failure(.stopped): self.reject(.stopping)
         case .failure(let error):
-          self.reject(.unavailable("this member cannot tell whether it is up to date: \(error)"))
+          self.reject(.unavailable("the linearizable read failed: \(error)"))
         }
       }
     }
   }
 
-  /// Runs `body` on the event loop once the store has reached a revision, which a client may know from another member.
-  /// A revision that nobody has reached is for `body` to refuse.
+  /// Runs `body` on the event loop once the store has reached `revision`, which the client may have seen on another
+  /// member. If the revision does not exist yet, `body` must reject it.
   func afterReaching(_ revision: Revision, _ body: @escaping @Sendable () -> Void) {
     if context.member.store.currentRevision >= revision { return responder.perform(body) }
     afterReadBarrier(body)
   }
 
-  /// Where work on the request's body waits for a thread.
   var readerLane: ReaderScheduler.Lane { request.body.count > Self.bulkBytes ? .bulk : .single }
 
-  /// Runs `body` on a thread that may wait for the engine; when too much waits there already, the request is refused.
-  /// - Parameter lane: nil: the one for the request's body.
+  /// Runs `body` on a reader thread, which may block on the engine. Responds with 429 if the queue is full.
+  /// - Parameter lane: defaults to the lane for the size of the request body.
   func onReaderThread(
     in lane: ReaderScheduler.Lane? = nil, isLong: Bool = false,
     _ body: @escaping @Sendable () -> Void
@@ -159,20 +155,20 @@ final class KubernetesCall: @unchecked Sendable {
     let startTime = RequestTimes.now
     let isAccepted = context.readers.run(in: lane ?? readerLane, isLong: isLong) {
       self.times.add(.queue, since: startTime)
-      // A server that stops waits for all that is in the queue.
+      // Shutdown waits for the queue to drain, so queued work fails fast.
       self.context.streams.isClosed ? self.reject(.stopping) : body()
     }
     if !isAccepted { reject(.tooManyRequests) }
   }
 
-  /// What the request wants, by its method and its path alone.
+  /// The request's attributes, derived from its method, path and query without the resource table.
   var attributes: RequestAttributes {
     RequestAttributes(method: request.method, path: request.path, query)
   }
 }
 
 extension KubernetesCall {
-  /// Where changes for this request are worked on.
+  /// The threads on which this request's writes run.
   var threads: ObjectTransaction.Threads {
     ObjectTransaction.Threads(
       execute: { [responder] in responder.execute($0) },

@@ -1,18 +1,17 @@
-/// The warnings of an answer within what clients take as header fields, in the way of kube-apiserver: each once, and all of
-/// them shortened if they would be too long together.
+/// Fits warnings into response headers as kube-apiserver does: without duplicates, and truncated if their total is too
+/// long.
 enum WarningHeaders {
-  /// Characters of all warnings, and of each where they are too many.
+  /// The limit on all warnings together, and the length that each is then truncated to, in Unicode scalars.
   private static let lengthMax = 4_096
   private static let shortLength = 256
 
-  /// What is shown of some texts.
   static func texts(of warnings: [String]) -> [String] {
     let whole = texts(of: warnings, lengthMax + 1)
     if whole.length <= lengthMax { return whole.texts }
     return texts(of: warnings, shortLength).texts
   }
 
-  /// The first texts, up to the one with which they are long enough.
+  /// Truncates each warning to `eachMax`, and stops after the one that exceeds the total limit.
   private static func texts(
     of warnings: [String], _ eachMax: Int
   ) -> (texts: [String], length: Int) {

@@ -9,41 +9,39 @@ internal import Requests
 internal import Serialization
 internal import Synchronization
 
-/// Who may do what, by the names that kube-apiserver has for it.
+/// The authorization modes. `RBAC` and `AlwaysDeny` are kube-apiserver's names.
 public enum AuthorizationMode: String, CaseIterable, Sendable {
-  /// What stored roles and bindings allow, and kubelets what their nodes need.
+  /// RBAC, and the Node authorizer for kubelets.
   case rbac = "RBAC"
-  /// The same, also for etcd's clients that use the keys of objects.
+  /// Like `rbac`, and RBAC also governs the `/registry/` keys in the etcd API.
   case rbacWithRegistryKeys = "registry"
-  /// Administrators everything, and all others nothing.
+  /// Only administrators are allowed.
   case administrators = "AlwaysDeny"
 }
 
-/// What requests share.
+/// The state that all requests share.
 final class KubernetesContext: Sendable {
   let member: Member
   let authenticator: RequestAuthenticator
-  /// Nil if roles decide nothing.
+  /// Nil if RBAC is disabled.
   let roles: StoredRBACIndex?
-  /// What kubelets may see besides; nil if roles decide nothing.
+  /// The node graph. Nil if RBAC is disabled.
   let nodes: StoredNodeIndex?
   let authorizer: any Authorizer
   let kinds: ResourceTableCache
-  /// What there is.
   let discovery: DocumentCache
-  /// What it is made of: these documents take longer, and nobody who wants the others waits for them.
+  /// Separate from `discovery`, so that discovery requests do not wait for these slower builds.
   let openAPI: DocumentCache
   let metrics: RequestMetrics
-  /// Nil if nobody is told who does what.
   let auditLog: AuditLog?
   let slowRequests: SlowRequestLog
   let storeHealth: SharedHealthCheck
   let streams: OpenStreams
   let events = EncodedEventCache()
   let convertedRecords = ConvertedRecordCache()
-  /// Watches by the event loops that serve them.
+  /// One group of watches for each event loop.
   let watchGroups = PerLoop { loop in
-    // A change is written down for each client, which takes some microseconds.
+    // Writing an event to one client takes several microseconds.
     WatchGroup(execute: loop.execute, executeInNextSlice: loop.executeInNextSlice) {
       loop.isTimeSliceExpired(after: 8 * $0)
     }
@@ -54,15 +52,15 @@ final class KubernetesContext: Sendable {
   let quotas: QuotaIndex
   let admissionRecords: AdmissionRecordCache
   let webhooks: WebhookClient
-  /// Converts what is read. It has bounds of its own, so that no read takes from changes what these need.
+  /// Calls conversion webhooks for reads. It has its own limits, so that reads cannot starve writes.
   let readWebhooks: WebhookClient
-  /// Pieces of answers that wait for a webhook to convert the rest.
+  /// Bounds the response chunks that are buffered while a webhook converts the rest.
   let bufferedChunks = ByteBudget(limit: ChunkLimits.totalBufferedBytes)
   let objects = ObjectCache()
   let serverAddress: String
   /// Whether the ResourceQuota controller is enabled and started on this member.
   let countsQuotas = Atomic<Bool>(false)
-  /// For changes of services, which may take something.
+  /// Serializes the Service writes that may allocate a ClusterIP or NodePort.
   let serviceLock = KeyedMutex(waitingMax: KubernetesLimits.waitingServiceChanges)
   private let revisionWindow: Duration?
 
@@ -122,7 +120,7 @@ final class KubernetesContext: Sendable {
     MemberStoreView(kinds: try kinds.current(), store: member.store)
   }
 
-  /// A linearizable read that waits for the replica thread, and so for a disk that hangs.
+  /// Checks the store with a linearizable read through the replica thread, which also detects a stalled disk.
   private static func storeCheck(of member: Member) -> SharedHealthCheck {
     SharedHealthCheck(timeout: .seconds(KubernetesLimits.healthCheckSeconds)) { done in
       guard member.isReady, member.hasLeader else { return done("there is no leader") }

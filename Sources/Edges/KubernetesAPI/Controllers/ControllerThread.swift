@@ -10,10 +10,10 @@ internal import ReplicaCore
 internal import Serialization
 internal import Synchronization
 
-/// Has done what happens to objects after the answer, on a thread of its own, while this member leads its cluster.
+/// Runs the controllers on a dedicated thread while this member is the leader.
 ///
-/// What the controllers know is made anew for each leadership. So the next leader goes on wherever this one stopped, and
-/// a member that follows holds nothing.
+/// Their state is rebuilt from the store whenever leadership starts, so the next leader continues where this one
+/// stopped, and followers hold no state.
 final class ControllerThread: Sendable {
   private let context: KubernetesContext
   private let cluster: ClusterDescription
@@ -21,25 +21,23 @@ final class ControllerThread: Sendable {
   private let log: @Sendable (MemberNotice) -> Void
   private let wake = FutexSignal()
   private let isStopping = Atomic<Bool>(false)
-  /// Steps of writes that go on here.
+  /// Closures that other threads have queued for this one.
   private let waiting = Mutex(WaitingWork())
   private let thread = Mutex<MemberThread?>(nil)
   private let clock = LinuxClock()
 
-  /// How often the thread looks whether the member leads, in seconds.
+  /// The interval for checking whether this member is the leader.
   private static let pollSeconds: Int64 = 1
-  /// From one look at changes to the next: many that come one after the other cost forty looks a second, and nobody notices
-  /// that something happens so much later.
+  /// The minimum interval between reads of the change feed, which limits a busy cluster to forty reads a second.
   private static let batchInterval = Duration.milliseconds(25)
-  /// For how long there is no such pause after a controller has written something: what follows from that is done at once.
+  /// For this long after a controller's write, `batchInterval` is skipped, so that follow-up work runs immediately.
   private static let fastFollowWindow = Duration.milliseconds(100)
-  /// How long a step waits for what it has decided. Later: the controllers whose writes are still under way are passed over.
+  /// How long a reconcile step waits for its writes. Controllers with unfinished writes are then skipped.
   private static let stepTimeout = Duration.seconds(1)
-  /// Calls of the controllers until a new cluster has what users expect to find.
+  /// The number of reconcile steps after which a new cluster has its default objects.
   private static let firstSteps = 4
 
-  /// - Parameter cluster: what the controllers cannot find in the store.
-  /// - Parameter log: hears of what fails.
+  /// - Parameter cluster: the configuration that controllers cannot read from the store.
   init(
     _ context: KubernetesContext, _ cluster: ClusterDescription, _ selection: ControllerSelection,
     log: @escaping @Sendable (MemberNotice) -> Void
@@ -50,16 +48,16 @@ final class ControllerThread: Sendable {
     self.log = log
   }
 
-  /// Begins; once.
-  /// - Parameter onReady: called once, when the namespaces and accounts are there that every cluster has, or this member
-  ///   does not lead.
+  /// Starts the thread. Call it once.
+  /// - Parameter onReady: called once, when the default namespaces and service accounts exist, or this member is not
+  ///   the leader.
   func start(onReady: @escaping @Sendable () -> Void) throws(MemberError) {
     context.countsQuotas.store(selection.countsQuotas, ordering: .releasing)
     let started = try MemberThread("keelson-kube") { [self] in run(onReady) }
     thread.withLock { $0 = started }
   }
 
-  /// Gives up what is under way, and waits for the thread. To be called before the member stops.
+  /// Abandons the work in progress, and joins the thread. Call it before the member stops.
   func stop() {
     context.countsQuotas.store(false, ordering: .releasing)
     isStopping.store(true, ordering: .releasing)
@@ -95,11 +93,11 @@ final class ControllerThread: Sendable {
         do throws(StoreFailure) { try lead(&leases, signalReady) } catch {
           log(
             MemberNotice(
-              .warning, "the controllers of Kubernetes' objects begin anew",
+              .warning, "the Kubernetes controllers are restarting",
               [.init("reason", error.message)]))
         }
       } else {
-        // What is not looked at for long tells nothing.
+        // Observations of leases go stale while they are not polled.
         leases = ControlPlaneLeases()
       }
       signalReady()
@@ -108,7 +106,7 @@ final class ControllerThread: Sendable {
     signalReady()
   }
 
-  /// Waits for a signal or until the time is over, and does what came meanwhile.
+  /// Waits for a signal or the timeout, and then runs the queued closures.
   private func sleep(seconds: Int64) {
     if isRunning { wake.wait(timeoutNanoseconds: seconds * 1_000_000_000) }
     drainQueue()
@@ -116,8 +114,8 @@ final class ControllerThread: Sendable {
 
   // MARK: Leading
 
-  /// Works until another member leads, the controllers are paused, or the thread is stopped.
-  /// - Throws: if the store cannot be read, or has dropped changes that nobody has heard of here.
+  /// Reconciles until leadership is lost, the controllers are paused, or the thread is stopped.
+  /// - Throws: if the store cannot be read, or watch events were lost.
   private func lead(
     _ leases: inout ControlPlaneLeases, _ signalReady: () -> Void
   ) throws(StoreFailure) {
@@ -161,7 +159,7 @@ final class ControllerThread: Sendable {
         sleep(seconds: Self.pollSeconds)
         continue
       }
-      // Else an object that another leader has just taken may count as missing.
+      // Without a read barrier, an object that a new leader has just created could appear to be missing.
       guard isUpToDate() else { return }
       let view = try context.storeView()
       skipped = writes.controllers
@@ -178,7 +176,7 @@ final class ControllerThread: Sendable {
     }
   }
 
-  /// Does nothing as long as other programs do all the work.
+  /// Sleeps while another control plane runs all the controllers.
   private func idle(
     _ leases: inout ControlPlaneLeases, while others: OtherControlPlane
   ) throws(StoreFailure) {
@@ -193,7 +191,7 @@ final class ControllerThread: Sendable {
     try leases.look(in: try context.storeView(), at: RequestStamp.currentSeconds)
   }
 
-  /// Whether other programs do more or less than before.
+  /// Returns whether another control plane's components have appeared or disappeared.
   private func hasChanged(
     _ others: OtherControlPlane, _ leases: inout ControlPlaneLeases
   ) throws(StoreFailure) -> Bool {
@@ -202,24 +200,24 @@ final class ControllerThread: Sendable {
     if found == OtherControlPlane() {
       log(
         MemberNotice(
-          .information, "no other control plane looks after Kubernetes' objects: this member does"))
+          .information, "no other control plane is active: this member runs the controllers"))
     }
     return true
   }
 
-  /// Says what is left to other programs.
+  /// Logs which components of another control plane are active.
   private func report(_ others: OtherControlPlane) {
     if others == OtherControlPlane() { return }
     log(
       MemberNotice(
-        .information, "another control plane looks after Kubernetes' objects too",
+        .information, "another control plane is active",
         [
           .init("kube-apiserver", "\(others.hasServer)"),
           .init("kube-controller-manager", "\(others.hasControllerManager)"),
         ]))
   }
 
-  /// Whether the store has everything that was acknowledged before the call.
+  /// Waits for a read barrier, and returns whether it succeeded.
   private func isUpToDate() -> Bool {
     if context.member.servesReadsLocally { return true }
     let barrier = BarrierResult()
@@ -247,12 +245,12 @@ final class ControllerThread: Sendable {
     }.run()
   }
 
-  /// Tells of writes that failed, unless others were faster: those are decided anew.
+  /// Logs a failed write, unless it lost a race, which the next reconcile step resolves.
   private func report(_ error: APIError, _ write: ControllerWrite) {
     if ["AlreadyExists", "Conflict", "NotFound"].contains(error.reason) { return }
     log(
       MemberNotice(
-        .warning, "a controller's write failed; it is tried again",
+        .warning, "a controller's write failed and will be retried",
         [
           .init("controller", write.controller),
           .init("key", String(decoding: write.write.key, as: UTF8.self)),
@@ -262,16 +260,15 @@ final class ControllerThread: Sendable {
 
   // MARK: Waiting
 
-  /// Has something done on this thread.
+  /// Queues `body` for the controller thread.
   private func perform(_ body: @escaping @Sendable () -> Void) {
     waiting.withLock { $0.append(body) }
     wake.signal()
   }
 
-  /// Does what others have left to this thread.
   private func drainQueue() { while let body = waiting.withLock({ $0.popFirst() }) { body() } }
 
-  /// Does what comes until something is so; false if the thread is stopped or the time is over before that.
+  /// Runs queued closures until `condition` holds. Returns false on timeout, or if the thread is stopped.
   private func wait(atMost time: Duration? = nil, until condition: () -> Bool) -> Bool {
     let end = time.map { clock.now() + $0 }
     while isRunning {
@@ -285,8 +282,8 @@ final class ControllerThread: Sendable {
   }
 }
 
-/// An answer that is waited for. Used on one thread.
+/// The outcome of a read barrier. `@unchecked Sendable`: confined to the controller thread.
 private final class BarrierResult: @unchecked Sendable {
-  /// Nil as long as there is none.
+  /// Nil while the barrier is pending.
   var succeeded: Bool?
 }

@@ -1,41 +1,40 @@
 internal import Controllers
 internal import Registry
 
-/// Has done what controllers decide: what one of them wants, write after write, and what several want, at the same time.
+/// Executes the controllers' writes: in order for each controller, and concurrently across controllers.
 ///
-/// A write may wait for a minute, for a leader or for its turn. That holds up the controller that wants it, as it would with
-/// a worker of its own, and no other one. Used on one thread.
+/// A write may wait up to a minute for a leader or a lock, which stalls only its own controller. Confined to the
+/// controller thread.
 final class ControllerWrites {
-  /// What one controller wants to have written.
+  /// The writes of one controller.
   private struct Queue {
     var waiting: ArraySlice<ControllerWrite> = []
     var inFlight = 0
-    /// Whether some are about to begin: those that end at once must not begin the next ones.
+    /// Whether a batch is being started. A write that completes synchronously must not start the next batch.
     var isStarting = false
   }
 
   private let execute: (ControllerWrite, _ completion: @escaping () -> Void) -> Void
   private var queues: [String: Queue] = [:]
 
-  /// Writes of one controller that are under way at once, if none needs another.
+  /// The most independent writes of one controller that are in flight at once.
   static let independentMax = 64
 
-  /// - Parameter execute: begins a write, and calls back on this thread when it has been done or has failed, perhaps at
-  ///   once.
+  /// - Parameter execute: starts a write, and calls the completion on this thread, possibly synchronously.
   init(execute: @escaping (ControllerWrite, _ completion: @escaping () -> Void) -> Void) {
     self.execute = execute
   }
 
-  /// The names of the controllers some of whose writes are still to be done.
+  /// The names of the controllers that have unfinished writes.
   var controllers: Set<String> { Set(queues.keys) }
 
-  /// Has writes done, behind those that the same controllers wanted before.
+  /// Appends writes to their controllers' queues.
   func add(_ writes: [ControllerWrite]) {
     for write in writes { queues[write.controller, default: Queue()].waiting.append(write) }
     for controller in queues.keys.sorted() { startNext(controller) }
   }
 
-  /// Begins no more of them. Those under way go on.
+  /// Drops the queued writes. Writes in flight continue.
   func stop() { for controller in queues.keys { queues[controller]?.waiting = [] } }
 
   private func startNext(_ controller: String) {
@@ -44,7 +43,7 @@ final class ControllerWrites {
         queues[controller] = nil
         return
       }
-      // Whatever is created may need what was created before; others need not wait for one another.
+      // A create may depend on an earlier create. Independent writes run concurrently.
       let independent = queue.waiting.prefix(Self.independentMax).prefix { $0.write.isIndependent }
         .count
       let batch = queue.waiting.prefix(max(1, independent))

@@ -5,8 +5,8 @@ struct ServerAddress {
   let host: String
   let port: Int64
 
-  /// Reads `HOST:PORT`; nil if the host is a name, or an address that leads nowhere from outside, which endpoints must not
-  /// have.
+  /// Parses `HOST:PORT`. Returns nil for a host name, and for an unspecified, loopback or link-local address, which
+  /// Endpoints must not contain.
   init?(_ text: String) {
     guard let colon = text.lastIndex(of: ":"), let port = Int64(text[text.index(after: colon)...])
     else { return nil }

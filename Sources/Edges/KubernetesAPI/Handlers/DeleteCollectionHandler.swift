@@ -9,9 +9,10 @@ internal import Requests
 internal import Serialization
 internal import Synchronization
 
-/// Deletes the objects of a kind that a selector names, one after the other, and answers with what they were.
+/// Serves `deletecollection`: deletes the matching objects one at a time, and responds with a list of them.
 ///
-/// A reader thread finds them; all else happens on the connection's event loop, and ends when the client goes.
+/// `@unchecked Sendable`: a reader thread lists the objects, and then hands over to the connection's event loop. The
+/// deletion stops if the client disconnects.
 final class DeleteCollectionHandler: @unchecked Sendable {
   private let call: KubernetesCall
   private let path: ObjectPath
@@ -20,7 +21,7 @@ final class DeleteCollectionHandler: @unchecked Sendable {
   private let writer: ResponseEncoder
   private let options: WriteOptions
   private var records: [Record] = []
-  /// At which they were found.
+  /// The revision at which `records` was read.
   private var revision = Revision.zero
   private var next = 0
   private let isAbandoned = Atomic<Bool>(false)
@@ -43,7 +44,7 @@ final class DeleteCollectionHandler: @unchecked Sendable {
     }
   }
 
-  /// Whether there are so many objects that others should not wait until all have been looked through.
+  /// Whether the collection is large enough to be scanned as a long read.
   private var isLong: Bool {
     let all = RangeOperation(.prefix(type.prefix(namespace: path.namespace)))
     return call.context.member.store.estimatedCost(of: all) > ReaderScheduler.longReadObjects
@@ -59,7 +60,7 @@ final class DeleteCollectionHandler: @unchecked Sendable {
     }
   }
 
-  /// Finds all objects of the kind, in the version that the request speaks.
+  /// Reads the whole collection, converted to the request's API version.
   private func find(completion: @escaping RecordConverter.Completion) {
     let prefix = type.prefix(namespace: path.namespace)
     guard let found = try? call.context.member.store.range(RangeOperation(.prefix(prefix))) else {
@@ -88,7 +89,7 @@ final class DeleteCollectionHandler: @unchecked Sendable {
       ObjectTransaction(
         write, of: type, in: call.context, on: call.threads, noting: call.times
       ) { outcome in
-        // What is gone already is as it should be.
+        // An object that is already gone counts as deleted.
         if case .failure(let error) = outcome, error.code != 404 { return self.call.reject(error) }
         self.call.responder.execute { self.deleteNext() }
       }.run()

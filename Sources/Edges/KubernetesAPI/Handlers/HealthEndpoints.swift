@@ -4,12 +4,12 @@ internal import Primitives
 internal import ReplicaCore
 internal import Requests
 
-/// `/healthz`, `/livez` and `/readyz`, with what they consist of.
+/// `/healthz`, `/livez` and `/readyz`, and their individual checks.
 enum HealthEndpoints {
-  /// Answers a request for one of the pages; false if it is for something else.
-  /// - Parameter isAuthorized: whether the client may do more than get a whole page, which everybody may.
+  /// Serves a health endpoint. Returns false if the request is not one that this call may serve.
+  /// - Parameter isAuthorized: if false, only a GET of a top-level endpoint is served, which is public.
   static func serve(_ call: KubernetesCall, isAuthorized: Bool) -> Bool {
-    // Almost every request is for something else, whose path begins otherwise.
+    // The fast path for nearly all requests.
     if call.request.path.begins(with: "/api") { return false }
     let parts = call.request.path.split(separator: "/", maxSplits: 1).map(String.init)
     guard let page = parts.first, ["healthz", "livez", "readyz"].contains(page) else {

@@ -4,7 +4,7 @@ internal import HTTPTransport
 internal import Requests
 
 extension KubernetesCall {
-  /// Answers with a document about the API itself.
+  /// Serves a discovery, OpenAPI or version document.
   func serve(_ document: APIDocument) {
     let cache = document.isOpenAPI ? context.openAPI : context.discovery
     onReaderThread {

@@ -8,7 +8,7 @@ internal import Requests
 internal import Serialization
 
 extension KubernetesCall {
-  /// Answers with one object.
+  /// Serves `get`.
   func get(_ path: ObjectPath, _ type: ResourceType) throws(APIError) {
     guard let name = path.name else { throw .unknownResource }
     try negotiateFormat(for: .object, isCustom: type.isCustom)
@@ -21,7 +21,7 @@ extension KubernetesCall {
     if let requested { afterReaching(requested, resume) } else { afterReadBarrier(resume) }
   }
 
-  /// - Parameter requested: the revision that the store must have reached; nil: any.
+  /// - Parameter requested: the minimum revision of the store, if any.
   private func serve(
     _ key: Bytes, since requested: Revision?, _ path: ObjectPath, _ type: ResourceType
   ) {
@@ -30,7 +30,7 @@ extension KubernetesCall {
       return reject(.tooLargeRevision(requested, current: revision))
     }
     guard let record else { return reject(.notFound(type, path.name ?? "")) }
-    // An event loop neither waits for the engine nor writes for long.
+    // An event loop must not block on the engine, or encode a large object.
     if record.lacksValue || record.valueCount > SizeThreshold.inlineRead {
       return onReaderThread { self.serveFromEngine(key, path, type) }
     }

@@ -9,9 +9,9 @@ internal import Primitives
 internal import Requests
 internal import Serialization
 
-/// What is asked and not stored, and what others would have to answer.
+/// Virtual resources, which are not stored, and subresources that only a kubelet can serve.
 extension KubernetesCall {
-  /// Answers who somebody is, or what somebody may do.
+  /// Serves a TokenReview, a SelfSubjectReview, or an access or rules review.
   func review(_ path: ObjectPath) throws(APIError) {
     try negotiateFormat(for: .object)
     let options = try writeOptions(.create)
@@ -40,7 +40,7 @@ extension KubernetesCall {
     }
   }
 
-  /// Answers how the parts of a cluster are that this server knows of: the store alone.
+  /// Serves `componentstatuses`. The store is the only component.
   func serveComponentStatuses(_ path: ObjectPath) throws(APIError) {
     try negotiateFormat(for: path.name == nil ? .list : .object)
     context.storeHealth.run(for: responder) { failure in
@@ -78,19 +78,18 @@ extension KubernetesCall {
     respond(200, form.answer(.object(response)))
   }
 
-  // MARK: What is elsewhere
+  // MARK: Node proxy subresources
 
-  /// Parts of objects that nodes have.
+  /// The subresources that kube-apiserver proxies to a node.
   private static let nodeProxySubresources: Set<String> = [
     "attach", "exec", "log", "portforward", "proxy",
   ]
 
-  /// Whether a path is about something that this server does not have.
   func isNodeProxy(_ path: ObjectPath) -> Bool {
     path.part.map(Self.nodeProxySubresources.contains) ?? false
   }
 
-  /// Refuses to show what is elsewhere, or says that there is nothing at all.
+  /// Rejects a request that would be proxied to a node, with 404 if the object does not exist.
   func rejectNodeProxy(_ path: ObjectPath, _ type: ResourceType) {
     let name = path.name ?? ""
     let key = type.key(namespace: path.namespace, name: name)

@@ -9,9 +9,9 @@ internal import Primitives
 internal import Requests
 internal import Serialization
 
-/// Tokens of service accounts, and what others need who check them.
+/// Service account tokens, and the OIDC discovery documents that other services verify them with.
 extension KubernetesCall {
-  /// Answers a request for a token.
+  /// Serves a TokenRequest.
   func issueToken(_ path: ObjectPath) throws(APIError) {
     try negotiateFormat(for: .object)
     let options = try writeOptions(.create)
@@ -36,14 +36,14 @@ extension KubernetesCall {
     }
   }
 
-  /// Answers with a document about the issuer of these tokens.
+  /// Serves the OIDC configuration or the key set of the service account issuer.
   func serve(_ document: IssuerDocument) {
     withTokenKeys { keys throws(APIError) in
       let text = document.text(
         self.context.authenticator.rules, keys: keys.compactMap(\.webKey),
         serverAddress: self.context.serverAddress)
       guard let text else { throw .unknownResource }
-      // Whoever keeps keys for longer must ask again for one that is not among them.
+      // A client that caches the keys must fetch them again when it sees an unknown key ID.
       let headers: Headers = [
         ("content-type", document.contentType), ("cache-control", "public, max-age=3600"),
       ]
@@ -51,7 +51,7 @@ extension KubernetesCall {
     }
   }
 
-  /// Answers by the keys of tokens, the one that signs first, on a thread that may wait for the engine.
+  /// Calls `body` on a reader thread with the token keys, of which the first is the signing key.
   private func withTokenKeys(
     _ body: @escaping @Sendable ([TokenKey]) throws(APIError) -> Void
   ) {

@@ -6,9 +6,9 @@ internal import Member
 internal import Primitives
 internal import Requests
 
-/// Answers a list: objects of one kind as they are at one revision.
+/// Serves `list`: the objects of a resource at one revision.
 ///
-/// Records are read and written down by a reader thread, piece by piece as the client takes them.
+/// Reader threads read and encode the objects in chunks, as fast as the client receives them.
 final class ListHandler: Sendable {
   private let call: KubernetesCall
   private let options: ListOptions
@@ -16,7 +16,7 @@ final class ListHandler: Sendable {
   private let prefix: Bytes
   private let converter: RecordConverter?
 
-  /// Pages of more objects take longer to be written down than others should wait.
+  /// A page with a higher limit is encoded as a long read.
   private static let longPageObjects: Int64 = 1_000
 
   init(_ call: KubernetesCall, _ path: ObjectPath, _ type: ResourceType) throws(APIError) {
@@ -42,10 +42,10 @@ final class ListHandler: Sendable {
     }
   }
 
-  /// A list without a limit is read and written down in turns, which are short.
+  /// False for a list without a limit, which is streamed in short time slices.
   private var hasLongPage: Bool { options.limit > Self.longPageObjects }
 
-  /// Whether very many objects have to be counted first, as they were at an older revision.
+  /// Whether very many keys must be counted first, at a past revision.
   private var countsMany: Bool {
     guard case .exactly(let requested) = options.state else { return false }
     var operation = RangeOperation(keys)

@@ -6,48 +6,51 @@ internal import Member
 internal import Primitives
 internal import Requests
 
-/// Answers a watch: first the objects that there are, if they are asked for, then each change of one.
+/// Serves `watch`: the initial objects, if requested, and then each change.
 ///
-/// Used on the connection's event loop, except that reader threads read what there is, and what is older than the store's
-/// memory. Nothing is written while the client has not taken what was written before: its watch falls behind, which costs
-/// the store nothing, and catches up later.
+/// Nothing is written while the connection is not writable. The watch then falls behind, at no cost to the store, and
+/// catches up later.
+///
+/// `@unchecked Sendable`: confined to the connection's event loop, except while it waits for a reader thread to list,
+/// read history or encode.
 final class WatchHandler: @unchecked Sendable {
   private let call: KubernetesCall
-  /// The kind, as its definition was when the watch began.
+  /// The resource as it was defined when the watch started.
   private let type: ResourceType
   private let options: ListOptions
   private let keys: KeyRange
   private var changes: WatchEventEncoder
   private let converter: RecordConverter?
   private var stream: WatchStream?
-  /// Every change up to here has been told.
+  /// All events up to this revision have been taken from the stream.
   private var revision = Revision.zero
   private var isReading = false
   private var isPumping = false
-  /// Whether a reader thread writes changes down, and has `changes`, or a webhook converts what is to be told.
+  /// Whether a batch waits for authorization, conversion or encoding. A reader thread may own `changes` meanwhile.
   private var isEncoding = false
-  /// Whether it is the webhook: the end does not wait for that.
+  /// Whether the batch waits for a conversion webhook, which `end` does not wait for.
   private var isConverting = false
-  /// Whether the answer ends when that is done.
+  /// Whether the watch ends once the current batch is written.
   private var endsAfterBatch = false
-  /// Whether the changes that came last are some of a transaction's, and others follow.
+  /// Whether the last batch was part of a transaction, with more to follow.
   private var isFragment = false
-  /// Whether some changes of a transaction have been told, and others not. All have one revision, behind which a client
-  /// would go on.
+  /// Whether only some events of a transaction were sent. They share one revision, so a client that resumed from it
+  /// would miss the rest.
   private var isWithinTransaction = false
-  /// Whether the client is to be told next how far the watch is.
+  /// Whether the next progress notification is sent as a bookmark.
   private var owesBookmark = false
-  /// Whether it has to be decided, before anything is told, if the client may hear more.
+  /// Whether the client must be reauthenticated and reauthorized before the next event.
   private var needsRecheck = false
   private var secondsLeft: Double
   private var token: OpenStreams.Token?
 
-  /// What a watch lasts that says nothing: each ends at another time, so that clients do not all come back at once.
+  /// The minimum default timeout. Jitter is added, so that clients do not all reconnect at once.
   private static let secondsMin = 1_800.0
-  /// How often a client is told how far it is that asks for that, and how long before the watch ends: it goes on from there.
+  /// The interval between bookmarks, and how long before the timeout the last one is sent for the client to resume
+  /// from.
   private static let bookmarkSeconds = 60.0
   private static let lastBookmarkSeconds = 2.0
-  /// Changes that are told at once, in bytes of the store, and their number that is written down at once.
+  /// The stored size of one batch, and the most events that are encoded on the event loop.
   private static let batchBytes = 65_536
   private static let batchEvents = 256
 
@@ -102,9 +105,9 @@ final class WatchHandler: @unchecked Sendable {
     }
   }
 
-  // MARK: What there is
+  // MARK: Initial events
 
-  /// Tells of the objects that there are, and goes on from there.
+  /// Sends the existing objects, and then watches from their revision.
   private func list() {
     let store = call.context.member.store
     do throws(APIError) {
@@ -126,7 +129,7 @@ final class WatchHandler: @unchecked Sendable {
     } catch { call.reject(error) }
   }
 
-  // MARK: What happens
+  // MARK: Changes
 
   private func follow() {
     call.assertOnLoop()
@@ -134,15 +137,15 @@ final class WatchHandler: @unchecked Sendable {
     if responder.isFinished || token == nil { return }
     if !responder.hasBegun { call.begin(call.responseHeaders()) }
     responder.onWritable = { self.pump() }
-    // The stream holds this until it is closed, as it is at every end from here on.
+    // The stream retains the handler until `close`, which every later exit path calls.
     let group = call.context.watchGroups[responder.loop]
     let stream = call.context.member.watches.openStream(in: group) { self.pump() }
     self.stream = stream
     var request = WatchRequest(keys)
-    // A client may name the highest revision there can be, behind which none comes.
+    // A client may request the maximum revision, which has no successor.
     request.startRevision = revision < Revision(.max) ? revision.next : revision
     request.previous = true
-    // Each change is told by itself, so that a long transaction need not come whole.
+    // Events are sent individually, so a large transaction may arrive in fragments.
     request.fragment = true
     if case .refused(let reason, _) = stream.create(request) {
       return fail(.badRequest(reason))
@@ -151,7 +154,8 @@ final class WatchHandler: @unchecked Sendable {
     pump()
   }
 
-  /// Waits for the next bookmark, or for the end. What shows who the client is may have ended by then.
+  /// Schedules the next bookmark or the timeout. Each tick also rechecks the client's credentials, which may have
+  /// expired.
   private func scheduleNext() {
     let pause =
       secondsLeft > Self.lastBookmarkSeconds
@@ -169,7 +173,7 @@ final class WatchHandler: @unchecked Sendable {
     }
   }
 
-  /// Has the watch end if its client may hear no more, though there may be nothing to tell.
+  /// Ends the watch if the client is no longer authorized, even if there are no events.
   private func recheck() {
     needsRecheck = true
     pump()
@@ -177,7 +181,7 @@ final class WatchHandler: @unchecked Sendable {
 
   private func pump() {
     call.assertOnLoop()
-    // A write may make the connection writable at once.
+    // A write can trigger `onWritable` synchronously.
     if isPumping { return }
     isPumping = true
     defer { isPumping = false }
@@ -186,7 +190,7 @@ final class WatchHandler: @unchecked Sendable {
       if needsRecheck {
         needsRecheck = false
         call.markTokenStale()
-        // A client may go on from a revision that is yet to come: nobody waits for the roles of then.
+        // Use the current revision, because the watch may have started at a future one.
         deliver([], .zero)
         continue
       }
@@ -230,7 +234,7 @@ final class WatchHandler: @unchecked Sendable {
       }
     }
     if isAccepted { return }
-    // Very many watches want to read: this one waits, rather than make its client begin anew.
+    // The reader queue is full. Retry later instead of making the client restart its watch.
     call.responder.schedule(afterSeconds: ChunkLimits.retrySeconds) { [weak self] in self?.resume()
     }
   }
@@ -240,8 +244,8 @@ final class WatchHandler: @unchecked Sendable {
     pump()
   }
 
-  /// Tells of changes, if the client may still hear of them.
-  /// - Parameter revision: that of the last one, so that whatever was taken back before counts.
+  /// Sends events if the client is still authorized.
+  /// - Parameter revision: the last event's revision. All revocations up to it are enforced.
   private func deliver(_ events: [WatchEvent], _ revision: Revision) {
     do throws(APIError) {
       if try call.reauthorizeWatch(through: revision) { return convert(events, revision) }
@@ -252,7 +256,7 @@ final class WatchHandler: @unchecked Sendable {
         return self.retryLater { self.deliver(events, revision) }
       }
       self.isEncoding = false
-      // The client goes on from what it was told last.
+      // End without an error, so that the client resumes from its last event.
       if case .stopping? = error { return self.end() }
       if let error { return self.fail(error) }
       self.convert(events, revision)
@@ -260,8 +264,7 @@ final class WatchHandler: @unchecked Sendable {
     }
   }
 
-  /// Does something later for which there was no thread. Very many watches want one: this one waits, rather than make its
-  /// client begin anew.
+  /// Retries `body` after a delay because the reader queue is full, instead of making the client restart its watch.
   private func retryLater(_ body: @escaping @Sendable () -> Void) {
     call.responder.schedule(afterSeconds: ChunkLimits.retrySeconds) {
       (self.isEncoding, self.isConverting) = (false, false)
@@ -272,13 +275,13 @@ final class WatchHandler: @unchecked Sendable {
     }
   }
 
-  /// Tells of changes in the version that the client reads.
+  /// Converts events to the client's API version, and sends them.
   private func convert(_ events: [WatchEvent], _ revision: Revision) {
     if events.isEmpty || !type.isCustom { return send(events) }
     guard let kinds = call.context.kinds.version(through: revision) else {
       return refreshCRDs { self.convert(events, revision) }
     }
-    // The client watches on from what it was told last, by the new definition.
+    // The client resumes from its last event, with the new CRD.
     if !hasSameConversion(in: kinds.table) { return end() }
     let visible = VisibleRecords(of: events, needsPrevious: !options.selector.isEverything)
     guard let converter, visible.records.contains(where: { converter.changes($0.value) }) else {
@@ -303,9 +306,9 @@ final class WatchHandler: @unchecked Sendable {
     if !isAccepted { retryLater { self.convert(events, revision) } }
   }
 
-  /// Whether the definition still says how objects are converted, or that they are not, as it did when the watch began.
+  /// Returns whether the CRD's conversion is unchanged since the watch started.
   private func hasSameConversion(in kinds: ResourceTable) -> Bool {
-    // When a definition goes away, the last that is told is that its objects do.
+    // If the CRD was deleted, the deletions of its objects are still sent.
     guard let current = kinds.type(group: type.group, plural: type.plural) else { return true }
     return current.conversion?.revision == type.conversion?.revision
   }
@@ -324,7 +327,7 @@ final class WatchHandler: @unchecked Sendable {
     if !isAccepted { retryLater(body) }
   }
 
-  /// Writes changes down: long ones on a reader thread, unless too much waits for one.
+  /// Encodes and writes events. A large batch is encoded on a reader thread, unless the queue is full.
   private func send(_ events: [WatchEvent]) {
     let isLong =
       events.count > Self.batchEvents
@@ -355,10 +358,10 @@ final class WatchHandler: @unchecked Sendable {
     } catch { fail(error) }
   }
 
-  // MARK: The end
+  // MARK: Ending
 
   private func fail(_ error: APIError) {
-    // A client that can go on after the error would miss the rest: it has to list anew.
+    // A client that resumed in the middle of a transaction would miss the rest, so 410 makes it relist.
     let reason = isWithinTransaction ? .expiredWatch(revision, oldest: revision.next) : error
     isWithinTransaction = false
     var output: Bytes = []
@@ -373,7 +376,7 @@ final class WatchHandler: @unchecked Sendable {
       endsAfterBatch = true
       return
     }
-    // The client is told to list anew.
+    // Inside a transaction, `fail` sends 410, which makes the client relist.
     if isWithinTransaction { return fail(.stopping) }
     if call.responder.hasBegun {
       call.responder.end()
@@ -390,6 +393,6 @@ final class WatchHandler: @unchecked Sendable {
     token = nil
   }
 
-  // A request may be refused before the watch has begun.
+  // The request may be rejected before the watch starts.
   deinit { close() }
 }

@@ -8,7 +8,7 @@ internal import Primitives
 internal import Registry
 internal import Requests
 
-/// Answers a request that changes one object.
+/// Serves `create`, `update`, `patch` and `delete` of one object.
 struct WriteHandler {
   private let call: KubernetesCall
   private let type: ResourceType
@@ -16,7 +16,7 @@ struct WriteHandler {
   private let write: WriteRequest
   private let warnings: [String]
 
-  /// Reads the request's parameters and its body.
+  /// Decodes the request's options and body.
   init(
     _ call: KubernetesCall, _ verb: Verb, _ path: ObjectPath, _ type: ResourceType
   ) throws(APIError) {
@@ -60,7 +60,7 @@ struct WriteHandler {
     self.write = write
   }
 
-  /// Carries the change out and answers.
+  /// Admits and commits the write, and then encodes the response.
   func start() {
     let (call, type, version, warnings) = (call, type, version, warnings)
     let transaction = ObjectTransaction(
@@ -75,7 +75,7 @@ struct WriteHandler {
           call.respond(plan.status, body, warnings: warnings + plan.warnings)
         }
       }
-      // What is done has to be answered, however many wait for a thread.
+      // A committed write must get its response, so it is encoded inline if the reader queue is full.
       if (try? outcome.get())?.plan.isLong == true, call.context.readers.run(respond) { return }
       respond()
     }
@@ -84,14 +84,14 @@ struct WriteHandler {
 }
 
 extension WritePlan {
-  /// Whether it takes long to write the answer down.
+  /// Whether the response is too large to encode on an event loop.
   fileprivate var isLong: Bool {
     if case .write(let value) = change { value.count > SizeThreshold.inlineRead } else { false }
   }
 }
 
 extension KubernetesCall {
-  /// What the query says of a change.
+  /// Parses the write options in the query.
   func writeOptions(_ verb: Verb) throws(APIError) -> WriteOptions {
     let kind =
       switch verb {
@@ -106,7 +106,7 @@ extension KubernetesCall {
     return options
   }
 
-  /// What the body of a deletion says, if there is one; else what the query does.
+  /// Returns the `DeleteOptions` in the body, or the query's `options` if there is no body.
   func deletionOptions(_ options: WriteOptions) throws(APIError) -> WriteOptions {
     if request.body.isEmpty { return options }
     var written = try WriteOptions(deletion: request.body, contentType: header("content-type"))

@@ -5,49 +5,48 @@ internal import Documents
 internal import Primitives
 internal import Serialization
 
-/// What somebody does with keys of objects, in the words of roles.
+/// Translates etcd operations on `/registry/` keys into RBAC attributes.
 ///
-/// Where a key is that of one object, it takes the verb that the API would ask for. What is not clear takes more: a write of
-/// a key that may be there or not takes `create` and `update`, and what is about several resources, or about none that
-/// is known, takes the right to all of them.
+/// The key of a single object needs the same verb as in the Kubernetes API. Ambiguous operations need more: a put of a
+/// key that may or may not exist needs `create` and `update`, and a range over several or unknown resources needs
+/// access to all resources.
 struct KeyRequests {
   private let table: ResourceTable
 
-  /// The keys that roles decide about.
+  /// The keys that RBAC governs.
   static let keys = KeyRange.prefix(Bytes(ResourceType.root.utf8))
   private static let rbacGroup = "rbac.authorization.k8s.io"
 
-  /// What some keys are.
+  /// The resource, namespace and name that a key range addresses.
   struct Location {
-    /// Nil if they are of several resources, or of none that is known.
+    /// Nil if the range spans several resources, or an unknown one.
     var type: ResourceType?
-    /// Empty if they are of several namespaces, or of none.
+    /// Empty if the range spans several namespaces, or is cluster-scoped.
     var namespace = ""
-    /// Empty if they are not those of one object.
+    /// Empty unless the range is the key of a single object.
     var name = ""
   }
 
-  /// - Parameter table: the kinds that are known.
   init(_ table: ResourceTable) { self.table = table }
 
-  /// All that has to be allowed.
+  /// Returns the attributes that must all be allowed for the operation.
   func all(for use: KeyUse, of keys: KeyRange) -> [AuthorizationAttributes] {
     let location = location(of: keys)
     let isSingle = !location.name.isEmpty
     switch use {
     case .read: return [Self.request(isSingle ? "get" : "list", location)]
     case .watch: return [Self.request("watch", location)]
-    // The write that depends on it is checked as well.
+    // The write that a comparison guards is authorized separately.
     case .condition: return []
     case .delete: return [Self.request(isSingle ? "delete" : "deletecollection", location)]
     case .write(let isThere, let value):
       var target = location
-      // What lies where no object does is shown as that which it says.
+      // An API server serves a value as the object that it claims to be, whatever its key.
       let isForeign = !isSingle || value.map { Self.isForeign($0, to: location) } ?? false
       if isForeign { target = Location() }
       var requests = Self.extraPermissions(in: location)
       if isThere != true {
-        // Nothing that is yet to be made has a name for roles.
+        // In RBAC, a create has no resource name.
         target.name = ""
         requests.append(Self.request("create", target))
       }
@@ -61,14 +60,14 @@ struct KeyRequests {
 
   private static func request(_ verb: String, _ location: Location) -> AuthorizationAttributes {
     guard let type = location.type else { return AuthorizationAttributes(verb, "*", apiGroup: "*") }
-    // A namespace counts as lying in itself, so that a role in it may show it.
+    // A Namespace counts as being in itself, so that a Role in it can grant access to it.
     let isNamespace = type.isA(.namespaces)
     return AuthorizationAttributes(
       verb, type.plural, apiGroup: type.group, name: location.name,
       namespace: isNamespace ? location.name : location.namespace)
   }
 
-  // MARK: Where keys lie
+  // MARK: Locating keys
 
   func location(of keys: KeyRange) -> Location {
     guard let type = table.type(ofKey: keys.key), Self.isRange(keys, below: type.prefix()) else {
@@ -86,17 +85,16 @@ struct KeyRequests {
     return Location(type: type, namespace: namespace)
   }
 
-  /// Whether all keys of a range begin with something.
+  /// Returns whether all keys of a range have the prefix.
   static func isRange(_ keys: KeyRange, below prefix: Bytes) -> Bool {
     let area = KeyRange.prefix(prefix)
     if !area.contains(keys.key) { return false }
     return keys.isSingleKey || !keys.isOpen && !isOrdered(area.end, before: keys.end)
   }
 
-  // MARK: What is written
+  // MARK: Written values
 
-  /// What a write takes besides, where a value that comes as it is would pass the checks by which nobody gets more rights
-  /// than he has.
+  /// Returns the additional permissions for a raw write, which bypasses the API's privilege escalation checks.
   private static func extraPermissions(in location: Location) -> [AuthorizationAttributes] {
     guard let type = location.type else { return [] }
     switch (type.group, type.plural) {
@@ -114,14 +112,14 @@ struct KeyRequests {
         AuthorizationAttributes($0, "signers", apiGroup: type.group)
       }
     case ("admissionregistration.k8s.io", let plural) where plural.contains("admissionpolic"):
-      // Their expressions see parameters, which may be anything.
+      // A policy's expressions can read parameter objects of any resource.
       return [AuthorizationAttributes("get", "*", apiGroup: "*")]
     default: return []
     }
   }
 
-  /// Whether a value is another object than that of its key: an API server would show it as that. What this one cannot read
-  /// counts as such, for another one may: a kube-apiserver takes YAML as well.
+  /// Returns whether a value is a different object than its key names. A value that cannot be decoded counts as
+  /// different, because another server may decode it: kube-apiserver also accepts YAML.
   private static func isForeign(_ value: Bytes, to location: Location) -> Bool {
     guard let type = location.type else { return false }
     guard let object = StoredValue(value).object else { return true }

@@ -5,15 +5,15 @@ public import Member
 public import Primitives
 internal import Synchronization
 
-/// Holds those who use the keys of objects directly, as etcd's clients do, to the roles of Kubernetes.
+/// Applies Kubernetes RBAC to etcd clients that access the `/registry/` keys directly.
 public final class RegistryKeyAuthorizer: KeyAuthorizerSource {
-  /// The roles, which the Kubernetes API of the same member may share.
+  /// The RBAC index, which the member's Kubernetes API can share.
   let roles: StoredRBACIndex
   private let kinds: ResourceTableCache
   private let crdChanges: WatchInvalidator
   private let table = Mutex(ResourceTable.kubernetes)
 
-  /// Follows the roles in a member's store, from the first question on.
+  /// Creates an authorizer that loads the roles on first use.
   public init(_ member: Member) {
     roles = StoredRBACIndex(member.store, member.watches)
     kinds = ResourceTableCache(member.store)
@@ -42,7 +42,7 @@ public final class RegistryKeyAuthorizer: KeyAuthorizerSource {
       isReady: isUpToDate(through: .zero))
   }
 
-  /// What one caller may do. It asks for nothing that lies in the store, whose lock may be held.
+  /// Authorizes one caller. It never reads the store, because the store's lock may be held.
   private struct CallerAuthorizer: KeyAuthorizer {
     let source: RegistryKeyAuthorizer
     let requester: UserInfo
@@ -52,7 +52,7 @@ public final class RegistryKeyAuthorizer: KeyAuthorizerSource {
 
     func allows(_ use: KeyUse, of keys: KeyRange) -> Bool? {
       if requester.isAdministrator { return true }
-      // What kubelets write is held to rules that only the Kubernetes API knows.
+      // Kubelets are denied, because only the Kubernetes API can restrict what a node writes.
       if requester.isAnonymous || requester.node != nil { return false }
       guard isReady else { return nil }
       let requests = KeyRequests(source.table.withLock { $0 })

@@ -1,14 +1,14 @@
 internal import Synchronization
 internal import Telemetry
 
-/// Counts who is known and who is not, in kube-apiserver's metrics.
+/// kube-apiserver's authentication metrics.
 final class AuthenticationMetrics: Sendable {
   private let successes = Atomic<Int>(0)
   private let failures = Atomic<Int>(0)
   private let valid = Atomic<Int>(0)
   private let stale = Atomic<Int>(0)
 
-  /// Counts a request, before it is looked at what it wants.
+  /// Counts an authentication attempt.
   func note(isSuccess: Bool) {
     if isSuccess {
       successes.add(1, ordering: .relaxed)
@@ -17,13 +17,13 @@ final class AuthenticationMetrics: Sendable {
     }
   }
 
-  /// Counts the use of a pod's token that is good for longer than was asked for.
-  /// - Parameter isStale: whether that time is over, so that the program does not read new ones.
+  /// Counts a use of a pod's token whose lifetime was extended beyond the requested one.
+  /// - Parameter isStale: whether the requested lifetime has passed, which means that the pod does not reload its
+  ///   token.
   func noteRenewable(isStale: Bool) {
     if isStale { stale.add(1, ordering: .relaxed) } else { valid.add(1, ordering: .relaxed) }
   }
 
-  /// Adds what was counted to the metrics of a process.
   func register(in registry: MetricRegistry) {
     registry.collected(
       "authentication_attempts",

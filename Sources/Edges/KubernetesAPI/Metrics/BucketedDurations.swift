@@ -1,12 +1,12 @@
 internal import Telemetry
 
-/// Durations, counted in buckets whose bounds alerts name.
+/// A histogram of durations with fixed bucket bounds, which alert rules refer to.
 struct BucketedDurations {
   private let bounds: [Double]
   private var counts: [Int]
   private var sum = 0.0
 
-  /// - Parameter bounds: upper bounds in seconds, rising.
+  /// - Parameter bounds: the upper bounds in seconds, ascending.
   init(_ bounds: [Double]) {
     self.bounds = bounds
     counts = Array(repeating: 0, count: bounds.count + 1)
@@ -17,7 +17,6 @@ struct BucketedDurations {
     sum += seconds
   }
 
-  /// How many there were.
   var count: Int { counts.reduce(0, +) }
 
   func sample(_ labels: MetricRegistry.Labels) -> MetricRegistry.HistogramSample {

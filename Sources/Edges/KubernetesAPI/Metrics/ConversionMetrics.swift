@@ -2,19 +2,18 @@ internal import Requests
 internal import Synchronization
 internal import Telemetry
 
-/// Counts conversions by webhooks, in kube-apiserver's metrics.
+/// kube-apiserver's metrics of conversion webhooks.
 ///
 /// Source: https://kubernetes.io/docs/reference/instrumentation/metrics.
 final class ConversionMetrics: Sendable {
-  /// Those of kube-apiserver.
+  /// kube-apiserver's bucket bounds.
   private static let bounds = [
     0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 30, 45, 60,
   ]
 
-  /// By what went wrong; empty: nothing.
+  /// Keyed by failure type, which is empty for success.
   private let durations = Mutex<[String: BucketedDurations]>([:])
 
-  /// Counts a call.
   func note(_ reply: ConversionReply, seconds: Double) {
     durations.withLock {
       $0[reply.failure?.rawValue ?? "", default: BucketedDurations(Self.bounds)]
@@ -22,7 +21,6 @@ final class ConversionMetrics: Sendable {
     }
   }
 
-  /// Adds what was counted to the metrics of a process.
   func register(in registry: MetricRegistry) {
     registry.collectedHistograms(
       "apiserver_conversion_webhook_duration_seconds",

@@ -1,15 +1,14 @@
 internal import Synchronization
 internal import Telemetry
 
-/// Counts requests that are being answered, in kube-apiserver's metric.
+/// kube-apiserver's gauge of in-flight requests.
 final class InflightRequests: Sendable {
   private let readOnly = Atomic<Int>(0)
   private let mutations = Atomic<Int>(0)
 
-  /// Takes note that a request has come.
   func begin(method: String) { add(1, method) }
 
-  /// Takes note that its answer has begun, or that nobody waits for it any more.
+  /// Call it when the response starts, or the request is abandoned.
   func end(method: String) { add(-1, method) }
 
   private func add(_ count: Int, _ method: String) {
@@ -19,11 +18,10 @@ final class InflightRequests: Sendable {
     }
   }
 
-  /// Adds what is counted to the metrics of a process.
   func register(in registry: MetricRegistry) {
     registry.collected(
       "apiserver_current_inflight_requests",
-      help: "Requests to the Kubernetes API whose answer has not begun."
+      help: "Requests to the Kubernetes API whose response has not started."
     ) { [self] in
       [
         ([("request_kind", "mutating")], Double(mutations.load(ordering: .relaxed))),

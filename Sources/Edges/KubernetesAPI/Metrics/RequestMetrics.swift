@@ -6,36 +6,35 @@ internal import Requests
 internal import Synchronization
 public import Telemetry
 
-/// Counts requests and their durations, in kube-apiserver's metrics, so that its dashboards and alerts work.
+/// Counts requests and their durations under kube-apiserver's metric names, so that its dashboards and alerts work.
 public final class RequestMetrics: Sendable {
-  /// What requests are told apart by.
+  /// The labels of one time series.
   private struct Series: Hashable {
     var verb: String
     var scope: String
     var group = ""
     var version = ""
-    /// The resource, with the part of the object that is meant.
+    /// The resource, with its subresource.
     var resource = ""
 
-    /// Of those that are alike there are few, which are compared.
+    /// Hashes two labels only, because few series share both.
     func hash(into hasher: inout Hasher) {
       hasher.combine(resource)
       hasher.combine(verb)
     }
   }
 
-  /// What was counted of one series. A class, so that nothing of it is copied in order to count: `counts` guards it.
+  /// Boxes the counts, so that an update copies nothing. `@unchecked Sendable`: guarded by the `state` lock.
   private final class SeriesCounts: @unchecked Sendable {
     var counts = Counts()
   }
 
-  /// The same as a value.
   private struct Counts {
-    /// Answers by their codes, of which there are few.
+    /// Responses by status code. An array suffices for the few codes.
     var codes: [(code: Int, count: Int)] = []
-    /// Nil for watches, which last as long as their clients want.
+    /// Nil for watches, whose duration the client chooses.
     var durations: BucketedDurations?
-    /// The same without the time of webhooks; nil as long as none was asked.
+    /// The durations without webhook time. Nil until a request has called a webhook.
     var ownDurations: BucketedDurations?
 
     mutating func add(_ code: Int, seconds: Double?, ofWebhooks webhookSeconds: Double) {
@@ -52,50 +51,42 @@ public final class RequestMetrics: Sendable {
     }
   }
 
-  /// All series.
   private struct State {
     var counts: [Series: SeriesCounts] = [:]
-    /// The one that was counted last, and for which subject: mostly the next request is of the same one, which then is found
-    /// without looking at texts.
+    /// The series that was used last. The next request usually has the same one, and then needs no string hashing.
     var last: (subject: RequestSubject, counts: SeriesCounts)?
   }
 
-  /// Those of kube-apiserver, which its alerts name.
+  /// kube-apiserver's bucket bounds, which its alert rules refer to.
   private static let bounds: [Double] = [
     0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45,
     60,
   ]
 
-  /// Watches and long lists, which last.
+  /// The open watches and streamed lists.
   let streams = OpenStreams()
-  /// Who was known.
   let authentication = AuthenticationMetrics()
-  /// What came of calls of webhooks.
   let webhooks = WebhookMetrics()
-  /// What is to be answered.
   let inflight = InflightRequests()
   private let state = Mutex(State())
   private let clock = LinuxClock()
 
-  /// Series that are kept. Beyond: further resources are counted together.
+  /// The cardinality limit. Further resources are counted with empty labels.
   private static let seriesMax = 4_096
 
-  /// Nothing is counted yet.
   public init() {}
 
-  /// The present, to be handed back when the request is answered.
   var now: MonotonicTime { clock.now() }
 
-  /// The time since then.
   func nanoseconds(since start: MonotonicTime) -> Int64 {
     let now = clock.now()
     return now > start ? Int64(clamping: now.nanoseconds - start.nanoseconds) : 0
   }
 
-  /// Counts a request when its answer begins.
-  /// - Parameter subject: what it is about; nil for what is no object.
-  /// - Parameter nanoseconds: the time since it came.
-  /// - Parameter webhookNanoseconds: for how much of that it has waited for webhooks.
+  /// Counts a request when its response starts.
+  /// - Parameter subject: nil for a non-resource request.
+  /// - Parameter nanoseconds: the time since the request arrived.
+  /// - Parameter webhookNanoseconds: the part of that time that admission webhooks took.
   func note(
     _ request: HTTPRequest, _ subject: RequestSubject?, code: Int, nanoseconds: Int64,
     ofWebhooks webhookNanoseconds: Int64 = 0
@@ -132,10 +123,10 @@ public final class RequestMetrics: Sendable {
     return new
   }
 
-  /// All that was counted until now.
+  /// A snapshot of all series.
   private var present: [Series: Counts] { state.withLock { $0.counts.mapValues(\.counts) } }
 
-  /// Adds what was counted to the metrics of a process.
+  /// Registers all metrics of the Kubernetes API.
   public func register(in registry: MetricRegistry) {
     authentication.register(in: registry)
     webhooks.register(in: registry)
@@ -149,7 +140,7 @@ public final class RequestMetrics: Sendable {
     }
     registry.collectedHistograms(
       "apiserver_request_duration_seconds",
-      help: "Time from a request to the Kubernetes API until its answer began, in seconds."
+      help: "Time from a request to the Kubernetes API until its response started, in seconds."
     ) { [self] in
       present.compactMap { $0.value.durations?.sample(Self.labels($0.key)) }
     }
@@ -176,7 +167,7 @@ public final class RequestMetrics: Sendable {
     ]
   }
 
-  /// The verb as metrics have it: the method's name where that tells.
+  /// Returns the `verb` label, which is the HTTP method unless that is ambiguous.
   static func verb(of request: HTTPRequest, _ verb: Verb?) -> String {
     switch verb {
     case .list: return "LIST"

@@ -1,12 +1,10 @@
 internal import Requests
 
-/// What a request about objects does, as far as it is counted and logged: whoever kept its path would copy all of that with
-/// each look at it.
+/// The parts of a resource request that metrics and logs need. It is cheaper to copy than an `ObjectPath`.
 struct RequestSubject {
   let verb: Verb
-  /// What is asked for.
   let resource: ServedResource
-  /// `resource` for a single object, else `namespace` or `cluster`, as metrics have it.
+  /// The `scope` label: `resource` for a single object, and otherwise `namespace` or `cluster`.
   let scope: String
 
   init(_ verb: Verb, _ path: ObjectPath) {
@@ -19,7 +17,8 @@ struct RequestSubject {
     }
   }
 
-  /// Whether metrics count both together. Of a patch, its form matters too.
+  /// Returns whether both requests are certain to share a time series. A patch's series also depends on its content
+  /// type.
   func isCounted(with other: RequestSubject) -> Bool {
     resource === other.resource && verb == other.verb && verb != .patch && scope == other.scope
   }

@@ -1,13 +1,11 @@
 internal import Member
 
-/// Tells the log of requests that took longer than an operator wants to see, and what they waited for: a line for each,
-/// unless they are too many.
+/// Logs requests that exceed a latency threshold, with a breakdown of their time. Rate-limited.
 final class SlowRequestLog: Sendable {
-  /// A request that has been answered.
   struct Request {
-    /// What it did, as metrics have it.
+    /// The `verb` label of the request metrics.
     var verb: String
-    /// The resource, with the part of the object that was meant; empty for what is no object.
+    /// The resource with its subresource. Empty for a non-resource request.
     var resource: String
     /// The path with the query.
     var target: String
@@ -19,21 +17,20 @@ final class SlowRequestLog: Sendable {
   private let log: @Sendable (MemberNotice) -> Void
   private let allowance = LogRateLimiter()
 
-  /// Bytes of a text from outside that a line has. Beyond: it is cut off.
+  /// Client-supplied strings are truncated to this many bytes.
   private static let textMax = 256
 
-  /// - Parameter nanosecondsMax: what longer requests take is told.
+  /// - Parameter nanosecondsMax: the latency threshold.
   init(nanosecondsMax: Int64, _ log: @escaping @Sendable (MemberNotice) -> Void) {
     self.nanosecondsMax = nanosecondsMax
     self.log = log
   }
 
-  /// Whether a request took too long. What the client itself took to read the answer does not count.
+  /// Returns whether a request was slow. The time that the client took to read the response does not count.
   func includes(nanoseconds: Int64, _ times: RequestTimes) -> Bool {
     nanoseconds - times[.client] > nanosecondsMax
   }
 
-  /// Takes note of a request that took too long.
   func note(_ request: Request, nanoseconds: Int64, _ times: RequestTimes) {
     guard let suppressed = allowance.take() else { return }
     var details = [
@@ -43,7 +40,7 @@ final class SlowRequestLog: Sendable {
     ]
     if !request.resource.isEmpty { details.append(.init("resource", request.resource)) }
     var parts = RequestTimes.Part.allCases.map { ("\($0)", times[$0]) }
-    // What nobody was waited for: objects were read, checked and written down.
+    // The time that was not spent waiting went into decoding, validation and encoding.
     parts.append(("work", nanoseconds - parts.reduce(0) { $0 + $1.1 }))
     for (name, time) in parts where time >= 1_000_000 {
       details.append(.init("\(name)-ms", "\(time / 1_000_000)"))
@@ -53,7 +50,7 @@ final class SlowRequestLog: Sendable {
     log(MemberNotice(.warning, "a request took long", details))
   }
 
-  /// A text from outside, in quotes and on one line.
+  /// Quotes, escapes and truncates a client-supplied string.
   private static func quoted(_ text: String) -> String {
     if text.utf8.count <= textMax { return text.debugDescription }
     return String(decoding: text.utf8.prefix(textMax), as: UTF8.self).debugDescription + "…"

@@ -2,14 +2,14 @@ internal import Admission
 internal import Synchronization
 internal import Telemetry
 
-/// Counts calls of webhooks, in kube-apiserver's metrics.
+/// kube-apiserver's metrics of admission webhooks.
 ///
 /// Source: https://kubernetes.io/docs/reference/instrumentation/metrics.
 final class WebhookMetrics: Sendable {
-  /// What calls are told apart by.
+  /// The labels of one time series.
   private struct Series: Hashable {
     var webhook: String
-    /// `admit` if the webhook may change objects, else `validating`.
+    /// `admit` for a mutating webhook, and otherwise `validating`.
     var step: String
     var operation: String
 
@@ -18,21 +18,18 @@ final class WebhookMetrics: Sendable {
 
   private struct Counts {
     var outcomes: [WebhookReply.Outcome: Int] = [:]
-    /// Of calls after which the request went on, and of those that ended it.
     var admitted = BucketedDurations(WebhookMetrics.bounds)
     var rejected = BucketedDurations(WebhookMetrics.bounds)
   }
 
-  /// Those of kube-apiserver.
+  /// kube-apiserver's bucket bounds.
   private static let bounds = [0.005, 0.025, 0.1, 0.5, 1, 2.5, 10, 25]
-  /// Series that are kept. Beyond: calls of further webhooks are counted together.
+  /// The cardinality limit. Further webhooks are counted with an empty name.
   private static let seriesMax = 1_024
 
   private let counts = Mutex<[Series: Counts]>([:])
-  /// The same for webhooks that convert objects.
   let conversions = ConversionMetrics()
 
-  /// Counts a call.
   func note(_ reply: WebhookReply, seconds: Double) {
     let outcome = reply.outcome
     var series = Series(
@@ -49,7 +46,6 @@ final class WebhookMetrics: Sendable {
     }
   }
 
-  /// Adds what was counted to the metrics of a process.
   func register(in registry: MetricRegistry) {
     conversions.register(in: registry)
     registry.collectedHistograms(
@@ -90,8 +86,8 @@ final class WebhookMetrics: Sendable {
     }
   }
 
-  /// Adds a counter.
-  /// - Parameter labels: those under which an outcome counts; nil: it does not.
+  /// Registers a counter.
+  /// - Parameter labels: returns the labels of an outcome, or nil to omit it.
   private func add(
     _ name: String, _ help: String, to registry: MetricRegistry,
     _ labels: @escaping @Sendable (Series, WebhookReply.Outcome) -> MetricRegistry.Labels?
@@ -110,7 +106,6 @@ final class WebhookMetrics: Sendable {
 }
 
 extension WebhookReply.Outcome {
-  /// Whether the request ends there.
   fileprivate var isRejection: Bool {
     switch self {
     case .allowed, .failed(_, isIgnored: true): false
@@ -118,7 +113,7 @@ extension WebhookReply.Outcome {
     }
   }
 
-  /// The status as metrics have it, which know none beyond 600.
+  /// The `code` label, capped at 600.
   fileprivate var code: Int {
     switch self {
     case .allowed: 200

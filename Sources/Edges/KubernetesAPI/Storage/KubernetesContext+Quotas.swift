@@ -6,7 +6,8 @@ internal import Serialization
 internal import Synchronization
 
 extension KubernetesContext {
-  /// The quotas that a change is held to; nil if they are many or long, in the engine, or somebody has to count first.
+  /// Returns the quotas that apply to a write, without blocking. Nil if they are too many, too large, not in memory, or
+  /// need a recount.
   func cachedQuotas(in namespace: String, for write: WriteRequest) -> NamespaceQuotas? {
     guard let records = admissionRecords.records(at: [QuotaIndex.type.prefix(namespace: namespace)])
     else {
@@ -17,7 +18,7 @@ extension KubernetesContext {
       areCounted: countsQuotas.load(ordering: .acquiring))
   }
 
-  /// The quotas that a change is held to. It may take long, and wait for the engine.
+  /// Returns the quotas that apply to a write. May be slow, and block on the engine.
   func quotas(for write: WriteRequest) throws(APIError) -> NamespaceQuotas {
     do throws(StoreFailure) {
       return try NamespaceQuotas(

@@ -10,23 +10,24 @@ internal import Registry
 internal import ReplicaCore
 internal import Serialization
 
-/// Carries out one change of an object.
+/// Admits and commits one write of an object, with optimistic concurrency.
 ///
-/// What is to be written follows from the records that are there. So they are read, a plan is made, and one transaction
-/// carries it out if the records that matter are still the same; else the plan is made again.
+/// It reads the object and the records that admission needs, plans the write, and proposes a transaction that succeeds
+/// only if those records are unchanged. On a conflict it plans again.
+///
+/// `@unchecked Sendable`: handed between its `Threads`, and used by one at a time.
 final class ObjectTransaction: @unchecked Sendable {
-  /// What was done, and at which revision.
+  /// The executed plan and its revision.
   typealias Outcome = Result<(plan: WritePlan, revision: Revision), APIError>
 
-  /// Where the work is done. The transaction is on one thread at a time.
   struct Threads: Sendable {
-    /// Runs something where the request lives, which must not be held up.
+    /// Runs a closure on the owner's thread, which must not block: an event loop, or the controller thread.
     var execute: @Sendable (@escaping @Sendable () -> Void) -> Void
-    /// Runs something that may take long; false if too much of that waits.
+    /// Runs a closure that may block. Returns false if the queue is full.
     var read: @Sendable (@escaping @Sendable () -> Void) -> Bool
   }
 
-  /// The object's record, as far as it is known.
+  /// The object's stored record.
   private enum Current {
     case unread
     case found(StoredRecord?)
@@ -36,36 +37,35 @@ final class ObjectTransaction: @unchecked Sendable {
   private let type: ResourceType
   private var write: WriteRequest
   private var attempts = 0
-  /// Whether the request alone takes long, whatever is there.
+  /// Whether the request is too large for an event loop, whatever is stored.
   private let isLong: Bool
-  /// Whether addresses and ports may have to be given out.
+  /// Whether the write may allocate a ClusterIP or NodePort.
   private let needsAllocator: Bool
   private let threads: Threads
-  /// Where it is noted what the change waits for; nil: nobody wants to know.
+  /// Accumulates the waiting times, for the slow request log.
   private let times: RequestTimes?
   private let completion: (Outcome) -> Void
-  /// Whether the store is full, and the write is repeated as a step of a deletion.
+  /// Whether the store is full, and the write is retried as part of a deletion.
   private var isCleanup = false
-  /// Whether others wait for this one to take its addresses.
   private var holdsServiceLock = false
-  /// The namespace whose quotas this one may use up, while others wait for that; nil: it is held to none.
+  /// The namespace whose quota lock this write holds, if any.
   private var quotaNamespace: String?
-  /// When the change has waited long enough for others.
+  /// When waiting for a lock times out.
   private lazy var deadline = ContinuousClock.now + Self.waitTimeout
-  /// When webhooks have taken too long; nil while none has been asked.
+  /// Nil until the first webhook is called.
   private var webhookDeadline: ContinuousClock.Instant?
-  /// What was sent to them, and what they answered.
+  /// The memory budget for this write's webhook requests and responses.
   private lazy var webhookMemory = context.webhooks.share()
 
-  /// How often a change is tried again that others overtake.
+  /// The limit on attempts after conflicts.
   private static let attemptsMax = 64
-  /// How long a change may wait for its turn, as long as kube-apiserver takes for a request at most.
+  /// How long a write may wait for a lock. It equals kube-apiserver's request timeout.
   private static let waitTimeout = Duration.seconds(60)
-  /// How often somebody counts for a quota that others overtake: nobody creates anything in the namespace meanwhile.
+  /// The limit on attempts for a quota recount, which is low because it blocks all creates in the namespace.
   private static let recountsMax = 4
 
-  /// - Parameter isLong: whether the request says so much that it alone takes long.
-  /// - Parameter completion: called once, on either kind of thread.
+  /// - Parameter isLong: whether the request is too large for an event loop.
+  /// - Parameter completion: called once, on either of the `threads`.
   init(
     _ write: WriteRequest, of type: ResourceType, isLong: Bool = false,
     in context: KubernetesContext, on threads: Threads, noting times: RequestTimes? = nil,
@@ -82,7 +82,7 @@ final class ObjectTransaction: @unchecked Sendable {
     self.completion = completion
   }
 
-  /// Begins; where the request lives.
+  /// Starts the write. Call it on the owner's thread.
   func run() {
     if write.isInternal { return begin() }
     if let policies = context.policies.current {
@@ -114,7 +114,7 @@ final class ObjectTransaction: @unchecked Sendable {
 
   private func lockAllocator(_ current: Current) {
     guard needsAllocator else { return attempt(current) }
-    // Two that take an address at once would have to begin anew, and again.
+    // Concurrent allocations would keep conflicting.
     acquire(in: context.serviceLock) {
       self.holdsServiceLock = true
     } then: {
@@ -122,7 +122,7 @@ final class ObjectTransaction: @unchecked Sendable {
     }
   }
 
-  /// - Parameter onAcquire: notes that the turn has come, and has to be ended.
+  /// - Parameter onAcquire: records that the lock is held and must be released.
   private func acquire(
     in queue: KeyedMutex, for name: String = "", onAcquire: @escaping @Sendable () -> Void,
     then body: @escaping @Sendable () -> Void
@@ -133,7 +133,7 @@ final class ObjectTransaction: @unchecked Sendable {
       self.threads.execute {
         self.times?.add(.queue, since: startTime)
         onAcquire()
-        // While there is no leader, each of those in front waits for its own time to run out.
+        // Without a leader, each earlier waiter holds the lock until its own proposal times out.
         if ContinuousClock.now > deadline { return self.end(.failure(.tooManyRequests)) }
         body()
       }
@@ -157,7 +157,7 @@ final class ObjectTransaction: @unchecked Sendable {
 
   private func attempt(_ current: Current) {
     write.quotas = nil
-    // What is short, and in memory, is not worth another thread.
+    // Small records in memory are not worth a thread hop.
     if let (record, others) = inMemory(current), loadCachedQuotas() {
       return change(record, others, nil)
     }
@@ -179,7 +179,7 @@ final class ObjectTransaction: @unchecked Sendable {
     if !isAccepted { end(.failure(.tooManyRequests)) }
   }
 
-  /// Runs something that may take long; false if too much of that waits.
+  /// Runs `body` on a thread that may block. Returns false if the queue is full.
   private func onReader(_ body: @escaping @Sendable () -> Void) -> Bool {
     let startTime = RequestTimes.now
     return threads.read {
@@ -188,11 +188,11 @@ final class ObjectTransaction: @unchecked Sendable {
     }
   }
 
-  // MARK: What is there
+  // MARK: Reading
 
-  /// The object's record and the others that matter; nil if that could take long.
+  /// Returns the object's record and the records that admission needs, or nil if the write needs a reader thread.
   private func inMemory(_ current: Current) -> (StoredRecord?, [Bytes: StoredRecord])? {
-    // Each look at a part of it would copy it as a whole.
+    // Copy once, because each access to the property would copy the whole request.
     let write = write
     if isLong || needsAllocator || write.needsSlowAdmission { return nil }
     guard let others = context.admissionRecords.records(at: write.needs) else { return nil }
@@ -208,13 +208,13 @@ final class ObjectTransaction: @unchecked Sendable {
     }
   }
 
-  /// Reads the quotas that the change is held to; false if that could take long.
+  /// Loads the applicable quotas from the cache. Returns false if that needs a reader thread.
   private func loadCachedQuotas() -> Bool {
     write.quotas = quotaNamespace.flatMap { context.cachedQuotas(in: $0, for: write) }
     return quotaNamespace == nil || write.quotas != nil
   }
 
-  /// A record, or that there is none; nil if it is longer than `bytesMax`, or its value is in the engine.
+  /// Returns the record, or `.some(nil)` if there is none. Nil if its value exceeds `bytesMax` or is not in memory.
   private func smallRecord(_ key: Bytes, _ bytesMax: Int) -> StoredRecord?? {
     guard let record = context.member.store.get(key, in: 0..<key.count).record else {
       return .some(nil)
@@ -236,12 +236,12 @@ final class ObjectTransaction: @unchecked Sendable {
     return others
   }
 
-  // MARK: What becomes of it
+  // MARK: Planning and committing
 
   private func change(
     _ current: StoredRecord?, _ others: [Bytes: StoredRecord], _ allocator: ServiceAllocator?
   ) {
-    // What was to be changed may be gone, and comes to be anew: then quotas have a say after all.
+    // If the object was deleted meanwhile, the write may create it, and is then subject to quota after all.
     if current == nil, quotaNamespace == nil,
       context.quotas.namespace(limiting: write, isThere: false) != nil
     {
@@ -252,7 +252,7 @@ final class ObjectTransaction: @unchecked Sendable {
       if quotaNamespace != nil, write.quotas == nil {
         write.quotas = try context.quotas(for: write)
       }
-      // Each look at a part of it would copy it as a whole.
+      // Copy once, because each access to the property would copy the whole request.
       let request = write
       let plan = try request.plan(current, others, network: allocator)
       if !plan.calls.isEmpty || plan.conversion != nil { return invoke(plan) }
@@ -260,7 +260,7 @@ final class ObjectTransaction: @unchecked Sendable {
       commit(plan, current, at: request.key)
     } catch {
       attempts += 1
-      // A name that was made up may be taken.
+      // A name from `generateName` may already exist.
       if error.reason == "AlreadyExists", attempts < Self.attemptsMax, write.rename(at: .now) {
         return threads.execute { self.attempt(.unread) }
       }
@@ -268,9 +268,9 @@ final class ObjectTransaction: @unchecked Sendable {
     }
   }
 
-  /// Asks webhooks, and begins anew with their answers: what is there may have changed meanwhile.
+  /// Calls webhooks, and restarts with their responses, because the store may have changed meanwhile.
   private func invoke(_ plan: WritePlan) {
-    // Whoever wants an address does not wait for somebody else's webhook.
+    // Other writes must not wait for this write's webhooks.
     releaseLocks()
     let deadline =
       webhookDeadline ?? ContinuousClock.now + .seconds(KubernetesLimits.webhookSeconds)
@@ -339,19 +339,18 @@ final class ObjectTransaction: @unchecked Sendable {
         self.finish(plan, current, result, number)
       }
     }
-    // Whoever takes something next goes by what this one takes, and comes behind it.
+    // Unlock before the commit: the next write sees these allocations as in flight, and is proposed after this one.
     if releasesLock { context.serviceLock.unlock() }
   }
 
-  /// Whether others have been faster often enough.
   private var hasExhaustedRetries: Bool {
     if write.isQuotaRecount { return attempts >= Self.recountsMax }
-    // Other members may have many who use up the same quota, and tire only then.
+    // Many writes on other members may compete for the same quota, so such a write retries until its deadline.
     let canKeepRetrying = quotaNamespace != nil && ContinuousClock.now < deadline
     return attempts >= Self.attemptsMax && !canKeepRetrying
   }
 
-  /// - Parameter number: by which the services' index knows what the plan takes.
+  /// - Parameter number: the plan's reservation in the `ServiceIndex`, if any.
   private func finish(
     _ plan: WritePlan, _ current: StoredRecord?, _ result: Result<CommandResult, ProposalError>,
     _ number: Int?
@@ -375,10 +374,10 @@ final class ObjectTransaction: @unchecked Sendable {
               type, write.name, "others changed it \(attempts) times meanwhile; try again")))
       }
       guard case .range(let range)? = done.steps.first else {
-        fatalError("a transaction did not read what it was asked to")
+        fatalError("a failed transaction returned no range")
       }
       begin(.found(range.records.first.map(StoredRecord.init)))
-    case .success(let other): fatalError("a transaction was answered with \(other)")
+    case .success(let other): fatalError("a transaction returned \(other)")
     case .failure(.noSpace):
       guard !isCleanup, context.member.level >= .timelines, write.isPartOfDeletion(of: current)
       else { return end(.failure(.storeFull(context.member))) }

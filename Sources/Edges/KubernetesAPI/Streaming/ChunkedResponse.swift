@@ -5,25 +5,23 @@ internal import HTTPTransport
 internal import MVCC
 internal import Primitives
 
-/// How far an answer is that is made in pieces.
 enum ResponseProgress {
-  /// There is nothing to send yet: more has to be read before.
+  /// There is nothing to send until more is read.
   case pending
-  /// Something can be sent, and more follows.
+  /// A chunk is ready, and more follow.
   case partial
-  /// That was the last piece.
+  /// The last chunk is ready.
   case complete
-  /// Nothing can be written before `source` has been converted.
+  /// `source` must be converted before encoding can continue.
   case unconverted
 }
 
-/// What is written down in pieces, by one thread at a time.
+/// Encodes a response in chunks. Used by one thread at a time.
 protocol ResponseChunks: Sendable {
-  /// Reads on, for a turn at most, and appends what there is to send.
+  /// Reads for at most one time slice, and appends the encoded output.
   mutating func appendNext(to chunk: inout Bytes) throws(APIError) -> ResponseProgress
-  /// Where the objects come from.
   var source: RecordSource { get set }
-  /// What tells a client that has the beginning why there is no end; nil: nothing can.
+  /// Returns the bytes that report an error in mid-response, or nil if the format cannot express one.
   func ending(with error: APIError) -> Bytes?
 }
 
@@ -31,30 +29,31 @@ extension ResponseChunks {
   func ending(with error: APIError) -> Bytes? { nil }
 }
 
-/// Sends what is long piece by piece: the next one is made when the client has taken the one before, so that a server of
-/// many slow clients holds a piece for each, and not what all of them asked for.
+/// Streams a large response with backpressure: the next chunk is encoded only when the connection is writable, so a
+/// slow client holds one chunk in memory.
 ///
-/// What a webhook converts may turn out not to exist. So its first pieces wait for the last one, as far as there is room.
+/// Webhook conversion can fail midway, so converted chunks are buffered until the last one, within a memory limit.
+///
+/// `@unchecked Sendable`: a reader thread encodes a chunk, and then the event loop sends it. They never overlap.
 final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
   private let call: KubernetesCall
-  /// Whether others should not wait for a piece.
+  /// Whether chunks are encoded as long reads.
   private let isLong: Bool
-  /// What follows on the event loop when all has been written; nil: the answer ends.
+  /// Runs on the event loop after the last chunk. If nil, the response ends there.
   private let continuation: ((Chunks) -> Void)?
-  // One thread at a time has these: a reader makes a piece, then the connection's event loop sends it.
   private var chunks: Chunks
-  /// A piece for whose rest a webhook is waited for.
+  /// A partial chunk that waits for a conversion webhook.
   private var unfinished: Bytes = []
-  /// Pieces that have been made and not been sent.
+  /// Encoded chunks that are not sent yet.
   private var ready: [Bytes] = []
-  /// Whether the last piece has been made.
+  /// Whether the last chunk is encoded.
   private var isComplete = false
   private var bufferedBytes = 0
   private lazy var share = ByteBudget.Share(of: call.context.bufferedChunks)
   private var hasBegun = false
   private var compression: GzipStream?
   private var isWaiting = false
-  /// Since when the client has been waited for.
+  /// When the wait for the client started.
   private var waitsSince = MonotonicTime(nanoseconds: 0)
   private var token: OpenStreams.Token?
 
@@ -68,10 +67,10 @@ final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
     self.continuation = continuation
   }
 
-  /// Makes the first piece; on a reader thread. If that fails the request is refused.
+  /// Encodes the first chunk. Call it on a reader thread.
   func start() { makeChunk() }
 
-  /// Has a reader thread do that; false if too much waits for one.
+  /// Queues `makeChunk` for a reader thread. Returns false if the queue is full.
   private func scheduleChunk() -> Bool {
     call.context.readers.run(in: .stream, isLong: isLong) { self.makeChunk() }
   }
@@ -89,7 +88,7 @@ final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
           unfinished = chunk
           return convert()
         }
-        // Others that wait for a thread have their turn in between, unless they are too many.
+        // Yield to other queued reads. If the queue is full, continue here.
         if progress == .pending, scheduleChunk() { return }
       }
     } catch { return fail(error) }
@@ -105,7 +104,7 @@ final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
     call.responder.execute { self.send() }
   }
 
-  /// Whether a piece waits for those behind it.
+  /// Returns whether to hold a chunk back until conversion completes, and reserves memory for it.
   private func shouldBuffer(_ chunk: Bytes) -> Bool {
     guard !hasBegun, !isComplete, continuation == nil, chunks.source.usesWebhook else {
       return false
@@ -118,14 +117,14 @@ final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
     if !hasBegun { return call.reject(error) }
     let ending = chunks.ending(with: error)
     call.responder.execute {
-      // What has been sent cannot be taken back: an answer without its end is an error to every client.
+      // The status is already sent, so abort: every client treats a truncated response as an error.
       guard let ending else { return self.call.responder.abort() }
       self.call.responder.write(ending)
       self.call.responder.end()
     }
   }
 
-  /// Has objects converted, and goes on with them.
+  /// Converts the pending batch, and resumes encoding.
   private func convert() {
     let (startTime, source) = (RequestTimes.now, chunks.source)
     source.convert { outcome in
@@ -137,7 +136,7 @@ final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
     }
   }
 
-  /// Has the next piece made, or this one finished, as soon as a reader thread is to be had; not if the client has gone.
+  /// Resumes encoding as soon as the reader queue has room, unless the client has disconnected.
   private func scheduleRemainder() {
     call.responder.execute {
       if self.call.responder.isFinished { return }
@@ -172,7 +171,7 @@ final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
     }
     isWaiting = true
     waitsSince = RequestTimes.now
-    // The responder alone keeps the stream while the client takes its time.
+    // While the client is slow, only this callback retains the response.
     responder.onWritable = { self.resume() }
     if responder.isWritable { resume() }
   }

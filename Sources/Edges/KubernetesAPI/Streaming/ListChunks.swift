@@ -6,14 +6,13 @@ internal import Primitives
 internal import Requests
 internal import Serialization
 
-/// Where the objects of a list come from, some at a time.
+/// Supplies the records of a list in batches.
 enum ListSource: Sendable {
-  /// The store, as it is at one revision.
+  /// The store at one revision.
   case store(RangeCursor)
-  /// Records that somebody has, and the revision that the list is to name.
+  /// Records that were already read, and the revision that the list reports.
   case records(ArraySlice<Record>, at: Revision)
 
-  /// The revision of the list.
   var revision: Revision {
     switch self {
     case .store(let cursor): cursor.revision
@@ -21,8 +20,7 @@ enum ListSource: Sendable {
     }
   }
 
-  /// The next records.
-  /// - Parameter isContinuation: whether the client has the beginning of the list.
+  /// - Parameter isContinuation: whether the request has a continue token.
   mutating func next(isContinuation: Bool) throws(APIError) -> RecordSource.Batch {
     switch self {
     case .store(var cursor):
@@ -37,14 +35,14 @@ enum ListSource: Sendable {
   }
 }
 
-/// A list without a limit.
+/// Encodes a list without a limit.
 struct ListChunks: ResponseChunks {
   private let writer: ResponseEncoder
   private let selector: ObjectSelector
   var source: RecordSource
   private var list: ListResponse?
-  /// What is yet to be measured, for an answer that begins with its length, and the length of what was. No webhook converts
-  /// such objects.
+  /// The records that are not measured yet, because a protobuf list starts with its length. Protobuf is only used for
+  /// built-in resources, which need no conversion webhook.
   private var unmeasured: RecordSource?
   private var byteCount = 0
 
@@ -97,7 +95,7 @@ struct ListChunks: ResponseChunks {
     }
   }
 
-  /// The length of an object in the list; zero if it is not in it.
+  /// Returns an object's encoded size, or zero if the selector excludes it.
   private func itemByteCount(of record: Record) throws(APIError) -> Int {
     if selector.isEverything {
       let count = unsafe record.withValue {
@@ -110,7 +108,7 @@ struct ListChunks: ResponseChunks {
     return selector.matches(stored) ? try ListResponse.itemByteCount(of: stored, writer) : 0
   }
 
-  /// Looks through some more of the objects; whether all have been.
+  /// Measures records for one time slice. Returns whether all are measured.
   private mutating func measure() throws(APIError) -> Bool {
     for _ in 0..<ChunkLimits.batchesPerSlice {
       guard let (records, isLast) = try unmeasured?.next() else { return true }
@@ -125,8 +123,8 @@ struct ListChunks: ResponseChunks {
 }
 
 extension [Record] {
-  /// Has the beginning of a value loaded that is needed soon, if there is a record at that place. Values lie all over the heap,
-  /// and a list that only copies them would spend much of its time waiting for memory.
+  /// Prefetches the start of the value at `offset`, if there is one. Values are scattered over the heap, so a list that
+  /// only copies them would mostly wait for cache misses.
   fileprivate func prefetch(at offset: Int, bytes: Int) {
     guard offset < count else { return }
     unsafe self[offset].withValue {
@@ -135,18 +133,18 @@ extension [Record] {
   }
 }
 
-/// As many objects as were asked for, and where the list goes on: one piece, since its beginning says that.
+/// Encodes one page of a paginated list. It is a single chunk, because the continue token precedes the items.
 struct PageChunks: ResponseChunks {
   private let writer: ResponseEncoder
   private let options: ListOptions
   private let prefix: Bytes
   private let limit: Int
   var source: RecordSource
-  /// Objects that the list has from here on, whatever the limit.
+  /// The number of objects from the start of this page to the end of the list.
   private let count: Int
   private var records: [StoredRecord] = []
   private var byteCount = 0
-  /// Objects that were looked at.
+  /// The number of objects that were scanned.
   private var seen: Int64 = 0
 
   init(
@@ -187,10 +185,10 @@ struct PageChunks: ResponseChunks {
     return .pending
   }
 
-  /// - Parameter last: the last object's key, if others follow.
+  /// - Parameter last: the key of the page's last object, if more follow.
   private func page(_ last: Bytes?) throws(APIError) -> Bytes {
     var page = ListPage(revision: source.revision)
-    // Nobody has counted what a selector leaves.
+    // With a selector, the number of remaining items is unknown.
     let remaining = options.selector.isEverything ? Int64(count) - seen : nil
     if let last, remaining.map({ $0 > 0 }) ?? true {
       page.next = ContinueToken(behind: last, prefix: prefix, revision: source.revision)
@@ -208,8 +206,8 @@ struct PageChunks: ResponseChunks {
 }
 
 extension RangeCursor {
-  /// The next records; the last ones come with a summary.
-  /// - Parameter isContinuation: whether the range is the rest of one that a client has the beginning of.
+  /// Reads the next batch. The last one has a summary.
+  /// - Parameter isContinuation: whether the request has a continue token.
   mutating func next(isContinuation: Bool = false) throws(APIError) -> Chunk {
     do throws(StoreError) {
       return try read(maxRecords: ChunkLimits.records, maxBytes: ChunkLimits.bytes)

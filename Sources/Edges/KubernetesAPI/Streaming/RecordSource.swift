@@ -2,18 +2,17 @@ internal import APIMachinery
 internal import MVCC
 internal import Primitives
 
-/// Where the objects of a long answer come from, some at a time, in the version that the client reads.
+/// Supplies the records of a large response in batches, converted to the client's API version.
 struct RecordSource: Sendable {
-  /// Records, and whether they are the last.
   typealias Batch = (records: [Record], isLast: Bool)
 
   private var list: ListSource
-  /// Nil if there is nothing to convert.
+  /// Nil if the resource needs no conversion.
   private let converter: RecordConverter?
-  /// What has been read and is not taken yet.
+  /// The batch that is held back for conversion.
   private var batch: Batch?
   private var isConverted = false
-  /// Whether a webhook converts the objects, as far as that can be told by now.
+  /// Whether a conversion webhook is expected, or was needed so far.
   private(set) var usesWebhook: Bool
 
   init(_ list: ListSource, _ converter: RecordConverter?) {
@@ -22,11 +21,10 @@ struct RecordSource: Sendable {
     usesWebhook = converter?.expectsWebhook ?? false
   }
 
-  /// The revision of the list.
   var revision: Revision { list.revision }
 
-  /// The next records; nil if a webhook has to be asked first, which `convert` does.
-  /// - Parameter isContinuation: whether the client has the beginning of the list.
+  /// Returns the next batch, or nil if `convert` must be called first.
+  /// - Parameter isContinuation: whether the request has a continue token.
   mutating func next(isContinuation: Bool = false) throws(APIError) -> Batch? {
     let next: Batch
     if let batch { next = batch } else { next = try list.next(isContinuation: isContinuation) }
@@ -41,13 +39,13 @@ struct RecordSource: Sendable {
     return next
   }
 
-  /// Has the next records converted. To be called where the engine may be waited for.
+  /// Converts the pending batch. May block on the engine.
   func convert(completion: @escaping RecordConverter.Completion) {
     guard let converter, let batch else { fatalError("there is nothing to convert") }
     converter.convert(batch.records, completion: completion)
   }
 
-  /// Takes what came of that.
+  /// Replaces the pending batch with the result of `convert`.
   mutating func take(_ converted: [Record]) {
     batch?.records = converted
     isConverted = true

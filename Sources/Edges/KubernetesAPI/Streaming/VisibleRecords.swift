@@ -1,15 +1,13 @@
 internal import MVCC
 
-/// The records of changes that a client may be shown, so that they can be converted together.
+/// Collects the records that a batch of watch events can expose to the client, so that they are converted together.
 struct VisibleRecords {
   private let events: [WatchEvent]
-  /// Whether it matters for every change what was there before: objects may not have been meant.
+  /// Whether every event needs its previous record, to evaluate a selector.
   private let needsPrevious: Bool
-  /// In the order of the changes.
+  /// The records, in event order.
   private(set) var records: [Record] = []
 
-  /// Looks at changes.
-  /// - Parameter needsPrevious: whether it matters for every change what was there before.
   init(of events: [WatchEvent], needsPrevious: Bool) {
     self.events = events
     self.needsPrevious = needsPrevious
@@ -20,12 +18,12 @@ struct VisibleRecords {
     event.record.isTombstone ? nil : event.record
   }
 
-  /// What is gone is told as it was.
+  /// A deletion event carries the object's last state.
   private func previous(in event: WatchEvent) -> Record? {
     event.record.isTombstone || needsPrevious ? event.previous : nil
   }
 
-  /// The changes with other records in their places.
+  /// Returns the events with their records replaced by the converted ones.
   func replaced(by records: [Record]) -> [WatchEvent] {
     var records = records.makeIterator()
     return events.map { event in

@@ -5,10 +5,10 @@ internal import Primitives
 internal import Requests
 internal import Serialization
 
-/// Writes changes of the store as those who watch objects want to hear of them.
+/// Encodes store events as Kubernetes watch events.
 struct WatchEventEncoder {
   private(set) var writer: ResponseEncoder
-  /// Whether a change has been told: of tables only the first one says the columns.
+  /// Only the first event of a Table watch includes the column definitions.
   var hasSentEvent = false
   /// Set if the watch starts before the oldest readable revision. It fails only if it would show a change from that
   /// time, so that a quiet watch can resume.
@@ -17,11 +17,9 @@ struct WatchEventEncoder {
   private let selector: ObjectSelector
   private let events: EncodedEventCache
 
-  /// Changes from this length on are sent as they are, so that a thousand watches share their bytes; shorter ones are
-  /// gathered.
+  /// Events from this size are sent as separate chunks, so that watches share their bytes. Smaller ones are coalesced.
   private static let sharedBytes = 16_384
 
-  /// - Parameter events: changes that other watches have told.
   init(
     _ type: ResourceType, version: String, form: ResponseFormat, selector: ObjectSelector,
     _ events: EncodedEventCache
@@ -32,10 +30,10 @@ struct WatchEventEncoder {
     self.events = events
   }
 
-  /// Changes in the watch's form, in order.
-  /// - Throws: if the store no longer knows what was there before a change.
+  /// Encodes events in order.
+  /// - Throws: 410 if an event's previous value is needed and was compacted.
   mutating func chunks(_ changes: [WatchEvent]) throws(APIError) -> [Bytes] {
-    // Tables say how old objects are.
+    // Tables show the age of objects, so the encoder needs the current time.
     if writer.form.shape.isTable {
       writer = ResponseEncoder(writer.type, version: version, form: writer.form)
     }
@@ -47,14 +45,14 @@ struct WatchEventEncoder {
         throw .expiredWatch(expired.start, oldest: expired.oldestReadable)
       }
       let event = try events.encoded(kind, change.revision, writer, isFirst: !hasSentEvent) {
-        // What is gone is told as it was, at the revision at which it went.
+        // A deleted object is sent in its last state, with the revision of the deletion.
         var object = StoredRecord(record)
         object.modRevision = change.revision.main
         return object
       }
       hasSentEvent = true
       if event.count < Self.sharedBytes {
-        // The only one is not copied.
+        // Avoid a copy if this is the only event.
         if coalesced.isEmpty { coalesced = event } else { coalesced += event }
         continue
       }
@@ -66,7 +64,8 @@ struct WatchEventEncoder {
     return chunks
   }
 
-  /// What a change means to whoever watches: an object that no longer has the labels asked for is gone.
+  /// Returns an event's type and object, or nil to skip it. An object that stops matching the selector is reported as
+  /// deleted.
   private func classify(
     of change: WatchEvent
   ) throws(APIError) -> (kind: ChangeKind, record: Record)? {
@@ -74,7 +73,7 @@ struct WatchEventEncoder {
     let isSelected = new.map(self.isSelected) ?? false
     guard let previous = change.previous else {
       if change.record.version == 1 { return new.flatMap { isSelected ? (.added, $0) : nil } }
-      // What was there before is compacted.
+      // The previous value was compacted.
       guard isSelected, selector.isEverything, let new else {
         throw .expiredWatch(change.revision.main, oldest: change.revision.main)
       }
@@ -89,7 +88,7 @@ struct WatchEventEncoder {
     selector.isEverything || selector.matches(StoredRecord(record))
   }
 
-  /// Appends an object that there is already.
+  /// Appends an `ADDED` event for an existing object.
   mutating func append(_ record: StoredRecord, to output: inout Bytes) throws(APIError) {
     guard selector.matches(record) else { return }
     try writer.appendEvent(.added, record, isFirst: !hasSentEvent, to: &output)
@@ -97,11 +96,11 @@ struct WatchEventEncoder {
   }
 }
 
-/// The objects that there are, as a watch begins with them.
+/// Encodes the initial events of a watch.
 struct InitialEventChunks: ResponseChunks {
   var source: RecordSource
   var changes: WatchEventEncoder
-  /// Whether the client wants to hear where they end.
+  /// Whether a bookmark marks the end of the initial events.
   var marksEnd: Bool
 
   mutating func appendNext(to chunk: inout Bytes) throws(APIError) -> ResponseProgress {

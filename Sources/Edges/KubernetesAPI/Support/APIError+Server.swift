@@ -7,35 +7,35 @@ internal import ReplicaCore
 internal import Requests
 
 extension APIError {
-  /// Something cannot be done now, but perhaps later.
+  /// Returns a 503 for a temporary failure.
   static func unavailable(_ message: String) -> APIError {
     APIError(503, "ServiceUnavailable", message)
   }
 
   static let unreadableStore = unavailable("the store cannot be read")
 
-  /// The server answers nothing more that takes long. Who tries again in a second reaches another member, or nobody, and
-  /// then goes on where he was; a plain refusal would have watches begin anew.
+  /// The server is shutting down. With `Retry-After`, clients retry and resume where they were, whereas a plain error
+  /// would make them restart their watches.
   static let stopping = retryable(503, "ServiceUnavailable", "the server stops")
 
-  /// More is asked for than can be done at once.
+  /// A queue or a concurrency limit is full.
   static let tooManyRequests = retryable(
     429, "TooManyRequests", "the server has received too many requests; try again later")
 
-  /// Nothing was done, and clients try again by themselves.
+  /// Returns an error with `Retry-After`, for a request that had no effect.
   private static func retryable(_ code: Int, _ reason: String, _ message: String) -> APIError {
     var details = Details()
     details.retryAfterSeconds = 1
     return APIError(code, reason, message, details)
   }
 
-  /// The webhooks of a request have taken all the time that it has.
+  /// The admission webhooks have used up the request's time.
   static let webhookTimeout = APIError(
     504, "Timeout",
     "Timeout: request did not complete within requested timeout - context deadline exceeded",
     Details())
 
-  /// The store is full. As with a kube-apiserver, the code is 500 and the message starts with etcd's.
+  /// Returns the error for a full store. As in kube-apiserver, the code is 500 and the message starts with etcd's.
   static func storeFull(_ member: Member) -> APIError {
     let cause =
       member.status.errors.first
@@ -48,7 +48,7 @@ extension APIError {
     APIError(500, "InternalError", "etcdserver: mvcc: database space exceeded: \(cause)")
   }
 
-  /// Why the store took no write.
+  /// Maps a failed proposal to a status.
   init(_ error: ProposalError) {
     switch error {
     case .requestTooLarge: self = .tooLarge(bytesMax: ProtocolLimits.requestBytes)
@@ -60,12 +60,12 @@ extension APIError {
         "the store did not answer in time (\(error)): the request may have been carried out",
         Details())
     case .noSpace: self = .storeFull("delete data, or raise --quota-backend-bytes")
-    case .store(let error): self = .unavailable("the store refused it: \(error)")
+    case .store(let error): self = .unavailable("the store rejected the write: \(error)")
     default: self = .unavailable("the store cannot take it now: \(error)")
     }
   }
 
-  /// Why a range cannot be read, or not to its end.
+  /// Maps a failed range read to a status.
   init(reading error: StoreError, isContinuation: Bool = false) {
     switch error {
     case .compacted: self = isContinuation ? .expiredContinue : .expiredList

@@ -1,16 +1,16 @@
 internal import Synchronization
 
-/// Bytes that many may hold together.
+/// A memory limit that many requests share.
 final class ByteBudget: Sendable {
   private let limit: Int
   private let held = Atomic<Int>(0)
 
   init(limit: Int) { self.limit = limit }
 
-  /// Bytes that are held at present.
+  /// The bytes that are currently reserved.
   var count: Int { held.load(ordering: .relaxed) }
 
-  /// What one of them holds, until it is let go of. Any thread.
+  /// One holder's reservation, which is released on `deinit`. Thread-safe.
   final class Share: Sendable {
     private let budget: ByteBudget
     private let own = Atomic<Int>(0)
@@ -20,10 +20,10 @@ final class ByteBudget: Sendable {
 
     deinit { budget.held.subtract(own.load(ordering: .relaxed), ordering: .relaxed) }
 
-    /// Whether it has ever been refused more.
+    /// Whether any `take` has failed.
     var isRefused: Bool { refusal.load(ordering: .acquiring) }
 
-    /// Takes more; false if there is no room. Whoever holds something alone always gets more.
+    /// Reserves more bytes, or returns false if the budget is exhausted. A sole holder may exceed the limit.
     func take(_ count: Int) -> Bool {
       let mine = own.add(count, ordering: .relaxed).newValue
       let all = budget.held.add(count, ordering: .relaxed).newValue

@@ -1,15 +1,15 @@
-/// How much of a long answer is made at once.
+/// The limits of a streamed response.
 enum ChunkLimits {
-  /// Bytes from which on a piece is sent.
+  /// A chunk is sent once it reaches this size.
   static let bytes = 262_144
-  /// Records that are read at once.
+  /// The number of records in one batch.
   static let records = 500
-  /// How often that is done before others have their turn.
+  /// The number of batches after which a reader thread yields.
   static let batchesPerSlice = 8
-  /// After how many seconds a reader thread is asked for again when too much waits for one.
+  /// The delay before a retry if the reader queue is full.
   static let retrySeconds = 0.1
-  /// Bytes that are kept back of an answer while a webhook converts the rest, and those of all answers together. Beyond: what
-  /// there is is sent.
+  /// The bytes that one response, and all responses together, may buffer during webhook conversion. Beyond that,
+  /// streaming starts.
   static let bufferedBytes = 32 * 1024 * 1024
   static let totalBufferedBytes = 128 * 1024 * 1024
 }

@@ -2,10 +2,9 @@ internal import APIMachinery
 internal import Primitives
 internal import Synchronization
 
-/// Answers that go on until somebody ends them, and long lists, which nobody can finish without the store: a server that
-/// stops ends them all.
+/// Tracks the open watches and streamed lists, so that shutdown can end them before the store closes.
 final class OpenStreams: Sendable {
-  /// Names one answer.
+  /// Identifies a stream.
   typealias Token = UInt64
 
   private struct Stream: Sendable {
@@ -21,16 +20,14 @@ final class OpenStreams: Sendable {
 
   private let state = Mutex(State())
 
-  /// Whether none may begin any more.
+  /// Whether the server is shutting down.
   var isClosed: Bool { state.withLock { $0.isClosed } }
 
-  /// How many are open.
   var count: Int { state.withLock { $0.open.count } }
 
-  /// Adds an answer.
-  /// - Parameter end: ends it; called on any thread.
-  /// - Parameter onRecheck: has it end if its client may have no more of it; called on any thread. Nil: it ends soon anyway.
-  /// - Throws: if the server stops, or has too many.
+  /// Registers a stream. Both closures may be called on any thread.
+  /// - Parameter onRecheck: ends the stream if its client is no longer authorized. Nil for a short-lived stream.
+  /// - Throws: if the server is shutting down, or has too many streams.
   func add(
     _ end: @escaping @Sendable () -> Void, onRecheck: (@Sendable () -> Void)? = nil
   ) throws(APIError) -> Token {
@@ -43,18 +40,17 @@ final class OpenStreams: Sendable {
     }
   }
 
-  /// Forgets an answer that has ended.
   func remove(_ token: Token) {
-    // Whatever it holds is let go of without the lock.
+    // Release the stream's closures outside the lock.
     _ = state.withLock { $0.open.removeValue(forKey: token) }
   }
 
-  /// Has all look whether their clients may have more of them.
+  /// Makes all watches recheck their clients' credentials and permissions.
   func recheckAll() {
     for stream in state.withLock({ Array($0.open.values) }) { stream.onRecheck?() }
   }
 
-  /// Ends all, and lets none begin.
+  /// Ends all streams, and rejects new ones.
   func endAll() {
     let open = state.withLock { state in
       state.isClosed = true

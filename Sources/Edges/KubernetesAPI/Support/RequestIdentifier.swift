@@ -1,25 +1,25 @@
 internal import APIMachinery
 internal import Synchronization
 
-/// What tells requests apart, in the header of each answer and in the audit log.
+/// The audit ID, which identifies a request in its response header and in the audit log.
 enum RequestIdentifier {
-  /// The header in which a client may choose it, and learns it.
+  /// The header in which a client may choose the ID, and in which the response returns it.
   static let header = "audit-id"
-  /// Bytes that a client may choose. Beyond: the request gets another one.
+  /// A longer client-supplied ID is replaced.
   private static let bytesMax = 256
 
   private static let process = UInt64.random(in: .min ... .max)
   private static let count = Atomic<UInt64>(0)
 
-  /// That of a request.
+  /// Returns the ID that the client requested if it is usable, and otherwise a new one.
   static func of(requested: String) -> String {
     requested.isEmpty || requested.utf8.count > bytesMax ? make() : requested
   }
 
-  /// Another one for each call. Nobody has to be unable to guess it.
+  /// Returns a unique ID. It need not be unpredictable.
   static func make() -> String {
     let number = count.add(1, ordering: .relaxed).newValue
-    // An odd factor: no two numbers become the same.
+    // Multiplication by an odd number is a bijection, so IDs stay distinct.
     return RequestStamp.uniqueIdentifier(process, number &* 0x9e37_79b9_7f4a_7c15)
   }
 }

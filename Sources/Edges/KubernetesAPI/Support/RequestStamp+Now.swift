@@ -4,10 +4,10 @@ internal import Glibc
 internal import LinuxEnvironment
 
 extension RequestStamp {
-  /// The present time alone, in seconds since 1970.
+  /// The current time, in seconds since 1970.
   static var currentSeconds: Int64 { Int64(time(nil)) }
 
-  /// The present, with random bits of the kernel's.
+  /// The current time, with random bits from the kernel.
   static var now: RequestStamp {
     let entropy = LinuxEntropy()
     return RequestStamp(
@@ -17,7 +17,7 @@ extension RequestStamp {
 }
 
 extension ResponseEncoder {
-  /// Writes answers now: tables say how old objects are.
+  /// Creates an encoder with the current time, from which Tables compute the age of objects.
   init(_ type: ResourceType, version: String, form: ResponseFormat) {
     self.init(type, version: version, form: form, now: Int64(time(nil)))
   }

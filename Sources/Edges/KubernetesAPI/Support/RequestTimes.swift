@@ -2,25 +2,26 @@ internal import Environment
 internal import LinuxEnvironment
 internal import Member
 
-/// What a request has waited for until now. Used like the request, by one thread at a time.
+/// The time that a request has spent waiting, by cause.
+///
+/// `@unchecked Sendable`: like its request, used by one thread at a time.
 final class RequestTimes: @unchecked Sendable {
-  /// What the time went by with.
+  /// The causes. Their names appear in the slow request log.
   enum Part: Int, CaseIterable {
-    /// It was to be found out who asks.
     case authentication
-    /// A thread was busy, or others had their turn.
+    /// Waiting for a thread, a lock or an index.
     case queue
-    /// This member wrote its log.
+    /// Writing this member's Raft log.
     case log
-    /// Other members had not answered.
+    /// Waiting for a quorum.
     case majority
-    /// The change was made in the store.
+    /// Applying the write to the store.
     case apply
-    /// Webhooks had not decided about a change.
+    /// Waiting for admission webhooks.
     case webhooks
-    /// A webhook had not converted objects.
+    /// Waiting for a conversion webhook.
     case conversion
-    /// The client had not taken what was sent before.
+    /// Waiting for the client to read the response.
     case client
   }
 
@@ -32,12 +33,11 @@ final class RequestTimes: @unchecked Sendable {
 
   subscript(part: Part) -> Int64 { nanoseconds[part.rawValue] }
 
-  /// Adds the time since a moment.
   func add(_ part: Part, since start: MonotonicTime) {
     nanoseconds[part.rawValue] += (Self.now - start).saturatingNanoseconds
   }
 
-  /// Adds what a write took.
+  /// Adds the phases of a committed write.
   func add(_ write: WriteTimings) {
     var last = write.asked
     for (part, end) in [

@@ -1,18 +1,17 @@
 internal import Member
 internal import Synchronization
 
-/// Lets one at a time do what takes several steps, in the order in which they came. There may be turns for several things,
-/// each with a name: nobody waits for those who want another one.
+/// An asynchronous FIFO mutex for each name.
 final class KeyedMutex: Sendable {
   private let waitingMax: Int
-  /// Who waits, by the names of the things: nobody has the turn for one that is missing here.
+  /// The waiters for each locked name. A name without an entry is unlocked.
   private let waiting = Mutex<[String: WaitingWork]>([:])
 
-  /// - Parameter waitingMax: how many may wait for each thing. Beyond: they are refused.
+  /// - Parameter waitingMax: the limit on waiters for each name.
   init(waitingMax: Int) { self.waitingMax = waitingMax }
 
-  /// Calls `body` when its turn comes, on this thread or on that of whoever ended the turn before; false if too many
-  /// wait. `unlock` must follow.
+  /// Calls `body` once the lock is acquired, on this thread or on the one that unlocks it. `unlock` must follow.
+  /// - Returns: false if there are too many waiters.
   func lock(for name: String = "", _ body: @escaping @Sendable () -> Void) -> Bool {
     let isAcquired = waiting.withLock { waiting -> Bool? in
       guard let count = waiting[name]?.count else {
@@ -27,7 +26,7 @@ final class KeyedMutex: Sendable {
     return isAcquired != nil
   }
 
-  /// Lets the next one begin.
+  /// Releases the lock, or passes it to the next waiter.
   func unlock(for name: String = "") {
     let next = waiting.withLock { waiting in
       let next = waiting[name]?.popFirst()

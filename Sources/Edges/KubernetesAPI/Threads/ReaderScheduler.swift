@@ -2,36 +2,37 @@ internal import Member
 internal import Primitives
 internal import Synchronization
 
-/// Uses the member's threads for reads, but never all of them: etcd's clients always find one.
+/// Limits and orders the Kubernetes API's use of the member's reader pool.
 ///
-/// What may take longer than others should wait has places of its own, which are fewer: the rest goes on whatever becomes of it.
+/// The pool is fair between kinds of reads, but does not know which API submitted one. This layer caps the threads that
+/// the Kubernetes API occupies, and keeps its backlog out of the pool's queues, where etcd clients would wait behind
+/// it. Long reads have separate slots, so they cannot block short ones.
 final class ReaderScheduler: Sendable {
-  /// Where work waits for a place. The lines take turns, so a request for one object does not wait for a piece of each of a
-  /// hundred lists.
+  /// The queues, which are served round-robin, so that a get does not wait behind a chunk of each of a hundred lists.
   enum Lane: Int, CaseIterable {
-    /// One object, a login, a decision.
+    /// A single object, authentication or authorization.
     case single
-    /// The beginning of a list or a watch, and whatever has a very long body.
+    /// The start of a list or a watch, or a request with a very large body.
     case bulk
-    /// The further pieces of lists and watches.
+    /// The later chunks of lists and watches.
     case stream
   }
 
   private let short: ReaderSlots
   private let long: ReaderSlots
 
-  /// Keys that take long to be counted, and objects that take long to be read and looked through: about 50 ms.
+  /// Counting this many keys, or scanning this many objects, takes about 50 ms and counts as a long read.
   static let longCountKeys = 100_000
   static let longReadObjects = 5_000
 
   init(_ member: Member) {
-    // Of the member's four threads; it has three for long reads, and members that lag behind need one of them.
+    // The pool has four threads and allows three long reads, one of which lagging members need.
     short = ReaderSlots(3) { member.runRead($0) }
     long = ReaderSlots(2) { member.runLongRead($0) }
   }
 
-  /// Runs something that may wait for the engine, or takes long; false if too much waits already.
-  /// - Parameter isLong: whether others should not wait for it.
+  /// Queues work that may block or be slow. Returns false if the queue is full.
+  /// - Parameter isLong: whether the work uses the slots for long reads.
   func run(
     in lane: Lane = .single, isLong: Bool = false, _ body: @escaping @Sendable () -> Void
   ) -> Bool {
@@ -39,19 +40,19 @@ final class ReaderScheduler: Sendable {
   }
 }
 
-/// Some of the member's threads, and what waits for them.
+/// A fixed number of slots in the reader pool, and the work that waits for them.
 private final class ReaderSlots: Sendable {
   private struct State {
-    /// Threads at work.
+    /// The number of occupied slots.
     var busy = 0
-    /// By the lines' numbers.
+    /// One queue for each lane.
     var waiting = ReaderScheduler.Lane.allCases.map { _ in WaitingWork() }
-    /// The line whose turn it was last.
+    /// The lane that was served last.
     var lastLane = 0
 
     var waitingCount: Int { waiting.reduce(0) { $0 + $1.count } }
 
-    /// Takes the first of the next line in which something waits.
+    /// Dequeues from the next non-empty lane.
     mutating func popNext() -> (@Sendable () -> Void)? {
       for _ in waiting.indices {
         lastLane = (lastLane + 1) % waiting.count
@@ -65,8 +66,8 @@ private final class ReaderSlots: Sendable {
   private let submit: @Sendable (@escaping @Sendable () -> Void) -> Bool
   private let state = Mutex(State())
 
-  /// - Parameter busyMax: threads that work at once.
-  /// - Parameter submit: has a thread run something; false if too much waits for one.
+  /// - Parameter busyMax: the number of slots.
+  /// - Parameter submit: queues work in the pool, and returns false if the pool's queue is full.
   init(_ busyMax: Int, _ submit: @escaping @Sendable (@escaping @Sendable () -> Void) -> Bool) {
     self.busyMax = busyMax
     self.submit = submit
@@ -84,12 +85,12 @@ private final class ReaderSlots: Sendable {
     }
     guard let startsNow else { return false }
     if !startsNow || submit({ self.work(body) }) { return true }
-    // Whoever waits does so for others that are at work.
+    // The remaining occupied slots drain any work that was queued meanwhile.
     state.withLock { $0.busy -= 1 }
     return false
   }
 
-  /// Does one thing, and has the next one done in its turn among those of etcd's clients.
+  /// Runs `body`, and submits the next work to the pool, where it queues behind the reads of etcd clients.
   private func work(_ body: @Sendable () -> Void) {
     body()
     while let next = takeNext() {
@@ -98,7 +99,7 @@ private final class ReaderSlots: Sendable {
     }
   }
 
-  /// The next thing to do; nil if there is none, and one thread fewer is at work.
+  /// Dequeues the next work, or frees the slot and returns nil.
   private func takeNext() -> (@Sendable () -> Void)? {
     state.withLock { state in
       let next = state.popNext()

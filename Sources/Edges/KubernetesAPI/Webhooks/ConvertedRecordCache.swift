@@ -4,23 +4,21 @@ internal import MVCC
 internal import Primitives
 internal import Synchronization
 
-/// The last changes as webhooks have converted them for watches, so that of a thousand watches of one kind the first one asks.
+/// Caches recently converted records, so that the watches of a resource call the conversion webhook only once for each.
 ///
-/// Each record counts by itself: watches take the same changes in other portions.
+/// Records are cached individually, because watches batch the same events differently.
 final class ConvertedRecordCache: Sendable {
-  /// One record in one version.
+  /// Identifies one record in one API version.
   private struct Item: Hashable {
     var conversion: String
     var revision: SubRevision
   }
 
-  /// Somebody who waits for records.
-  ///
-  /// `@unchecked`: changed with the lock only.
+  /// A caller that waits for records. `@unchecked Sendable`: guarded by the `state` lock.
   private final class Request: @unchecked Sendable {
     var records: [Record]
     var missing = 0
-    /// Nil once it has been called.
+    /// Nil once the request has completed.
     var completion: RecordConverter.Completion?
 
     init(_ records: [Record], _ completion: @escaping RecordConverter.Completion) {
@@ -29,9 +27,8 @@ final class ConvertedRecordCache: Sendable {
     }
   }
 
-  /// Who waits for a record, and for which of theirs it is.
-  ///
-  /// `@unchecked`: changed with the lock only.
+  /// The requests that wait for one record, each with the record's offset in its batch. `@unchecked Sendable`: guarded
+  /// by the `state` lock.
   private final class Waiting: @unchecked Sendable {
     var all: [(request: Request, offset: Int)] = []
   }
@@ -43,19 +40,19 @@ final class ConvertedRecordCache: Sendable {
 
   private struct State {
     var entries: [Item: Entry] = [:]
-    /// Those that are done, the oldest first.
+    /// The converted entries, oldest first.
     var done: Deque<Item> = []
     var byteCount = 0
   }
 
-  /// Records that are kept, and their bytes: those that many watches need at about the same time.
+  /// The cache is small, because watches need the same record at about the same time.
   private static let recordsMax = 1_024
   private static let bytesMax = 16 * 1024 * 1024
 
   private let state = Mutex(State())
 
-  /// Converts records. To be called where the engine may be waited for.
-  /// - Parameter completion: called once, on any thread; after `tooManyRequests` the caller is to try again.
+  /// Converts records. May block on the engine.
+  /// - Parameter completion: called once, on any thread. After `tooManyRequests`, the caller should retry.
   func convert(
     _ records: [Record], by converter: RecordConverter,
     completion: @escaping RecordConverter.Completion
@@ -74,8 +71,8 @@ final class ConvertedRecordCache: Sendable {
     }
   }
 
-  /// Takes what is known for somebody, and has him wait for the rest.
-  /// - Returns: the places of the records that nobody has asked for yet.
+  /// Fills a request from the cache, and registers it as a waiter for the other records.
+  /// - Returns: the offsets of the records whose conversion the caller must start.
   private static func add(_ request: Request, _ items: [Item], to state: inout State) -> [Int] {
     var misses: [Int] = []
     for (offset, item) in items.enumerated() {
@@ -96,8 +93,8 @@ final class ConvertedRecordCache: Sendable {
     return misses
   }
 
-  /// Keeps what has been converted; what has failed is tried anew by whoever needs it next.
-  /// - Returns: those who have waited for it and for nothing else, and what they get.
+  /// Caches the converted records. Failures are not cached.
+  /// - Returns: the completions of the finished requests, with their results.
   private static func end(
     _ items: [Item], _ outcome: Result<[Record], APIError>, in state: inout State
   ) -> [(RecordConverter.Completion, Result<[Record], APIError>)] {
@@ -113,7 +110,7 @@ final class ConvertedRecordCache: Sendable {
         }
         guard let completion = request.completion.take() else { continue }
         var result = outcome.map { _ in request.records }
-        // Nobody fails, or hears what is wrong, because of objects that he has not asked for.
+        // A request must not fail on, or see errors about, objects that it did not ask for. It retries instead.
         if case .failure = outcome, !requested.isSubset(of: request.records.map(\.revision)) {
           result = .failure(.tooManyRequests)
         }

@@ -3,9 +3,9 @@ internal import MVCC
 internal import Primitives
 internal import Requests
 
-/// Has what is stored brought into the version that a client reads, where a webhook does that.
+/// Converts stored custom resources to the API version that a client reads, through the CRD's conversion webhook.
 ///
-/// No thread waits for it: it takes as long as it takes, and holds up nobody else.
+/// No thread blocks on the webhook.
 struct RecordConverter: Sendable {
   /// Called once, on any thread.
   typealias Completion = @Sendable (Result<[Record], APIError>) -> Void
@@ -14,20 +14,19 @@ struct RecordConverter: Sendable {
   let readers: ReaderScheduler
   let webhooks: WebhookClient
 
-  /// What tells conversions apart that may lead to different objects.
+  /// Distinguishes conversions that may yield different objects.
   var identity: String { conversion.identity }
 
-  /// Whether objects usually lie in the store in another version, so that a webhook has to be asked.
+  /// Whether the storage version differs from the requested one, so that most objects need the webhook.
   var expectsWebhook: Bool { conversion.expectsWebhook }
 
-  /// Whether a value is another one afterwards. Cheap enough for an event loop.
+  /// Returns whether conversion changes a value. Cheap enough for an event loop.
   func changes(_ value: Bytes) -> Bool { conversion.changes(value) }
 
-  /// Whether a webhook has to be asked about a value.
   func needsWebhook(_ value: Bytes) -> Bool { conversion.needsWebhook(value) }
 
-  /// Converts records. To be called where the engine may be waited for.
-  /// - Parameter isWanted: whether somebody still waits for them; asked between calls of the webhook.
+  /// Converts records. May block on the engine.
+  /// - Parameter isWanted: checked between webhook calls. Returning false cancels the conversion.
   func convert(
     _ records: [Record], while isWanted: @escaping @Sendable () -> Bool = { true },
     completion: @escaping Completion
@@ -40,8 +39,8 @@ struct RecordConverter: Sendable {
     }
   }
 
-  /// Converts values, as many at once as are read at once. To be called where the engine may be waited for.
-  /// - Parameter completion: called once, on any thread, with what takes the place of each; nil: it stays as it is.
+  /// Converts values in batches. May block on the engine.
+  /// - Parameter completion: called once, on any thread, with each value's replacement, or nil if it is unchanged.
   func convert(
     _ values: [Bytes], behind done: [Bytes?] = [],
     while isWanted: @escaping @Sendable () -> Bool = { true },
@@ -79,7 +78,7 @@ struct RecordConverter: Sendable {
 }
 
 extension Record {
-  /// The same version of the key with another value.
+  /// Returns a copy of the record with another value.
   fileprivate func replacing(value: Bytes) -> Record {
     Record.make(
       revision: revision, createRevision: createRevision, version: version, lease: lease, key: key,

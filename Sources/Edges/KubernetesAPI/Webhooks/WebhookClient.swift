@@ -9,20 +9,20 @@ internal import Requests
 internal import Serialization
 internal import Synchronization
 
-/// Asks the webhooks that stored configurations name, and nobody else.
+/// Calls the admission and conversion webhooks that stored configurations name.
 ///
-/// No thread waits for an answer: it comes on event loops that serve nothing else. Short ones are read there, and long ones by
-/// reader threads, so that others need not wait for that.
+/// No thread blocks on a call. Responses arrive on dedicated event loops, which decode small ones and pass large ones
+/// to reader threads.
 final class WebhookClient: Sendable {
   private struct State {
-    /// Calls without an response yet, of all webhooks and of each.
+    /// The calls in flight, in total and for each webhook.
     var count = 0
     var counts: [String: Int] = [:]
-    /// By the certificates that they were made of.
+    /// Parsed CA bundles, keyed by their PEM.
     var trusts: [Bytes: ServerTrust] = [:]
   }
 
-  /// Sets of authorities that are remembered. Beyond: all are read again.
+  /// At this limit the cache of CA bundles is cleared.
   private static let trustsMax = 64
 
   private let store: Store
@@ -41,14 +41,14 @@ final class WebhookClient: Sendable {
     self.readers = readers
   }
 
-  /// What a request holds for its webhooks, all its calls together.
+  /// Returns the memory reservation for all webhook calls of one request.
   func share() -> ByteBudget.Share { ByteBudget.Share(of: memory) }
 
-  /// Asks webhooks about a request, all at once. To be called where the engine may be waited for.
-  /// - Parameter seconds: what is left of the request's time.
-  /// - Parameter share: takes what is sent and answered. It is to be kept as long as the replies are.
-  /// - Parameter completion: called once, on any thread, with the replies in the order of the calls.
-  /// - Throws: if too much is under way.
+  /// Calls admission webhooks concurrently. May block on the engine.
+  /// - Parameter seconds: the time that remains for the request.
+  /// - Parameter share: accounts for the request and response bodies. Retain it as long as the replies.
+  /// - Parameter completion: called once, on any thread, with the replies in the order of `calls`.
+  /// - Throws: 429 if a concurrency or memory limit is reached.
   func invoke(
     _ calls: [WebhookCall], seconds: Double, holding share: ByteBudget.Share,
     completion: @escaping @Sendable (Result<[WebhookReply], APIError>) -> Void
@@ -60,7 +60,7 @@ final class WebhookClient: Sendable {
     }
   }
 
-  /// Has a webhook convert objects, under the same conditions.
+  /// Calls a conversion webhook, under the same conditions as admission webhooks.
   func invoke(
     _ call: ConversionCall, seconds: Double, holding share: ByteBudget.Share,
     completion: @escaping @Sendable (Result<ConversionReply, APIError>) -> Void
@@ -75,7 +75,7 @@ final class WebhookClient: Sendable {
     }
   }
 
-  /// - Parameter read: reads the response to a call, which has taken some seconds.
+  /// - Parameter read: decodes a call's response, given the call's duration in seconds.
   private func send<Call: WebhookRequest, Reply: Sendable>(
     _ calls: [Call], seconds: Double, holding share: ByteBudget.Share,
     completion: @escaping @Sendable (Result<[Reply], APIError>) -> Void,
@@ -86,7 +86,7 @@ final class WebhookClient: Sendable {
       throw .tooManyRequests
     }
     let replies = PendingReplies<Reply>(calls.count) {
-      // No failure policy is meant for that.
+      // An exhausted memory budget is not the webhook's failure, so its failure policy does not apply.
       completion(share.isRefused ? .failure(.tooManyRequests) : .success($0))
     }
     for (index, call) in calls.enumerated() {
@@ -98,14 +98,14 @@ final class WebhookClient: Sendable {
         let finish: @Sendable () -> Void = {
           replies.note(read(call, response, elapsed), at: index)
         }
-        // What has been answered counts, however many wait for a thread.
+        // A received response is never dropped, so it is decoded inline if the reader queue is full.
         if response.byteCount > SizeThreshold.inlineRead, self.readers.run(finish) { return }
         finish()
       }
     }
   }
 
-  /// Counts calls; false if they would be too many.
+  /// Counts calls as in flight. Returns false if that would exceed a limit.
   private func begin(_ calls: [some WebhookRequest]) -> Bool {
     state.withLock { state in
       var counts = state.counts
@@ -170,7 +170,7 @@ final class WebhookClient: Sendable {
     }
   }
 
-  /// Why there was no response, in the words that people know from kube-apiserver.
+  /// Describes a transport error in kube-apiserver's words.
   private static func reason(_ error: TransportError, _ endpoint: Endpoint) -> String {
     switch error.code {
     case .timeout: "context deadline exceeded"
@@ -200,7 +200,7 @@ final class WebhookClient: Sendable {
   }
 }
 
-/// Gathers replies that come in any order.
+/// Collects replies that arrive in any order.
 private final class PendingReplies<Reply: Sendable>: Sendable {
   private struct State {
     var replies: [Reply?]
