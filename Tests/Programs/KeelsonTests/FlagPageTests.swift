@@ -1,0 +1,71 @@
+import Foundation
+import Testing
+
+@testable import keelson
+
+/// Compares docs/flags.md with the flag table. `KEELSON_REWRITE=1` regenerates the page.
+@Suite("The reference page of the server's flags")
+struct FlagPageTests {
+  private static let file = URL(filePath: #filePath).deletingLastPathComponent()
+    .appending(path: "../../../docs/flags.md").standardized
+
+  private static let introduction = """
+    # Server flags
+
+    All flags of `keelson`. This page is generated from `Sources/Programs/keelson/Flags/FlagTable.swift`.
+    To update it, run `KEELSON_REWRITE=1 make check FILTER=FlagPageTests`.
+
+    Each flag can also be set by an environment variable: for `--data-dir`, `KEELSON_DATA_DIR` or `ETCD_DATA_DIR`.
+    [operating.md](operating.md#flags-environment-configuration-file) explains precedence and the configuration file.
+    Durations use Go's syntax, such as `1h30m`. Lists are separated by commas.
+
+    """
+
+  private static func typeName(_ kind: FlagDefinition.Kind) -> String {
+    switch kind {
+    case .text: "string"
+    case .number: "integer"
+    case .boolean: "boolean"
+    case .duration: "duration"
+    case .list: "list"
+    }
+  }
+
+  /// Escapes the characters that Markdown would interpret in a table cell.
+  private static func escaped(_ help: String) -> String {
+    help.map { "*_|<".contains($0) ? "\\\($0)" : String($0) }.joined()
+  }
+
+  private static func row(_ flag: FlagDefinition) -> String {
+    let alias = "experimental-" + flag.name
+    let hasAlias = FlagDefinition.named(alias)?.name == flag.name
+    var description = escaped(flag.help)
+    if flag.isRepeatable { description += " Can be repeated." }
+    if hasAlias { description += " Alias: `--\(alias)`." }
+    let value = flag.defaultValue.isEmpty ? "" : "`\(flag.defaultValue)` "
+    return "| `--\(flag.name)` | \(typeName(flag.kind)) | \(value)| \(description) |"
+  }
+
+  private static func page() -> String {
+    var lines = [introduction]
+    for group in FlagDefinition.Group.allCases {
+      lines += ["## \(group.rawValue)", ""]
+      lines += ["| flag | type | default | description |", "| --- | --- | --- | --- |"]
+      for flag in FlagDefinition.all where flag.group == group { lines.append(row(flag)) }
+      lines.append("")
+    }
+    return lines.joined(separator: "\n")
+  }
+
+  @Test("lists every flag with its type, default and help")
+  func matchesTable() throws {
+    let page = Self.page()
+    if ProcessInfo.processInfo.environment["KEELSON_REWRITE"] != nil {
+      try page.write(to: Self.file, atomically: true, encoding: .utf8)
+    }
+    let stored = try String(contentsOf: Self.file, encoding: .utf8)
+    let changes = Array(
+      page.components(separatedBy: "\n").difference(from: stored.components(separatedBy: "\n")))
+    #expect(changes.isEmpty, "docs/flags.md is out of date. KEELSON_REWRITE=1 regenerates it")
+  }
+}
