@@ -2,16 +2,16 @@
 replicaCount: 1
 
 cluster:
-  # "new": members without data may begin a cluster. "existing": they can only join one. Empty: "new" when the release is
+  # "new": members without data may bootstrap a cluster. "existing": they can only join one. Empty: "new" when the release is
   # installed, "existing" when it is upgraded. Without persistence.enabled, it is always "new".
   state: ""
-  # Secret of the type kubernetes.io/tls with a client certificate, and the server's authority in ca.crt. New members use
-  # it to ask the others about the cluster. Required with several members and tls.clientCertAuth.
+  # Secret of the type kubernetes.io/tls with a client certificate, and the server's CA in ca.crt. New members use
+  # it to read the member list. Required with several members and tls.clientCertAuth.
   clientSecretName: ""
 
 # Traffic between members.
 peer:
-  # Opens the port for other members even if there is only one member, so that others can join it.
+  # Opens the peer port even if there is only one member, so that others can join it.
   listen: false
   tls:
     # Without "enabled", the chart generates a CA and a certificate, and members require it from each other. false: plain text,
@@ -19,10 +19,10 @@ peer:
     generate: null
     # Use your own certificate, or "auto".
     enabled: false
-    # Members make their own certificates. The traffic is encrypted, but members do not check each other.
+    # Members generate self-signed certificates. The traffic is encrypted, but members do not authenticate each other.
     auto: false
-    # Secret with the members' certificate (server auth, client auth) and its authority. Whoever has a certificate of this
-    # authority can connect as a member.
+    # Secret with the members' certificate (server auth, client auth) and its CA. Any certificate from this CA allows
+    # connecting as a member.
     secretName: ""
     certKey: tls.crt
     keyKey: tls.key
@@ -61,7 +61,7 @@ config:
   logFormat: json
 # The Kubernetes API of the members, for kubectl, Helm and every client library.
 kube:
-  # Switch it off if a kube-apiserver uses the store and nobody needs this API.
+  # Disable it if a kube-apiserver uses the store and you do not need this API.
   enabled: true
   # Port of the service; the member itself listens on 6443.
   port: 6443
@@ -73,7 +73,7 @@ kube:
     annotations: {}
     labels: {}
     loadBalancerSourceRanges: []
-  # Further names and addresses for the certificate, for clients outside of Kubernetes.
+  # Extra subject alternative names (SANs) for the serving certificate, for clients outside of Kubernetes.
   certSANs: []
   # Which controllers run, as in kube-controller-manager: "*", "*,-garbagecollector", "namespace".
   controllers: "*"
@@ -83,16 +83,16 @@ backup:
   interval: 6h
   # How many snapshots to keep, or for how long, such as 336h. "0" keeps all.
   retention: "28"
-  # Volume claim for the snapshots. Empty: the folder "backups" in the member's own volume. Then a lost volume also loses
+  # Volume claim for the snapshots. Empty: the directory "backups" in the member's own volume. Then a lost volume also loses
   # the snapshots.
   existingClaim: ""
-# Members that begin a new cluster (see cluster.state) begin it from this snapshot.
+# Members that bootstrap a new cluster (see cluster.state) restore it from this snapshot.
 restore:
   # Path of the snapshot in the claim below, or an absolute path in one of extraVolumeMounts.
   file: ""
   # All members mount this claim.
   existingClaim: ""
-# Further flags of keelson, such as --warning-unary-request-duration=1s.
+# Extra flags of keelson, such as --warning-unary-request-duration=1s.
 extraArgs: []
 extraEnv: []
 extraEnvFrom: []
@@ -109,9 +109,9 @@ tls:
   serverSecretName: ""
   certKey: tls.crt
   keyKey: tls.key
-  # Clients need a certificate from the authority below.
+  # Clients need a certificate from the CA below.
   clientCertAuth: true
-  # The authority for client certificates. Without a secret's name, it is in the server's secret.
+  # The CA for client certificates. Without a secretName, it is read from the server's Secret.
   clientCA:
     secretName: ""
     key: ca.crt
@@ -170,7 +170,7 @@ metrics:
     enabled: false
     namespace: ""
     labels: {}
-  # The dashboard of files/keelson.dashboard.json as a config map that Grafana's sidecar picks up.
+  # The dashboard of files/keelson.dashboard.json as a ConfigMap that Grafana's sidecar picks up.
   dashboard:
     enabled: false
     namespace: ""
@@ -250,7 +250,7 @@ podAntiAffinity: preferred
 # A constraint without a labelSelector applies to the members.
 topologySpreadConstraints: []
 priorityClassName: ""
-# Time to end open calls and to write all data to disk.
+# Time to close open calls and to flush all data to disk.
 terminationGracePeriodSeconds: 60
 # Containers that run before the member.
 initContainers: []
@@ -259,7 +259,7 @@ extraVolumes: []
 extraVolumeMounts: []
 
 # `helm test` checks the health of the members. If clients need a certificate, the test needs a secret of the type
-# kubernetes.io/tls with one, and with the server's authority in ca.crt.
+# kubernetes.io/tls with one, and with the server's CA in ca.crt.
 test:
   enabled: true
   clientSecretName: ""

@@ -30,7 +30,7 @@ subjects:
     name: storefront
     namespace: shop
 ---
-# Whoever may view the cluster may see coupons; people in marketing may change them, in every namespace.
+# Users who may view the cluster may read coupons; people in marketing may change them, in every namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

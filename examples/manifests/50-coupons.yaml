@@ -1,4 +1,4 @@
-# A custom resource. The coupons may come before the definition of their kind.
+# A custom resource. The coupons may come before their CRD.
 apiVersion: shop.example.com/v1
 kind: Coupon
 metadata:

@@ -1,4 +1,4 @@
-# Every switch on, every list filled.
+# Every option enabled, every list filled.
 image:
   repository: registry.example.com/store/keelson
   tag: 0.1.0-rc.1

@@ -1,4 +1,4 @@
-# Five members, whose traffic is encrypted without anybody making certificates.
+# Five members, whose traffic is encrypted with self-signed certificates.
 replicaCount: 5
 cluster:
   state: existing

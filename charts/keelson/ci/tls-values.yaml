@@ -1,4 +1,4 @@
-# Certificates on both sides, the authority of clients in a secret of its own.
+# Mutual TLS, with the client CA in a separate Secret.
 image:
   repository: registry.example.com/keelson
   digest: sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef

@@ -8,7 +8,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Keelson at {{ $labels.instance }} does not answer.
+          summary: Keelson at {{ $labels.instance }} is unreachable.
           description: If this is the only member, clients can neither read nor write until it is back.
       - alert: KeelsonRestartsAgainAndAgain
         expr: changes(process_start_time_seconds{job=~".*keelson.*"}[15m]) >= 3
@@ -16,7 +16,7 @@ groups:
           severity: critical
         annotations:
           summary: Keelson at {{ $labels.instance }} started {{ $value }} times in 15 minutes.
-          description: The last lines of its log say why it ended.
+          description: The last lines of its log say why it exited.
       - alert: KeelsonNoLeader
         expr: etcd_server_has_leader{job=~".*keelson.*"} == 0
         for: 1m
@@ -30,8 +30,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Keelson at {{ $labels.instance }} says that it is not healthy.
-          description: The page /health of the member names the reason.
+          summary: Keelson at {{ $labels.instance }} reports that it is unhealthy.
+          description: The member's /health endpoint gives the reason.
       - alert: KeelsonSlowDisk
         expr: >-
           histogram_quantile(0.99, sum by (job, instance, le)
@@ -41,7 +41,7 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            1 % of the log's syncs at {{ $labels.instance }} take {{ $value | humanizeDuration }} or more.
+            1 % of the WAL fsyncs at {{ $labels.instance }} take {{ $value | humanizeDuration }} or more.
           description: No write is acknowledged before the log is synced. Give the member a faster disk, or one of its own.
       - alert: KeelsonQuotaNearlyUsed
         expr: >-
@@ -61,7 +61,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Keelson at {{ $labels.instance }} reaches its quota within four hours if it goes on like this.
+          summary: Keelson at {{ $labels.instance }} reaches its quota within four hours at the current rate.
       - alert: KeelsonHistoryIsNotCompacted
         expr: >-
           etcd_debugging_mvcc_current_revision{job=~".*keelson.*"}
@@ -71,7 +71,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Keelson at {{ $labels.instance }} has {{ $value }} old revisions, and nobody compacts them.
+          summary: Keelson at {{ $labels.instance }} has {{ $value }} old revisions, and they are not being compacted.
           description: Set --auto-compaction-mode=adaptive, and remove --auto-compaction-retention=0 if it is set.
       - alert: KeelsonCallsFail
         expr: >-
@@ -158,12 +158,12 @@ groups:
             Any client that reaches it can read the credentials of the Kubernetes API's administrator. Listen on loopback,
             require client certificates (tls.generate=true in the chart), or enable authentication.
       - alert: KeelsonCertificateEnds
-        # Members renew some certificates themselves, 30 days before they end. This alert is about the others.
+        # Members renew some certificates themselves, 30 days before they expire. This alert is about the others.
         expr: keelson_certificate_end_timestamp_seconds{job=~".*keelson.*"} - time() < 28 * 86400
         for: 1h
         labels:
           severity: warning
         annotations:
           summary: >-
-            The certificate "{{ $labels.certificate }}" of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}.
+            The certificate "{{ $labels.certificate }}" of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}.
           description: The member's log says what to do. Clients that check an expired certificate cannot connect.

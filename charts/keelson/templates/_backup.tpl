@@ -14,7 +14,7 @@
 - name: backups
   mountPath: /var/lib/keelson/backups
   {{- if gt (int .Values.replicaCount) 1 }}
-  # A folder for each member of what they share.
+  # Each member has its own directory in the shared volume.
   subPathExpr: $(POD_NAME)
   {{- end }}
 {{- end -}}

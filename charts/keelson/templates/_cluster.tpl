@@ -3,7 +3,7 @@
 {{- or (gt (int .Values.replicaCount) 1) .Values.peer.listen .Values.peer.tls.enabled -}}
 {{- end -}}
 
-{{/* With one member whose peer port is closed the scheme says nothing; it is that of the clients, as it always was. */}}
+{{/* The scheme of the peer URLs. A single member with a closed peer port keeps the scheme of the client URLs. */}}
 {{- define "keelson.peerScheme" -}}
 {{- if eq (include "keelson.peersOpen" .) "true" -}}
 {{- if .Values.peer.tls.enabled }}https{{ else }}http{{ end -}}
@@ -18,7 +18,7 @@
 {{- printf "%s-@.%s-headless.%s.svc.%s" $name $name .Release.Namespace .Values.clusterDomain -}}
 {{- end -}}
 
-{{/* The hosts of all members, one a line. */}}
+{{/* The hosts of all members, one per line. */}}
 {{- define "keelson.podHosts" -}}
 {{- range $ordinal := until (int .Values.replicaCount) }}
 {{ replace "@" (toString $ordinal) (include "keelson.ordinalHost" $) }}
@@ -103,7 +103,7 @@
 {{- or .Generated.etcd (and .Values.tls.enabled (eq (include "keelson.peersOpen" .) "true")) -}}
 {{- end -}}
 
-{{/* The pod's affinity: what the values say, and members on different nodes unless they say something of that. */}}
+{{/* The pod's affinity: the given values, plus pod anti-affinity between members unless the values set one. */}}
 {{- define "keelson.affinity" -}}
 {{- $affinity := deepCopy .Values.affinity -}}
 {{- if and (ne .Values.podAntiAffinity "none") (not (hasKey $affinity "podAntiAffinity")) -}}
@@ -117,7 +117,7 @@
 {{- with $affinity }}{{ toYaml . }}{{ end -}}
 {{- end -}}
 
-{{/* Constraints without a selector are about the members. */}}
+{{/* Constraints without a selector apply to the members. */}}
 {{- define "keelson.topologySpread" -}}
 {{- $all := list -}}
 {{- range .Values.topologySpreadConstraints -}}
@@ -126,7 +126,7 @@
 {{- with $all }}{{ toYaml . }}{{ end -}}
 {{- end -}}
 
-{{/* What the values ask for that several members cannot have. */}}
+{{/* Rejects values that are invalid with several members. */}}
 {{- define "keelson.validateCluster" -}}
 {{- $open := eq (include "keelson.peersOpen" .) "true" -}}
 {{- if gt (int .Values.replicaCount) 1 -}}

@@ -14,7 +14,7 @@
 {{- end -}}
 {{- end -}}
 
-{{/* What selects the pod. It never changes in the life of a release. */}}
+{{/* The pods' selector labels. They never change during a release's lifetime. */}}
 {{- define "keelson.selectorLabels" -}}
 app.kubernetes.io/name: {{ include "keelson.name" . }}
 app.kubernetes.io/instance: {{ .Release.Name }}
@@ -51,7 +51,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | 
 {{- if .Values.tls.enabled }}https{{ else }}http{{ end -}}
 {{- end -}}
 
-{{/* The pod's own name in DNS, which stays the same when the pod is replaced; the kubelet fills in the first word. */}}
+{{/* The pod's own name in DNS, which stays the same when the pod is replaced; the kubelet substitutes the pod's name. */}}
 {{- define "keelson.podHost" -}}
 {{- printf "$(POD_NAME).%s-headless.%s.svc.%s" (include "keelson.fullname" .) .Release.Namespace .Values.clusterDomain -}}
 {{- end -}}
@@ -104,7 +104,7 @@ spec:
   ports:
 {{- end -}}
 
-{{/* Says what the values ask for that cannot be had, in words that a schema's message has no room for. */}}
+{{/* Rejects invalid combinations of values, with clearer messages than the schema can give. */}}
 {{- define "keelson.validate" -}}
 {{- include "keelson.validateCluster" . -}}
 {{- include "keelson.validateKube" . -}}

@@ -1,4 +1,4 @@
-{{/* The Kubernetes API of a member. Several are reached by the service's name, so each certificate has that as well. */}}
+{{/* The flags of the Kubernetes API. Clients connect by the Service's name, so each serving certificate contains it. */}}
 {{- define "keelson.kubeArgs" -}}
 {{- with .Values.kube -}}
 {{- if .enabled -}}
@@ -12,7 +12,7 @@
 - --kube-controllers={{ .controllers }}
 {{- end }}
 {{- else -}}
-# The image has an address for it among its variables.
+# Overrides the address in the image's environment.
 - --listen-kube-urls=
 {{- end -}}
 {{- end -}}
@@ -44,7 +44,7 @@
 {{- concat $names .Values.kube.certSANs | join "," -}}
 {{- end -}}
 
-{{/* Ports that exclude one another. */}}
+{{/* Rejects conflicting ports. */}}
 {{- define "keelson.validateKube" -}}
 {{- with .Values.kube -}}
 {{- if .enabled -}}

@@ -1,5 +1,5 @@
 {{- include "keelson.resolve" . -}}
-# How a member starts. It is no part of the pod's template, so that scaling restarts no member.
+# The start script and its settings. They are not part of the pod template, so that scaling restarts no member.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -38,7 +38,7 @@ spec:
     {{- end }}
   {{- $peersOpen := eq (include "keelson.peersOpen" .) "true" }}
   {{- if $peersOpen }}
-    # Members reach each other, and whoever starts asks the others for the cluster.
+    # Peer traffic, and the member list request of a starting member.
     - from:
         - podSelector:
             matchLabels:
@@ -62,7 +62,7 @@ spec:
         - port: 2379
           protocol: TCP
     {{- end }}
-    # The names of other members, of webhooks and of an OpenID Connect issuer.
+    # DNS, to resolve the names of other members, of webhooks and of an OpenID Connect issuer.
     - ports:
         - port: 53
           protocol: UDP

@@ -9,7 +9,7 @@ metadata:
   labels:
     {{- include "keelson.labels" . | nindent 4 }}
 spec:
-  # One at a time, so that the others are a majority also while one of them is away for another reason.
+  # One at a time, so that the others keep a quorum even if one of them is down for another reason.
   maxUnavailable: {{ ternary (ternary 1 0 $several) $budget.maxUnavailable (kindIs "invalid" $budget.maxUnavailable) }}
   selector:
     matchLabels:

@@ -5,7 +5,7 @@
       port: {{ .Values.service.port }}
       targetPort: client
       protocol: TCP
-      # What passes is gRPC and HTTP/1.1 on one port.
+      # The port serves both gRPC and HTTP/1.1.
       appProtocol: {{ if .Values.tls.enabled }}https{{ else }}kubernetes.io/h2c{{ end }}
       {{- with .Values.service.nodePort }}
       nodePort: {{ . }}

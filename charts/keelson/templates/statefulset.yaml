@@ -48,7 +48,7 @@ spec:
     spec:
       serviceAccountName: {{ include "keelson.serviceAccountName" . }}
       automountServiceAccountToken: false
-      # Kubernetes would set KEELSON_PORT and the like for a service of that name, which the server takes for flags.
+      # Kubernetes would set KEELSON_PORT and the like for a service of that name, which the server would read as flags.
       enableServiceLinks: false
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
       {{- with .Values.priorityClassName }}
@@ -87,7 +87,7 @@ spec:
           command: [/bin/sh, /etc/keelson/start/start, /etc/keelson/start/settings]
           args:
             - --name=$(POD_NAME)
-            # A folder of its own: the root of a volume belongs to the volume's driver.
+            # A subdirectory, because the root of a volume belongs to the volume's driver.
             - --data-dir=/var/lib/keelson/data
             - --listen-client-urls={{ include "keelson.scheme" . }}://{{ .Values.listenAddress }}:2379
             - --advertise-client-urls={{ include "keelson.scheme" . }}://{{ include "keelson.podHost" . }}:2379
@@ -146,7 +146,7 @@ spec:
             - name: KEELSONCTL_KEY
               value: /etc/keelson/control/tls.key
             {{- else if and .Values.kube.enabled (not .Values.tls.enabled) }}
-            # In this form it yields to the user's own flag or variable.
+            # In this form, the user's own flag or variable takes precedence.
             - name: ETCD_HOST_WHITELIST
               value: {{ include "keelson.etcdHosts" . | quote }}
             {{- end }}

@@ -18,7 +18,7 @@ first = store.put(prefix + "items-per-page", "24").header.revision
 for value, meta in store.get_prefix(prefix):
     print(meta.key.decode(), "=", value.decode())
 
-# Change one of them, but only if nobody else has changed it.
+# Change one of them, but only if no other client has changed it.
 succeeded, _ = store.transaction(
     compare=[store.transactions.value(prefix + "currency") == "EUR"],
     success=[store.transactions.put(prefix + "currency", "CHF")],
@@ -32,14 +32,14 @@ event = next(events)
 cancel()
 print("watched", event.key.decode(), event.prev_value.decode(), "->", event.value.decode())
 
-# This key is deleted when its lease ends.
+# This key is deleted when its lease expires or is revoked.
 lease = store.lease(60)
 store.put(prefix + "visitor", "17", lease=lease)
 print("visitor before", store.get(prefix + "visitor")[0])
 lease.revoke()
 print("visitor after", store.get(prefix + "visitor")[0])
 
-# Ask the member for its state.
+# Request the member's status.
 status = store.status()
 print("leader", status.leader.name, "of", len(list(store.members)), "member")
 store.close()

@@ -13,7 +13,7 @@ echo "# Write two keys, and read all keys with their prefix."
 "$store" put $prefix/items-per-page 24
 "$store" get $prefix/ --prefix
 
-echo "# Change one of them, but only if nobody else has changed it."
+echo "# Change one of them, but only if no other client has changed it."
 "$store" txn <<TRANSACTION
 value("$prefix/currency") = "EUR"
 

@@ -17,7 +17,7 @@ struct ClientExample {
       print(record.keyText, "=", record.valueText)
     }
 
-    // Change one of them, but only if nobody else has changed it.
+    // Change one of them, but only if no other client has changed it.
     let answer = try await store.commit(
       Transaction()
         .when(.value(prefix + "currency", .equal, "EUR"))

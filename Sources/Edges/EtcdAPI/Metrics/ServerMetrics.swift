@@ -207,7 +207,7 @@ struct ServerMetrics {
     ) { Double(transport.stalledConnections.load(ordering: .relaxed)) }
     registry.computed(
       "keelson_waiting_requests",
-      help: "Requests of more than 16 KiB that wait because too many others have not been answered."
+      help: "Requests of more than 16 KiB that wait because too many others are in flight."
     ) { Double(transport.waitingRequests.load(ordering: .relaxed)) }
     registry.computed(
       "keelson_delayed_requests_total",

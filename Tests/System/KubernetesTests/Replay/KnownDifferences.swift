@@ -52,7 +52,7 @@ struct KnownDifference {
         Place("POST /apis/apiextensions.k8s.io/v1/customresourcedefinitions", "status")
       ]),
     KnownDifference(
-      what: "the service `kubernetes` is back at once when somebody deletes it",
+      what: "the service `kubernetes` is re-created at once when it is deleted",
       reason: "clients need it; kube-apiserver creates it again a moment later",
       inSessions: [Place("GET /api/v1/namespaces/default/services/kubernetes", "status")]),
     KnownDifference(
@@ -64,7 +64,7 @@ struct KnownDifference {
       ]),
     KnownDifference(
       what: "syntax errors in CEL expressions are worded differently",
-      reason: "the compiler is another one",
+      reason: "Keelson has its own CEL compiler",
       examples: [
         Example(
           method: "POST",
@@ -80,7 +80,7 @@ struct KnownDifference {
       ]),
     KnownDifference(
       what: "problems with a webhook's certificate are worded differently",
-      reason: "the TLS library is another one",
+      reason: "Keelson uses a different TLS library",
       examples: [
         Example(
           method: "POST",
@@ -106,15 +106,15 @@ struct KnownDifference {
       what:
         "OpenAPI and `kubectl explain` have descriptions only for the fields that are used most. The columns of tables have no descriptions. OpenAPI also lacks the allowed values of list elements",
       reason:
-        "the texts are Keelson's own, and the schema holds only what is needed to check objects",
+        "the descriptions are Keelson's own, and the schema holds only what is needed to validate objects",
       inSessions: [
         Place("GET ", "columnDefinitions.*.description"),
         Place("GET ", "*.object.columnDefinitions.*.description"),
       ]),
     KnownDifference(
       what:
-        "`/version`, `/healthz`, `/livez` and `/readyz` are open to everybody, and anonymous users never get objects",
-      reason: "probes work before there are roles, and no binding can open the store to everybody",
+        "`/version`, `/healthz`, `/livez` and `/readyz` need no authentication, and anonymous users never get objects",
+      reason: "probes work before there are roles, and no binding can expose the store anonymously",
       examples: [
         Example(
           method: "POST", path: "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings",
