@@ -4,6 +4,7 @@ import Testing
 @testable import APIMachinery
 @testable import Admission
 @testable import Documents
+@testable import Registry
 @testable import Serialization
 
 @Suite("What namespaces and classes say of new objects")

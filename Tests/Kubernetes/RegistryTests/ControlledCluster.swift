@@ -6,6 +6,7 @@ import Testing
 @testable import Controllers
 @testable import Documents
 @testable import FieldManager
+@testable import Kinds
 @testable import Registry
 @testable import Requests
 @testable import Serialization

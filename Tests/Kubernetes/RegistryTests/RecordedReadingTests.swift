@@ -143,9 +143,9 @@ struct ReadingServer {
       let kind = ChangeKind(rawValue: event["type"]?.text ?? "") ?? .error
       switch kind {
       case .bookmark:
-        let metadata = MetadataView(object["metadata"] ?? .null)
+        let metadata = object["metadata"] ?? .null
         writer.appendBookmark(
-          revision: Revision(Int64(metadata.resourceVersion ?? "") ?? 0),
+          revision: Revision(Int64(metadata.text("resourceVersion")) ?? 0),
           marksInitialEvents: metadata.annotation("k8s.io/initial-events-end") != nil, to: &output)
       case .error:
         let numbers = (object["message"]?.text ?? "").split { !$0.isNumber }.compactMap {

@@ -21,8 +21,8 @@ struct RecordedTableTests {
   private static func objects(_ exchanges: [RecordedExchange]) -> [String: Value] {
     var objects: [String: Value] = [:]
     for object in exchanges.flatMap(\.objects) {
-      let metadata = MetadataView(object["metadata"] ?? .emptyObject)
-      objects["\(metadata.uid ?? "") \(metadata.resourceVersion ?? "")"] = object
+      let metadata = object["metadata"] ?? .emptyObject
+      objects["\(metadata.text("uid")) \(metadata.text("resourceVersion"))"] = object
     }
     return objects
   }
@@ -46,8 +46,9 @@ struct RecordedTableTests {
       var known: [(row: OrderedValue, record: StoredRecord)] = []
       var times: Set<Int64> = [0]
       for row in body["rows"]?.elements ?? [] {
-        let metadata = MetadataView(row["object"]?.value["metadata"] ?? .emptyObject)
-        guard let object = objects["\(metadata.uid ?? "") \(metadata.resourceVersion ?? "")"] else {
+        let metadata = row["object"]?.value["metadata"] ?? .emptyObject
+        guard let object = objects["\(metadata.text("uid")) \(metadata.text("resourceVersion"))"]
+        else {
           unknown += 1
           continue
         }

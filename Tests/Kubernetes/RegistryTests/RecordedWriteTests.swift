@@ -8,6 +8,7 @@ import Testing
 @testable import Documents
 @testable import Encoding
 @testable import Kinds
+@testable import Registry
 @testable import Requests
 @testable import Serialization
 
