@@ -1,13 +1,10 @@
 internal import APIMachinery
-internal import Authorization
 public import Controllers
 internal import Encoding
 public import HTTPTransport
-internal import MVCC
 public import Member
 public import Primitives
 internal import Requests
-internal import Serialization
 
 /// The Kubernetes API of a member: typed objects over HTTP, for kubectl and other Kubernetes clients.
 ///

@@ -130,7 +130,7 @@ struct RequestPipeline: Sendable {
     }
     return .suspend { call, resume in
       call.onReaderThread {
-        guard let kinds = try? call.context.kinds.refreshed() else {
+        guard let kinds = try? call.context.kinds.refresh() else {
           return call.reject(.unreadableStore)
         }
         call.served = kinds

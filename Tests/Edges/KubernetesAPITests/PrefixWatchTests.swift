@@ -1,7 +1,8 @@
-import TestSupport
+import MVCC
 import Member
 import Primitives
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import KubernetesAPI
@@ -19,17 +20,19 @@ struct PrefixWatchTests {
     for key in ["/a/1", "/b/1", "/c/1", "/a/2"] { try await server.put(key, "x") }
     var keys: Set<String> = []
     try await waitUntil("three changes") {
-      for key in try changes.next() { keys.insert(String(decoding: key, as: UTF8.self)) }
+      for event in try changes.nextEvents() {
+        keys.insert(String(decoding: event.record.key, as: UTF8.self))
+      }
       return keys.count >= 3
     }
     #expect(keys == ["/a/1", "/b/1", "/a/2"])
 
-    try changes.discardPending()
+    while try !changes.nextEvents().isEmpty {}
     let before = calls.load(ordering: .relaxed)
     try await server.put("/b/2", "x")
     try await waitUntil("another notification") { calls.load(ordering: .relaxed) > before }
-    try changes.discardPending()
-    #expect(try changes.next() == [])
+    while try !changes.nextEvents().isEmpty {}
+    #expect(try changes.nextEvents().isEmpty)
     changes.close()
     await server.stop()
   }

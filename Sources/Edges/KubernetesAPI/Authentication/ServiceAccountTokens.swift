@@ -4,7 +4,6 @@ internal import Environment
 internal import Identity
 internal import LinuxEnvironment
 internal import MVCC
-internal import Member
 internal import Primitives
 internal import Serialization
 

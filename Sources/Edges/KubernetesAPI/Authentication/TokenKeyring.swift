@@ -1,6 +1,5 @@
 internal import APIMachinery
 internal import Authorization
-internal import HTTPTransport
 internal import Identity
 internal import MVCC
 internal import Member

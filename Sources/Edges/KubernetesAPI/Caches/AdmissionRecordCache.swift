@@ -31,7 +31,7 @@ final class AdmissionRecordCache: Sendable {
 
   init(_ store: Store) {
     self.store = store
-    cache = PrefixCache(store, prefixes: Self.prefixes, initial: [:])
+    cache = PrefixCache(store, prefixes: Self.prefixes, empty: [:])
   }
 
   /// Returns the records at `needs`, where a key that ends with a slash is a prefix. Nil if they are too many, too

@@ -1,7 +1,6 @@
 internal import APIMachinery
 internal import DequeModule
 internal import Encoding
-internal import MVCC
 internal import Primitives
 internal import Serialization
 internal import Synchronization

@@ -1,9 +1,7 @@
 internal import APIMachinery
-internal import Admission
 internal import MVCC
 internal import Primitives
 internal import Registry
-internal import Serialization
 internal import Synchronization
 
 /// Determines which writes are subject to a ResourceQuota, and serializes them per namespace, because concurrent ones

@@ -1,7 +1,5 @@
 internal import APIMachinery
-internal import Admission
 internal import MVCC
-internal import Member
 internal import Primitives
 internal import Registry
 internal import Serialization

@@ -8,13 +8,43 @@ internal import Synchronization
 ///
 /// The store counts a change before readers see it, so the cache never hides an acknowledged write.
 final class PrefixCache<Value: Sendable>: Sendable {
+  private let store: Store
+  private let prefixes: [Bytes]
   private let changes: ChangeCounter
   /// The value, and the `generation` that it was read at.
   private let state: Mutex<(value: Value, generation: Int64?)>
+  /// Serializes `refresh`.
+  private let reading = Mutex<Void>(())
 
-  init(_ store: Store, prefixes: [Bytes], initial: Value) {
+  /// - Parameter empty: the value for a store without such keys, which then needs no `refresh`.
+  init(_ store: Store, prefixes: [Bytes], empty: Value) {
+    self.store = store
+    self.prefixes = prefixes
     changes = store.countChanges(below: prefixes)
-    state = Mutex((initial, nil))
+    let generation = changes.count
+    state = Mutex((empty, prefixes.allSatisfy(store.hasNoKeys) ? generation : nil))
+  }
+
+  /// The value, or nil if `refresh` is needed. Cheap enough for an event loop.
+  var current: Value? { lookup(at: generation) { $0 } }
+
+  /// Rebuilds a stale value from its predecessor and all records. May be slow, and block on the engine.
+  func refresh(_ build: (Value, [StoredRecord]) -> Value) throws(StoreError) -> Value {
+    try reading.withLock { (_) throws(StoreError) in
+      if let current { return current }
+      let generation = generation
+      var records: [StoredRecord] = []
+      for prefix in prefixes {
+        records += try store.range(RangeOperation(.prefix(prefix))).records.map(StoredRecord.init)
+      }
+      let new = build(last, records)
+      // The old value may be large, so it is released outside the lock.
+      _ = state.withLock { state in
+        defer { state = (new, generation) }
+        return state.value
+      }
+      return new
+    }
   }
 
   /// Increases with every change. Read it before the store, so that a concurrent change invalidates the result.

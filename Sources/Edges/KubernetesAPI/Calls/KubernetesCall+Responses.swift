@@ -1,9 +1,7 @@
 internal import APIMachinery
 internal import Encoding
 internal import HTTPTransport
-internal import Member
 internal import Primitives
-internal import ReplicaCore
 internal import Requests
 
 extension KubernetesCall {

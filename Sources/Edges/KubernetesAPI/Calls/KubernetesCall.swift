@@ -1,5 +1,4 @@
 internal import APIMachinery
-internal import Authorization
 internal import Encoding
 internal import Environment
 internal import HTTPTransport
@@ -8,7 +7,6 @@ internal import Member
 internal import Primitives
 internal import ReplicaCore
 internal import Requests
-internal import Serialization
 
 /// The state of one request to the Kubernetes API, shared by `RequestPipeline` and the handlers.
 ///

@@ -1,11 +1,8 @@
-internal import APIMachinery
 internal import Authorization
 internal import HTTPTransport
 internal import MVCC
 internal import Member
 internal import Primitives
-internal import ReplicaCore
-internal import Requests
 internal import Serialization
 internal import Synchronization
 

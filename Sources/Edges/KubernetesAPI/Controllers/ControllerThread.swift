@@ -6,7 +6,6 @@ internal import MVCC
 internal import Member
 internal import Primitives
 internal import Registry
-internal import ReplicaCore
 internal import Serialization
 internal import Synchronization
 

@@ -1,7 +1,5 @@
 internal import HTTPTransport
-internal import Member
 internal import Primitives
-internal import ReplicaCore
 internal import Requests
 
 /// `/healthz`, `/livez` and `/readyz`, and their individual checks.

@@ -3,11 +3,9 @@ internal import Authorization
 internal import Encoding
 internal import HTTPTransport
 internal import Identity
-internal import MVCC
 internal import Member
 internal import Primitives
 internal import Requests
-internal import Serialization
 
 /// Service account tokens, and the OIDC discovery documents that other services verify them with.
 extension KubernetesCall {

@@ -1,6 +1,5 @@
 internal import APIMachinery
 internal import Encoding
-internal import HTTPTransport
 internal import MVCC
 internal import Member
 internal import Primitives

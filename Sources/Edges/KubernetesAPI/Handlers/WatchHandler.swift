@@ -248,7 +248,7 @@ final class WatchHandler: @unchecked Sendable {
   /// - Parameter revision: the last event's revision. All revocations up to it are enforced.
   private func deliver(_ events: [WatchEvent], _ revision: Revision) {
     do throws(APIError) {
-      if try call.reauthorizeWatch(through: revision) { return convert(events, revision) }
+      if try call.reauthorizeWatch(through: revision) { return convert(events) }
     } catch { return fail(error) }
     isEncoding = true
     call.reauthorizeWatch(through: revision) { error in
@@ -259,7 +259,7 @@ final class WatchHandler: @unchecked Sendable {
       // End without an error, so that the client resumes from its last event.
       if case .stopping? = error { return self.end() }
       if let error { return self.fail(error) }
-      self.convert(events, revision)
+      self.convert(events)
       if self.endsAfterBatch { self.end() } else { self.pump() }
     }
   }
@@ -276,10 +276,10 @@ final class WatchHandler: @unchecked Sendable {
   }
 
   /// Converts events to the client's API version, and sends them.
-  private func convert(_ events: [WatchEvent], _ revision: Revision) {
+  private func convert(_ events: [WatchEvent]) {
     if events.isEmpty || !type.isCustom { return send(events) }
-    guard let kinds = call.context.kinds.version(through: revision) else {
-      return refreshCRDs { self.convert(events, revision) }
+    guard let kinds = call.context.kinds.cache.current else {
+      return refreshCRDs { self.convert(events) }
     }
     // The client resumes from its last event, with the new CRD.
     if !hasSameConversion(in: kinds.table) { return end() }
@@ -293,7 +293,7 @@ final class WatchHandler: @unchecked Sendable {
         self.call.responder.execute {
           if self.stream == nil { return }
           if case .failure(.tooManyRequests) = outcome {
-            return self.retryLater { self.convert(events, revision) }
+            return self.retryLater { self.convert(events) }
           }
           (self.isEncoding, self.isConverting) = (false, false)
           do throws(APIError) { self.send(visible.replaced(by: try outcome.get())) } catch {
@@ -303,7 +303,7 @@ final class WatchHandler: @unchecked Sendable {
         }
       }
     }
-    if !isAccepted { retryLater { self.convert(events, revision) } }
+    if !isAccepted { retryLater { self.convert(events) } }
   }
 
   /// Returns whether the CRD's conversion is unchanged since the watch started.
@@ -316,7 +316,7 @@ final class WatchHandler: @unchecked Sendable {
   private func refreshCRDs(then body: @escaping @Sendable () -> Void) {
     isEncoding = true
     let isAccepted = call.context.readers.run {
-      let isRead = (try? self.call.context.kinds.refreshed()) != nil
+      let isRead = (try? self.call.context.kinds.refresh()) != nil
       self.call.responder.execute {
         self.isEncoding = false
         if !isRead { return self.fail(.unreadableStore) }

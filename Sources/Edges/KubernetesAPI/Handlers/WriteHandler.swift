@@ -1,5 +1,4 @@
 internal import APIMachinery
-internal import Admission
 internal import Documents
 internal import Encoding
 internal import FieldManager

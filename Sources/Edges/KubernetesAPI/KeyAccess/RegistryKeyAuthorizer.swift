@@ -1,38 +1,31 @@
 internal import APIMachinery
 public import Access
-internal import MVCC
 public import Member
 public import Primitives
-internal import Synchronization
 
 /// Applies Kubernetes RBAC to etcd clients that access the `/registry/` keys directly.
 public final class RegistryKeyAuthorizer: KeyAuthorizerSource {
   /// The RBAC index, which the member's Kubernetes API can share.
   let roles: StoredRBACIndex
   private let kinds: ResourceTableCache
-  private let crdChanges: WatchInvalidator
-  private let table = Mutex(ResourceTable.kubernetes)
 
   /// Creates an authorizer that loads the roles on first use.
   public init(_ member: Member) {
     roles = StoredRBACIndex(member.store, member.watches)
     kinds = ResourceTableCache(member.store)
-    crdChanges = WatchInvalidator(member.watches, below: [ResourceTableCache.crdKeys.key])
   }
 
   public var keys: KeyRange { KeyRequests.keys }
 
   public func isUpToDate(through revision: Revision) -> Bool {
-    crdChanges.isUpToDate && roles.isUpToDate(through: revision)
+    kinds.cache.current != nil && roles.isUpToDate(through: revision)
   }
 
   public func refresh(through revision: Revision) -> Bool {
     do {
       try roles.refresh(through: revision)
-      return try crdChanges.refresh { () throws(StoreError) in
-        let new = try kinds.refresh()
-        table.withLock { $0 = new }
-      }
+      _ = try kinds.refresh()
+      return true
     } catch { return false }
   }
 
@@ -55,7 +48,7 @@ public final class RegistryKeyAuthorizer: KeyAuthorizerSource {
       // Kubelets are denied, because only the Kubernetes API can restrict what a node writes.
       if requester.isAnonymous || requester.node != nil { return false }
       guard isReady else { return nil }
-      let requests = KeyRequests(source.table.withLock { $0 })
+      let requests = KeyRequests(source.kinds.cache.last.table)
       return requests.all(for: use, of: keys).allSatisfy {
         source.roles.allows($0, to: requester)
       }

@@ -1,8 +1,5 @@
 internal import APIMachinery
-internal import Access
-internal import Admission
 internal import Authorization
-internal import HTTPTransport
 internal import MVCC
 internal import Member
 internal import Primitives
@@ -168,7 +165,7 @@ final class ObjectTransaction: @unchecked Sendable {
           case .unread: try self.record(self.write.key)
           case .found(let record): record
           }
-        if self.write.needsKinds { self.write.kinds = try self.context.kinds.refresh() }
+        if self.write.needsKinds { self.write.kinds = try self.context.kinds.refresh().table }
         let others = try self.related()
         let allocator = self.needsAllocator ? try self.context.services.allocator() : nil
         self.change(record, others, allocator)

@@ -1,8 +1,6 @@
 internal import APIMachinery
-internal import Encoding
 internal import Environment
 internal import HTTPTransport
-internal import MVCC
 internal import Primitives
 
 enum ResponseProgress {

@@ -4,7 +4,6 @@ internal import MVCC
 internal import Member
 internal import Primitives
 internal import ReplicaCore
-internal import Requests
 
 extension APIError {
   /// Returns a 503 for a temporary failure.

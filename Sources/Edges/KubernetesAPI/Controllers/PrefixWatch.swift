@@ -24,13 +24,6 @@ final class PrefixWatch: Sendable {
     }
   }
 
-  /// Returns the distinct keys of the next batch of events. May block on the engine.
-  /// - Throws: if events were lost.
-  func next() throws(StoreFailure) -> [Bytes] {
-    var seen: Set<Bytes> = []
-    return try nextEvents().map(\.record.key).filter { seen.insert($0).inserted }
-  }
-
   /// Returns the next batch of events, in order. May block on the engine.
   /// - Throws: if events were lost.
   func nextEvents() throws(StoreFailure) -> [WatchEvent] {
@@ -49,10 +42,6 @@ final class PrefixWatch: Sendable {
       }
     }
   }
-
-  /// Discards all pending events, so that the next one calls `onReady` again.
-  /// - Throws: if events were lost.
-  func discardPending() throws(StoreFailure) { while try !nextEvents().isEmpty {} }
 
   func close() { stream.close() }
 }
