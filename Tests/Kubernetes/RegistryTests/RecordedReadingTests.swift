@@ -146,7 +146,8 @@ struct ReadingServer {
         let metadata = object["metadata"] ?? .null
         writer.appendBookmark(
           revision: Revision(Int64(metadata.text("resourceVersion")) ?? 0),
-          marksInitialEvents: metadata.annotation("k8s.io/initial-events-end") != nil, to: &output)
+          marksInitialEvents: metadata[path: "annotations", "k8s.io/initial-events-end"] != nil,
+          to: &output)
       case .error:
         let numbers = (object["message"]?.text ?? "").split { !$0.isNumber }.compactMap {
           Int64($0)

@@ -56,7 +56,7 @@ struct RecordedTableTests {
         // The clock of then: what the ages were counted up to.
         for cell in row["cells"]?.elements ?? [] {
           if let text = cell.text, text.hasSuffix("s"), let age = Int64(text.dropLast()),
-            let start = metadata.creationSeconds
+            let start = Timestamp.seconds(metadata.text("creationTimestamp"))
           {
             times.insert(start + age)
           }
