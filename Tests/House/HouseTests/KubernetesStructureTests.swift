@@ -110,7 +110,7 @@ struct KubernetesStructureTests {
     let name = #""(?:\#(kinds))""#
     let grouped = #"/(?:\#(kinds))""#
     return try captures(
-      #"((?:[=!]= |\bcase .*|isA\(|contains\()\#(name)|\#(name) [=!]=|\#(name)\]\.contains|\#(grouped))"#,
+      #"((?:[=!]= |\bcase [^:\n]*|isA\(|contains\()\#(name)|\#(name) [=!]=|\#(name)\]\.contains|\#(grouped))"#,
       in: code)
   }
 
@@ -145,7 +145,8 @@ struct KubernetesStructureTests {
     let builtIn = try #require(sources.first { $0.name == "ResourceType+BuiltIn" })
     let constants = try Self.captures(#"static let (\w+) = known"#, in: builtIn.code)
     #expect(constants.contains("pods"))
-    let pattern = #"((?:isA\(|[=!]= |case )\.(?:\#(constants.joined(separator: "|")))\b)"#
+    let pattern =
+      #"((?:isA\(|type [=!]= |type \{\s*case )\.(?:\#(constants.joined(separator: "|")))\b)"#
     let files = try sources.filter {
       try !Self.resourceSpecificModules.contains($0.module)
         && !Self.captures(pattern, in: $0.code).isEmpty

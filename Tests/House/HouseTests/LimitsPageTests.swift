@@ -12,7 +12,7 @@ struct LimitsPageTests {
   private static func constants() throws -> [String: Int64] {
     let sources = ImportDirectionTests.root.appending(path: "Sources").path
     let source = try FileManager.default.subpathsOfDirectory(atPath: sources)
-      .filter { $0.wholeMatch(of: /\w+\/\w+\/\w+Limits\.swift/) != nil }
+      .filter { $0.wholeMatch(of: /.+\/\w+Limits\.swift/) != nil }
       .map { try text("Sources/" + $0) }.filter { $0.contains(/public enum \w+Limits/) }.joined()
     var constants: [String: Int64] = [:]
     for found in source.matches(of: /public static let (\w+)(?:: \w+)? = ([0-9_* ]+)\n/) {
