@@ -7,21 +7,21 @@ internal import Serialization
 /// Gives definitions the names that they ask for, and removes the objects of those that are to be deleted.
 struct CRDController: ObjectController {
   static let names = ["customresourcedefinitions"]
-  static let isPartOfServer = true
+  static let isPartOfAPIServer = true
 
   private static let type = ResourceType.known("customresourcedefinitions")
 
   private var givenNames = CRDNames()
   /// Definitions that did not get all their names, by their groups.
-  private var refused: [String: Set<Bytes>] = [:]
+  private var conflicting: [String: Set<Bytes>] = [:]
   /// How far the objects of deleted definitions have been removed.
-  private var removals: [Bytes: ContentRemoval] = [:]
+  private var removals: [Bytes: ContentDeleter] = [:]
 
-  func follows(_ type: ResourceType) -> Bool {
+  func watches(_ type: ResourceType) -> Bool {
     type.isCustom || type.storagePath == Self.type.storagePath
   }
 
-  func isConcerned(by object: ObservedObject) -> Bool {
+  func isAffected(by object: ObservedObject) -> Bool {
     !object.type.isCustom || object.record == nil && !removals.isEmpty
   }
 
@@ -29,21 +29,23 @@ struct CRDController: ObjectController {
     if object.type.isCustom {
       if object.record != nil || removals.isEmpty { return }
       let key = Self.type.key(namespace: nil, name: object.type.qualifiedName)
-      if removals[key]?.loseObject() ?? false { queue.add(key) }
+      if removals[key]?.objectWasDeleted() ?? false { queue.add(key) }
       return
     }
     queue.add(object.key)
-    let definition = object.record.flatMap { StoredValue($0.value).object } ?? .emptyObject
+    let crd = object.record.flatMap { StoredValue($0.value).object } ?? .emptyObject
     // An invalid CRD must not take names away from a valid one.
-    let isValid = StoredCRDs.problem(with: definition, at: object.key) == nil
+    let isValid = StoredCRDs.problem(with: crd, at: object.key) == nil
     let names = Self.names(
-      isValid ? definition[path: "status", "acceptedNames"] : nil,
-      in: definition.text("spec", "group"))
+      isValid ? crd[path: "status", "acceptedNames"] : nil,
+      in: crd.text("spec", "group"))
     let isFree = givenNames.set(
-      names, since: definition.text("metadata", "creationTimestamp"), of: object.key)
+      names, since: crd.text("metadata", "creationTimestamp"), of: object.key)
     guard isFree, let name = Self.type.identity(ofKey: object.key)?.name else { return }
     let group = name.split(separator: ".", maxSplits: 1).last.map(String.init) ?? ""
-    for key in (refused[group] ?? []).sorted(by: { isOrdered($0, before: $1) }) { queue.add(key) }
+    for key in (conflicting[group] ?? []).sorted(by: { isOrdered($0, before: $1) }) {
+      queue.add(key)
+    }
   }
 
   private static func names(_ names: Value?, in group: String) -> [CRDNames.Name] {
@@ -62,35 +64,35 @@ struct CRDController: ObjectController {
     _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
   ) throws(StoreFailure) {
     // Before all definitions have been heard of, a name may look free that is not.
-    guard pass.scan.hasSeen(Self.type) else { return pass.lookAgain(after: 0) }
+    guard pass.scan.hasSeen(Self.type) else { return pass.requeue(after: 0) }
     guard let record = try view.record(key),
-      let definition = try? record.object(Self.type, in: Self.type.apiVersion("v1")),
+      let crd = try? record.object(Self.type, in: Self.type.apiVersion("v1")),
       // Otherwise the writes below would be refused, or go to another CRD.
-      StoredCRDs.isAtOwnKey(definition, key)
+      StoredCRDs.isAtOwnKey(crd, key)
     else {
       removals[key] = nil
       return
     }
-    if definition[path: "metadata", "deletionTimestamp"] != nil {
-      return try remove(definition, record, in: view, &pass)
+    if crd[path: "metadata", "deletionTimestamp"] != nil {
+      return try remove(crd, record, in: view, &pass)
     }
-    let accepted = accepted(definition, key, pass.time)
-    if accepted["status"] != definition["status"] { pass.replace("status", Self.type, accepted) }
+    let accepted = accepted(crd, key, pass.time)
+    if accepted["status"] != crd["status"] { pass.replace("status", Self.type, accepted) }
   }
 
   // MARK: Names
 
   /// A definition that says which of its names it has, and whether its objects are served.
-  private mutating func accepted(_ definition: Value, _ key: Bytes, _ time: Value) -> Value {
-    if let problem = StoredCRDs.problem(with: definition, at: key) {
-      var conditions = StatusConditions(of: definition, time: time)
+  private mutating func accepted(_ crd: Value, _ key: Bytes, _ time: Value) -> Value {
+    if let problem = StoredCRDs.problem(with: crd, at: key) {
+      var conditions = StatusConditions(of: crd, time: time)
       conditions.set("NamesAccepted", false, "InvalidNames", problem)
       conditions.set("Established", false, "NotAccepted", "not all names are accepted")
-      return conditions.applied(to: definition)
+      return conditions.applied(to: crd)
     }
-    let group = definition.text("spec", "group")
-    let wanted = definition[path: "spec", "names"]?.object ?? Value.Object()
-    let given = definition[path: "status", "acceptedNames"]
+    let group = crd.text("spec", "group")
+    let wanted = crd[path: "spec", "names"]?.object ?? Value.Object()
+    let given = crd[path: "status", "acceptedNames"]
     var names = Value.Object()
     names["categories"] = wanted["categories"]
     var conflict: (reason: String, message: String)?
@@ -114,22 +116,22 @@ struct CRDController: ObjectController {
       names[field] = isOwn ? nil : given?[field]
     }
     for field in ["plural", "kind"] where names[field] == nil { names[field] = "" }
-    var conditions = StatusConditions(of: definition, time: time)
+    var conditions = StatusConditions(of: crd, time: time)
     if let conflict {
-      refused[group, default: []].insert(key)
+      conflicting[group, default: []].insert(key)
       conditions.set("NamesAccepted", false, conflict.reason, conflict.message)
       if isContested || !conditions.isTrue("Established") {
         conditions.set("Established", false, "NotAccepted", "not all names are accepted")
       }
     } else {
-      refused[group]?.remove(key)
+      conflicting[group]?.remove(key)
       conditions.set("NamesAccepted", true, "NoConflicts", "no conflicts found")
       if !conditions.isTrue("Established") {
         conditions.set(
           "Established", true, "InitialNamesAccepted", "the initial names have been accepted")
       }
     }
-    let errors = StoredCRDs.structureErrors(in: definition).map(\.description)
+    let errors = StoredCRDs.structureErrors(in: crd).map(\.description)
     if errors.isEmpty {
       conditions.remove("NonStructuralSchema")
     } else {
@@ -137,23 +139,23 @@ struct CRDController: ObjectController {
         "NonStructuralSchema", true, "Violations",
         errors.count == 1 ? errors[0] : "[\(errors.joined(separator: ", "))]")
     }
-    return conditions.applied(to: definition)
+    return conditions.applied(to: crd)
       .with(path: ["status", "acceptedNames"], .object(names))
   }
 
   // MARK: The end
 
   private mutating func remove(
-    _ definition: Value, _ record: StoredRecord, in view: some StoreView,
+    _ crd: Value, _ record: StoredRecord, in view: some StoreView,
     _ pass: inout ControllerPass
   ) throws(StoreFailure) {
-    let finalizers = definition.list("metadata", "finalizers")
+    let finalizers = crd.list("metadata", "finalizers")
     guard finalizers.contains(.string(CRDFinalizer.finalizer)) else { return }
-    var conditions = StatusConditions(of: definition, time: pass.time)
-    let isOver = definition.list("status", "conditions").contains {
+    var conditions = StatusConditions(of: crd, time: pass.time)
+    let isFinished = crd.list("status", "conditions").contains {
       $0["type"] == "Terminating" && $0["status"] == "False"
     }
-    if isOver {
+    if isFinished {
       let others = finalizers.filter { $0 != .string(CRDFinalizer.finalizer) }
       return pass.patch(
         record, Self.type,
@@ -161,8 +163,8 @@ struct CRDController: ObjectController {
           $0["finalizers"] = others.isEmpty ? .null : .array(others)
         })
     }
-    let isAtEnd = try removals[record.key, default: ContentRemoval()].advance(
-      Self.types(of: definition, at: record.key), in: nil, of: view, &pass)
+    let isAtEnd = try removals[record.key, default: ContentDeleter()].advance(
+      Self.types(of: crd, at: record.key), in: nil, of: view, &pass)
     if isAtEnd, removals[record.key]?.isEmpty ?? true {
       conditions.set("Terminating", false, "InstanceDeletionCompleted", "removed all instances")
     } else if let failure = removals[record.key]?.failures.first {
@@ -172,16 +174,16 @@ struct CRDController: ObjectController {
       conditions.set(
         "Terminating", true, "InstanceDeletionInProgress", "CustomResource deletion is in progress")
     }
-    let described = conditions.applied(to: definition)
-    if described != definition { pass.replace("status", Self.type, described) }
+    let described = conditions.applied(to: crd)
+    if described != crd { pass.replace("status", Self.type, described) }
   }
 
   /// The type whose objects go with a definition: none if its keys may be those of another resource.
-  private static func types(of definition: Value, at key: Bytes) -> [ResourceType] {
-    guard StoredCRDs.problem(with: definition, at: key) == nil else { return [] }
+  private static func types(of crd: Value, at key: Bytes) -> [ResourceType] {
+    guard StoredCRDs.problem(with: crd, at: key) == nil else { return [] }
     // Objects are there even if no version is served any more.
-    let versions = definition.list("spec", "versions").map { $0.with("served", true) }
-    let served = definition.with(path: ["spec", "versions"], .array(versions))
+    let versions = crd.list("spec", "versions").map { $0.with("served", true) }
+    let served = crd.with(path: ["spec", "versions"], .array(versions))
     return ResourceType(definition: served).map { [$0] } ?? []
   }
 }

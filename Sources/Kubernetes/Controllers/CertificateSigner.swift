@@ -14,16 +14,16 @@ struct CertificateSigner: ObjectController {
   static let names = ["csrsigning", "certificatesigningrequest-signing-controller"]
 
   /// Who signs; nil: nobody does.
-  private let authority: CertifiedKey?
+  private let ca: CertifiedKey?
 
   /// What a certificate lasts that says nothing, and at most.
-  private static let usualSeconds: Int64 = 365 * 86_400
-  private static let leastSeconds: Int64 = 600
+  private static let defaultSeconds: Int64 = 365 * 86_400
+  private static let secondsMin: Int64 = 600
   /// Until it is tried again after the authority could not sign.
-  private static let pauseSeconds: Int64 = 600
+  private static let retrySeconds: Int64 = 600
 
   init(_ cluster: ClusterDescription) {
-    authority =
+    ca =
       cluster.caKey.isEmpty
       ? nil
       : CertifiedKey(
@@ -31,8 +31,8 @@ struct CertificateSigner: ObjectController {
         privateKey: Bytes(cluster.caKey.utf8))
   }
 
-  func follows(_ type: ResourceType) -> Bool {
-    authority != nil && type.storagePath == SigningRequest.type.storagePath
+  func watches(_ type: ResourceType) -> Bool {
+    ca != nil && type.storagePath == SigningRequest.type.storagePath
   }
 
   mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
@@ -43,18 +43,18 @@ struct CertificateSigner: ObjectController {
     _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
   ) throws(StoreFailure) {
     let type = SigningRequest.type
-    guard let authority, let record = try view.record(key),
+    guard let ca, let record = try view.record(key),
       let object = try? record.object(type, in: type.apiVersion("v1"))
     else { return }
-    let wanted = SigningRequest(object)
-    guard let signer = wanted.signer, wanted.isToBeSigned else { return }
+    let csr = SigningRequest(object)
+    guard let signer = csr.signer, csr.isToBeSigned else { return }
     func fail(_ errorMessage: String) {
       var conditions = StatusConditions(of: object, time: pass.time)
       conditions.set("Failed", true, "SignerValidationFailure", errorMessage)
       pass.replace("status", type, conditions.applied(to: object))
     }
     let request: CertificateRequest
-    do throws(CertificateError) { request = try wanted.request() } catch {
+    do throws(CertificateError) { request = try csr.request() } catch {
       return fail(error.description)
     }
     let usages = object.list("spec", "usages").compactMap(\.text)
@@ -67,18 +67,18 @@ struct CertificateSigner: ObjectController {
     do throws(CertificateError) {
       // Those that the user had before may have been revoked.
       let begin = revocations?.minNotBefore(of: request.commonName ?? "") ?? 0
-      let seconds = object.number("spec", "expirationSeconds", or: Self.usualSeconds)
+      let seconds = object.number("spec", "expirationSeconds", or: Self.defaultSeconds)
       let certificate = try CertificateIssuer.issue(
         request, for: signer.usage,
         keyUsages: BuiltInSigner.keyUsages.filter { usages.contains($0.key) }.map(\.value),
-        validSeconds: min(max(seconds, Self.leastSeconds), Self.usualSeconds), beginning: begin,
-        at: pass.stamp.seconds, by: authority)
+        validSeconds: min(max(seconds, Self.secondsMin), Self.defaultSeconds), beginning: begin,
+        at: pass.stamp.seconds, by: ca)
       let status = (object["status"] ?? .emptyObject)
         .with("certificate", .string(Base64.encoded(certificate)))
       pass.replace("status", type, object.with("status", status))
     } catch {
       // The CA has expired, or the clock is wrong.
-      pass.lookAgain(after: Self.pauseSeconds)
+      pass.requeue(after: Self.retrySeconds)
     }
   }
 }
@@ -92,7 +92,7 @@ struct SigningRequestExpiry: ExpiryController {
   private static let doneSeconds: Int64 = 3_600
   private static let pendingSeconds: Int64 = 86_400
 
-  static func end(of object: Value) -> Int64? {
+  static func expiry(of object: Value) -> Int64? {
     let request = SigningRequest(object)
     func time(_ text: String, _ seconds: Int64) -> Int64? {
       Timestamp.seconds(text).map { $0 &+ seconds }

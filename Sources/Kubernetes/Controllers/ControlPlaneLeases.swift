@@ -28,7 +28,7 @@ public struct ControlPlaneLeases: Sendable {
 
   /// Looks which leases are held. To be called more often than leases end.
   /// - Parameter seconds: the time, since 1970.
-  public mutating func look(
+  public mutating func poll(
     in view: some StoreView, at seconds: Int64
   ) throws(StoreFailure) -> OtherControlPlane {
     let manager = Self.type.key(namespace: Self.namespace, name: "kube-controller-manager")
@@ -38,7 +38,7 @@ public struct ControlPlaneLeases: Sendable {
     renewals = [:]
     var others = OtherControlPlane()
     for record in found where isHeld(record, former[record.key], at: seconds) {
-      others.hasServer = true
+      others.hasAPIServer = true
     }
     if let record = try view.record(manager) {
       others.hasControllerManager = isHeld(record, former[manager], at: seconds)

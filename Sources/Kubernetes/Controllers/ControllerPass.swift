@@ -50,19 +50,19 @@ struct ControllerPass: ReadBudget {
   mutating func spend(_ records: Int) { recordsLeft -= records }
 
   /// Has the object looked at again, though nothing may have changed; 0: as soon as the writes are done.
-  mutating func lookAgain(after seconds: Int64) { pause = min(pause ?? seconds, seconds) }
+  mutating func requeue(after seconds: Int64) { pause = min(pause ?? seconds, seconds) }
 
   /// Has other objects looked at.
-  mutating func look(at keys: [Bytes]) { others += keys }
+  mutating func enqueue(_ keys: [Bytes]) { others += keys }
 
   /// Forgets what was said of the object that was looked at last.
-  mutating func takePause() -> Int64? {
+  mutating func takeRequeueDelay() -> Int64? {
     defer { pause = nil }
     return pause
   }
 
   /// Forgets which other objects have to be looked at.
-  mutating func takeOthers() -> [Bytes] {
+  mutating func takeEnqueued() -> [Bytes] {
     defer { others = [] }
     return others
   }

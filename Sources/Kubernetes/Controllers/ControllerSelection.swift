@@ -35,8 +35,8 @@ public struct ControllerSelection: Hashable, Sendable {
   private static let switchable: [[String]] = {
     let types: [any ObjectController.Type] = [
       NamespaceController.self, GarbageCollector.self, ServiceAccountController.self,
-      RootCertificatePublisher.self, FinishedJobExpiry.self, ClaimProtection.self,
-      VolumeProtection.self, RoleAggregation.self, CertificateSigner.self,
+      RootCertificatePublisher.self, FinishedJobExpiry.self, PVCProtection.self,
+      PVProtection.self, RoleAggregation.self, CertificateSigner.self,
       SigningRequestExpiry.self, StoredTokenController.self, QuotaController.self,
     ]
     return types.map { $0.names }
@@ -46,6 +46,6 @@ public struct ControllerSelection: Hashable, Sendable {
   public var countsQuotas: Bool { includes(QuotaController.self) }
 
   func includes(_ type: any ObjectController.Type) -> Bool {
-    type.isPartOfServer || named[type.names[0]] ?? includesOthers
+    type.isPartOfAPIServer || named[type.names[0]] ?? includesOthers
   }
 }

@@ -13,21 +13,21 @@ internal import Serialization
 /// Source: "Auto-reconciliation" in https://kubernetes.io/docs/reference/access-authn-authz/rbac.
 struct DefaultRoles: ObjectController {
   static let names = ["default-roles"]
-  static let isPartOfServer = true
+  static let isPartOfAPIServer = true
 
-  private static let places = Dictionary(
+  private static let indices = Dictionary(
     uniqueKeysWithValues: BootstrapPolicy.items.enumerated().map { ($1.key, $0) })
 
   /// What waits for its namespace, which a new cluster gets at the same time.
   private var waiting: [Bytes] = []
 
-  func follows(_ type: ResourceType) -> Bool { type.isA(.namespaces) }
+  func watches(_ type: ResourceType) -> Bool { type.isA(.namespaces) }
 
   func begin(_ queue: inout WorkQueue) {
     for item in BootstrapPolicy.items { queue.add(item.key) }
   }
 
-  func isConcerned(by object: ObservedObject) -> Bool { !waiting.isEmpty }
+  func isAffected(by object: ObservedObject) -> Bool { !waiting.isEmpty }
 
   mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
     for key in waiting { queue.add(key) }
@@ -37,7 +37,7 @@ struct DefaultRoles: ObjectController {
   mutating func reconcile(
     _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
   ) throws(StoreFailure) {
-    guard let item = Self.places[key].map({ BootstrapPolicy.items[$0] }) else { return }
+    guard let item = Self.indices[key].map({ BootstrapPolicy.items[$0] }) else { return }
     guard let record = try view.record(key) else {
       // In vain: the next attempt would be a second later, and until then programs lack their rights.
       if let namespace = item.namespace,

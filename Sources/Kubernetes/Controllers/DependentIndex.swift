@@ -22,7 +22,7 @@ struct DependentIndex: Sendable {
     /// Their keys, and whether the owner waits for them.
     var dependents: [Bytes: Bool] = [:]
     /// How many of them the owner waits for.
-    var awaited = 0
+    var blocking = 0
   }
 
   /// By the keys of the owners. Usually all objects that name an owner mean the same one.
@@ -44,100 +44,100 @@ struct DependentIndex: Sendable {
     var owners: Set<[Bytes]> = []
     let new = new.filter { owners.insert([$0.owner, Bytes($0.uid.utf8)]).inserted }
     if old == new { return [] }
-    var concerned: [Bytes] = []
+    var affected: [Bytes] = []
     let (before, after) = (Set(old), Set(new))
     for reference in old where !after.contains(reference) {
-      if remove(dependent, from: reference) { concerned.append(reference.owner) }
+      if remove(dependent, from: reference) { affected.append(reference.owner) }
     }
     for reference in new where !before.contains(reference) {
       switch insert(dependent, into: reference) {
-      case nil: concerned.append(reference.owner)
+      case nil: affected.append(reference.owner)
       case .present?: break
-      case .ending?, .orphaning?, .gone?: concerned.append(dependent)
+      case .foregroundDeleting?, .orphaning?, .gone?: affected.append(dependent)
       }
     }
     references[dependent] = new.isEmpty ? nil : new.map(shared)
-    return concerned
+    return affected
   }
 
   /// The same reference without memory of its own.
   private func shared(_ reference: Reference) -> Reference {
-    guard let place = groups.index(forKey: reference.owner),
-      let group = groups[place].value.first(where: { $0.uid == reference.uid })
+    guard let index = groups.index(forKey: reference.owner),
+      let group = groups[index].value.first(where: { $0.uid == reference.uid })
     else { return reference }
     return Reference(
-      owner: groups[place].key, uid: group.uid, blocksOwnerDeletion: reference.blocksOwnerDeletion)
+      owner: groups[index].key, uid: group.uid, blocksOwnerDeletion: reference.blocksOwnerDeletion)
   }
 
   /// - Returns: whether the owner may have waited for that.
   private mutating func remove(_ dependent: Bytes, from reference: Reference) -> Bool {
-    guard let place = groups[reference.owner]?.firstIndex(where: { $0.uid == reference.uid }),
-      let isAwaited = groups[reference.owner]?[place].dependents.removeValue(forKey: dependent)
+    guard let index = groups[reference.owner]?.firstIndex(where: { $0.uid == reference.uid }),
+      let isBlocking = groups[reference.owner]?[index].dependents.removeValue(forKey: dependent)
     else { return false }
-    if isAwaited { groups[reference.owner]?[place].awaited -= 1 }
-    guard let group = groups[reference.owner]?[place] else { return false }
+    if isBlocking { groups[reference.owner]?[index].blocking -= 1 }
+    guard let group = groups[reference.owner]?[index] else { return false }
     if group.dependents.isEmpty {
-      groups[reference.owner]?.remove(at: place)
+      groups[reference.owner]?.remove(at: index)
       if groups[reference.owner]?.isEmpty ?? false { groups[reference.owner] = nil }
     }
-    return group.state == .ending && group.awaited == 0
+    return group.state == .foregroundDeleting && group.blocking == 0
       || group.state == .orphaning && group.dependents.isEmpty
   }
 
   /// - Returns: what is known of the owner.
   private mutating func insert(_ dependent: Bytes, into reference: Reference) -> OwnerState? {
-    var place = groups[reference.owner]?.firstIndex { $0.uid == reference.uid }
-    if place == nil {
+    var index = groups[reference.owner]?.firstIndex { $0.uid == reference.uid }
+    if index == nil {
       groups[reference.owner, default: []].append(Group(uid: reference.uid))
-      place = (groups[reference.owner]?.count ?? 1) - 1
+      index = (groups[reference.owner]?.count ?? 1) - 1
     }
-    guard let place else { return nil }
-    groups[reference.owner]?[place].dependents[dependent] = reference.blocksOwnerDeletion
-    if reference.blocksOwnerDeletion { groups[reference.owner]?[place].awaited += 1 }
-    return groups[reference.owner]?[place].state
+    guard let index else { return nil }
+    groups[reference.owner]?[index].dependents[dependent] = reference.blocksOwnerDeletion
+    if reference.blocksOwnerDeletion { groups[reference.owner]?[index].blocking += 1 }
+    return groups[reference.owner]?[index].state
   }
 
   // MARK: Owners
 
   /// Whether something else is known of an owner than is the case now.
-  func hasNews(of owner: Bytes, _ metadata: ObjectMetadata?) -> Bool {
+  func hasStaleState(of owner: Bytes, _ metadata: ObjectMetadata?) -> Bool {
     groups[owner]?.contains { $0.state != OwnerState(of: $0.uid, metadata) } ?? false
   }
 
   /// Notes what is the case with an owner.
   /// - Returns: the objects for which that makes a difference, in the order of their keys.
   mutating func update(_ owner: Bytes, _ metadata: ObjectMetadata?) -> [Bytes] {
-    var concerned: [Bytes] = []
-    for place in groups[owner]?.indices ?? 0..<0 {
-      guard let group = groups[owner]?[place] else { continue }
+    var affected: [Bytes] = []
+    for index in groups[owner]?.indices ?? 0..<0 {
+      guard let group = groups[owner]?[index] else { continue }
       let state = OwnerState(of: group.uid, metadata)
       if group.state == state { continue }
-      groups[owner]?[place].state = state
-      if state != .present { concerned += group.dependents.keys }
+      groups[owner]?[index].state = state
+      if state != .present { affected += group.dependents.keys }
     }
-    return concerned.sorted { isOrdered($0, before: $1) }
+    return affected.sorted { isOrdered($0, before: $1) }
   }
 
   /// How many objects belong to one, and for how many of them it waits if it is deleted in the foreground.
-  func count(of owner: Bytes, uid: String) -> (all: Int, awaited: Int) {
+  func count(of owner: Bytes, uid: String) -> (all: Int, blocking: Int) {
     let group = groups[owner]?.first { $0.uid == uid }
-    return (group?.dependents.count ?? 0, group?.awaited ?? 0)
+    return (group?.dependents.count ?? 0, group?.blocking ?? 0)
   }
 
   /// Owners that are followed upwards from one object. Beyond: it counts as one without a circle.
   private static let ancestorsMax = 1_000
 
   /// Whether an object belongs to itself, perhaps by way of others, so that all of them would wait for one another.
-  func isInCircle(_ object: Bytes) -> Bool {
+  func isInCycle(_ object: Bytes) -> Bool {
     var ancestors = [object]
     var seen: Set<Bytes> = []
-    var place = 0
-    while place < ancestors.count, place < Self.ancestorsMax {
-      for reference in references(of: ancestors[place]) where reference.blocksOwnerDeletion {
+    var index = 0
+    while index < ancestors.count, index < Self.ancestorsMax {
+      for reference in references(of: ancestors[index]) where reference.blocksOwnerDeletion {
         if reference.owner == object { return true }
         if seen.insert(reference.owner).inserted { ancestors.append(reference.owner) }
       }
-      place += 1
+      index += 1
     }
     return false
   }
@@ -148,7 +148,7 @@ enum OwnerState: Hashable, Sendable {
   /// It is there, and they stay.
   case present
   /// It is about to go, and waits for them.
-  case ending
+  case foregroundDeleting
   /// It is about to go, and leaves them behind.
   case orphaning
   /// It is not there.
@@ -166,7 +166,8 @@ enum OwnerState: Hashable, Sendable {
     } else if metadata.finalizers.contains(GarbageCollector.orphan) {
       self = .orphaning
     } else {
-      self = metadata.finalizers.contains(GarbageCollector.foreground) ? .ending : .present
+      self =
+        metadata.finalizers.contains(GarbageCollector.foreground) ? .foregroundDeleting : .present
     }
   }
 }

@@ -13,17 +13,17 @@ protocol ExpiryController: ObjectController {
   static var policy: WriteOptions.PropagationPolicy { get }
 
   /// When an object's time is over, in seconds since 1970; nil: not yet, or never.
-  static func end(of object: Value) -> Int64?
+  static func expiry(of object: Value) -> Int64?
 }
 
 extension ExpiryController {
-  func follows(_ type: ResourceType) -> Bool { type.storagePath == Self.type.storagePath }
+  func watches(_ type: ResourceType) -> Bool { type.storagePath == Self.type.storagePath }
 
-  func isConcerned(by object: ObservedObject) -> Bool { object.record != nil }
+  func isAffected(by object: ObservedObject) -> Bool { object.record != nil }
 
   mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
     guard let record = object.record, let object = StoredValue(record.value).object,
-      let end = Self.end(of: object)
+      let end = Self.expiry(of: object)
     else { return }
     queue.add(record.key, at: end)
   }
@@ -33,10 +33,10 @@ extension ExpiryController {
   ) throws(StoreFailure) {
     // It may have changed since its time was set, and live longer.
     guard let record = try view.record(key), let object = StoredValue(record.value).object,
-      object[path: "metadata", "deletionTimestamp"] == nil, let end = Self.end(of: object)
+      object[path: "metadata", "deletionTimestamp"] == nil, let end = Self.expiry(of: object)
     else { return }
     if end > pass.stamp.seconds {
-      pass.lookAgain(after: end - pass.stamp.seconds)
+      pass.requeue(after: end - pass.stamp.seconds)
     } else {
       pass.delete(record, Self.type, Self.policy)
     }
@@ -46,7 +46,7 @@ extension ExpiryController {
 /// Deletes events an hour after their last change.
 struct EventExpiry: ExpiryController {
   static let names = ["events"]
-  static let isPartOfServer = true
+  static let isPartOfAPIServer = true
   static let type = ResourceType.known("events")
   static let policy = WriteOptions.PropagationPolicy.background
 
@@ -57,11 +57,11 @@ struct EventExpiry: ExpiryController {
     // Events are many: what has just been written need not be read before its hour is over.
     let end =
       object.changeSeconds.map { $0 + Self.lifetimeSeconds }
-      ?? StoredValue(record.value).object.flatMap(Self.end(of:))
+      ?? StoredValue(record.value).object.flatMap(Self.expiry(of:))
     if let end { queue.add(record.key, at: end) }
   }
 
-  static func end(of event: Value) -> Int64? {
+  static func expiry(of event: Value) -> Int64? {
     let metadata = event["metadata"] ?? .emptyObject
     var times = [
       metadata["creationTimestamp"], event["firstTimestamp"], event["lastTimestamp"],
@@ -80,7 +80,7 @@ struct FinishedJobExpiry: ExpiryController {
   static let type = ResourceType.known("jobs")
   static let policy = WriteOptions.PropagationPolicy.foreground
 
-  static func end(of job: Value) -> Int64? {
+  static func expiry(of job: Value) -> Int64? {
     guard let lifetime = job[path: "spec", "ttlSecondsAfterFinished"]?.integerValue else {
       return nil
     }

@@ -21,9 +21,9 @@ struct GarbageCollector: ObjectController {
   private var unresolved: Set<Bytes> = []
 
   /// Events belong to nobody, and are too many to ask.
-  func follows(_ type: ResourceType) -> Bool { type.strategy.isGarbageCollected }
+  func watches(_ type: ResourceType) -> Bool { type.strategy.isGarbageCollected }
 
-  func isConcerned(by object: ObservedObject) -> Bool {
+  func isAffected(by object: ObservedObject) -> Bool {
     if let record = object.record, ObjectMetadata.mayDecide(record.value) { return true }
     return object.type.isA(.customResourceDefinitions)
       || index.names(object.key) || unresolved.contains(object.key)
@@ -33,7 +33,7 @@ struct GarbageCollector: ObjectController {
     let metadata = object.record.flatMap { ObjectMetadata($0.value) }
     // What cannot be read is there nevertheless, and stays what it was.
     if object.record != nil, metadata == nil { return }
-    for key in note(metadata?.owners ?? [], of: object.key, object.type, object.kinds) {
+    for key in setOwners(metadata?.owners ?? [], of: object.key, object.type, object.kinds) {
       queue.add(key)
     }
     if object.type.isA(.customResourceDefinitions) {
@@ -42,12 +42,12 @@ struct GarbageCollector: ObjectController {
     let isWaiting =
       metadata?.isDeleted == true
       && (metadata?.finalizers ?? []).contains { $0 == Self.orphan || $0 == Self.foreground }
-    if isWaiting || index.hasNews(of: object.key, metadata) { queue.add(object.key) }
+    if isWaiting || index.hasStaleState(of: object.key, metadata) { queue.add(object.key) }
   }
 
   /// Notes the owners of an object.
   /// - Returns: the objects that have to be looked at for that.
-  private mutating func note(
+  private mutating func setOwners(
     _ owners: [ObjectMetadata.Owner], of key: Bytes, _ type: ResourceType, _ kinds: ResourceTable
   ) -> [Bytes] {
     // Most objects belong to nobody, and never did.
@@ -80,13 +80,13 @@ struct GarbageCollector: ObjectController {
     let record = try view.record(key)
     let metadata = record.flatMap { ObjectMetadata($0.value) }
     if record != nil, metadata == nil { return }
-    pass.look(at: index.update(key, metadata))
+    pass.enqueue(index.update(key, metadata))
     guard let record, let metadata, let type = pass.kinds.type(ofKey: key) else { return }
     if metadata.isDeleted { release(record, metadata, type, &pass) }
     if metadata.owners.isEmpty { return }
     // Its kinds may be known by now that were not when it was heard of.
     if unresolved.contains(key) {
-      pass.look(at: note(metadata.owners, of: key, type, pass.kinds))
+      pass.enqueue(setOwners(metadata.owners, of: key, type, pass.kinds))
     }
     let object = Dependent(record: record, metadata: metadata, type: type)
     try collect(object, in: view, &pass)
@@ -105,12 +105,12 @@ struct GarbageCollector: ObjectController {
       if count.all > 0 { return }
       finalizer = Self.orphan
     } else if metadata.finalizers.contains(Self.foreground) {
-      if count.awaited > 0 { return }
+      if count.blocking > 0 { return }
       finalizer = Self.foreground
     } else {
       return
     }
-    guard pass.scan.isComplete else { return pass.lookAgain(after: 1) }
+    guard pass.scan.isComplete else { return pass.requeue(after: 1) }
     let others = metadata.finalizers.filter { $0 != finalizer }.map(Value.string)
     pass.patch(
       record, type,
@@ -134,19 +134,19 @@ struct GarbageCollector: ObjectController {
     let key = object.record.key
     let states = try states(of: object, in: view, &pass)
     if states.contains(.orphaning) {
-      return forget(object, &pass) { states[$0] == .orphaning }
+      return removeOwners(object, &pass) { states[$0] == .orphaning }
     }
-    if states.contains(.ending), index.isInCircle(key) {
+    if states.contains(.foregroundDeleting), index.isInCycle(key) {
       // It has to be opened somewhere.
       return change(object, &pass) { $0.map { $0.with("blockOwnerDeletion", false) } }
     }
     if object.metadata.isDeleted { return }
     if states.contains(.present) {
       if states.allSatisfy({ $0 == .present }) { return }
-      return forget(object, &pass) { states[$0] != .present }
+      return removeOwners(object, &pass) { states[$0] != .present }
     }
     let hasDependents = index.count(of: key, uid: object.metadata.uid).all > 0
-    if states.contains(.ending), hasDependents || !pass.scan.isComplete {
+    if states.contains(.foregroundDeleting), hasDependents || !pass.scan.isComplete {
       return pass.delete(object.record, object.type, .foreground)
     }
     let finalizers = object.metadata.finalizers
@@ -179,12 +179,12 @@ struct GarbageCollector: ObjectController {
   }
 
   /// Takes owners out of an object.
-  /// - Parameter isForgotten: tells which, by their places.
-  private func forget(
-    _ object: Dependent, _ pass: inout ControllerPass, where isForgotten: (Int) -> Bool
+  /// - Parameter isRemoved: tells which, by their places.
+  private func removeOwners(
+    _ object: Dependent, _ pass: inout ControllerPass, where isRemoved: (Int) -> Bool
   ) {
     change(object, &pass) { owners in
-      owners.indices.filter { !isForgotten($0) }.map { owners[$0] }
+      owners.indices.filter { !isRemoved($0) }.map { owners[$0] }
     }
   }
 

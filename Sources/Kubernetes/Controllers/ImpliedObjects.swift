@@ -9,22 +9,23 @@ public import Serialization
 /// Whoever writes without a server counts on them, so that there can be pods in a store that nobody serves.
 public enum ImpliedObjects {
   /// Adds what is not there to the records that a request needs. Nobody has written it, so that its revision is zero.
-  /// - Parameter needs: as `WriteRequest.needs` has them.
-  public static func add(to records: inout [Bytes: StoredRecord], for needs: [Bytes]) {
-    for need in needs {
-      let isPrefix = need.last == UInt8(ascii: "/")
-      for (key, object) in known
-      where records[key] == nil && (isPrefix ? key.starts(with: need) : key == need) {
+  /// - Parameter requiredKeys: as `WriteRequest.requiredKeys` has them.
+  public static func add(to records: inout [Bytes: StoredRecord], for requiredKeys: [Bytes]) {
+    for requiredKey in requiredKeys {
+      let isPrefix = requiredKey.last == UInt8(ascii: "/")
+      for (key, object) in systemObjects
+      where records[key] == nil && (isPrefix ? key.starts(with: requiredKey) : key == requiredKey) {
         records[key] = StoredRecord(key: key, value: object, modRevision: .zero)
       }
-      if let (key, account) = account(need), records[key] == nil {
+      if let (key, account) = account(requiredKey), records[key] == nil {
         records[key] = StoredRecord(key: key, value: account, modRevision: .zero)
       }
     }
   }
 
   /// Namespaces and priority classes.
-  private static let known: [(key: Bytes, object: Bytes)] = SystemObjects.always.map { item in
+  private static let systemObjects: [(key: Bytes, object: Bytes)] = SystemObjects.always.map {
+    item in
     let object = item.object.with("kind", .string(item.type.kind))
       .with("apiVersion", .string(item.type.apiVersion(item.type.versions[0])))
     var members = object.object ?? Value.Object()
@@ -33,13 +34,13 @@ public enum ImpliedObjects {
   }
 
   /// The account that each namespace gets, if a need is about it.
-  private static func account(_ need: Bytes) -> (key: Bytes, object: Bytes)? {
+  private static func account(_ requiredKey: Bytes) -> (key: Bytes, object: Bytes)? {
     let accounts = ResourceType.known("serviceaccounts")
-    guard need.starts(with: accounts.prefix()) else { return nil }
-    let rest = need.dropFirst(accounts.prefix().count)
+    guard requiredKey.starts(with: accounts.prefix()) else { return nil }
+    let rest = requiredKey.dropFirst(accounts.prefix().count)
     let namespace = String(decoding: rest.prefix { $0 != UInt8(ascii: "/") }, as: UTF8.self)
     let key = accounts.key(namespace: namespace, name: "default")
-    guard !namespace.isEmpty, key.starts(with: need) else { return nil }
+    guard !namespace.isEmpty, key.starts(with: requiredKey) else { return nil }
     let account = Value.object([
       "apiVersion": "v1", "kind": "ServiceAccount",
       "metadata": .object(["name": "default", "namespace": .string(namespace)]),

@@ -17,11 +17,11 @@ protocol NamespaceContent: ObjectController {
 }
 
 extension NamespaceContent {
-  func follows(_ type: ResourceType) -> Bool {
+  func watches(_ type: ResourceType) -> Bool {
     type.isA(.namespaces) || type.isA(Self.type)
   }
 
-  func isConcerned(by object: ObservedObject) -> Bool {
+  func isAffected(by object: ObservedObject) -> Bool {
     let ending = Self.name.utf8
     return object.type.isA(.namespaces) || object.key.suffix(ending.count).elementsEqual(ending)
   }

@@ -12,11 +12,11 @@ struct NamespaceController: ObjectController {
   private static let finalizer: Value = "kubernetes"
 
   /// How far namespaces have been emptied, by their keys.
-  private var removals: [Bytes: ContentRemoval] = [:]
+  private var removals: [Bytes: ContentDeleter] = [:]
 
-  func follows(_ type: ResourceType) -> Bool { type.isNamespaced || type.isA(.namespaces) }
+  func watches(_ type: ResourceType) -> Bool { type.isNamespaced || type.isA(.namespaces) }
 
-  func isConcerned(by object: ObservedObject) -> Bool {
+  func isAffected(by object: ObservedObject) -> Bool {
     object.type.isA(.namespaces) || object.record == nil && !removals.isEmpty
   }
 
@@ -26,7 +26,7 @@ struct NamespaceController: ObjectController {
       if isDeleted { queue.add(object.key) }
     } else if object.record == nil, !removals.isEmpty, let namespace = object.namespace {
       let key = ResourceType.namespaces.key(namespace: nil, name: namespace)
-      if removals[key]?.loseObject() ?? false { queue.add(key) }
+      if removals[key]?.objectWasDeleted() ?? false { queue.add(key) }
     }
   }
 
@@ -42,7 +42,7 @@ struct NamespaceController: ObjectController {
       removals[key] = nil
       return
     }
-    let isAtEnd = try removals[key, default: ContentRemoval()].advance(
+    let isAtEnd = try removals[key, default: ContentDeleter()].advance(
       pass.kinds.types.filter(\.isNamespaced), in: name, of: view, &pass)
     if isAtEnd, let removal = removals[key], removal.deletions == 0 {
       finish(namespace, removal, &pass)
@@ -51,7 +51,7 @@ struct NamespaceController: ObjectController {
 
   /// Says what is left in a namespace, or lets it go if nothing is.
   private func finish(
-    _ namespace: Value, _ removal: ContentRemoval, _ pass: inout ControllerPass
+    _ namespace: Value, _ removal: ContentDeleter, _ pass: inout ControllerPass
   ) {
     var conditions = StatusConditions(of: namespace, time: pass.time)
     removal.describe(in: &conditions)
@@ -68,7 +68,7 @@ struct NamespaceController: ObjectController {
   }
 }
 
-extension ContentRemoval {
+extension ContentDeleter {
   /// Says in a namespace's conditions what is left in it.
   fileprivate func describe(in conditions: inout StatusConditions) {
     func list(_ counts: [String: Int], _ words: String) -> String {

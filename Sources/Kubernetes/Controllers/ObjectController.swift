@@ -11,17 +11,17 @@ protocol ObjectController: Sendable {
   static var names: [String] { get }
 
   /// Whether it belongs to an API server itself, and cannot be switched off.
-  static var isPartOfServer: Bool { get }
+  static var isPartOfAPIServer: Bool { get }
 
   /// Whether it hears of the objects of a type.
-  func follows(_ type: ResourceType) -> Bool
+  func watches(_ type: ResourceType) -> Bool
 
   /// Says which objects it looks at before it has heard of any.
   func begin(_ queue: inout WorkQueue)
 
   /// Whether a change of an object that it follows may make a difference, as far as that is seen at a glance: every change is
   /// asked for. Where the answer is no, `observe` would do nothing.
-  func isConcerned(by object: ObservedObject) -> Bool
+  func isAffected(by object: ObservedObject) -> Bool
 
   /// Hears of an object that was found, has changed or is gone, and says which objects are to be looked at for that.
   mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue)
@@ -33,11 +33,11 @@ protocol ObjectController: Sendable {
 }
 
 extension ObjectController {
-  static var isPartOfServer: Bool { false }
+  static var isPartOfAPIServer: Bool { false }
 
   func begin(_ queue: inout WorkQueue) {}
 
-  func isConcerned(by object: ObservedObject) -> Bool { true }
+  func isAffected(by object: ObservedObject) -> Bool { true }
 }
 
 /// An object that a controller hears of.

@@ -26,10 +26,10 @@ public struct ObjectControllers: Sendable {
   private var entries: [Entry]
   private var scan = StoreScan()
   /// Who hears of which objects.
-  private var followers = KindFollowers()
+  private var subscribers = KindSubscribers()
   /// The same for the kinds that were known in the last call: the end of the last objects of a kind is heard of together with
   /// that of its definition.
-  private var formerFollowers = KindFollowers()
+  private var formerSubscribers = KindSubscribers()
 
   /// Bytes of a record that count as much as reading it does.
   private static let bytesPerRecord = 4_096
@@ -40,17 +40,17 @@ public struct ObjectControllers: Sendable {
   /// - Parameter signer: signs the tokens that lie in Secrets; nil: none are made.
   public init(
     _ cluster: ClusterDescription, _ selection: ControllerSelection = ControllerSelection(),
-    besides others: OtherControlPlane = OtherControlPlane(), signer: TokenSigner? = nil
+    alongside others: OtherControlPlane = OtherControlPlane(), signer: TokenSigner? = nil
   ) {
     let all: [any ObjectController] = [
       SystemObjects(cluster), DefaultRoles(), RoleAggregation(), NamespaceController(),
       CRDController(), ServiceAccountController(), RootCertificatePublisher(cluster),
-      GarbageCollector(), EventExpiry(), FinishedJobExpiry(), ClaimProtection(), VolumeProtection(),
+      GarbageCollector(), EventExpiry(), FinishedJobExpiry(), PVCProtection(), PVProtection(),
       CertificateSigner(cluster), SigningRequestExpiry(), StoredTokenController(cluster, signer),
       QuotaController(),
     ]
     entries = all.filter {
-      selection.includes(type(of: $0)) && others.leavesWork(for: type(of: $0))
+      selection.includes(type(of: $0)) && others.allows(type(of: $0))
     }.map(Entry.init)
   }
 
@@ -60,23 +60,25 @@ public struct ObjectControllers: Sendable {
   public var isEmpty: Bool { entries.isEmpty }
 
   /// Learns which kinds there are; to be called before `concerns` is asked for changes that may have made new ones.
-  public mutating func learn(_ kinds: ResourceTable) {
-    if followers.kinds != kinds { followers = KindFollowers(kinds, followers: followers(of:)) }
+  public mutating func updateKinds(_ kinds: ResourceTable) {
+    if subscribers.kinds != kinds {
+      subscribers = KindSubscribers(kinds, subscribers: subscribers(of:))
+    }
   }
 
   /// Whether a change may make a difference to a controller. It is asked for every change of the store, of which most make
   /// none: those need not be handed to `reconcile`.
   /// - Parameter value: reads what the change left at the key; nil: nothing.
   public func concerns(_ key: Bytes, _ value: () -> Bytes?) -> Bool {
-    guard let place = place(of: key), !place.followers.isEmpty else { return false }
+    guard let found = subscription(of: key), !found.subscribers.isEmpty else { return false }
     let record = value().map { StoredRecord(key: key, value: $0, modRevision: .zero) }
     let object = ObservedObject(
-      type: place.type, key: key, record: record, kinds: followers.kinds ?? .kubernetes)
-    return place.followers.contains { entries[$0].controller.isConcerned(by: object) }
+      type: found.type, key: key, record: record, kinds: subscribers.kinds ?? .kubernetes)
+    return found.subscribers.contains { entries[$0].controller.isAffected(by: object) }
   }
 
-  private func place(of key: Bytes) -> KindFollowers.Place? {
-    followers.place(of: key) ?? formerFollowers.place(of: key)
+  private func subscription(of key: Bytes) -> KindSubscribers.Entry? {
+    subscribers.entry(of: key) ?? formerSubscribers.entry(of: key)
   }
 
   /// Decides what is to be written now. Bounded: for each controller about a thousand records are read, besides those that
@@ -92,19 +94,19 @@ public struct ObjectControllers: Sendable {
   /// - Throws: what the view throws. Afterwards new controllers have to be made.
   public mutating func reconcile(
     _ view: some StoreView, changed: [Bytes], at stamp: RequestStamp,
-    passingOver busy: Set<String> = []
+    skipping busy: Set<String> = []
   ) throws(StoreFailure) -> ControllerStep {
     let kinds = view.kinds
-    learn(kinds)
+    updateKinds(kinds)
     for key in changed {
-      guard let place = place(of: key), !place.followers.isEmpty else { continue }
+      guard let found = subscription(of: key), !found.subscribers.isEmpty else { continue }
       let object = ObservedObject(
-        type: place.type, key: key, record: try view.record(key), kinds: kinds,
+        type: found.type, key: key, record: try view.record(key), kinds: kinds,
         changeSeconds: stamp.seconds)
-      tell(object, place.followers)
+      notify(object, found.subscribers)
     }
-    formerFollowers = followers
-    try goOn(in: view)
+    formerSubscribers = subscribers
+    try continueScan(in: view)
     var step = ControllerStep()
     for index in entries.indices where busy.isEmpty || !busy.contains(entries[index].name) {
       try run(index, view, stamp.numbered(index), &step)
@@ -114,27 +116,27 @@ public struct ObjectControllers: Sendable {
   }
 
   /// The controllers that hear of the objects of a kind, by their numbers.
-  private func followers(of type: ResourceType) -> [Int] {
-    entries.indices.filter { entries[$0].controller.follows(type) }
+  private func subscribers(of type: ResourceType) -> [Int] {
+    entries.indices.filter { entries[$0].controller.watches(type) }
   }
 
-  private mutating func tell(_ object: ObservedObject, _ followers: [Int]) {
-    for index in followers { entries[index].observe(object) }
+  private mutating func notify(_ object: ObservedObject, _ subscribers: [Int]) {
+    for index in subscribers { entries[index].observe(object) }
   }
 
   /// Looks at further objects that were there before the first call.
-  private mutating func goOn(in view: some StoreView) throws(StoreFailure) {
+  private mutating func continueScan(in view: some StoreView) throws(StoreFailure) {
     var room = ControllerPass.recordsMax
     while !scan.isComplete, room > 0 {
       let objects = try scan.next(in: view) { type in
-        entries.contains { $0.controller.follows(type) }
+        entries.contains { $0.controller.watches(type) }
       }
       room -= 1
       guard let type = objects.first?.type else { continue }
-      let listeners = followers(of: type)
+      let indices = subscribers(of: type)
       for object in objects {
         room -= 1 + (object.record?.value.count ?? 0) / Self.bytesPerRecord
-        tell(object, listeners)
+        notify(object, indices)
       }
     }
   }
@@ -146,15 +148,15 @@ public struct ObjectControllers: Sendable {
     if entries[index].queue.isIdle { return }
     let kind = type(of: entries[index].controller)
     var pass = ControllerPass(
-      stamp, view.kinds, kind.isPartOfServer ? ControllerPass.server : "kube-controller-manager",
+      stamp, view.kinds, kind.isPartOfAPIServer ? ControllerPass.server : "kube-controller-manager",
       scan)
     var finished: [(key: Bytes, isWritten: Bool, pause: Int64?)] = []
     while pass.room > 0, let key = entries[index].queue.next(at: stamp.seconds) {
       let count = pass.writes.count
       pass.spend(1)
       try entries[index].controller.reconcile(key, in: view, &pass)
-      for other in pass.takeOthers() { entries[index].queue.add(other) }
-      finished.append((key, pass.writes.count > count, pass.takePause()))
+      for other in pass.takeEnqueued() { entries[index].queue.add(other) }
+      finished.append((key, pass.writes.count > count, pass.takeRequeueDelay()))
     }
     // Not before the end: what is looked at again waits for the writes.
     for item in finished {

@@ -5,19 +5,19 @@ public struct OtherControlPlane: Hashable, Sendable {
   /// Whether a kube-controller-manager leads.
   public var hasControllerManager = false
   /// Whether a kube-apiserver serves the same store.
-  public var hasServer = false
+  public var hasAPIServer = false
 
   /// There is none.
   public init() {}
 
   /// Whether something is left to do for a controller.
-  func leavesWork(for controller: any ObjectController.Type) -> Bool {
-    if controller.isPartOfServer { return !hasServer }
+  func allows(_ controller: any ObjectController.Type) -> Bool {
+    if controller.isPartOfAPIServer { return !hasAPIServer }
     // Pods know that server by other certificates.
-    if hasServer, controller == RootCertificatePublisher.self { return false }
+    if hasAPIServer, controller == RootCertificatePublisher.self { return false }
     // What a kube-controller-manager signs with is not what this API believes; what is signed here that server does not.
     if controller == CertificateSigner.self || controller == StoredTokenController.self {
-      return !hasServer
+      return !hasAPIServer
     }
     return !hasControllerManager
   }

@@ -16,7 +16,7 @@ struct QuotaController: ObjectController {
     var quotas: [Bytes] = []
     let counter = QuotaCounter()
     /// Whether they will be looked at soon in any case.
-    var isAwaited = false
+    var isPending = false
   }
 
   private static let type = ResourceType.resourceQuotas
@@ -30,13 +30,13 @@ struct QuotaController: ObjectController {
 
   private var namespaces: [String: Namespace] = [:]
 
-  func follows(_ type: ResourceType) -> Bool { type.isCountable }
+  func watches(_ type: ResourceType) -> Bool { type.isCountable }
 
-  func isConcerned(by object: ObservedObject) -> Bool {
+  func isAffected(by object: ObservedObject) -> Bool {
     if object.type.storagePath == Self.type.storagePath { return true }
     if namespaces.isEmpty { return false }
     guard let namespace = object.namespace.flatMap({ namespaces[$0] }) else { return false }
-    return !namespace.isAwaited || Self.isEnd(object)
+    return !namespace.isPending || Self.releasesQuota(object)
   }
 
   mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
@@ -45,17 +45,17 @@ struct QuotaController: ObjectController {
     guard !namespaces.isEmpty, let now = object.changeSeconds, let name = object.namespace,
       let namespace = namespaces[name]
     else { return }
-    let isEnd = Self.isEnd(object)
-    if !isEnd, namespace.isAwaited { return }
-    let delay = Self.delay(isEnd: isEnd, size: namespace.counter.size)
+    let releasesQuota = Self.releasesQuota(object)
+    if !releasesQuota, namespace.isPending { return }
+    let delay = Self.delay(releasesQuota: releasesQuota, size: namespace.counter.size)
     for quota in namespace.quotas { queue.add(quota, at: now + delay) }
-    namespaces[name]?.isAwaited = true
+    namespaces[name]?.isPending = true
   }
 
   /// After how many seconds a change is counted.
   /// - Parameter size: objects that are counted with it.
-  static func delay(isEnd: Bool, size: Int) -> Int64 {
-    max(isEnd ? 0 : delaySeconds, Int64(size / objectsPerSecond))
+  static func delay(releasesQuota: Bool, size: Int) -> Int64 {
+    max(releasesQuota ? 0 : delaySeconds, Int64(size / objectsPerSecond))
   }
 
   private mutating func observe(quota object: ObservedObject, _ queue: inout WorkQueue) {
@@ -74,7 +74,7 @@ struct QuotaController: ObjectController {
   private static let phase = MessageLookup(["status", "phase"], of: .known("pods"))
 
   /// Whether an object uses nothing any more, as far as that is seen at a glance.
-  private static func isEnd(_ object: ObservedObject) -> Bool {
+  private static func releasesQuota(_ object: ObservedObject) -> Bool {
     guard let record = object.record else { return true }
     guard object.type.isA(.pods), let phase,
       let pod = storedPod.flatMap({ StoredMessage(record.value, $0) })
@@ -90,11 +90,11 @@ struct QuotaController: ObjectController {
     else { return }
     // Nothing is created in the namespace while somebody counts. So that must not take long, however much is in there.
     guard try counter.prepare(for: quota, in: name, of: view, &pass) else {
-      return pass.lookAgain(after: 0)
+      return pass.requeue(after: 0)
     }
     // It is counted later: what changes from here on is heard of.
-    namespaces[name]?.isAwaited = false
+    namespaces[name]?.isPending = false
     pass.count(record, by: counter)
-    pass.lookAgain(after: Self.pauseSeconds)
+    pass.requeue(after: Self.pauseSeconds)
   }
 }

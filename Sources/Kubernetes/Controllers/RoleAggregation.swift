@@ -18,7 +18,7 @@ struct RoleAggregation: ObjectController {
   /// Those that take up others.
   private var aggregated: Set<Bytes> = []
 
-  func follows(_ type: ResourceType) -> Bool { type.storagePath == Self.type.storagePath }
+  func watches(_ type: ResourceType) -> Bool { type.storagePath == Self.type.storagePath }
 
   mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
     let role = object.record.flatMap { StoredValue($0.value).object }
@@ -41,7 +41,7 @@ struct RoleAggregation: ObjectController {
       role["aggregationRule"] != nil
     else { return }
     // Else rules would go away, and come back a moment later.
-    guard pass.scan.hasSeen(Self.type) else { return pass.lookAgain(after: 0) }
+    guard pass.scan.hasSeen(Self.type) else { return pass.requeue(after: 0) }
     var rules: [PolicyRule] = []
     for selector in role.list("aggregationRule", "clusterRoleSelectors") {
       let others = labels.filter { $0.key != key && ObjectRules.selects(selector, $0.value) }.keys

@@ -6,7 +6,7 @@ internal import Serialization
 /// Lets claims to volumes go that are to be deleted, once no pod on a node has them.
 ///
 /// Source: https://kubernetes.io/docs/concepts/storage/persistent-volumes, "Storage Object in Use Protection".
-struct ClaimProtection: ObjectController {
+struct PVCProtection: ObjectController {
   static let names = ["pvc-protection", "persistentvolumeclaim-protection-controller"]
 
   private static let finalizer = "kubernetes.io/pvc-protection"
@@ -18,11 +18,11 @@ struct ClaimProtection: ObjectController {
   /// How many pods each claim has.
   private var users: [Bytes: Int] = [:]
 
-  func follows(_ type: ResourceType) -> Bool {
+  func watches(_ type: ResourceType) -> Bool {
     [Self.pods, Self.claims].contains { $0.storagePath == type.storagePath }
   }
 
-  func isConcerned(by object: ObservedObject) -> Bool {
+  func isAffected(by object: ObservedObject) -> Bool {
     object.type.storagePath == Self.claims.storagePath || used[object.key] != nil
       || object.record.map(Self.mayHaveClaims) ?? false
   }
@@ -90,19 +90,19 @@ struct ClaimProtection: ObjectController {
     _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
   ) throws(StoreFailure) {
     guard users[key] == nil, let record = try view.record(key) else { return }
-    guard pass.scan.hasSeen(Self.pods) else { return pass.lookAgain(after: 1) }
+    guard pass.scan.hasSeen(Self.pods) else { return pass.requeue(after: 1) }
     pass.release(record, Self.claims, from: Self.finalizer)
   }
 }
 
 /// Lets volumes go that are to be deleted, once no claim has them.
-struct VolumeProtection: ObjectController {
+struct PVProtection: ObjectController {
   static let names = ["pv-protection", "persistentvolume-protection-controller"]
 
   private static let finalizer = "kubernetes.io/pv-protection"
   private static let type = ResourceType.known("persistentvolumes")
 
-  func follows(_ type: ResourceType) -> Bool { type.storagePath == Self.type.storagePath }
+  func watches(_ type: ResourceType) -> Bool { type.storagePath == Self.type.storagePath }
 
   mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
     let metadata = object.record.flatMap { ObjectMetadata($0.value) }

@@ -21,12 +21,12 @@ struct StoreScan: Sendable {
   }
 
   /// The next objects, all of one type.
-  /// - Parameter isFollowed: whether objects of a type are wanted.
+  /// - Parameter isWatched: whether objects of a type are wanted.
   mutating func next(
-    in view: some StoreView, where isFollowed: (ResourceType) -> Bool
+    in view: some StoreView, where isWatched: (ResourceType) -> Bool
   ) throws(StoreFailure) -> [ObservedObject] {
     let kinds = view.kinds
-    if types == nil { types = Self.ordered(kinds.types.filter(isFollowed)) }
+    if types == nil { types = Self.ordered(kinds.types.filter(isWatched)) }
     guard let type = types?.last else { return [] }
     let prefix = type.prefix()
     let page = try view.records(
@@ -50,7 +50,7 @@ struct StoreScan: Sendable {
       return type.isEvent ? 0 : 1
     }
     var seen: Set<String> = []
-    let places = types.filter { seen.insert($0.storagePath).inserted }
-    return (0...3).flatMap { wanted in places.filter { rank($0) == wanted } }
+    let distinct = types.filter { seen.insert($0.storagePath).inserted }
+    return (0...3).flatMap { wanted in distinct.filter { rank($0) == wanted } }
   }
 }

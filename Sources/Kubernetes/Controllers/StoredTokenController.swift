@@ -30,11 +30,11 @@ struct StoredTokenController: ObjectController {
     certificates = cluster.rootCertificates
   }
 
-  func follows(_ type: ResourceType) -> Bool {
+  func watches(_ type: ResourceType) -> Bool {
     signer != nil && (type.isA(.secrets) || type.isA(.serviceAccounts))
   }
 
-  func isConcerned(by object: ObservedObject) -> Bool {
+  func isAffected(by object: ObservedObject) -> Bool {
     if object.type.isA(.serviceAccounts) { return secrets[object.key] != nil }
     return accounts[object.key] != nil || object.record.map(StoredToken.mayBe) ?? false
   }
@@ -81,7 +81,7 @@ struct StoredTokenController: ObjectController {
       let claims = ServiceAccountClaims(
         storedIn: wanted.name, namespace: wanted.namespace,
         account: .init(name: wanted.account, uid: uid))
-      guard let token = signer(claims.json) else { return pass.lookAgain(after: Self.pauseSeconds) }
+      guard let token = signer(claims.json) else { return pass.requeue(after: Self.pauseSeconds) }
       data["token"] = Self.encoded(token)
     }
     if data.members.isEmpty, wanted.accountUID == uid { return }

@@ -6,7 +6,7 @@ internal import Serialization
 /// Makes the objects that every cluster has, and makes them again when somebody deletes them.
 struct SystemObjects: ObjectController {
   static let names = ["system-objects"]
-  static let isPartOfServer = true
+  static let isPartOfAPIServer = true
 
   struct Item: Sendable {
     var type: ResourceType
@@ -14,7 +14,7 @@ struct SystemObjects: ObjectController {
     /// The object as it is made.
     var object: Value
     /// The parts of it that are put right if somebody changes them; nil: all is left to those who do.
-    var kept: Value?
+    var enforced: Value?
 
     var key: Bytes { type.key(namespace: namespace, name: object.text("metadata", "name")) }
   }
@@ -24,11 +24,11 @@ struct SystemObjects: ObjectController {
   private let keys: Set<Bytes>
 
   init(_ cluster: ClusterDescription) {
-    items = Self.always + Self.service(cluster) + Self.clientAuthority(cluster)
+    items = Self.always + Self.service(cluster) + Self.clientCA(cluster)
     keys = Set(items.map(\.key))
   }
 
-  func follows(_ type: ResourceType) -> Bool {
+  func watches(_ type: ResourceType) -> Bool {
     items.contains { $0.type.storagePath == type.storagePath }
   }
 
@@ -36,7 +36,7 @@ struct SystemObjects: ObjectController {
     for item in items { queue.add(item.key) }
   }
 
-  func isConcerned(by object: ObservedObject) -> Bool { keys.contains(object.key) }
+  func isAffected(by object: ObservedObject) -> Bool { keys.contains(object.key) }
 
   mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
     if keys.contains(object.key) { queue.add(object.key) }
@@ -49,11 +49,11 @@ struct SystemObjects: ObjectController {
     guard let record = try view.record(key) else {
       return pass.create(item.type, in: item.namespace, item.object)
     }
-    guard let kept = item.kept,
+    guard let enforced = item.enforced,
       let object = try? record.object(item.type, in: item.type.apiVersion(item.type.versions[0])),
-      !Self.holds(object, kept)
+      !Self.holds(object, enforced)
     else { return }
-    pass.patch(record, item.type, kept)
+    pass.patch(record, item.type, enforced)
   }
 
   /// Whether an object says all that it should; it may say more. The depth is that of what it should say.
@@ -99,14 +99,15 @@ struct SystemObjects: ObjectController {
 
   /// The service at which pods reach the API, and what it leads to, in the old form and in the new one.
   private static func service(_ cluster: ClusterDescription) -> [Item] {
-    func item(_ name: String, labels: Value.Object, _ kept: Value, _ made: Value.Object) -> Item {
-      var object = kept.object ?? Value.Object()
+    func item(_ name: String, labels: Value.Object, _ enforced: Value, _ made: Value.Object) -> Item
+    {
+      var object = enforced.object ?? Value.Object()
       for member in made.members { object[member.name] = member.value }
       let complete = Value.object(object).withMetadata {
         $0["name"] = "kubernetes"
         $0["labels"] = .object(labels)
       }
-      return Item(type: .known(name), namespace: "default", object: complete, kept: kept)
+      return Item(type: .known(name), namespace: "default", object: complete, enforced: enforced)
     }
     let port: Value.Object = [
       "name": "https", "port": .integer(cluster.serverPort), "protocol": "TCP",
@@ -148,10 +149,10 @@ struct SystemObjects: ObjectController {
 
   /// By what programs with a port of their own, such as a kube-scheduler, know the certificates of those who ask them for
   /// something. Whoever puts a server before them may add how that one tells its users.
-  private static func clientAuthority(_ cluster: ClusterDescription) -> [Item] {
+  private static func clientCA(_ cluster: ClusterDescription) -> [Item] {
     if cluster.rootCertificates.isEmpty { return [] }
-    let kept: Value.Object = ["client-ca-file": .string(cluster.rootCertificates)]
-    var data = kept
+    let enforced: Value.Object = ["client-ca-file": .string(cluster.rootCertificates)]
+    var data = enforced
     if !cluster.proxyCertificates.isEmpty {
       data["requestheader-client-ca-file"] = .string(cluster.proxyCertificates)
     }
@@ -161,7 +162,7 @@ struct SystemObjects: ObjectController {
     return [
       Item(
         type: .known("configmaps"), namespace: "kube-system", object: complete,
-        kept: .object(["data": .object(kept)]))
+        enforced: .object(["data": .object(enforced)]))
     ]
   }
 

@@ -11,28 +11,28 @@ struct AllocationBitmap: Sendable {
   /// Those that a number names, its highest byte in front.
   init(_ number: Bytes) { bytes = number.reversed() }
 
-  mutating func insert(_ place: Int) {
-    let missing = place / 8 + 1 - bytes.count
+  mutating func insert(_ offset: Int) {
+    let missing = offset / 8 + 1 - bytes.count
     if missing > 0 { bytes += Bytes(repeating: 0, count: missing) }
-    bytes[place / 8] |= 1 << UInt8(place % 8)
+    bytes[offset / 8] |= 1 << UInt8(offset % 8)
   }
 
-  mutating func remove(_ place: Int) {
-    if place / 8 < bytes.count { bytes[place / 8] &= ~(1 << UInt8(place % 8)) }
+  mutating func remove(_ offset: Int) {
+    if offset / 8 < bytes.count { bytes[offset / 8] &= ~(1 << UInt8(offset % 8)) }
   }
 
   /// Whether all places are taken that a number names, its highest byte in front.
   func contains(_ number: Bytes) -> Bool {
-    number.reversed().enumerated().allSatisfy { place, byte in
-      byte & ~(place < bytes.count ? bytes[place] : 0) == 0
+    number.reversed().enumerated().allSatisfy { offset, byte in
+      byte & ~(offset < bytes.count ? bytes[offset] : 0) == 0
     }
   }
 
   /// The number with some places and without others, its highest byte in front.
-  func number(with places: [Int] = [], without others: [Int] = []) -> Bytes {
+  func number(with offsets: [Int] = [], without others: [Int] = []) -> Bytes {
     var all = self
-    for place in others { all.remove(place) }
-    for place in places { all.insert(place) }
+    for offset in others { all.remove(offset) }
+    for offset in offsets { all.insert(offset) }
     return all.bytes.reversed()
   }
 }

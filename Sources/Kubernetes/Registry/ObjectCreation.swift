@@ -90,7 +90,7 @@ struct ObjectCreation: Sendable {
       object = try target.owned(object, proposed, replacing: nil)
     }
     object = try admission.mutate(object)
-    object = try changed(object, isNamed: !proposed.object.text("metadata", "name").isEmpty)
+    object = try mutated(object, isNamed: !proposed.object.text("metadata", "name").isEmpty)
 
     guard !type.isCustom, case .object(var members) = object else { return (object, fields) }
     strategy.prepareForCreate(&members, now: target.time)
@@ -105,7 +105,7 @@ struct ObjectCreation: Sendable {
 
   /// The object as policies and webhooks make it, who do not see what only the server says.
   /// - Parameter isNamed: whether the request names it.
-  private func changed(_ object: Value, isNamed: Bool) throws(APIError) -> Value {
+  private func mutated(_ object: Value, isNamed: Bool) throws(APIError) -> Value {
     if !admission.needsSlowAdmission(.create) { return object }
     let metadata = object["metadata"]
     let hidden = Self.ownFields + (isNamed ? [] : ["name"])

@@ -1,8 +1,6 @@
 internal import APIMachinery
-internal import Admission
 internal import Documents
 internal import Kinds
-internal import Primitives
 internal import Requests
 internal import Serialization
 
@@ -24,7 +22,7 @@ struct ObjectRemoval: Sendable {
       gracePeriodSeconds: target.options.gracePeriodSeconds, finalizers: finalizers(of: object))
     return switch strategy.deletion(of: object, context) {
     case .immediate(let last): removed(last, .delete)
-    case .pending(let terminating): try kept(terminating, current)
+    case .pending(let terminating): try terminatingPlan(terminating, current)
     case .unchanged: removed(object, .none)
     }
   }
@@ -56,22 +54,24 @@ struct ObjectRemoval: Sendable {
   // MARK: Answers
 
   /// The object stays, marked.
-  private func kept(_ object: Value, _ current: StoredRecord) throws(APIError) -> WritePlan {
+  private func terminatingPlan(_ object: Value, _ current: StoredRecord) throws(APIError)
+    -> WritePlan
+  {
     let bytes = try target.stored(object, replacing: current)
     let isChanged = !target.options.isDryRun && bytes != current.value
-    return WritePlan(isChanged ? .write(bytes) : .none, answer: target.answered(object))
+    return WritePlan(isChanged ? .write(bytes) : .none, response: target.answered(object))
   }
 
   /// The object is gone, or nobody has to be told again that it goes.
   private func removed(_ object: Value, _ change: WritePlan.Change) -> WritePlan {
-    let carriedOut = target.options.isDryRun ? .none : change
+    let effective = target.options.isDryRun ? .none : change
     var plan: WritePlan
     if target.type.strategy.returnsDeletedObject {
-      plan = WritePlan(carriedOut, answer: target.answered(object))
+      plan = WritePlan(effective, response: target.answered(object))
     } else {
       var details = APIError.Details(target.type, name: target.name)
       details.uid = object.text("metadata", "uid")
-      plan = WritePlan(carriedOut, done: details)
+      plan = WritePlan(effective, done: details)
     }
     plan.removesObject = change == .delete
     return plan

@@ -15,7 +15,7 @@ struct ObjectUpdate: Sendable {
   var admission: AdmissionChain
   var allocator: ServiceAllocator?
   /// Whether an object stays as it is stored if it would say the same as before, in whatever form it lies there.
-  var keepsForm = false
+  var skipsNoOpWrite = false
 
   private var strategy: any ResourceStrategy { target.type.strategy }
 
@@ -34,19 +34,19 @@ struct ObjectUpdate: Sendable {
     var proposed = proposed
     if subresource == "scale" {
       proposed.object = try admission.mutateDynamically(
-        proposed.object, by: .update, replacing: part(of: old), part: subresource)
+        proposed.object, by: .update, replacing: part(of: old), subresource: subresource)
     }
     var new = try merged(proposed.object, into: old)
     new = completed(new, old)
     new = try target.owned(new, proposed, replacing: old, subresource)
 
-    if subresource != "scale" { new = try changed(new, old) }
+    if subresource != "scale" { new = try mutated(new, old) }
     if !target.type.isCustom, case .object(var members) = new {
       strategy.prepareForUpdate(&members, from: old, now: target.time)
       new = .object(members)
     }
     let unavailable = try allocator?.complete(&new, replacing: old, target) ?? []
-    new = counted(new, old)
+    new = withGeneration(new, old)
     var errors = errors(from: old, to: new)
     if errors.isEmpty { errors = unavailable }
     if errors.isEmpty {
@@ -66,22 +66,22 @@ struct ObjectUpdate: Sendable {
     {
       warnings += try admission.validate(new)
     }
-    let needsSlowAdmission = admission.needsSlowAdmission(.update, part: subresource)
+    let needsSlowAdmission = admission.needsSlowAdmission(.update, subresource: subresource)
     // Most answers are made of what is written.
-    let answer = needsSlowAdmission || subresource == "scale" ? part(of: new) : new
+    let response = needsSlowAdmission || subresource == "scale" ? part(of: new) : new
     if needsSlowAdmission {
       warnings += try admission.validateDynamically(
-        .update, answer, replacing: part(of: old), part: subresource)
+        .update, response, replacing: part(of: old), subresource: subresource)
     }
-    let quotas = try admission.chargeQuotas(new, replacing: old, part: subresource)
+    let quotas = try admission.chargeQuotas(new, replacing: old, subresource: subresource)
     func plan(_ change: WritePlan.Change) -> WritePlan {
       subresource == "scale"
-        ? WritePlan(change, answer: answer, warnings: warnings)
-        : WritePlan(change, unfinished: answer, target, warnings: warnings)
+        ? WritePlan(change, response: response, warnings: warnings)
+        : WritePlan(change, unfinished: response, target, warnings: warnings)
     }
     let isDryRun = target.options.isDryRun
     // Whether a webhook can convert an object, and what is left of it then, only the webhook can tell.
-    if isDryRun && target.type.conversion == nil || keepsForm && new.isIdentical(to: old) {
+    if isDryRun && target.type.conversion == nil || skipsNoOpWrite && new.isIdentical(to: old) {
       return plan(.none)
     }
     if isFinished(new, old) {
@@ -98,11 +98,11 @@ struct ObjectUpdate: Sendable {
   }
 
   /// The object as policies and webhooks make it, of whose changes those count that the request could make as well.
-  private func changed(_ new: Value, _ old: Value) throws(APIError) -> Value {
-    if !admission.needsSlowAdmission(.update, part: subresource) { return new }
+  private func mutated(_ new: Value, _ old: Value) throws(APIError) -> Value {
+    if !admission.needsSlowAdmission(.update, subresource: subresource) { return new }
     let managers = new[path: "metadata", "managedFields"]
     return try admission.mutateDynamically(
-      new, by: .update, replacing: part(of: old), part: subresource
+      new, by: .update, replacing: part(of: old), subresource: subresource
     ) { (object: Value) throws(APIError) in
       completed(try merged(object, into: old), old)
         .withMetadata { $0["managedFields"] = managers }
@@ -132,7 +132,7 @@ struct ObjectUpdate: Sendable {
   private func releases(_ object: Value) -> [RelatedRecord] {
     guard strategy.allocatesAddresses else { return [] }
     return allocator?.related(to: .emptyObject, replacing: object, at: target.stamp)
-      ?? ServiceAllocator.related(toRemovalOf: object, admission.others, at: target.stamp)
+      ?? ServiceAllocator.related(toRemovalOf: object, admission.records, at: target.stamp)
   }
 
   // MARK: What the request knows of the object
@@ -188,15 +188,15 @@ struct ObjectUpdate: Sendable {
   }
 
   /// Books a change that controllers have to react to.
-  private func counted(_ new: Value, _ old: Value) -> Value {
+  private func withGeneration(_ new: Value, _ old: Value) -> Value {
     guard strategy.generation != .unset, strategy.generation != .constant, subresource != "status",
-      !isSameTask(new, old)
+      !hasSameDesiredState(new, old)
     else { return new }
     let generation = old.number("metadata", "generation")
     return new.withMetadata { $0["generation"] = .integer(generation &+ 1) }
   }
 
-  private func isSameTask(_ new: Value, _ old: Value) -> Bool {
+  private func hasSameDesiredState(_ new: Value, _ old: Value) -> Bool {
 
     if strategy.generation == .countsChangesAndAnnotations,
       new[path: "metadata", "annotations"] != old[path: "metadata", "annotations"]

@@ -1,5 +1,4 @@
 internal import APIMachinery
-internal import Admission
 internal import Documents
 internal import Requests
 internal import Serialization
@@ -29,10 +28,10 @@ struct PodBinding: Sendable {
     for (name, field) in [("UID", "uid"), ("ResourceVersion", "resourceVersion")] {
       try target.check(name, binding.text("metadata", field), pod.text("metadata", field))
     }
-    if let obstacle = obstacle(pod) {
-      var error = APIError.conflict(target.type, target.name, obstacle)
+    if let conflictReason = conflictReason(pod) {
+      var error = APIError.conflict(target.type, target.name, conflictReason)
       error.message =
-        "Operation cannot be fulfilled on pods/binding \"\(target.name)\": \(obstacle)"
+        "Operation cannot be fulfilled on pods/binding \"\(target.name)\": \(conflictReason)"
       error.details?.kind = "pods/binding"
       throw error
     }
@@ -41,7 +40,7 @@ struct PodBinding: Sendable {
   }
 
   /// Why a pod cannot get a node.
-  private func obstacle(_ pod: Value) -> String? {
+  private func conflictReason(_ pod: Value) -> String? {
     if pod[path: "metadata", "deletionTimestamp"] != nil {
       return "pod \(target.name) is being deleted, cannot be assigned to a host"
     }

@@ -1,5 +1,4 @@
 internal import APIMachinery
-internal import Admission
 internal import Documents
 internal import Kinds
 internal import Primitives
@@ -28,7 +27,7 @@ struct PodEviction: Sendable {
   }()
 
   /// What the keys of all budgets begin with that may be about a pod.
-  static func needs(of target: WriteTarget) -> [Bytes] {
+  static func requiredKeys(of target: WriteTarget) -> [Bytes] {
     [budgetType.prefix(namespace: target.namespace)]
   }
 
@@ -72,46 +71,46 @@ struct PodEviction: Sendable {
         "This pod has more than one PodDisruptionBudget, which the eviction subresource does not support."
       )
     }
-    var place = WriteTarget(
+    var budgetTarget = WriteTarget(
       type: Self.budgetType, version: Self.budgetType.versions[0], namespace: target.namespace,
       name: "", kinds: target.kinds, options: target.options, stamp: target.stamp)
-    let budget = try place.read(record)
-    place.name = budget.text("metadata", "name")
+    let budget = try budgetTarget.read(record)
+    budgetTarget.name = budget.text("metadata", "name")
     let conditions = pod.list("status", "conditions")
     let isReady = conditions.contains { $0["type"] == "Ready" && $0["status"] == "True" }
-    if !isReady, mayGoUnready(budget) { return nil }
-    let used = try used(budget, place)
+    if !isReady, allowsUnhealthyEviction(budget) { return nil }
+    let decremented = try decremented(budget, budgetTarget)
     return RelatedRecord(
       key: record.key, state: .changed(at: record.modRevision),
-      value: try place.stored(used, replacing: record))
+      value: try budgetTarget.stored(decremented, replacing: record))
   }
 
   /// Whether a pod that does not work may go without counting.
-  private func mayGoUnready(_ budget: Value) -> Bool {
+  private func allowsUnhealthyEviction(_ budget: Value) -> Bool {
     if budget.text("spec", "unhealthyPodEvictionPolicy") == "AlwaysAllow" { return true }
     let wanted = budget.number("status", "desiredHealthy")
     return wanted > 0 && budget.number("status", "currentHealthy") >= wanted
   }
 
-  private func used(_ budget: Value, _ place: WriteTarget) throws(APIError) -> Value {
+  private func decremented(_ budget: Value, _ budgetTarget: WriteTarget) throws(APIError) -> Value {
     let allowed = budget.number("status", "disruptionsAllowed")
     let evicted = budget[path: "status", "disruptedPods"]?.object ?? Value.Object()
     if budget.number("status", "observedGeneration") < budget.number("metadata", "generation") {
-      throw refusal(
-        "The disruption budget \(place.name) is still being processed by the server.",
+      throw tooManyRequests(
+        "The disruption budget \(budgetTarget.name) is still being processed by the server.",
         retryAfterSeconds: 10)
     }
     if allowed < 0 {
-      throw .forbidden(place.type, place.name, "pdb disruptions allowed is negative")
+      throw .forbidden(budgetTarget.type, budgetTarget.name, "pdb disruptions allowed is negative")
     }
     if evicted.members.count > Self.unconfirmedMax {
       throw .forbidden(
-        place.type, place.name,
+        budgetTarget.type, budgetTarget.name,
         "DisruptedPods map too big - too many evictions not confirmed by PDB controller")
     }
     if allowed == 0 {
-      throw refusal(
-        "The disruption budget \(place.name) needs \(budget.number("status", "desiredHealthy")) "
+      throw tooManyRequests(
+        "The disruption budget \(budgetTarget.name) needs \(budget.number("status", "desiredHealthy")) "
           + "healthy pods and has \(budget.number("status", "currentHealthy")) currently")
     }
     var pods = evicted
@@ -134,7 +133,7 @@ struct PodEviction: Sendable {
     return status.with("conditions", .array(others + [condition]))
   }
 
-  private func refusal(_ cause: String, retryAfterSeconds seconds: Int64 = 0) -> APIError {
+  private func tooManyRequests(_ cause: String, retryAfterSeconds seconds: Int64 = 0) -> APIError {
     var details = APIError.Details()
     details.causes = [FieldError(.disruptionBudget, "", cause)]
     details.retryAfterSeconds = seconds

@@ -3,7 +3,6 @@ internal import Documents
 internal import Encoding
 internal import FieldManager
 internal import Kinds
-internal import Primitives
 internal import Requests
 internal import Serialization
 
@@ -19,11 +18,11 @@ struct ProposedObject: Sendable {
   /// What the request's body says.
   init(_ body: Value) {
     object = body
-    dropRepeatedOwners()
+    deduplicateOwners()
   }
 
   /// Has each owner named once, by the first of its references.
-  private mutating func dropRepeatedOwners(after event: String = "") {
+  private mutating func deduplicateOwners(after event: String = "") {
     let owners = object.list("metadata", "ownerReferences")
     if owners.count < 2 { return }
     var seen: Set<Value?> = []
@@ -52,7 +51,7 @@ struct ProposedObject: Sendable {
       object = patched
       return
     }
-    func refusal(_ message: String) -> APIError {
+    func invalidPatch(_ message: String) -> APIError {
       let text = Self.text(of: patched, after: patch, schema)
       return .invalid(
         group: "", kind: "", name: "",
@@ -61,7 +60,7 @@ struct ProposedObject: Sendable {
     let named = GroupVersionKind(
       apiVersion: patched.text("apiVersion"), kind: patched.text("kind"))
     if let errorMessage = ObjectBody.errorMessage(about: named, as: kind, target.kinds) {
-      throw refusal(errorMessage)
+      throw invalidPatch(errorMessage)
     }
     var errorMessages = patch.errorMessages
     if let plain = patched.read(plainly: schema) {
@@ -78,7 +77,7 @@ struct ProposedObject: Sendable {
         object = try reader.read(OrderedValue(written), as: schema)
         if isOwnedAsBefore { object = object.withMetadata { $0["managedFields"] = owners } }
       } catch {
-        throw refusal(error.message)
+        throw invalidPatch(error.message)
       }
       errorMessages += reader.strictMessages
     }
@@ -87,11 +86,11 @@ struct ProposedObject: Sendable {
     }
     switch target.options.fieldValidation {
     case .strict where !errorMessages.isEmpty:
-      throw refusal("strict decoding error: " + errorMessages.joined(separator: ", "))
+      throw invalidPatch("strict decoding error: " + errorMessages.joined(separator: ", "))
     case .warn: warnings = errorMessages
     case .strict, .ignore: break
     }
-    dropRepeatedOwners(after: " after mutating admission happens")
+    deduplicateOwners(after: " after mutating admission happens")
   }
 
   /// What could not be read, as kube-apiserver has it: after a strategic patch that is the patch itself, and else the

@@ -1,4 +1,3 @@
-internal import Admission
 public import Primitives
 public import Serialization
 

@@ -1,5 +1,4 @@
 public import APIMachinery
-internal import Admission
 public import Encoding
 public import Primitives
 internal import Serialization
@@ -12,6 +11,6 @@ extension ResponseEncoder {
     if let stored, stored.place == place, let bytes = plan.writtenObject(type) {
       return try answer(StoredRecord(key: [], value: bytes, modRevision: revision))
     }
-    return try answer(plan.answer(at: revision))
+    return try answer(plan.response(at: revision))
   }
 }

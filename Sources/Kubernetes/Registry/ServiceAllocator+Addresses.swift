@@ -9,7 +9,7 @@ public import Serialization
 /// So a service here is written together with those of its addresses.
 extension ServiceAllocator {
   /// What an IPAddress object says.
-  struct AddressNote: Sendable {
+  struct IPAddressEntry: Sendable {
     /// When it was changed.
     var revision: Revision
     /// The service that it is for, as `NAMESPACE/NAME`; nil: the address is somebody else's.
@@ -22,54 +22,54 @@ extension ServiceAllocator {
   /// What the keys of the objects begin with.
   public static let addressPrefix = type.prefix()
   /// How long a kube-apiserver takes at most from the object to the service, in seconds. Later the service is gone.
-  private static let patience: Int64 = 60
+  private static let orphanSeconds: Int64 = 60
 
   /// Learns of such an object.
-  public mutating func note(address record: StoredRecord) {
+  public mutating func update(address record: StoredRecord) {
     guard let name = Self.type.identity(ofKey: record.key)?.name else { return }
     let object = StoredValue(record.value).object
     let parent = object?[path: "spec", "parentRef"]
     let isService = parent?.text("resource") == "services"
     let time = object.flatMap { Timestamp.seconds($0.text("metadata", "creationTimestamp")) } ?? 0
-    addressNotes[name] = AddressNote(
+    ipAddresses[name] = IPAddressEntry(
       revision: record.modRevision,
       service: isService ? parent.map { "\($0.text("namespace"))/\($0.text("name"))" } : nil,
-      end: time + Self.patience)
+      end: time + Self.orphanSeconds)
   }
 
   /// How many such objects are known.
-  public var addressNoteCount: Int { addressNotes.count }
+  public var ipAddressCount: Int { ipAddresses.count }
 
   /// Learns that such an object is gone.
-  public mutating func forget(addressAt key: Bytes) {
-    if let name = Self.type.identity(ofKey: key)?.name { addressNotes[name] = nil }
+  public mutating func remove(addressAt key: Bytes) {
+    if let name = Self.type.identity(ofKey: key)?.name { ipAddresses[name] = nil }
   }
 
   /// Forgets all of them but those with these keys.
-  public mutating func keepAddresses(at keys: Set<Bytes>) {
-    addressNotes = addressNotes.filter { keys.contains(Self.key(of: $0.key)) }
+  public mutating func retainAddresses(at keys: Set<Bytes>) {
+    ipAddresses = ipAddresses.filter { keys.contains(Self.key(of: $0.key)) }
   }
 
   private static func key(of address: String) -> Bytes { type.key(namespace: nil, name: address) }
 
   /// Whether a service cannot have an address.
   func isTaken(_ address: String, for target: WriteTarget) -> Bool {
-    if takenAddresses.contains(address) { return true }
-    guard let note = addressNotes[address] else { return false }
-    guard let service = note.service else { return true }
+    if allocatedAddresses.contains(address) { return true }
+    guard let entry = ipAddresses[address] else { return false }
+    guard let service = entry.service else { return true }
     return service != "\(target.namespace ?? "")/\(target.name)"
-      && target.stamp.seconds < note.end
+      && target.stamp.seconds < entry.end
   }
 
   /// The objects of addresses that a service takes.
-  func notes(
+  func creations(
     of addresses: Set<String>, for service: Value, at stamp: RequestStamp
   ) -> [RelatedRecord] {
-    addresses.sorted().enumerated().map { place, address in
+    addresses.sorted().enumerated().map { index, address in
       let object: Value = .object([
         "apiVersion": "networking.k8s.io/v1", "kind": "IPAddress",
         "metadata": .object([
-          "name": .string(address), "uid": .string(stamp.numbered(place + 1).uniqueIdentifier),
+          "name": .string(address), "uid": .string(stamp.numbered(index + 1).uniqueIdentifier),
           "creationTimestamp": .string(Timestamp.text(stamp.seconds)),
           "labels": .object([
             "ipaddress.kubernetes.io/ip-family": address.contains(":") ? "IPv6" : "IPv4",
@@ -88,7 +88,7 @@ extension ServiceAllocator {
       }
       return RelatedRecord(
         key: Self.key(of: address),
-        state: .changed(at: addressNotes[address]?.revision ?? .zero), value: encoded.bytes)
+        state: .changed(at: ipAddresses[address]?.revision ?? .zero), value: encoded.bytes)
     }
   }
 

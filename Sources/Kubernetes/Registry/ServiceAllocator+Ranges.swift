@@ -1,4 +1,4 @@
-public import APIMachinery
+internal import APIMachinery
 public import Documents
 public import Primitives
 public import Serialization
@@ -51,12 +51,12 @@ public struct ServiceAllocations: Hashable, Sendable {
 extension ServiceAllocator {
   /// The keys of all records that there may be, those of addresses first.
   public static let recordKeys = addressKeys + [portsKey, rangesKey]
-  public static let addressKeys = ["serviceips", "secondaryserviceips"].map {
+  static let addressKeys = ["serviceips", "secondaryserviceips"].map {
     Bytes("/registry/ranges/\($0)".utf8)
   }
-  public static let portsKey = Bytes("/registry/ranges/servicenodeports".utf8)
+  static let portsKey = Bytes("/registry/ranges/servicenodeports".utf8)
   /// What the ranges of addresses are, where a kube-apiserver from 1.34 on keeps no records of them.
-  public static let rangesKey = ResourceType.known("servicecidrs")
+  static let rangesKey = ResourceType.known("servicecidrs")
     .key(namespace: nil, name: "kubernetes")
 
   /// The network that the records of a store describe, in which nothing is taken yet; nil if no server gives out addresses
@@ -89,7 +89,7 @@ extension ServiceAllocator {
   /// then holds only if this one has.
   /// - Returns: what the service has; nil if the plan takes nothing that was free.
   @discardableResult
-  public mutating func note(_ plan: WritePlan) -> ServiceAllocations? {
+  public mutating func reserve(_ plan: WritePlan) -> ServiceAllocations? {
     var takesSomething = false
     for record in plan.related where rangeKeys.contains(record.key) {
       guard let value = record.value else { continue }
@@ -98,7 +98,7 @@ extension ServiceAllocator {
     }
     guard takesSomething else { return nil }
     let claims = plan.claims
-    take(claims)
+    markAllocated(claims)
     return claims
   }
 
@@ -130,12 +130,12 @@ extension ServiceAllocator {
     var related = Self.removals(of: returned)
     let taken = claims.addresses.subtracting(former.addresses)
     if !taken.isEmpty {
-      let (places, others) = (
+      let (offsets, others) = (
         claims.addresses.compactMap(IPAddress.init), returned.compactMap(IPAddress.init)
       )
       for range in ranges {
         let number = range.taken.number(
-          with: places.compactMap(range.place), without: others.compactMap(range.place))
+          with: offsets.compactMap(range.offset), without: others.compactMap(range.offset))
         add(range.key, range.text, number, stamp, to: &related)
       }
       let known = taken.filter { text in
@@ -143,11 +143,11 @@ extension ServiceAllocator {
           ranges.contains { Self.contains($0.range, address) }
         } ?? false
       }
-      related += notes(of: known, for: service, at: stamp)
+      related += creations(of: known, for: service, at: stamp)
     }
     if claims.ports != former.ports {
       let number = recordedPorts.number(
-        with: places(of: claims.ports), without: places(of: former.ports))
+        with: offsets(of: claims.ports), without: offsets(of: former.ports))
       add(Self.portsKey, Self.text(ports), number, stamp, to: &related)
     }
     return related
@@ -156,7 +156,7 @@ extension ServiceAllocator {
   /// The records that change when a service goes away. The record of addresses stays as it is until the next service takes
   /// one: else each deletion would be in the way of all others.
   /// - Parameter records: has that of `portsKey`, if there is one.
-  public static func related(
+  static func related(
     toRemovalOf service: Value, _ records: [Bytes: StoredRecord], at stamp: RequestStamp
   ) -> [RelatedRecord] {
     let claims = ServiceAllocations(service)
@@ -165,14 +165,14 @@ extension ServiceAllocator {
       let object = StoredValue(record.value).object, let ports = ports(in: object),
       let number = Base64.decoded(object.text("data"))
     else { return related }
-    var network = ServiceAllocator(ranges: [], ports: ports)
-    network.rangeStates[portsKey] = .changed(at: record.modRevision)
-    let rest = AllocationBitmap(number).number(without: network.places(of: claims.ports))
-    network.add(portsKey, text(ports), rest, stamp, to: &related)
+    var allocator = ServiceAllocator(ranges: [], ports: ports)
+    allocator.rangeStates[portsKey] = .changed(at: record.modRevision)
+    let rest = AllocationBitmap(number).number(without: allocator.offsets(of: claims.ports))
+    allocator.add(portsKey, text(ports), rest, stamp, to: &related)
     return related
   }
 
-  private func places(of ports: Set<Int64>) -> [Int] {
+  private func offsets(of ports: Set<Int64>) -> [Int] {
     ports.filter(self.ports.contains).map { Int($0 - self.ports.lowerBound) }
   }
 
@@ -203,7 +203,7 @@ extension ServiceAllocator.AddressRange {
   private static let recordedMax: UInt128 = 1 << 20
 
   /// The place of an address in the record; nil if it has none there.
-  func place(of address: IPAddress) -> Int? {
+  func offset(of address: IPAddress) -> Int? {
     let first = range.address.bits + 1
     guard ServiceAllocator.contains(range, address), address.bits >= first,
       address.bits - first < Self.recordedMax

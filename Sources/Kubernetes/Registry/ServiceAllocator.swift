@@ -1,8 +1,8 @@
-public import APIMachinery
-public import Documents
+internal import APIMachinery
+internal import Documents
 internal import Kinds
 public import Primitives
-public import Requests
+internal import Requests
 public import Serialization
 
 /// The addresses and ports that services of a cluster may have, and those that are taken.
@@ -25,11 +25,11 @@ public struct ServiceAllocator: Sendable {
   public let ports: ClosedRange<Int64>
   private(set) var recordedPorts = AllocationBitmap()
   /// The addresses of all services, each written in its one way.
-  public private(set) var takenAddresses: Set<String> = []
+  private(set) var allocatedAddresses: Set<String> = []
   /// The ports of nodes that all services have.
-  public private(set) var takenPorts: Set<Int64> = []
+  private(set) var allocatedPorts: Set<Int64> = []
   /// What IPAddress objects say of addresses.
-  var addressNotes: [String: AddressNote] = [:]
+  var ipAddresses: [String: IPAddressEntry] = [:]
   /// What the records that `rangeKeys` names must still be like when a service takes something.
   public var rangeStates: [Bytes: RecordState] = [:]
 
@@ -44,27 +44,27 @@ public struct ServiceAllocator: Sendable {
   }
 
   /// Counts what a service has as taken.
-  public mutating func take(_ claims: ServiceAllocations) {
-    for text in claims.addresses where takenAddresses.insert(text).inserted {
+  public mutating func markAllocated(_ claims: ServiceAllocations) {
+    for text in claims.addresses where allocatedAddresses.insert(text).inserted {
       guard let address = IPAddress(text) else { continue }
       for index in ranges.indices {
-        if let place = ranges[index].place(of: address) { ranges[index].taken.insert(place) }
+        if let offset = ranges[index].offset(of: address) { ranges[index].taken.insert(offset) }
       }
     }
-    for port in claims.ports where takenPorts.insert(port).inserted && ports.contains(port) {
+    for port in claims.ports where allocatedPorts.insert(port).inserted && ports.contains(port) {
       recordedPorts.insert(Int(port - ports.lowerBound))
     }
   }
 
   /// Counts as free again what no service has any more.
   public mutating func release(_ claims: ServiceAllocations) {
-    for text in claims.addresses where takenAddresses.remove(text) != nil {
+    for text in claims.addresses where allocatedAddresses.remove(text) != nil {
       guard let address = IPAddress(text) else { continue }
       for index in ranges.indices {
-        if let place = ranges[index].place(of: address) { ranges[index].taken.remove(place) }
+        if let offset = ranges[index].offset(of: address) { ranges[index].taken.remove(offset) }
       }
     }
-    for port in claims.ports where takenPorts.remove(port) != nil && ports.contains(port) {
+    for port in claims.ports where allocatedPorts.remove(port) != nil && ports.contains(port) {
       recordedPorts.remove(Int(port - ports.lowerBound))
     }
   }
@@ -79,7 +79,7 @@ public struct ServiceAllocator: Sendable {
   /// - Parameter old: the service that it replaces; nil if it is new.
   /// - Returns: what it names and cannot have.
   /// - Throws: if nothing is left to give, or the port for its health check is not to be had.
-  public func complete(
+  func complete(
     _ object: inout Value, replacing old: Value?, _ target: WriteTarget
   ) throws(APIError) -> [FieldError] {
     guard case .object(var spec)? = object["spec"],
@@ -122,7 +122,7 @@ public struct ServiceAllocator: Sendable {
     for address in addresses where !(old?.list("clusterIPs").contains(address) ?? false) {
       let text = address.text ?? ""
       guard let number = IPAddress(text) else { continue }
-      let isInside = known.contains { Self.isForServices(number, in: $0) }
+      let isInside = known.contains { Self.isAllocatable(number, in: $0) }
       if isInside, !isTaken(number.text, for: target) { continue }
       errors.append(
         .invalid(
@@ -169,7 +169,7 @@ public struct ServiceAllocator: Sendable {
         return "provided port is not in the valid range. The range of valid ports is "
           + Self.text(ports)
       }
-      let isTaken = takenPorts.contains(port) || taken[port] != nil
+      let isTaken = allocatedPorts.contains(port) || taken[port] != nil
       return isTaken ? "provided port is already allocated" : nil
     }
 
@@ -223,37 +223,37 @@ public struct ServiceAllocator: Sendable {
 
   /// Whether a service may have an address of a range: its first one is the range's own, and the last one of IPv4 speaks to
   /// all.
-  private static func isForServices(_ address: IPAddress, in range: IPRange) -> Bool {
+  private static func isAllocatable(_ address: IPAddress, in range: IPRange) -> Bool {
     guard contains(range, address) else { return false }
-    let places = (UInt128(1) << (range.address.bitCount - range.length)) &- 1
-    let place = address.bits & places
-    return place != 0 && (address.isVersion6 || place != places)
+    let mask = (UInt128(1) << (range.address.bitCount - range.length)) &- 1
+    let offset = address.bits & mask
+    return offset != 0 && (address.isVersion6 || offset != mask)
   }
 
   /// The first free address behind a random one, so that an address is not soon another service's. The range's own address
   /// and its last one belong to nobody.
   private func freeAddress(in range: IPRange, _ target: WriteTarget) -> String? {
     let rest = range.address.bitCount - range.length
-    let wanted = max(Self.addressesMin, 4 * takenAddresses.count)
+    let wanted = max(Self.addressesMin, 4 * allocatedAddresses.count)
     let count = rest > 30 ? wanted : min(wanted, 1 << rest)
     guard count > 2 else { return nil }
     func free(_ isFree: (String) -> Bool) -> String? {
-      Self.free(of: count - 2, reserving: 16, atMost: 256, target.stamp) { place in
+      Self.free(of: count - 2, reserving: 16, atMost: 256, target.stamp) { offset in
         var address = range.address
-        address.bits += 1 + UInt128(place)
+        address.bits += 1 + UInt128(offset)
         let text = address.text
         return isFree(text) ? text : nil
       }
     }
     // Where the service of an address is gone, a kube-apiserver may be about to delete the address's object.
-    return free { addressNotes[$0] == nil && !takenAddresses.contains($0) }
+    return free { ipAddresses[$0] == nil && !allocatedAddresses.contains($0) }
       ?? free { !isTaken($0, for: target) }
   }
 
   private func freePort(_ stamp: RequestStamp, without reserved: Set<Int64>) -> Int64? {
-    Self.free(of: ports.count, reserving: 32, atMost: 128, stamp) { place in
-      let port = ports.lowerBound + Int64(place)
-      return takenPorts.contains(port) || reserved.contains(port) ? nil : port
+    Self.free(of: ports.count, reserving: 32, atMost: 128, stamp) { offset in
+      let port = ports.lowerBound + Int64(offset)
+      return allocatedPorts.contains(port) || reserved.contains(port) ? nil : port
     }
   }
 
@@ -268,8 +268,8 @@ public struct ServiceAllocator: Sendable {
     let reserved = count <= 16 ? 0 : min(max(16, count / share), most)
     let others = count - reserved
     let start = Int(truncatingIfNeeded: (stamp.random >> 32) % UInt128(others))
-    for offset in 0..<others {
-      if let found = find(reserved + (start + offset) % others) { return found }
+    for step in 0..<others {
+      if let found = find(reserved + (start + step) % others) { return found }
     }
     return (0..<reserved).lazy.compactMap(find).first
   }

@@ -1,4 +1,4 @@
-public import APIMachinery
+internal import APIMachinery
 public import Admission
 public import Documents
 public import Primitives
@@ -34,17 +34,17 @@ public struct WritePlan: Sendable {
   /// Objects that have to be converted before there is a plan. What comes of it goes to `WriteRequest.note`, too.
   public private(set) var conversion: ConversionCall?
   /// How the object lies in the store then, or would if this were no dry run, where a webhook converts it on its way there.
-  public var stored: Bytes?
+  var stored: Bytes?
   /// What is answered, in the version that was asked for.
   private var object: Value
   /// What the object is of, if it lacks fields that an answer always has: as a rule the answer is made of what is written.
-  private var openForm: SchemaType?
+  private var completionSchema: SchemaType?
   /// The fields that the creator of the object owns, in JSON, if the object's own entry does not name them.
-  public var creatorFields: Bytes?
+  var creatorFields: Bytes?
   /// Whether the answer is an object that the change makes, and not a `Status`.
   private var isObject = true
 
-  public init(_ change: Change, answer object: Value, status: Int = 200, warnings: [String] = []) {
+  init(_ change: Change, response object: Value, status: Int = 200, warnings: [String] = []) {
     self.change = change
     self.object = object
     self.status = status
@@ -52,44 +52,44 @@ public struct WritePlan: Sendable {
   }
 
   /// - Parameter object: as it is to be, without what only an answer has.
-  public init(
+  init(
     _ change: Change, unfinished object: Value, _ target: WriteTarget, status: Int = 200,
     warnings: [String] = []
   ) {
-    self.init(change, answer: object, status: status, warnings: warnings)
-    openForm = target.responseSchema
+    self.init(change, response: object, status: status, warnings: warnings)
+    completionSchema = target.responseSchema
   }
 
   /// Has webhooks asked first.
-  public init(asking calls: [WebhookCall]) {
-    self.init(.none, answer: .null)
+  init(awaiting calls: [WebhookCall]) {
+    self.init(.none, response: .null)
     self.calls = calls
   }
 
   /// Has objects converted first.
-  public init(asking conversion: ConversionCall) {
-    self.init(.none, answer: .null)
+  init(awaiting conversion: ConversionCall) {
+    self.init(.none, response: .null)
     self.conversion = conversion
   }
 
   /// Answers that something was done.
-  public init(_ change: Change, done details: APIError.Details?, status: Int = 200) {
-    var answer: Value.Object = [
+  init(_ change: Change, done details: APIError.Details?, status: Int = 200) {
+    var body: Value.Object = [
       "kind": "Status", "apiVersion": "v1", "metadata": .emptyObject, "status": "Success",
     ]
-    if let details { answer["details"] = details.value }
-    if status != 200 { answer["code"] = .integer(Int64(status)) }
-    self.init(change, answer: .object(answer), status: status)
+    if let details { body["details"] = details.value }
+    if status != 200 { body["code"] = .integer(Int64(status)) }
+    self.init(change, response: .object(body), status: status)
     isObject = false
   }
 
   /// Has the object answered in another form, if it is one.
-  public mutating func show(_ change: (Value) throws(APIError) -> Value) throws(APIError) {
+  mutating func mapObject(_ change: (Value) throws(APIError) -> Value) throws(APIError) {
     if isObject { object = try change(object) }
   }
 
   /// The bytes that are written if they are the object that is answered, as a whole.
-  public func writtenObject(_ type: ResourceType) -> Bytes? {
+  func writtenObject(_ type: ResourceType) -> Bytes? {
     guard isObject, case .write(let bytes) = change, object["kind"]?.text == type.kind else {
       return nil
     }
@@ -104,20 +104,20 @@ public struct WritePlan: Sendable {
 
   /// The answer's body.
   /// - Parameter revision: that of the change; without meaning if nothing changes.
-  public func answer(at revision: Revision) -> Value {
-    var object = openForm.map { ResponseForm.completed(self.object, $0) } ?? self.object
+  public func response(at revision: Revision) -> Value {
+    var object = completionSchema.map { ResponseForm.completed(self.object, $0) } ?? self.object
     if let creatorFields, let fields = try? Value(json: creatorFields) {
       object = object.withMetadata { metadata in
         let entry = metadata["managedFields"]?.elements?.first?.with("fieldsV1", fields)
         metadata["managedFields"] = entry.map { .array([$0]) }
       }
     }
-    guard isObject, change != .none, case .object(var answer) = object,
-      case .object(var metadata)? = answer["metadata"]
+    guard isObject, change != .none, case .object(var body) = object,
+      case .object(var metadata)? = body["metadata"]
     else { return object }
     metadata["resourceVersion"] = .string(String(revision.rawValue))
-    answer["metadata"] = .object(metadata)
-    return .object(answer)
+    body["metadata"] = .object(metadata)
+    return .object(body)
   }
 }
 
@@ -126,13 +126,14 @@ extension AdmissionChain {
   /// - Parameter current: the record of the object as it is.
   func validateDynamically(
     _ plan: WritePlan, _ operation: AdmissionAttributes.Operation, _ object: Value?,
-    replacing current: StoredRecord? = nil, part subresource: String? = nil
+    replacing current: StoredRecord? = nil, subresource: String? = nil
   ) throws(APIError) -> WritePlan {
-    if !needsSlowAdmission(operation, part: subresource) { return plan }
+    if !needsSlowAdmission(operation, subresource: subresource) { return plan }
     var plan = plan
     let old = try current.map { record throws(APIError) in target.answered(try target.read(record))
     }
-    plan.warnings += try validateDynamically(operation, object, replacing: old, part: subresource)
+    plan.warnings += try validateDynamically(
+      operation, object, replacing: old, subresource: subresource)
     return plan
   }
 }

@@ -14,20 +14,20 @@ extension WriteRequest {
   public var isQuotaRecount: Bool { quotaCounter != nil }
 
   /// The namespace whose quotas may have a say; nil: none have.
-  /// - Parameter isThere: whether there is the object already, so that the request cannot create it.
-  public func quotaNamespace(isThere: Bool) -> String? {
+  /// - Parameter exists: whether there is the object already, so that the request cannot create it.
+  public func quotaNamespace(exists: Bool) -> String? {
     if quotaCounter != nil { return namespace }
-    let isNew = verb == .create ? subresource == nil : mayCreate && !isThere
-    let isConcerned =
+    let isNew = verb == .create ? subresource == nil : mayCreate && !exists
+    let isAffected =
       isNew
       ? type.isCountable
-      : verb != .delete && AdmissionChain.mayUseMore(type, part: subresource)
-        && (!AdmissionChain.countsDeadline(type, part: subresource) || mayLimitTime)
-    return isConcerned ? namespace : nil
+      : verb != .delete && AdmissionChain.canIncreaseUsage(type, subresource: subresource)
+        && (!AdmissionChain.countsDeadline(type, subresource: subresource) || maySetDeadline)
+    return isAffected ? namespace : nil
   }
 
   /// Whether a pod that is there may get a deadline: all that a change of it means to quotas, but for other resources.
-  private var mayLimitTime: Bool {
+  private var maySetDeadline: Bool {
     if needsSlowAdmission { return true }
     if let patch { return patch.kind == .json || CountedObject.hasDeadline(patch.body) }
     return body.map(CountedObject.hasDeadline) ?? true

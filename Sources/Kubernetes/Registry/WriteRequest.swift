@@ -10,7 +10,7 @@ public import Serialization
 
 /// One request that creates, changes or deletes an object.
 ///
-/// It reads and writes nothing itself: whoever holds the store reads the records of `key` and `needs`, asks for a plan,
+/// It reads and writes nothing itself: whoever holds the store reads the records of `key` and `requiredKeys`, asks for a plan,
 /// carries it out if the object's record is still the same, and asks again with the newer record if it is not.
 public struct WriteRequest: Sendable {
   /// What is to be done.
@@ -35,7 +35,7 @@ public struct WriteRequest: Sendable {
   /// What is noted as applied last, if the body does not say all of it.
   public var applied: Value?
   /// What `generateName` says, if the name was made from it.
-  private let nameStart: String?
+  private let generateName: String?
   /// The policies that the request is held to.
   public var policies = AdmissionPolicies()
   /// The quotas that the request is held to; nil: none. They have to be read anew for each plan.
@@ -47,7 +47,7 @@ public struct WriteRequest: Sendable {
   /// Whether one of the built-in controllers makes the request.
   public var isByController = false
   /// Who knows what the requester may hand on to others; nil: everything.
-  public var authority: (any Authorizer)?
+  public var authorizer: (any Authorizer)?
   /// Whoever plans many writes may remember what he has read: most go by the same few records.
   public var read: StoredRecord.Reader = { StoredValue($0.value).object }
   /// Hears what policies and webhooks want to have noted; nil: nobody does.
@@ -58,7 +58,7 @@ public struct WriteRequest: Sendable {
   /// How often others were faster than a plan. Services that go away at once all change the record of ports: whoever has lost
   /// some times leaves it to the next service that takes a port, which puts it right.
   public var conflictCount = 0
-  private static let patience = 2
+  private static let conflictsMax = 2
   /// What webhooks have said of the request so far.
   private var replies: [WebhookReply] = []
   /// What they have converted for it.
@@ -92,7 +92,7 @@ public struct WriteRequest: Sendable {
     let written = body?.text("metadata", "name") ?? ""
     let start = body?.text("metadata", "generateName") ?? ""
     let isGenerated = verb == .create && name.isEmpty && written.isEmpty && !start.isEmpty
-    nameStart = isGenerated ? start : nil
+    generateName = isGenerated ? start : nil
     if name.isEmpty { target.name = isGenerated ? Self.name(start, stamp) : written }
   }
 
@@ -104,19 +104,21 @@ public struct WriteRequest: Sendable {
 
   /// Keys of other objects that decide as well, such as the namespace. A key that ends with a slash stands for all
   /// records whose keys begin with it: classes of which one may be the default, limits of a namespace.
-  public var needs: [Bytes] { ownNeeds + policies.needs(target, subresource, operations) }
+  public var requiredKeys: [Bytes] {
+    builtInRequiredKeys + policies.requiredKeys(target, subresource, operations)
+  }
 
   /// Whether policies have to be evaluated or webhooks asked, or kinds to be read, which may take long.
   public var needsSlowAdmission: Bool {
     namesKinds || target.type.conversion != nil
-      || policies.concern(target, subresource, operations)
+      || policies.mayMatch(target, subresource, operations)
   }
 
   /// Whether policies name kinds that stored definitions may make: then `kinds` must be up to date.
   public var needsKinds: Bool { namesKinds || policies.haveParameters }
 
   /// Whether it matters which resource a kind in the object is.
-  private var namesKinds: Bool { authority != nil && target.type.group == ParameterGuard.group }
+  private var namesKinds: Bool { authorizer != nil && target.type.group == ParameterGuard.group }
 
   /// The kinds that are known.
   public var kinds: ResourceTable {
@@ -133,15 +135,15 @@ public struct WriteRequest: Sendable {
     }
   }
 
-  private var ownNeeds: [Bytes] {
-    if isAboutService, verb == .delete || subresource != nil {
-      return conflictCount < Self.patience ? [ServiceAllocator.portsKey] : []
+  private var builtInRequiredKeys: [Bytes] {
+    if isService, verb == .delete || subresource != nil {
+      return conflictCount < Self.conflictsMax ? [ServiceAllocator.portsKey] : []
     }
     if verb == .delete { return [] }
     if subresource == "ephemeralcontainers" { return AdmissionChain.namespace(of: target) }
-    if subresource == "eviction" { return PodEviction.needs(of: target) }
+    if subresource == "eviction" { return PodEviction.requiredKeys(of: target) }
     if subresource != nil { return [] }
-    if authority != nil, let policies = ParameterGuard.policies(of: target) {
+    if authorizer != nil, let policies = ParameterGuard.policies(of: target) {
       return [policies.prefix()]
     }
     // Only what may turn out to be new has to do with more than its namespace.
@@ -155,9 +157,9 @@ public struct WriteRequest: Sendable {
   /// Makes up another name for an object that asked for one, and whose name turned out to be taken; false if it has a
   /// name of its own.
   public mutating func rename(at stamp: RequestStamp) -> Bool {
-    guard let nameStart else { return false }
+    guard let generateName else { return false }
     target.stamp = stamp
-    target.name = Self.name(nameStart, stamp)
+    target.name = Self.name(generateName, stamp)
     return true
   }
 
@@ -173,7 +175,7 @@ public struct WriteRequest: Sendable {
 
   /// Whether it makes no difference what else is written at the same time: bindings may name roles that are not there yet.
   public var isIndependent: Bool {
-    verb == .delete && !isAboutService || quotaCounter != nil || RBACIndex.follows(target.type)
+    verb == .delete && !isService || quotaCounter != nil || RBACIndex.follows(target.type)
   }
 
   /// Whether a full store must accept the write so that a deletion can finish: a deletion sets `deletionTimestamp`,
@@ -184,67 +186,67 @@ public struct WriteRequest: Sendable {
       || read(record)?[path: "metadata", "deletionTimestamp"]?.text != nil
   }
 
-  private var isAboutService: Bool { target.type.strategy.allocatesAddresses }
+  private var isService: Bool { target.type.strategy.allocatesAddresses }
 
   /// Whether addresses and ports may have to be given out.
-  public var needsAllocator: Bool { isAboutService && subresource == nil && verb != .delete }
+  public var needsAllocator: Bool { isService && subresource == nil && verb != .delete }
 
   /// Takes what came of the calls of a plan.
   ///
   /// An answer counts as long as the question is the same: when the object has changed meanwhile, the next plan asks anew.
-  public mutating func note(_ replies: [WebhookReply]) { self.replies += replies }
+  public mutating func addReplies(_ replies: [WebhookReply]) { self.replies += replies }
 
   /// Takes what came of the conversion of a plan.
-  public mutating func note(_ reply: ConversionReply) { conversions.append(reply) }
+  public mutating func addReply(_ reply: ConversionReply) { conversions.append(reply) }
 
   /// What becomes of the request.
   /// - Parameter current: the record at `key`; nil if there is none.
-  /// - Parameter others: the records that `needs` asks for, by their keys.
-  /// - Parameter network: where services get their addresses; nil: they get none that they do not name.
+  /// - Parameter records: the records that `requiredKeys` asks for, by their keys.
+  /// - Parameter allocator: where services get their addresses; nil: they get none that they do not name.
   /// - Throws: what is answered instead.
   public func plan(
-    _ current: StoredRecord?, _ others: [Bytes: StoredRecord] = [:],
-    network: ServiceAllocator? = nil
+    _ current: StoredRecord?, _ records: [Bytes: StoredRecord] = [:],
+    allocator: ServiceAllocator? = nil
   ) throws(APIError) -> WritePlan {
     // Parameters of policies may need a conversion, too.
     if target.type.conversion == nil, !policies.haveParameters {
-      return try admittedPlan(current, others, network)
+      return try admittedPlan(current, records, allocator)
     }
     let conversions = PlannedConversions(conversions, target.stamp, target.kinds.schema)
     var write = self
     write.target.conversions = conversions
     if keepsVersion { write.target = write.target.keepingVersion(of: current) }
     let plan = Result { () throws(APIError) in
-      let plan = try write.admittedPlan(current, others, network)
-      return try write.target.readBack(plan, part: subresource, isDeletion: verb == .delete)
+      let plan = try write.admittedPlan(current, records, allocator)
+      return try write.target.readBack(plan, subresource: subresource, isDeletion: verb == .delete)
     }
     // Whatever came of it without them does not count.
-    if let call = conversions.openCall { return WritePlan(asking: call) }
+    if let call = conversions.openCall { return WritePlan(awaiting: call) }
     if let refusal = conversions.refusal { throw refusal }
     return try plan.get()
   }
 
   private func admittedPlan(
-    _ current: StoredRecord?, _ others: [Bytes: StoredRecord], _ network: ServiceAllocator?
+    _ current: StoredRecord?, _ records: [Bytes: StoredRecord], _ allocator: ServiceAllocator?
   ) throws(APIError) -> WritePlan {
     var admission = AdmissionChain(
-      target: target, others: others, read: read, policies: policies)
-    let allocator = isAboutService ? network : nil
+      target: target, records: records, read: read, policies: policies)
+    let allocator = isService ? allocator : nil
     auditAnnotations?.removeAll()
     admission.auditAnnotations = auditAnnotations
     admission.quotas = quotas
     if policies.isEmpty { return try plan(current, admission, allocator) }
     admission.escalationGuard = escalationGuard
-    let consultation = WebhookDispatcher(replies, target.stamp)
-    admission.consultation = consultation
+    let dispatcher = WebhookDispatcher(replies, target.stamp)
+    admission.dispatcher = dispatcher
     do throws(APIError) {
       var plan = try plan(current, admission, allocator)
-      plan.warnings += consultation.warnings
+      plan.warnings += dispatcher.warnings
       return plan
     } catch {
-      if !consultation.openCalls.isEmpty { return WritePlan(asking: consultation.openCalls) }
+      if !dispatcher.pendingCalls.isEmpty { return WritePlan(awaiting: dispatcher.pendingCalls) }
       var error = error
-      error.warnings += consultation.warnings
+      error.warnings += dispatcher.warnings
       throw error
     }
   }
@@ -254,28 +256,28 @@ public struct WriteRequest: Sendable {
   ) throws(APIError) -> WritePlan {
     switch verb {
     case .delete:
-      if let restriction, let current { try restriction.checkRemoval(of: target.read(current)) }
+      if let restriction, let current { try restriction.checkDeletion(of: target.read(current)) }
       var plan = try ObjectRemoval(target: target.keepingVersion(of: current)).plan(current)
-      if isAboutService, plan.change == .delete, let current,
+      if isService, plan.change == .delete, let current,
         let service = StoredValue(current.value).object
       {
         plan.related = ServiceAllocator.related(
-          toRemovalOf: service, admission.others, at: target.stamp)
+          toRemovalOf: service, admission.records, at: target.stamp)
       }
       return try admission.validateDynamically(plan, .delete, nil, replacing: current)
     case .create where subresource == "binding":
-      try checkUse(of: current)
+      try checkPodAccess(of: current)
       let body = try admission.mutateDynamically(
-        body ?? .emptyObject, by: .create, part: subresource)
+        body ?? .emptyObject, by: .create, subresource: subresource)
       let plan = try PodBinding(target: target, binding: body).plan(current)
-      return try admission.validateDynamically(plan, .create, body, part: subresource)
+      return try admission.validateDynamically(plan, .create, body, subresource: subresource)
     case .create where subresource == "eviction":
-      try checkUse(of: current)
+      try checkPodAccess(of: current)
       let body = try admission.mutateDynamically(
-        body ?? .emptyObject, by: .create, part: subresource)
-      let plan = try PodEviction(target: target, eviction: body, budgets: admission.others)
+        body ?? .emptyObject, by: .create, subresource: subresource)
+      let plan = try PodEviction(target: target, eviction: body, budgets: admission.records)
         .plan(current)
-      return try admission.validateDynamically(plan, .create, body, part: subresource)
+      return try admission.validateDynamically(plan, .create, body, subresource: subresource)
     case .create:
       let proposed = ProposedObject(body ?? .emptyObject)
       try escalationGuard?.check(proposed.object, replacing: nil)
@@ -306,9 +308,9 @@ public struct WriteRequest: Sendable {
       if verb == .update { try change.checkIdentity(new.object, old) }
       if verb == .configure {
         if target.isSame(new.object, old) { return WritePlan(.none, unfinished: old, target) }
-        change.keepsForm = true
+        change.skipsNoOpWrite = true
       }
-      try restriction?.checkChange(new.object, replacing: part)
+      try restriction?.checkUpdate(new.object, replacing: part)
       try escalationGuard?.check(new.object, replacing: part)
       let plan = try change.plan(from: old, to: new, current, losing: stored.issues)
       return try allowed(plan, replacing: part, admission)
@@ -319,25 +321,25 @@ public struct WriteRequest: Sendable {
   private func allowed(
     _ plan: WritePlan, replacing old: Value?, _ admission: AdmissionChain
   ) throws(APIError) -> WritePlan {
-    guard let authority, target.type.group == ParameterGuard.group else { return plan }
-    try ParameterGuard(authority: authority, target: target)
-      .check(plan.answer(at: .zero), replacing: old, admission.others)
+    guard let authorizer, target.type.group == ParameterGuard.group else { return plan }
+    try ParameterGuard(authorizer: authorizer, target: target)
+      .check(plan.response(at: .zero), replacing: old, admission.records)
     return plan
   }
 
   /// What kubelets are held to; nil for everybody else.
-  private var restriction: NodeRestriction? { NodeRestriction(target, part: subresource) }
+  private var restriction: NodeRestriction? { NodeRestriction(target, subresource: subresource) }
 
   /// Refuses what is made for a pod that is none of a kubelet's.
   /// - Parameter current: the pod's record.
-  private func checkUse(of current: StoredRecord?) throws(APIError) {
+  private func checkPodAccess(of current: StoredRecord?) throws(APIError) {
     guard let restriction else { return }
-    try restriction.checkUse(
+    try restriction.checkPodAccess(
       of: current.map { record throws(APIError) in try target.read(record) })
   }
 
   private var escalationGuard: EscalationGuard? {
-    authority.map { EscalationGuard(authority: $0, target: target, subresource: subresource) }
+    authorizer.map { EscalationGuard(authorizer: $0, target: target, subresource: subresource) }
   }
 
   /// Whether an object that is not there comes to be: what is applied always does.

@@ -12,9 +12,9 @@ extension WriteTarget {
     _ object: Value, _ proposed: ProposedObject, replacing old: Value?, _ subresource: String? = nil
   ) throws(APIError) -> Value {
     // Defaults leave empty lists out, and an empty list ends the bookkeeping.
-    let booked = (proposed.applied ?? proposed.object)[path: "metadata", "managedFields"]
-    let isKept = Value.areIdentical(booked, object[path: "metadata", "managedFields"])
-    let object = isKept ? object : object.withMetadata { $0["managedFields"] = booked }
+    let managedFields = (proposed.applied ?? proposed.object)[path: "metadata", "managedFields"]
+    let isKept = Value.areIdentical(managedFields, object[path: "metadata", "managedFields"])
+    let object = isKept ? object : object.withMetadata { $0["managedFields"] = managedFields }
     if proposed.applied != nil { return object }
     var elsewhere: [String: FieldComparison] = [:]
     // Metadata has the same fields in all versions. And nobody is refused a change because the object can no longer be shown
@@ -38,8 +38,8 @@ extension WriteTarget {
       // Else it turns out only when the object is written in which form that is.
       type.isStoredAsProtobuf, apiVersion == type.storageVersion,
       object["apiVersion"]?.text == apiVersion, let schema, schema.kind?.apiVersion == apiVersion,
-      schema.hasMessage, let place = schema.builtInIndex, UnwrittenFields.areUsual(schema),
-      let fields = CreatorFields.text(of: object, place, besides: FieldOwnership.nothing(schema))
+      schema.hasMessage, let index = schema.builtInIndex, UnwrittenFields.areUsual(schema),
+      let fields = CreatorFields.text(of: object, index, besides: FieldOwnership.nothing(schema))
     else { return nil }
     let entry = ManagedFields.Entry(
       manager: .init(options.manager, applies: false, apiVersion: apiVersion, subresource: ""),

@@ -1,5 +1,4 @@
 internal import APIMachinery
-internal import Admission
 internal import Documents
 internal import Primitives
 internal import Requests
@@ -9,11 +8,11 @@ extension WriteTarget {
   /// A plan with the object as it will be read: on its way into the store and back, a webhook may make another one of it.
   /// - Parameter subresource: the part that the request's path names; nil for the object as a whole.
   func readBack(
-    _ plan: WritePlan, part subresource: String?, isDeletion: Bool
+    _ plan: WritePlan, subresource: String?, isDeletion: Bool
   ) throws(APIError) -> WritePlan {
     guard type.conversion != nil, plan.calls.isEmpty else { return plan }
     var shown = plan
-    try shown.show { (object: Value) throws(APIError) in
+    try shown.mapObject { (object: Value) throws(APIError) in
       // What is deleted is marked in the version that it lies in.
       if isDeletion { return try converted(object, to: apiVersion) }
       guard let stored = plan.stored, apiVersion != type.storageVersion else { return object }

@@ -49,7 +49,7 @@ struct ImportAdmissionTests {
   @Test("a namespace stays known, however many other objects an import has to look at")
   func manyTerms() async throws {
     let store = FakeStore()
-    var terms = ImportTerms(store, now: { 0 })
+    var terms = ImportRecordCache(store, now: { 0 })
     let table = ResourceTable.kubernetes
     let pods = try #require(table.type(named: "pods"))
     let key = try #require(table.type(named: "namespaces")).key(namespace: nil, name: "n0")
@@ -62,7 +62,7 @@ struct ImportAdmissionTests {
       var write = try WriteRequest(
         .create, type: pods, version: "v1", namespace: "n0", name: "", body: pod, kinds: table,
         at: RequestStamp(seconds: 0, random: 0))
-      if try await terms.others(for: &write)[key] == nil { missed += 1 }
+      if try await terms.admissionRecords(for: &write)[key] == nil { missed += 1 }
     }
     #expect(missed == 0)
   }

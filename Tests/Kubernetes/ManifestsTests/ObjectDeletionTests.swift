@@ -119,7 +119,7 @@ struct ObjectDeletionTests {
     let first = self.store("/registry/namespaces/default", #"{"metadata":{"name":"default"}}"#)
     #expect(
       try await deletion(first).delete(type("ns"), namespace: nil, name: "default")
-        == .refused("this namespace may not be deleted"))
+        == .rejected("this namespace may not be deleted"))
     // The first request only marks it, whatever holds it.
     let empty = self.store("/registry/namespaces/b", #"{"metadata":{"name":"b"}}"#)
     for outcome in [DeletionOutcome.emptying(finalizers: []), .deleted] {
@@ -146,7 +146,7 @@ struct ObjectDeletionTests {
       }
       var forced = deletion(store)
       forced.isForced = true
-      guard case .refused = try await forced.delete(type("cm"), namespace: "a", name: "b") else {
+      guard case .rejected = try await forced.delete(type("cm"), namespace: "a", name: "b") else {
         Issue.record("what finalizers hold is deleted")
         continue
       }
@@ -178,7 +178,7 @@ struct ObjectDeletionTests {
       $0.beforePut = { state, key in state.set(key, plain) }
     }
     let outcome = try await deletion(store).delete(type("cm"), namespace: "a", name: "b")
-    #expect(outcome == .refused("others changed it 8 times meanwhile; try again"))
+    #expect(outcome == .rejected("others changed it 8 times meanwhile; try again"))
     #expect(store.keys == [key])
   }
 
@@ -186,7 +186,7 @@ struct ObjectDeletionTests {
   func unreadable() async throws {
     let store = store("/registry/secrets/a/b", "k8s:enc:aescbc:v1:key1:xxxx")
     guard
-      case .refused(let reason) = try await deletion(store).delete(
+      case .rejected(let reason) = try await deletion(store).delete(
         type("secrets"), namespace: "a", name: "b")
     else {
       Issue.record("it was not refused")

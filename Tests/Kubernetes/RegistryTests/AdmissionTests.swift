@@ -83,9 +83,9 @@ struct AdmissionTests {
   }
 
   @Test("services get addresses and ports that are free, until none are left")
-  func network() throws {
+  func allocator() throws {
     var store = ObjectServer()
-    store.network = ServiceAllocator(ranges: ["10.1.2.0/29"], ports: 30_000...30_003)
+    store.allocator = ServiceAllocator(ranges: ["10.1.2.0/29"], ports: 30_000...30_003)
     func post(_ name: String, _ spec: String = "") throws -> ObjectServer.Outcome {
       store.post(
         json(
@@ -108,7 +108,7 @@ struct AdmissionTests {
   @Test("what is taken is kept where a kube-apiserver keeps it, too")
   func ranges() throws {
     var store = ObjectServer()
-    store.network = ServiceAllocator(ranges: ["10.1.2.0/24"])
+    store.allocator = ServiceAllocator(ranges: ["10.1.2.0/24"])
     func record(_ name: String) throws -> Value? {
       try store.records[Bytes("/registry/ranges/\(name)".utf8)]
         .map { try ObjectCodec.decode($0.value).value }
@@ -127,7 +127,7 @@ struct AdmissionTests {
     try post("c", #""type": "NodePort", "clusterIP": "10.1.2.11""#)
     #expect(try record("servicenodeports")?["range"] == "30000-32767")
     // The first addresses and ports are left to people.
-    let port = try #require(store.network.takenPorts.first)
+    let port = try #require(store.allocator.allocatedPorts.first)
     #expect(port >= 30_086)
     try post("d", #""type": "ClusterIP""#)
     let last = try #require(store.get("v1", "Service", "d", in: "default"))
@@ -205,7 +205,7 @@ struct AdmissionTests {
   @Test("a port of the nodes is one service's, whichever field names it")
   func nodePorts() throws {
     var store = ObjectServer()
-    store.network = ServiceAllocator(ranges: ["10.1.2.0/24"], ports: 30_000...30_003)
+    store.allocator = ServiceAllocator(ranges: ["10.1.2.0/24"], ports: 30_000...30_003)
     func post(_ name: String, _ spec: String) -> ObjectServer.Outcome {
       store.post(Self.service(name, with: spec))
     }
@@ -249,7 +249,7 @@ struct AdmissionTests {
   @Test("all addresses of a range but its ends are given out, lately used ones last")
   func wholeRange() throws {
     var store = ObjectServer()
-    store.network = ServiceAllocator(ranges: ["10.1.2.0/29"])
+    store.allocator = ServiceAllocator(ranges: ["10.1.2.0/29"])
     func post(_ name: String, _ spec: String = "") -> ObjectServer.Outcome {
       store.post(Self.service(name, with: #"\#(spec)"ports": [{"port": 80}]"#))
     }
@@ -273,7 +273,7 @@ struct AdmissionTests {
   @Test("a service takes nobody's address by another way to say it")
   func otherWays() throws {
     var store = ObjectServer()
-    store.network = ServiceAllocator(ranges: ["fd00::/108"])
+    store.allocator = ServiceAllocator(ranges: ["fd00::/108"])
     func refusal(_ name: String, _ spec: String) -> String {
       store.post(Self.service(name, spec)).refusal?.message ?? ""
     }
@@ -327,13 +327,13 @@ struct AdmissionTests {
 
   @Test("what a service takes is never recorded as another has recorded it")
   func distinctRecords() throws {
-    var network = ServiceAllocator(ranges: ["10.1.2.0/24"])
-    for key in network.rangeKeys { network.rangeStates[key] = .changed(at: .zero) }
+    var allocator = ServiceAllocator(ranges: ["10.1.2.0/24"])
+    for key in allocator.rangeKeys { allocator.rangeStates[key] = .changed(at: .zero) }
     let service = json(
       #"{"spec": {"clusterIP": "10.1.2.1", "clusterIPs": ["10.1.2.1"], "ports": [{"nodePort": 30080}]}}"#
     )
     let records = (1...2).flatMap {
-      network.related(
+      allocator.related(
         to: service, replacing: nil, at: RequestStamp(seconds: 1, random: UInt128($0)))
     }
     #expect(records.count == 6 && Set(records.map(\.value)).count == 6)

@@ -31,10 +31,11 @@ struct AuditRecordTests {
   @Test("says who did what, from where, why it was allowed, and how it ended")
   func whole() throws {
     var record = try Self.record("POST", "/apis/apps/v1/namespaces/shop/deployments")
-    record.note(json(#"{"metadata":{"name":"web","managedFields":[]},"spec":{"replicas":2}}"#))
-    record.decide(true, because: #"RBAC: allowed by RoleBinding "ann/shop""#)
+    record.setRequestObject(
+      json(#"{"metadata":{"name":"web","managedFields":[]},"spec":{"replicas":2}}"#))
+    record.setDecision(true, because: #"RBAC: allowed by RoleBinding "ann/shop""#)
     record.impersonated = UserInfo("bob", groups: [])
-    record.answer(201)
+    record.setStatusCode(201)
     #expect(
       Self.line(record) == #"""
         {"kind":"Event","apiVersion":"audit.k8s.io/v1","level":"Request","auditID":"id","stage":"ResponseComplete",\#
@@ -61,10 +62,10 @@ struct AuditRecordTests {
     ])
   func secrets(path: String) throws {
     var record = try Self.record("POST", path)
-    record.note(json(#"{"metadata":{"name":"s"},"data":{"k":"hidden"}}"#))
-    record.note(body: json(#"{"data":{"k":"hidden"}}"#))
-    record.refuse(.badRequest("hidden is no base64"))
-    record.answer(400)
+    record.setRequestObject(json(#"{"metadata":{"name":"s"},"data":{"k":"hidden"}}"#))
+    record.setRequestBody(json(#"{"data":{"k":"hidden"}}"#))
+    record.setError(.badRequest("hidden is no base64"))
+    record.setStatusCode(400)
     let line = Self.line(record)
     #expect(line.contains(#""level":"Metadata""#) && line.contains(#""name":"s""#))
     #expect(!line.contains("hidden"))
@@ -78,21 +79,21 @@ struct AuditRecordTests {
       ("level: Request", true),
     ] as [(String, Bool?)] {
       var record = try Self.record("POST", "/api/v1/namespaces/a/pods", rule: rule)
-      record.note(object)
+      record.setRequestObject(object)
       let line = Self.line(record)
       #expect(line.contains("requestObject") == (expected != nil))
       #expect(line.contains("managedFields") == (expected ?? false))
     }
     #expect(
       try !Self.record("GET", "/api", rule: "level: Metadata, omitStages: [RequestReceived]")
-        .tells(of: .requestReceived))
+        .logs(.requestReceived))
   }
 
   @Test("leaves out what is too long, and says so")
   func long() throws {
     var record = try Self.record(
       "POST", "/api/v1/namespaces/a/pods", userAgent: String(repeating: "u", count: 2_000))
-    record.note(body: .string(String(repeating: "x", count: ObjectLimits.auditedBodyBytes)))
+    record.setRequestBody(.string(String(repeating: "x", count: ObjectLimits.auditedBodyBytes)))
     let line = Self.line(record)
     #expect(line.utf8.count < 3_000)
     #expect(line.contains(#""audit.k8s.io/truncated":"true""#) && line.contains("u...TRUNCATED"))
@@ -104,8 +105,8 @@ struct AuditRecordTests {
       Self.line(try Self.record("GET", "/api")).contains(
         #""status":"Success","message":"Connection closed early","code":200}"#))
     var refused = try Self.record("GET", "/api")
-    refused.refuse(APIError(403, "Forbidden", "no"))
-    refused.answer(403)
+    refused.setError(APIError(403, "Forbidden", "no"))
+    refused.setStatusCode(403)
     #expect(Self.line(refused).contains(#""authorization.k8s.io/decision":"forbid""#))
     #expect(Self.line(refused).contains(#""message":"no","reason":"Forbidden","code":403}"#))
   }

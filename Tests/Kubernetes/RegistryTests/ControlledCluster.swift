@@ -66,7 +66,7 @@ struct MemoryStore: StoreView {
   /// The keys of those that concern some controllers.
   mutating func takeChanges(for controllers: inout ObjectControllers) -> [Bytes] {
     defer { changes = [] }
-    controllers.learn(kinds)
+    controllers.updateKinds(kinds)
     return changes.filter { change in controllers.concerns(change.key) { change.value } }
       .map(\.key)
   }
@@ -74,7 +74,7 @@ struct MemoryStore: StoreView {
   /// Plans a write, and does it.
   mutating func carryOut(_ write: WriteRequest) throws(APIError) -> Value {
     var others: [Bytes: StoredRecord] = [:]
-    for need in write.needs {
+    for need in write.requiredKeys {
       if need.last == UInt8(ascii: "/") {
         let found = keys[place(of: need)...].prefix { $0.starts(with: need) }
         for key in found { others[key] = records[key] }
@@ -82,13 +82,13 @@ struct MemoryStore: StoreView {
         others[need] = records[need]
       }
     }
-    let network = write.needsAllocator ? ServiceAllocator(ranges: ["10.0.0.0/16"]) : nil
+    let allocator = write.needsAllocator ? ServiceAllocator(ranges: ["10.0.0.0/16"]) : nil
     var write = write
-    if write.quotaNamespace(isThere: records[write.key] != nil) != nil {
+    if write.quotaNamespace(exists: records[write.key] != nil) != nil {
       write.quotas = try? NamespaceQuotas(
-        for: write, in: self, areCounted: countsQuotas, at: RequestStamp(seconds: 0, random: 0))
+        for: write, in: self, hasController: countsQuotas, at: RequestStamp(seconds: 0, random: 0))
     }
-    let plan = try write.plan(records[write.key], others, network: network)
+    let plan = try write.plan(records[write.key], others, allocator: allocator)
     for related in plan.related where plan.change != .none {
       if related.value != nil || related.isRemoved { put(related.key, related.value) }
     }
@@ -97,7 +97,7 @@ struct MemoryStore: StoreView {
     case .delete: put(write.key, nil)
     case .none: break
     }
-    let answer = plan.answer(at: Revision(revision))
+    let answer = plan.response(at: Revision(revision))
     if answer["kind"] == "CustomResourceDefinition" { readKinds() }
     return answer
   }

@@ -79,10 +79,10 @@ struct ControllerConcernTests {
   func otherPrograms() {
     var others = OtherControlPlane()
     others.hasControllerManager = true
-    #expect(!ObjectControllers(ControlledCluster.description, besides: others).isEmpty)
-    others.hasServer = true
-    var none = ObjectControllers(ControlledCluster.description, besides: others)
-    none.learn(.kubernetes)
+    #expect(!ObjectControllers(ControlledCluster.description, alongside: others).isEmpty)
+    others.hasAPIServer = true
+    var none = ObjectControllers(ControlledCluster.description, alongside: others)
+    none.updateKinds(.kubernetes)
     #expect(none.isEmpty)
     #expect(!none.concerns(Bytes("/registry/namespaces/default".utf8)) { [] })
   }
@@ -98,7 +98,7 @@ struct ControllerConcernTests {
         versions: [{name: v1, served: true, storage: true}]}
       """)
     #expect(kinds.define(inner) == nil)
-    let followers = KindFollowers(kinds) { _ in [] }
+    let followers = KindSubscribers(kinds) { _ in [] }
     let ends = ["", "a", "a/b", "default/a", "default", "zeta/a", "specs/a"]
     let keys =
       kinds.types.flatMap { type in ends.map { type.prefix() + Bytes($0.utf8) } }
@@ -106,7 +106,7 @@ struct ControllerConcernTests {
       .map { Bytes($0.utf8) }
     for key in keys {
       #expect(
-        followers.place(of: key)?.type == kinds.type(ofKey: key),
+        followers.entry(of: key)?.type == kinds.type(ofKey: key),
         "\(String(decoding: key, as: UTF8.self))")
     }
   }

@@ -99,13 +99,13 @@ struct ControllerFaultTests {
   func passedOver() throws {
     var cluster = try ControlledCluster()
     try cluster.create("{apiVersion: v1, kind: Namespace, metadata: {name: team}}")
-    func decided(passingOver busy: Set<String> = []) throws -> [String] {
+    func decided(skipping busy: Set<String> = []) throws -> [String] {
       let changed = cluster.takeChanges()
       return try cluster.controllers.reconcile(
-        cluster.store, changed: changed, at: cluster.stamp, passingOver: busy
+        cluster.store, changed: changed, at: cluster.stamp, skipping: busy
       ).writes.map(\.controller)
     }
-    #expect(try decided(passingOver: ["serviceaccount"]) == ["root-ca-certificate-publisher"])
+    #expect(try decided(skipping: ["serviceaccount"]) == ["root-ca-certificate-publisher"])
     #expect(try decided() == ["serviceaccount"])
   }
 

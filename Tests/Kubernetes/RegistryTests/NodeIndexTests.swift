@@ -55,19 +55,19 @@ struct NodeIndexTests {
   @Test("is all that they name", arguments: references)
   func names(part: String, type: String) throws {
     try Self.each("pods", "p", "{spec: {nodeName: n1, \(part)}}") { index in
-      #expect(index.isNeeded(Self.key(type, "x"), by: "n1"))
-      #expect(!index.isNeeded(Self.key(type, "y"), by: "n1"))
-      #expect(!index.isNeeded(Self.key(type, "x"), by: "n2"))
+      #expect(index.isReferenced(Self.key(type, "x"), by: "n1"))
+      #expect(!index.isReferenced(Self.key(type, "y"), by: "n1"))
+      #expect(!index.isReferenced(Self.key(type, "x"), by: "n2"))
       index.update(Self.key("pods", "p"), nil)
-      #expect(!index.isNeeded(Self.key(type, "x"), by: "n1"))
+      #expect(!index.isReferenced(Self.key(type, "x"), by: "n1"))
     }
     try Self.each("pods", "p", "{spec: {\(part)}}") { index in
-      #expect(!index.isNeeded(Self.key(type, "x"), by: ""))
+      #expect(!index.isReferenced(Self.key(type, "x"), by: ""))
     }
     let mark = "metadata: {annotations: {a: b, kubernetes.io/config.mirror: m}}"
     try Self.each("pods", "p", "{\(mark), spec: {nodeName: n1, \(part)}}") { index in
-      #expect(index.isNeeded(Self.key("pods", "p"), by: "n1"))
-      #expect(!index.isNeeded(Self.key(type, "x"), by: "n1"))
+      #expect(index.isReferenced(Self.key("pods", "p"), by: "n1"))
+      #expect(!index.isReferenced(Self.key(type, "x"), by: "n1"))
     }
   }
 
@@ -81,17 +81,17 @@ struct NodeIndexTests {
        csi: {driver: d, volumeHandle: h, nodeStageSecretRef: \(secret), controllerExpandSecretRef: {name: "y", namespace: shop}}}}
       """
     try Self.each("pods", "p", "{spec: {nodeName: n1, volumes: [\(template)]}}") { index in
-      #expect(index.isNeeded(Self.key("persistentvolumeclaims", "p-v"), by: "n1"))
-      #expect(!index.isNeeded(Self.key("persistentvolumes", "pv"), by: "n1"))
+      #expect(index.isReferenced(Self.key("persistentvolumeclaims", "p-v"), by: "n1"))
+      #expect(!index.isReferenced(Self.key("persistentvolumes", "pv"), by: "n1"))
       try Self.each("persistentvolumes", "pv", volume, in: index) { index in
         for (type, name, isNeeded) in [
           ("persistentvolumes", "pv", true), ("secrets", "x", true), ("secrets", "y", false),
         ] {
-          #expect(index.isNeeded(Self.key(type, name), by: "n1") == isNeeded, "\(type) \(name)")
-          #expect(!index.isNeeded(Self.key(type, name), by: "n2"))
+          #expect(index.isReferenced(Self.key(type, name), by: "n1") == isNeeded, "\(type) \(name)")
+          #expect(!index.isReferenced(Self.key(type, name), by: "n2"))
         }
         index.update(Self.key("persistentvolumes", "pv"), nil)
-        #expect(!index.isNeeded(Self.key("secrets", "x"), by: "n1"))
+        #expect(!index.isReferenced(Self.key("secrets", "x"), by: "n1"))
       }
     }
   }
@@ -106,8 +106,8 @@ struct NodeIndexTests {
       return processorTime {
         var index = NodeIndex()
         index.update(Self.key("pods", "p"), bytes)
-        #expect(index.isNeeded(Self.key("secrets", "s\(count - 1)"), by: "n1"))
-        #expect(!index.isNeeded(Self.key("secrets", "s\(count)"), by: "n1"))
+        #expect(index.isReferenced(Self.key("secrets", "s\(count - 1)"), by: "n1"))
+        #expect(!index.isReferenced(Self.key("secrets", "s\(count)"), by: "n1"))
       }
     }
     // Linear work grows by a factor of 50, and quadratic work by 2,500.
@@ -133,7 +133,7 @@ struct NodeIndexTests {
       let secret = Self.key("secrets", "x")
       return processorTime {
         for _ in 0..<1_000 {
-          #expect(index.isNeeded(secret, by: "n1") && !index.isNeeded(secret, by: "n2"))
+          #expect(index.isReferenced(secret, by: "n1") && !index.isReferenced(secret, by: "n2"))
         }
       }
     }
@@ -150,18 +150,18 @@ struct NodeIndexTests {
     )
     for key in pods { for _ in 0..<3 { index.update(key, pod) } }
     index.update(pods[0], nil)
-    #expect(index.isNeeded(account, by: "n1"))
+    #expect(index.isReferenced(account, by: "n1"))
     // One with the same name comes to another node.
     index.update(pods[1], try yaml("{spec: {nodeName: n2, serviceAccountName: x}}").json)
-    #expect(!index.isNeeded(account, by: "n1") && index.isNeeded(account, by: "n2"))
+    #expect(!index.isReferenced(account, by: "n1") && index.isReferenced(account, by: "n2"))
   }
 
   @Test("is told apart from what belongs to a node itself")
   func own() throws {
     for type in ["volumeattachments", "resourceslices"] {
       try Self.each(type, "x", "{spec: {nodeName: n1}}") { index in
-        #expect(index.isNeeded(Self.key(type, "x"), by: "n1"))
-        #expect(!index.isNeeded(Self.key(type, "x"), by: "n2"))
+        #expect(index.isReferenced(Self.key(type, "x"), by: "n1"))
+        #expect(!index.isReferenced(Self.key(type, "x"), by: "n2"))
       }
     }
   }

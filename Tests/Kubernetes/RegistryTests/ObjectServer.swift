@@ -38,7 +38,7 @@ struct ObjectServer {
   var kinds = ResourceTable.kubernetes
   var requester = UserInfo()
   /// Where services get their addresses.
-  var network = ServiceAllocator(ranges: ["10.0.0.0/16"])
+  var allocator = ServiceAllocator(ranges: ["10.0.0.0/16"])
   /// Whose tokens there are.
   var tokens: [String: UserInfo] = [:]
   /// How tokens are made, and for whom they are.
@@ -171,12 +171,13 @@ struct ObjectServer {
       request.body, ObjectEncoding(contentType: request.contentType), as: path.resource.kind,
       kinds: kinds, validation: options.fieldValidation)
     let review = Review(
-      path.resource, namespace: path.namespace, options: options, authority: roles,
+      path.resource, namespace: path.namespace, options: options, authorizer: roles,
       at: RequestStamp(seconds: time, random: 0))
     let token = try review.token(in: body.object, tokenRules)
     let finding = token.map { TokenResult(tokens[$0.text], for: $0.audiences, tokenRules) }
     return Outcome(
-      status: 201, answer: try review.answer(body.object, about: finding ?? .nobody(nil)),
+      status: 201,
+      answer: try review.response(to: body.object, about: finding ?? .unauthenticated(nil)),
       warnings: body.warnings)
   }
 
@@ -191,8 +192,8 @@ struct ObjectServer {
       kinds: kinds)
     let (answer, warnings) = try TokenRequest(
       path.name ?? "", in: path.namespace ?? "", options: options, rules: tokenRules,
-      authority: roles, at: RequestStamp(seconds: time, random: numbers.next())
-    ).answer(body.object) { key throws(APIError) in
+      authorizer: roles, at: RequestStamp(seconds: time, random: numbers.next())
+    ).response(to: body.object) { key throws(APIError) in
       records[key]
     } sign: { _ throws(APIError) in
       "<token>"
@@ -205,32 +206,32 @@ struct ObjectServer {
   ) throws(APIError) -> Outcome {
     var write = request
     write.policies = policies
-    if isGuarded { write.authority = roles }
+    if isGuarded { write.authorizer = roles }
     write.auditAnnotations = auditAnnotations
     var others: [Bytes: StoredRecord] = [:]
-    for need in write.needs {
+    for need in write.requiredKeys {
       for (key, record) in records
       where key == need || need.last == UInt8(ascii: "/") && key.starts(with: need) {
         others[key] = record
       }
     }
-    for key in network.rangeKeys {
-      network.rangeStates[key] = .changed(at: records[key]?.modRevision ?? .zero)
+    for key in allocator.rangeKeys {
+      allocator.rangeStates[key] = .changed(at: records[key]?.modRevision ?? .zero)
     }
     for (key, record) in records where key.starts(with: ServiceAllocator.addressPrefix) {
-      network.note(address: record)
+      allocator.update(address: record)
     }
-    network.keepAddresses(at: Set(records.keys))
+    allocator.retainAddresses(at: Set(records.keys))
     // Members look at what is taken only for requests that may take something.
-    let network = write.needsAllocator ? network : nil
-    var plan = try write.plan(records[write.key], others, network: network)
+    let allocator = write.needsAllocator ? allocator : nil
+    var plan = try write.plan(records[write.key], others, allocator: allocator)
     while !plan.calls.isEmpty || plan.conversion != nil {
       if let call = plan.conversion {
-        write.note(ConversionReply(conversion(call), to: call))
+        write.addReply(ConversionReply(conversion(call), to: call))
       } else {
-        write.note(plan.calls.map { WebhookReply(webhook($0), to: $0) })
+        write.addReplies(plan.calls.map { WebhookReply(webhook($0), to: $0) })
       }
-      plan = try write.plan(records[write.key], others, network: network)
+      plan = try write.plan(records[write.key], others, allocator: allocator)
     }
     if plan.change != .none { revision += 1 }
     for related in plan.related {
@@ -249,7 +250,7 @@ struct ObjectServer {
     case .delete: records[write.key] = nil
     case .none: break
     }
-    let answer = plan.answer(at: Revision(revision))
+    let answer = plan.response(at: Revision(revision))
     // Servers answer from the bytes that they have written.
     let (body, expected) = (
       try writer.answer(plan, at: Revision(revision)), try writer.answer(answer)
@@ -270,7 +271,7 @@ struct ObjectServer {
         })
     }
     if object["kind"] == "Service" {
-      network.take(ServiceAllocations(object))
+      allocator.markAllocated(ServiceAllocations(object))
     }
   }
 

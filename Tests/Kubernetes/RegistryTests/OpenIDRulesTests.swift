@@ -34,7 +34,7 @@ struct OpenIDRulesTests {
     #expect(try Self.user(#", "roles": ["x", "y"]"#, groups).groups.prefix(2) == ["g:x", "g:y"])
     #expect(try Self.user(#", "roles": "x""#, groups).groups == ["g:x", "system:authenticated"])
     #expect(try Self.user("", groups).groups == ["system:authenticated"])
-    #expect(throws: OpenIDRules.Refusal.self) { try Self.user(#", "roles": [1]"#, groups) }
+    #expect(throws: OpenIDRules.ValidationError.self) { try Self.user(#", "roles": [1]"#, groups) }
   }
 
   @Test("is nobody where a claim is missing or another one")
@@ -44,14 +44,14 @@ struct OpenIDRulesTests {
       { $0.requiredClaims = [("hd", "b.c")] },
     ]
     for change in changes {
-      #expect(throws: OpenIDRules.Refusal.self) { try Self.user("", change) }
+      #expect(throws: OpenIDRules.ValidationError.self) { try Self.user("", change) }
     }
     _ = try Self.user(#", "hd": "b.c""#) { $0.requiredClaims = [("hd", "b.c")] }
-    #expect(throws: OpenIDRules.Refusal.self) { try Self.user(at: 2_001) }
-    #expect(throws: OpenIDRules.Refusal.self) { try Self.user(#", "nbf": 1900"#) }
+    #expect(throws: OpenIDRules.ValidationError.self) { try Self.user(at: 2_001) }
+    #expect(throws: OpenIDRules.ValidationError.self) { try Self.user(#", "nbf": 1900"#) }
     // The issuer's clock may be some minutes ahead.
     _ = try Self.user(#", "nbf": 1290"#)
-    #expect(throws: OpenIDRules.Refusal.self) {
+    #expect(throws: OpenIDRules.ValidationError.self) {
       try Self.user(#", "email_verified": false"#) { $0.userClaim = "email" }
     }
   }

@@ -52,7 +52,7 @@ struct QuotaDelayTests {
         body: change.patch == nil ? body : nil,
         patch: try change.patch.map { try ObjectPatch($0, body) }, options: options,
         kinds: .kubernetes, at: RequestStamp(seconds: 0, random: 0))
-      let namespace = write.quotaNamespace(isThere: change.isThere)
+      let namespace = write.quotaNamespace(exists: change.isThere)
       #expect(namespace == (change.isHeld ? "n" : nil), "\(change)")
     }
   }
@@ -98,9 +98,9 @@ struct QuotaDelayTests {
     try cluster.create("{apiVersion: v1, kind: Secret, metadata: {name: s}}")
     try cluster.settle(seconds: 1)
     #expect(try Self.used(cluster) == "2499")
-    #expect(QuotaController.delay(isEnd: true, size: 100) == 0)
-    #expect(QuotaController.delay(isEnd: false, size: 100) == 5)
-    #expect(QuotaController.delay(isEnd: false, size: 1_000_000) == 50)
+    #expect(QuotaController.delay(releasesQuota: true, size: 100) == 0)
+    #expect(QuotaController.delay(releasesQuota: false, size: 100) == 5)
+    #expect(QuotaController.delay(releasesQuota: false, size: 1_000_000) == 50)
   }
 
   @Test("no request until a large namespace has been counted: until then a new quota does not hold")
@@ -123,7 +123,7 @@ struct QuotaDelayTests {
         .create, type: .known(name), version: "v1", namespace: "default", name: "",
         body: json("{}"), kinds: .kubernetes, at: cluster.stamp)
       return try NamespaceQuotas(
-        for: write, in: cluster.store, areCounted: true, at: cluster.stamp
+        for: write, in: cluster.store, hasController: true, at: cluster.stamp
       ).quotas.map(\.used.text)
     }
     #expect(try quotas("configmaps") == [])

@@ -59,7 +59,7 @@ struct RecordedAccessTests {
         name: path.name ?? "", body: verb == .create ? body : nil,
         patch: verb == .create ? nil : ObjectPatch(.merge, body), options: options,
         kinds: .kubernetes, at: cluster.stamp)
-      if !requester.isAdministrator { write.authority = index }
+      if !requester.isAdministrator { write.authorizer = index }
       var store = cluster.store
       _ = try store.carryOut(write)
       if verb == .create { return }

@@ -79,7 +79,7 @@ struct RecordedWriteTests {
       server.requester = recording["user"] == "dev" ? Self.developer : Self.requester
       server.tokens = ["dev-token": Self.developer]
       if name.contains("dual-stack") {
-        server.network = ServiceAllocator(ranges: ["10.0.0.0/16", "fd00::/108"])
+        server.allocator = ServiceAllocator(ranges: ["10.0.0.0/16", "fd00::/108"])
       }
       // Parts of an object were written one after the other.
       if name.hasPrefix("Binding/"), let last, last.given == recording["given"] {

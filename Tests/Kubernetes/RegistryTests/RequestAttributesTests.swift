@@ -13,7 +13,7 @@ struct RequestAttributesTests {
     let parts = target.split(separator: "?", maxSplits: 1).map(String.init)
     let query = QueryParameters(parts.count > 1 ? parts[1] : "")
     let attributes = RequestAttributes(method: method, path: parts[0], query)
-    return AuthorizationAttributes(attributes).refusal(of: "ann").message
+    return AuthorizationAttributes(attributes).forbidden(for: "ann").message
   }
 
   @Test("what a path means to roles does not depend on whether something is served there")
@@ -90,7 +90,7 @@ struct RequestAttributesTests {
       else { continue }
       let attributes = RequestAttributes(
         method: exchange.method, path: exchange.path, exchange.query)
-      let refusal = AuthorizationAttributes(attributes).refusal(of: String(user.1)).status
+      let refusal = AuthorizationAttributes(attributes).forbidden(for: String(user.1)).status
       #expect(Recordings.difference(answer, refusal) == nil, "\(exchange.target)")
       count += 1
     }

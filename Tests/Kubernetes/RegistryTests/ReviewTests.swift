@@ -49,10 +49,10 @@ struct ReviewTests {
     let old =
       #"{"apiVersion":"authorization.k8s.io/v1beta1","spec":{"user":"ann","group":["devs"]}}"#
     let review = try #require(LegacyReview(Bytes(old.utf8), for: resource))
-    let question = json(String(decoding: review.question, as: UTF8.self))
+    let question = json(String(decoding: review.request, as: UTF8.self))
     #expect(question.text("apiVersion") == "authorization.k8s.io/v1")
     #expect(question[path: "spec", "groups"] == .array(["devs"]))
-    #expect(review.answer(question).isIdentical(to: json(old)))
+    #expect(review.downgrade(question).isIdentical(to: json(old)))
     let new = old.replacing("v1beta1", with: "v1")
     #expect(LegacyReview(Bytes(new.utf8), for: resource) == nil)
   }
@@ -68,7 +68,7 @@ struct ReviewTests {
       let unknown = Self.ask(server, "TokenReview", spec)
       #expect(unknown[path: "status", "authenticated"] == nil)
     }
-    server.tokenRules.ownAudiences = ["a", "vault"]
+    server.tokenRules.apiAudiences = ["a", "vault"]
     let meant = Self.ask(server, "TokenReview", #"{"token": "secret", "audiences": ["vault"]}"#)
     #expect(meant[path: "status", "audiences"] == .array(["vault"]))
   }

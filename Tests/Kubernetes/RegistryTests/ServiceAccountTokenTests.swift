@@ -34,9 +34,9 @@ struct ServiceAccountTokenTests {
     var written: Bytes = []
     let order = TokenRequest(
       "robot", in: "default", options: WriteOptions(), rules: rules,
-      authority: RBACIndex(), at: RequestStamp(seconds: 1_800_000_000, random: 7))
-    let (answer, warnings) = try order.answer(
-      json(
+      authorizer: RBACIndex(), at: RequestStamp(seconds: 1_800_000_000, random: 7))
+    let (answer, warnings) = try order.response(
+      to: json(
         #"{"apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest", "spec": \#(spec)}"#)
     ) { key throws(APIError) in
       server.records[key]
@@ -52,7 +52,7 @@ struct ServiceAccountTokenTests {
   ) -> String? {
     var end = Int64.max
     return claims.errorMessage(
-      about: claims.needs.map { server.records[$0] }, at: seconds, end: &end)
+      about: claims.requiredKeys.map { server.records[$0] }, at: seconds, end: &end)
   }
 
   @Test("say what kube-apiserver writes")
@@ -103,12 +103,12 @@ struct ServiceAccountTokenTests {
     for claims in [pod.claims, node, secret] {
       #expect(Self.errorMessage(about: claims, in: server) == nil)
       var other = server
-      other.remove(try #require(claims.needs.last))
+      other.remove(try #require(claims.requiredKeys.last))
       #expect(
         Self.errorMessage(about: claims, in: other) == "service account token has been invalidated")
     }
     // A pod that is to go may end its work.
-    let key = try #require(pod.claims.needs.last)
+    let key = try #require(pod.claims.requiredKeys.last)
     let record = try #require(server.records[key])
     let leaving = try #require(StoredValue(record.value).object).withMetadata {
       $0["deletionTimestamp"] = .string(Timestamp.text(1_800_000_030))
@@ -118,7 +118,7 @@ struct ServiceAccountTokenTests {
     #expect(Self.errorMessage(about: pod.claims, in: server, at: 1_800_000_090) == nil)
     #expect(Self.errorMessage(about: pod.claims, in: server, at: 1_800_000_091) != nil)
 
-    server.remove(try #require(node.needs.first))
+    server.remove(try #require(node.requiredKeys.first))
     #expect(Self.errorMessage(about: node, in: server) == #"serviceaccounts "robot" not found"#)
     server.create("v1", "ServiceAccount", "robot")
     #expect(
@@ -144,7 +144,7 @@ struct ServiceAccountTokenTests {
     func errorMessage(_ token: String) -> String? {
       var end = Int64.max
       return claims.errorMessage(
-        of: token, about: claims.needs.map { server.records[$0] }, at: 0, end: &end)
+        of: token, about: claims.requiredKeys.map { server.records[$0] }, at: 0, end: &end)
     }
     #expect(errorMessage("t") == "service account token has been invalidated")
     for (type, isGood) in [("Opaque", false), ("kubernetes.io/service-account-token", true)] {

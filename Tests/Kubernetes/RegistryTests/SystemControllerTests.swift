@@ -93,8 +93,8 @@ struct SystemControllerTests {
     }
     func others(after seconds: Int64) throws -> [Bool] {
       var leases = ControlPlaneLeases()
-      let others = try leases.look(in: cluster.store, at: cluster.time + seconds)
-      return [others.hasServer, others.hasControllerManager]
+      let others = try leases.poll(in: cluster.store, at: cluster.time + seconds)
+      return [others.hasAPIServer, others.hasControllerManager]
     }
     #expect(try others(after: 0) == [false, false])
     try hold("kube-controller-manager", seconds: 15)
@@ -108,8 +108,8 @@ struct SystemControllerTests {
       try cluster.get("v1", "ConfigMap", RootCertificatePublisher.name, in: "kube-system"))
     try cluster.patch(map, #"{"data": {"ca.crt": "another"}}"#)
     var both = OtherControlPlane()
-    both.hasServer = true
-    cluster.controllers = ObjectControllers(ControlledCluster.description, besides: both)
+    both.hasAPIServer = true
+    cluster.controllers = ObjectControllers(ControlledCluster.description, alongside: both)
     try cluster.settle()
     #expect(try cluster.get(map)?[path: "data", "ca.crt"] == "another")
     cluster.controllers = ObjectControllers(ControlledCluster.description)
@@ -138,7 +138,7 @@ struct SystemControllerTests {
     for second in 0..<40 as Range<Int64> {
       // It is renewed every two seconds, until its holder fails.
       if second <= 20, second % 2 == 0 { try cluster.patch(made, lease(second)) }
-      let others = try leases.look(in: cluster.store, at: cluster.time + second)
+      let others = try leases.poll(in: cluster.store, at: cluster.time + second)
       held.append(others.hasControllerManager)
     }
     // Who looks for the first time has nothing but the clocks.

@@ -306,7 +306,7 @@ extension WebhookTests {
     var record = try #require(server.records[write.key])
     let calls = try write.plan(record).calls
     #expect(calls.count == 1)
-    write.note(calls.map { WebhookReply(Self.answer($0, #""allowed": true"#), to: $0) })
+    write.addReplies(calls.map { WebhookReply(Self.answer($0, #""allowed": true"#), to: $0) })
     #expect(try write.plan(record).calls.isEmpty)
     record.modRevision = Revision(9_999)
     let others = try write.plan(record).calls

@@ -61,9 +61,9 @@ private final class AuditedCallResponse: AuditedResponse, @unchecked Sendable {
   deinit { log.add(record, .responseComplete) }
 
   func answer(_ code: Int, _ message: String) {
-    if code >= 400 { record.refuse(APIError(code, Self.reasons[code] ?? "", message)) }
-    record.answer(code)
-    if record.isLong, code < 400 { log.add(record, .responseStarted) }
+    if code >= 400 { record.setError(APIError(code, Self.reasons[code] ?? "", message)) }
+    record.setStatusCode(code)
+    if record.isLongRunning, code < 400 { log.add(record, .responseStarted) }
   }
 }
 

@@ -90,7 +90,7 @@ public final class AuditLog: Sendable {
 
   /// Queues the event for one stage of a request, unless the policy omits that stage. Thread-safe.
   func add(_ record: AuditRecord, _ stage: AuditStage, at time: Int64 = now) {
-    if !record.tells(of: stage) { return }
+    if !record.logs(stage) { return }
     let event = Event(record: record, stage: stage, time: time, byteCount: record.byteCount)
     let isAccepted = state.withLock { state in
       if state.isClosed || state.byteCount + event.byteCount > KubernetesLimits.auditQueueBytes {

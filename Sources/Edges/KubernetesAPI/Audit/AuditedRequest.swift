@@ -58,12 +58,12 @@ final class AuditedRequest: @unchecked Sendable {
     guard record != nil else { return }
     // If the authorizer would allow a denied request, the denial has another cause, which the response states.
     let matchesAuthorizer = authorizer.allows(access, to: requester) == isAllowed
-    record?.decide(
+    record?.setDecision(
       isAllowed, because: matchesAuthorizer ? authorizer.reason(for: access, of: requester) : "")
   }
 
   /// Records the object in the request body.
-  func note(_ object: Value) { record?.note(object) }
+  func note(_ object: Value) { record?.setRequestObject(object) }
 
   /// Collects the audit annotations of admission policies and webhooks. Nil if the request is not audited.
   var annotations: AuditAnnotations? {
@@ -72,7 +72,7 @@ final class AuditedRequest: @unchecked Sendable {
   }
 
   /// Records a request body that is not an object, such as a patch.
-  func note(body: Value) { record?.note(body: body) }
+  func note(body: Value) { record?.setRequestBody(body) }
 
   /// Records the `DeleteOptions`, if the audit level includes request bodies.
   func noteDeletion() {
@@ -80,17 +80,17 @@ final class AuditedRequest: @unchecked Sendable {
     let options = try? ObjectBody(
       request.body, ObjectEncoding(contentType: request.headers.first(named: "content-type") ?? ""),
       as: GroupVersionKind(apiVersion: "v1", kind: "DeleteOptions"), kinds: .kubernetes)
-    if let options { record?.note(body: options.object) }
+    if let options { record?.setRequestBody(options.object) }
   }
 
   func reject(_ error: APIError) {
     if !isAuthenticated, record == nil { record = record(of: nil) }
-    record?.refuse(error)
+    record?.setError(error)
   }
 
   /// Records the status code, and emits `ResponseStarted` for a long-running request.
   func recordResponse(_ code: Int) {
-    record?.answer(code)
-    if isAuthenticated, let record, record.isLong { log.add(record, .responseStarted) }
+    record?.setStatusCode(code)
+    if isAuthenticated, let record, record.isLongRunning { log.add(record, .responseStarted) }
   }
 }

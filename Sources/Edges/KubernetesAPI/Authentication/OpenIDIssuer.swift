@@ -91,26 +91,28 @@ final class OpenIDIssuer: Sendable {
     }
     guard let token = JSONWebToken(Bytes(text.utf8), bytesMax: KubernetesLimits.bearerTokenBytes)
     else {
-      return .nobody(nil)
+      return .unauthenticated(nil)
     }
     guard methods.contains(token.method) else {
-      return .nobody("oidc: verify token: \(token.method.name) is not an allowed signing algorithm")
+      return .unauthenticated(
+        "oidc: verify token: \(token.method.name) is not an allowed signing algorithm")
     }
     let (keys, arrival, failure) = state.withLock { ($0.keys, $0.arrival, $0.failure) }
     let named = keys.filter { token.keyID == nil || $0.id == token.keyID }
     guard named.contains(where: { $0.hasSigned(token) }) else {
       // A new key may reuse the ID of an old one.
       if !isFinalAttempt, canFetch { return nil }
-      return .nobody(failure ?? "oidc: verify token: no key of the issuer matches the signature")
+      return .unauthenticated(
+        failure ?? "oidc: verify token: no key of the issuer matches the signature")
     }
-    do throws(OpenIDRules.Refusal) {
+    do throws(OpenIDRules.ValidationError) {
       let (requester, end) = try configuration.rules.user(of: token.claims, at: now)
       verified.note(Verified(requester: requester, end: end), for: text)
       // A concurrent fetch may have removed the signing key.
       if state.withLock({ $0.arrival }) != arrival { verified.forgetAll() }
       return TokenResult(requester, for: audiences, rules)
     } catch {
-      return .nobody(error.reason)
+      return .unauthenticated(error.reason)
     }
   }
 

@@ -116,7 +116,7 @@ final class RequestAuthenticator: Sendable {
     case .user(let requester, _):
       metrics.note(isSuccess: true)
       return requester
-    case .nobody(let reason):
+    case .unauthenticated(let reason):
       throw unauthorized(
         of: request, "a bearer token",
         reason ?? "it is not a static token, and no trusted issuer signed it")
@@ -168,7 +168,7 @@ final class RequestAuthenticator: Sendable {
     if let token = client.fields(of: request.headers).token {
       switch review(token, for: audiences, isFinalAttempt: isFinalAttempt) {
       case .user(let user, _)? where isSender(user): return true
-      case .nobody(let why)?: reason = why
+      case .unauthenticated(let why)?: reason = why
       case .user?: break
       case nil: return false
       }
@@ -203,7 +203,7 @@ final class RequestAuthenticator: Sendable {
     let last: @Sendable () -> Void = {
       let isAccepted = self.readers.run {
         let result = self.review(token, for: audiences, isFinalAttempt: true)
-        completion(.success(result ?? .nobody(nil)))
+        completion(.success(result ?? .unauthenticated(nil)))
       }
       if !isAccepted { completion(.failure(.tooManyRequests)) }
     }
@@ -229,7 +229,7 @@ final class RequestAuthenticator: Sendable {
     case .accounts: return accounts.review(token, for: audiences, isFinalAttempt: isFinalAttempt)
     case .openID:
       return openID?.review(token, for: audiences, rules, isFinalAttempt: isFinalAttempt) ?? nil
-    case nil: return .nobody(nil)
+    case nil: return .unauthenticated(nil)
     }
   }
 

@@ -15,7 +15,7 @@ final class ServiceAccountTokens: Sendable {
     let claims: ServiceAccountClaims
     let keyID: String?
     /// The store keys of the objects that the token is bound to.
-    let needs: [Bytes]
+    let requiredKeys: [Bytes]
     let requester: UserInfo
     /// The mod revisions of the bound objects at the last successful validation. Empty before the first.
     var revisions: [Revision] = []
@@ -53,20 +53,23 @@ final class ServiceAccountTokens: Sendable {
       }
       guard let token = JSONWebToken(Bytes(text.utf8), bytesMax: KubernetesLimits.bearerTokenBytes)
       else {
-        return .nobody(nil)
+        return .unauthenticated(nil)
       }
       let named = keys.filter { token.keyID == nil || $0.id == token.keyID }
-      if named.isEmpty { return isFinalAttempt ? .nobody("invalid signature, no keys found") : nil }
+      if named.isEmpty {
+        return isFinalAttempt ? .unauthenticated("invalid signature, no keys found") : nil
+      }
       guard let key = named.first(where: { $0.hasSigned(token) }) else {
-        return .nobody("invalid signature")
+        return .unauthenticated("invalid signature")
       }
       guard let claims = ServiceAccountClaims(token.claims), rules.accepts(issuer: claims.issuer)
-      else { return .nobody("service account token claims could not be validated") }
+      else { return .unauthenticated("service account token claims could not be validated") }
       var new = Verified(
-        claims: claims, keyID: key.id, needs: claims.needs, requester: claims.requester)
+        claims: claims, keyID: key.id, requiredKeys: claims.requiredKeys,
+        requester: claims.requester)
       return try review(text, &new, for: audiences, isFinalAttempt: isFinalAttempt)
     } catch {
-      return .nobody(error.message)
+      return .unauthenticated(error.message)
     }
   }
 
@@ -76,24 +79,24 @@ final class ServiceAccountTokens: Sendable {
     let claims = cached.claims
     let shared = (claims.isStored ? rules.audiences : claims.audiences).filter(audiences.contains)
     guard !shared.isEmpty else {
-      return .nobody(
+      return .unauthenticated(
         "token audiences \(Self.list(claims.audiences)) is invalid for the target audiences "
           + Self.list(audiences))
     }
     let now = clock.wallTime().seconds
-    if let errorMessage = claims.errorMessage(at: now) { return .nobody(errorMessage) }
-    let records = cached.needs.map { store.get($0, in: 0..<$0.count).record }
+    if let errorMessage = claims.errorMessage(at: now) { return .unauthenticated(errorMessage) }
+    let records = cached.requiredKeys.map { store.get($0, in: 0..<$0.count).record }
     let revisions = records.map { $0?.revision.main ?? .zero }
     if revisions != cached.revisions || now > cached.end {
       if !isFinalAttempt, records.contains(where: { $0?.lacksValue == true }) { return nil }
       cached.end = .max
       var found: [StoredRecord?] = []
-      for (key, record) in zip(cached.needs, records) {
+      for (key, record) in zip(cached.requiredKeys, records) {
         found.append(
           record?.lacksValue == true ? try store.readRecord(key) : record.map(StoredRecord.init))
       }
       if let errorMessage = claims.errorMessage(of: text, about: found, at: now, end: &cached.end) {
-        return isFinalAttempt ? .nobody(errorMessage) : nil
+        return isFinalAttempt ? .unauthenticated(errorMessage) : nil
       }
       cached.revisions = found.map { $0?.modRevision ?? .zero }
       verified.note(cached, for: text)

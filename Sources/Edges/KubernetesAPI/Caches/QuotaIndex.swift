@@ -22,15 +22,15 @@ final class QuotaIndex: Sendable {
   }
 
   /// Returns the namespace whose quotas apply to a write, or nil if none apply. Cheap enough for an event loop.
-  /// - Parameter isThere: whether the object exists. With nil, it is looked up.
-  func namespace(limiting write: @autoclosure () -> WriteRequest, isThere: Bool?) -> String? {
+  /// - Parameter exists: whether the object exists. With nil, it is looked up.
+  func namespace(limiting write: @autoclosure () -> WriteRequest, exists: Bool?) -> String? {
     // Read the counter first, so that a concurrently created quota invalidates the result.
     let count = changes.count
     if emptyCount.load(ordering: .relaxed) == count { return nil }
     let write = write()
     let key = write.key
-    let isThere = isThere ?? (store.get(key, in: key.indices).record != nil)
-    guard let namespace = write.quotaNamespace(isThere: isThere) else { return nil }
+    let exists = exists ?? (store.get(key, in: key.indices).record != nil)
+    guard let namespace = write.quotaNamespace(exists: exists) else { return nil }
     if !store.hasNoKeys(below: Self.type.prefix(namespace: namespace)) { return namespace }
     if store.hasNoKeys(below: Self.type.prefix()) { emptyCount.store(count, ordering: .relaxed) }
     return nil

@@ -61,7 +61,7 @@ final class ServiceIndex: Sendable {
   /// - Returns: the number to pass to `end`, or nil if there is nothing to track.
   func begin(_ plan: WritePlan) -> Int? {
     state.withLock { state in
-      guard let claims = state.allocator.note(plan) else { return nil }
+      guard let claims = state.allocator.reserve(plan) else { return nil }
       state.lastNumber += 1
       // A Service that is being deleted holds nothing afterwards.
       state.inFlight[state.lastNumber] = plan.change == .delete ? ServiceAllocations() : claims
@@ -95,9 +95,9 @@ final class ServiceIndex: Sendable {
         note(record.isTombstone ? nil : Self.claims(of: record), of: record.key, in: &state)
       } else if Self.isRecord(record, below: ServiceAllocator.addressPrefix) {
         if record.isTombstone {
-          state.allocator.forget(addressAt: record.key)
+          state.allocator.remove(addressAt: record.key)
         } else {
-          state.allocator.note(address: StoredRecord(record))
+          state.allocator.update(address: StoredRecord(record))
         }
       }
     }
@@ -116,9 +116,9 @@ final class ServiceIndex: Sendable {
   /// Scans all Services and IPAddress objects for changes.
   private func refresh(_ state: inout State) throws(StoreError) {
     let addresses = try changes(below: ServiceAllocator.addressPrefix, since: state.revision)
-    for record in addresses.records { state.allocator.note(address: StoredRecord(record)) }
-    if Int64(state.allocator.addressNoteCount) != addresses.count {
-      state.allocator.keepAddresses(
+    for record in addresses.records { state.allocator.update(address: StoredRecord(record)) }
+    if Int64(state.allocator.ipAddressCount) != addresses.count {
+      state.allocator.retainAddresses(
         at: try keys(below: ServiceAllocator.addressPrefix, at: addresses.revision))
     }
     let services = try changes(below: Self.prefix, since: state.revision)
@@ -150,7 +150,7 @@ final class ServiceIndex: Sendable {
     let previous = state.claims[key]
     if previous == claims { return }
     state.claims[key] = claims
-    if let claims { state.allocator.take(claims) }
+    if let claims { state.allocator.markAllocated(claims) }
     if let previous { state.released.formUnion(previous) }
   }
 

@@ -314,7 +314,7 @@ extension StoredRBACIndex: Authorizer {
 
   func rules(
     for requester: UserInfo, in namespace: String
-  ) -> (rules: [PolicyRule], problem: String) {
+  ) -> (rules: [PolicyRule], resolutionError: String) {
     query { $0.rules(for: requester, in: namespace) }
   }
 
@@ -326,6 +326,8 @@ extension StoredRBACIndex: Authorizer {
 /// The node graph that the Node authorizer uses: the objects that each node's pods reference.
 typealias StoredNodeIndex = StoredIndex<NodeIndex>
 
-extension StoredNodeIndex: NodeRelations {
-  func isNeeded(_ key: Bytes, by node: String) -> Bool { query { $0.isNeeded(key, by: node) } }
+extension StoredNodeIndex: NodeGraph {
+  func isReferenced(_ key: Bytes, by node: String) -> Bool {
+    query { $0.isReferenced(key, by: node) }
+  }
 }

@@ -54,7 +54,7 @@ extension KubernetesCall {
     let isDiscovery =
       authorization.impersonation == nil && IssuerDocument(path: request.path) != nil
     guard attributes.isPublic || isDiscovery else {
-      throw AuthorizationAttributes(attributes).refusal(of: sender.name)
+      throw AuthorizationAttributes(attributes).forbidden(for: sender.name)
     }
   }
 
@@ -83,7 +83,7 @@ extension KubernetesCall {
     }
     // Anonymous users never get resources, whatever RBAC grants them.
     if requester.isAnonymous, attributes.path == nil {
-      throw attributes.refusal(of: requester.name)
+      throw attributes.forbidden(for: requester.name)
     }
     // RBAC denies the request here: `check` throws 403 unless a role or the Node authorizer allows it.
     try context.authorizer.check(attributes, for: requester)

@@ -34,7 +34,7 @@ struct ControllerChangeFeed {
       let events = try changes.nextEvents()
       if events.isEmpty { break }
       // Refresh the resource table after reading the events, which may have added CRDs.
-      controllers.learn(try kinds.current())
+      controllers.updateKinds(try kinds.current())
       for event in events {
         let key = event.record.key
         if seen.contains(key) { continue }

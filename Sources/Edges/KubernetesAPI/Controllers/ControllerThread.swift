@@ -125,7 +125,7 @@ final class ControllerThread: Sendable {
     guard isUpToDate() else { return }
     let others = try observe(at: &leases)
     report(others)
-    var controllers = ObjectControllers(cluster, selection, besides: others) { [context] in
+    var controllers = ObjectControllers(cluster, selection, alongside: others) { [context] in
       context.authenticator.keyring.sign($0)
     }
     if controllers.isEmpty {
@@ -163,7 +163,7 @@ final class ControllerThread: Sendable {
       let view = try context.storeView()
       skipped = writes.controllers
       let step = try controllers.reconcile(
-        view, changed: changed, at: .now, passingOver: skipped)
+        view, changed: changed, at: .now, skipping: skipped)
       writes.add(step.writes)
       _ = wait(atMost: Self.stepTimeout) { writes.controllers.isSubset(of: skipped) }
       if !step.writes.isEmpty || step.pauseSeconds == 0 {
@@ -187,7 +187,7 @@ final class ControllerThread: Sendable {
   private func observe(
     at leases: inout ControlPlaneLeases
   ) throws(StoreFailure) -> OtherControlPlane {
-    try leases.look(in: try context.storeView(), at: RequestStamp.currentSeconds)
+    try leases.poll(in: try context.storeView(), at: RequestStamp.currentSeconds)
   }
 
   /// Returns whether another control plane's components have appeared or disappeared.
@@ -211,7 +211,7 @@ final class ControllerThread: Sendable {
       MemberNotice(
         .information, "another control plane is active",
         [
-          .init("kube-apiserver", "\(others.hasServer)"),
+          .init("kube-apiserver", "\(others.hasAPIServer)"),
           .init("kube-controller-manager", "\(others.hasControllerManager)"),
         ]))
   }

@@ -17,24 +17,25 @@ extension KubernetesCall {
     let options = try writeOptions(.create)
     let legacy = LegacyReview(request.body, for: path.resource)
     let decoded = try ObjectBody(
-      legacy?.question ?? request.body, ObjectEncoding(contentType: header("content-type")),
+      legacy?.request ?? request.body, ObjectEncoding(contentType: header("content-type")),
       as: path.resource.kind,
       kinds: kinds, validation: options.fieldValidation)
     audit?.note(decoded.object)
     let review = Review(
-      path.resource, namespace: path.namespace, options: options, authority: context.authorizer,
+      path.resource, namespace: path.namespace, options: options, authorizer: context.authorizer,
       at: .now)
     guard let token = try review.token(in: decoded.object, context.authenticator.rules) else {
       return try withCurrentAuthorizers(for: review.subject(of: decoded.object)) {
         () throws(APIError) in
-        let response = try review.answer(decoded.object)
+        let response = try review.response(to: decoded.object)
         self.respond(
-          201, self.form.answer(legacy?.answer(response) ?? response), warnings: decoded.warnings)
+          201, self.form.answer(legacy?.downgrade(response) ?? response), warnings: decoded.warnings
+        )
       }
     }
     context.authenticator.reviewToken(token.text, for: token.audiences) { result in
       self.rejectingErrors { () throws(APIError) in
-        let response = try review.answer(decoded.object, about: result.get())
+        let response = try review.response(to: decoded.object, about: result.get())
         self.respond(201, self.form.answer(response), warnings: decoded.warnings)
       }
     }

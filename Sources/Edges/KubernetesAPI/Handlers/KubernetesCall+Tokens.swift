@@ -19,10 +19,11 @@ extension KubernetesCall {
     let tokenRequest = TokenRequest(
       path.name ?? "", in: path.namespace ?? "", options: options,
       rules: context.authenticator.rules,
-      authority: context.authorizer, at: .now)
+      authorizer: context.authorizer, at: .now)
     afterReadBarrier {
       self.withTokenKeys { keys throws(APIError) in
-        let (response, warnings) = try tokenRequest.answer(decoded.object) { key throws(APIError) in
+        let (response, warnings) = try tokenRequest.response(to: decoded.object) {
+          key throws(APIError) in
           try self.context.member.store.readRecord(key)
         } sign: { claims throws(APIError) in
           do throws(IdentityError) { return try keys[0].sign(claims) } catch {

@@ -54,7 +54,7 @@ struct WriteHandler {
       action, type: type, version: version, namespace: path.namespace, name: path.name ?? "",
       subresource: path.part, body: body, patch: patch, options: options, kinds: call.kinds,
       at: .now)
-    if !call.requester.isAdministrator { write.authority = call.context.authorizer }
+    if !call.requester.isAdministrator { write.authorizer = call.context.authorizer }
     write.auditAnnotations = call.audit?.annotations
     self.write = write
   }

@@ -33,7 +33,7 @@ final class WebhookMetrics: Sendable {
   func note(_ reply: WebhookReply, seconds: Double) {
     let outcome = reply.outcome
     var series = Series(
-      webhook: reply.webhook, step: reply.mayChange ? "admit" : "validating",
+      webhook: reply.webhook, step: reply.isMutating ? "admit" : "validating",
       operation: reply.operation)
     counts.withLock { counts in
       if counts.count >= Self.seriesMax, counts[series] == nil { series.webhook = "" }

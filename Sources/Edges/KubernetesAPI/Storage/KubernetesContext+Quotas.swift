@@ -15,14 +15,14 @@ extension KubernetesContext {
     }
     return NamespaceQuotas(
       records.values.sorted { isOrdered($0.key, before: $1.key) }, for: write,
-      areCounted: countsQuotas.load(ordering: .acquiring))
+      hasController: countsQuotas.load(ordering: .acquiring))
   }
 
   /// Returns the quotas that apply to a write. May be slow, and block on the engine.
   func quotas(for write: WriteRequest) throws(APIError) -> NamespaceQuotas {
     do throws(StoreFailure) {
       return try NamespaceQuotas(
-        for: write, in: try storeView(), areCounted: countsQuotas.load(ordering: .acquiring),
+        for: write, in: try storeView(), hasController: countsQuotas.load(ordering: .acquiring),
         at: .now)
     } catch { throw .unavailable(error.message) }
   }

@@ -98,9 +98,9 @@ final class ObjectTransaction: @unchecked Sendable {
   }
 
   private func begin(_ current: Current = .unread) {
-    let isThere: Bool? = if case .found(let record) = current { record != nil } else { nil }
+    let exists: Bool? = if case .found(let record) = current { record != nil } else { nil }
     guard quotaNamespace == nil,
-      let namespace = context.quotas.namespace(limiting: write, isThere: isThere)
+      let namespace = context.quotas.namespace(limiting: write, exists: exists)
     else { return lockAllocator(current) }
     acquire(in: context.quotas.locks, for: namespace) {
       self.quotaNamespace = namespace
@@ -192,7 +192,7 @@ final class ObjectTransaction: @unchecked Sendable {
     // Copy once, because each access to the property would copy the whole request.
     let write = write
     if isLong || needsAllocator || write.needsSlowAdmission { return nil }
-    guard let others = context.admissionRecords.records(at: write.needs) else { return nil }
+    guard let others = context.admissionRecords.records(at: write.requiredKeys) else { return nil }
     switch current {
     case .unread:
       guard let record = smallRecord(write.key, SizeThreshold.inlineWrite) else {
@@ -227,7 +227,7 @@ final class ObjectTransaction: @unchecked Sendable {
 
   private func related() throws(StoreError) -> [Bytes: StoredRecord] {
     var others: [Bytes: StoredRecord] = [:]
-    for record in try context.member.store.readRecords(at: write.needs) {
+    for record in try context.member.store.readRecords(at: write.requiredKeys) {
       others[record.key] = record
     }
     return others
@@ -240,7 +240,7 @@ final class ObjectTransaction: @unchecked Sendable {
   ) {
     // If the object was deleted meanwhile, the write may create it, and is then subject to quota after all.
     if current == nil, quotaNamespace == nil,
-      context.quotas.namespace(limiting: write, isThere: false) != nil
+      context.quotas.namespace(limiting: write, exists: false) != nil
     {
       releaseLocks()
       return threads.execute { self.begin() }
@@ -251,7 +251,7 @@ final class ObjectTransaction: @unchecked Sendable {
       }
       // Copy once, because each access to the property would copy the whole request.
       let request = write
-      let plan = try request.plan(current, others, network: allocator)
+      let plan = try request.plan(current, others, allocator: allocator)
       if !plan.calls.isEmpty || plan.conversion != nil { return invoke(plan) }
       attempts += 1
       commit(plan, current, at: request.key)
@@ -281,7 +281,7 @@ final class ObjectTransaction: @unchecked Sendable {
           outcome in
           self.threads.execute {
             self.times?.add(.conversion, since: startTime)
-            self.begin(with: outcome) { self.write.note($0) }
+            self.begin(with: outcome) { self.write.addReply($0) }
           }
         }
       } else {
@@ -289,7 +289,7 @@ final class ObjectTransaction: @unchecked Sendable {
           outcome in
           self.threads.execute {
             self.times?.add(.webhooks, since: startTime)
-            self.begin(with: outcome) { self.write.note($0) }
+            self.begin(with: outcome) { self.write.addReplies($0) }
           }
         }
       }

@@ -10,7 +10,7 @@ extension AdmissionChain {
   /// - Parameter old: the same as it is; nil if there is none.
   private func attributes(
     _ operation: AdmissionAttributes.Operation, _ object: Value?, replacing old: Value?,
-    part subresource: String?
+    subresource: String?
   ) -> AdmissionAttributes {
     let kind = ObjectBody.bodyKind(
       of: target.type, version: target.version, subresource: subresource)
@@ -21,15 +21,15 @@ extension AdmissionChain {
 
   /// The namespace of the object; nil if it has none.
   private var namespaceObject: Value? {
-    Self.namespace(of: target).first.flatMap { others[$0] }
+    Self.namespace(of: target).first.flatMap { records[$0] }
       .flatMap { try? $0.object(.namespaces, in: "v1") }
   }
 
   /// Whether policies or webhooks may have something to say about a request.
   public func needsSlowAdmission(
-    _ operation: AdmissionAttributes.Operation, part subresource: String? = nil
+    _ operation: AdmissionAttributes.Operation, subresource: String? = nil
   ) -> Bool {
-    policies.concern(target, subresource, [operation])
+    policies.mayMatch(target, subresource, [operation])
   }
 
   // MARK: Changes
@@ -39,12 +39,12 @@ extension AdmissionChain {
   /// - Parameter completed: makes what the request would have made of the object, had it come with those changes.
   public func mutateDynamically(
     _ object: Value, by operation: AdmissionAttributes.Operation,
-    replacing old: @autoclosure () -> Value? = nil, part subresource: String? = nil,
+    replacing old: @autoclosure () -> Value? = nil, subresource: String? = nil,
     isNamed: Bool = true,
     completed: ObjectMutation.Completion = { (object: Value) throws(APIError) in object }
   ) throws(APIError) -> Value {
-    if !needsSlowAdmission(operation, part: subresource) { return object }
-    var request = attributes(operation, object, replacing: old(), part: subresource)
+    if !needsSlowAdmission(operation, subresource: subresource) { return object }
+    var request = attributes(operation, object, replacing: old(), subresource: subresource)
     if !isNamed { request.target.name = "" }
     var mutation = ObjectMutation(self, request, in: namespaceObject)
     try mutation.run(completed)
@@ -62,19 +62,19 @@ extension AdmissionChain {
   /// - Returns: what is let pass with a warning.
   public func validateDynamically(
     _ operation: AdmissionAttributes.Operation, _ object: Value?,
-    replacing old: @autoclosure () -> Value?, part subresource: String? = nil
+    replacing old: @autoclosure () -> Value?, subresource: String? = nil
   ) throws(APIError) -> [String] {
-    if !needsSlowAdmission(operation, part: subresource) { return [] }
-    let request = attributes(operation, object, replacing: old(), part: subresource)
+    if !needsSlowAdmission(operation, subresource: subresource) { return [] }
+    let request = attributes(operation, object, replacing: old(), subresource: subresource)
     let namespace = namespaceObject
     if operation == .delete {
       // They cannot change anything, but refuse it.
       var mutation = ObjectMutation(self, request, in: namespace)
       try mutation.run { (object: Value) throws(APIError) in object }
     }
-    let warnings = try policies.examine(
-      request, in: namespace, others, noting: auditAnnotations)
-    try askWebhooks(about: request, in: namespace)
+    let warnings = try policies.validate(
+      request, in: namespace, records, auditingTo: auditAnnotations)
+    try callValidatingWebhooks(about: request, in: namespace)
     return warnings
   }
 

@@ -1,14 +1,13 @@
 public import APIMachinery
 public import Documents
-internal import Primitives
 internal import Requests
 public import Serialization
 
 extension AdmissionChain {
   /// Whether a change of an object that there is can make it use more of what quotas limit.
-  /// - Parameter part: what the request's path names of it.
-  public static func mayUseMore(_ type: ResourceType, part: String?) -> Bool {
-    switch (type, part) {
+  /// - Parameter subresource: what the request's path names of it.
+  public static func canIncreaseUsage(_ type: ResourceType, subresource: String?) -> Bool {
+    switch (type, subresource) {
     case (.pods, nil), (.pods, "resize"), (.services, nil): true
     case (.persistentVolumeClaims, nil), (.persistentVolumeClaims, "status"): true
     default: false
@@ -16,21 +15,21 @@ extension AdmissionChain {
   }
 
   /// Whether an update affects quotas only by setting a deadline, which moves a Pod to the scope `Terminating`.
-  public static func countsDeadline(_ type: ResourceType, part: String?) -> Bool {
-    type.isA(.pods) && part == nil
+  public static func countsDeadline(_ type: ResourceType, subresource: String?) -> Bool {
+    type.isA(.pods) && subresource == nil
   }
 
   /// Holds a change to the quotas of the namespace, when nothing changes the object any more.
   /// - Parameter old: the object that it replaces; nil if it is new.
   /// - Returns: the quotas that count what it uses, as they are to be written with it.
   public func chargeQuotas(
-    _ object: Value, replacing old: Value?, part: String? = nil
+    _ object: Value, replacing old: Value?, subresource: String? = nil
   ) throws(APIError) -> [RelatedRecord] {
     guard let quotas else { return [] }
     if let old {
-      guard Self.mayUseMore(target.type, part: part) else { return [] }
+      guard Self.canIncreaseUsage(target.type, subresource: subresource) else { return [] }
       // Other changes of pods do not make them others for a quota.
-      if Self.countsDeadline(target.type, part: part),
+      if Self.countsDeadline(target.type, subresource: subresource),
         CountedObject.hasDeadline(object) == CountedObject.hasDeadline(old)
       {
         return []
@@ -38,11 +37,11 @@ extension AdmissionChain {
     }
     let type = target.type
     let new = CountedObject(object, type)
-    let concerned = quotas.quotas.filter { $0.concerns(new, type) }
-    for quota in concerned { try check(object, quota) }
+    let matching = quotas.quotas.filter { $0.concerns(new, type) }
+    for quota in matching { try check(object, quota) }
     let former = old.map { CountedObject($0, type) }
     var related: [RelatedRecord] = []
-    for quota in concerned {
+    for quota in matching {
       let seconds = target.stamp.seconds
       var counted = ResourceList()
       if let former, quota.concerns(former, type) { counted = former.amounts(at: seconds) }
@@ -50,7 +49,7 @@ extension AdmissionChain {
         .remainder(without: counted)
       // Whoever writes the status says what is so already.
       if !added.isEmpty {
-        related.append(try booked(added, quota, isRefusable: part != "status"))
+        related.append(try charge(added, quota, enforcesLimit: subresource != "status"))
       }
     }
     return related
@@ -71,28 +70,28 @@ extension AdmissionChain {
   }
 
   /// A quota that counts more than before.
-  /// - Parameter isRefusable: whether that must not be more than it allows.
-  private func booked(
-    _ added: ResourceList, _ quota: Quota, isRefusable: Bool
+  /// - Parameter enforcesLimit: whether that must not be more than it allows.
+  private func charge(
+    _ added: ResourceList, _ quota: Quota, enforcesLimit: Bool
   ) throws(APIError) -> RelatedRecord {
-    var booked = quota
-    booked.add(added)
+    var charged = quota
+    charged.add(added)
     let exceeded = added.names.filter { name in
-      guard let used = booked.used[name], let hard = quota.hard[name] else { return false }
+      guard let used = charged.used[name], let hard = quota.hard[name] else { return false }
       return used.billionths > hard.billionths
     }
-    if isRefusable, !exceeded.isEmpty {
+    if enforcesLimit, !exceeded.isEmpty {
       let texts = [added, quota.used, quota.hard].map { $0.filter(exceeded.contains).text }
       throw forbidden(
         "exceeded quota: \(quota.name), requested: \(texts[0]), used: \(texts[1]), limited: "
           + texts[2])
     }
     let type = ResourceType.resourceQuotas
-    let place = WriteTarget(
+    let quotaTarget = WriteTarget(
       type: type, version: type.versions[0], namespace: target.namespace, name: quota.name,
       kinds: target.kinds, options: target.options, stamp: target.stamp)
     return RelatedRecord(
       key: quota.record.key, state: .changed(at: quota.record.modRevision),
-      value: try place.stored(booked.noted, replacing: quota.record))
+      value: try quotaTarget.stored(charged.objectWithStatus, replacing: quota.record))
   }
 }

@@ -1,7 +1,6 @@
 public import APIMachinery
 public import Authorization
 internal import Documents
-internal import Kinds
 public import Primitives
 public import Requests
 public import Serialization
@@ -11,14 +10,14 @@ public import Serialization
 public struct AdmissionChain: Sendable {
   public let target: WriteTarget
   /// Records by their keys.
-  public var others: [Bytes: StoredRecord]
+  public var records: [Bytes: StoredRecord]
   /// Reads the object of a record; nil if it cannot be read.
   var read: StoredRecord.Reader
 
   /// The policies that users have stored.
   var policies = AdmissionPolicies()
   /// How webhooks are asked; nil if there are none.
-  public var consultation: WebhookDispatcher?
+  public var dispatcher: WebhookDispatcher?
   /// Who looks at the rights that an object hands on; nil: nobody has to.
   public var escalationGuard: EscalationGuard?
   /// The quotas of the object's namespace; nil: it is held to none.
@@ -29,17 +28,17 @@ public struct AdmissionChain: Sendable {
   private let namespace: (record: StoredRecord, object: Value?)?
 
   public init(
-    target: WriteTarget, others: [Bytes: StoredRecord], read: @escaping StoredRecord.Reader,
+    target: WriteTarget, records: [Bytes: StoredRecord], read: @escaping StoredRecord.Reader,
     policies: AdmissionPolicies
   ) {
     self.target = target
-    self.others = others
+    self.records = records
     self.read = read
 
     self.policies = policies
     namespace =
-      others.isEmpty
-      ? nil : Self.namespace(of: target).first.flatMap { others[$0] }.map { ($0, read($0)) }
+      records.isEmpty
+      ? nil : Self.namespace(of: target).first.flatMap { records[$0] }.map { ($0, read($0)) }
   }
 
   /// The key of the namespace that an object lies in, if it does.
@@ -50,13 +49,13 @@ public struct AdmissionChain: Sendable {
   /// An object of one of the kinds that are looked at; nil if there is none.
   func object(_ type: ResourceType, _ name: String) -> Value? {
     let key = type.key(namespace: type.isNamespaced ? target.namespace : nil, name: name)
-    return others[key].flatMap(read)
+    return records[key].flatMap(read)
   }
 
   /// All objects of a kind that were handed in, in the order of their keys.
   func objects(_ type: ResourceType) -> [Value] {
     let prefix = type.prefix(namespace: type.isNamespaced ? target.namespace : nil)
-    var records = others.values.filter { Self.begins($0.key, with: prefix) }
+    var records = records.values.filter { Self.begins($0.key, with: prefix) }
     if records.count > 1 { records.sort { isOrdered($0.key, before: $1.key) } }
     return records.compactMap(read)
   }

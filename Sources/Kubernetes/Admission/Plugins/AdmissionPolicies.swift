@@ -27,8 +27,8 @@ public struct AdmissionPolicies: Sendable {
   /// Whether policies take parameters.
   public var haveParameters: Bool {
     guard let stored else { return false }
-    return stored.validating.contains { $0.policy.frame.parameterKind != nil }
-      || stored.mutating.contains { $0.policy.frame.parameterKind != nil }
+    return stored.validating.contains { $0.policy.base.parameterKind != nil }
+      || stored.mutating.contains { $0.policy.base.parameterKind != nil }
   }
 
   /// The policies as of other records: what has not changed is kept as it is.
@@ -49,46 +49,46 @@ public struct AdmissionPolicies: Sendable {
   }
 
   /// Whether a request has to be looked at, which may take long.
-  public func concern(
+  public func mayMatch(
     _ target: WriteTarget, _ subresource: String?, _ operations: [AdmissionAttributes.Operation]
   ) -> Bool {
     guard let stored = stored(for: target) else { return false }
-    let part = subresource ?? ""
-    return stored.validating.contains { $0.mayConcern(target, part, operations) }
-      || stored.mutating.contains { $0.mayConcern(target, part, operations) }
-      || stored.webhooks.contains { $0.mayMatch(target, part, operations) }
+    let subresource = subresource ?? ""
+    return stored.validating.contains { $0.mayMatch(target, subresource, operations) }
+      || stored.mutating.contains { $0.mayMatch(target, subresource, operations) }
+      || stored.webhooks.contains { $0.mayMatch(target, subresource, operations) }
   }
 
   /// Keys of the records that policies and webhooks need to know for a request: its namespace, and parameters.
-  public func needs(
+  public func requiredKeys(
     _ target: WriteTarget, _ subresource: String?, _ operations: [AdmissionAttributes.Operation]
   ) -> [Bytes] {
-    guard let stored = stored(for: target), concern(target, subresource, operations) else {
+    guard let stored = stored(for: target), mayMatch(target, subresource, operations) else {
       return []
     }
-    let part = subresource ?? ""
+    let subresource = subresource ?? ""
     return AdmissionChain.namespace(of: target)
-      + stored.validating.flatMap { $0.parameters(target, part, operations) }
-      + stored.mutating.flatMap { $0.parameters(target, part, operations) }
+      + stored.validating.flatMap { $0.parameters(target, subresource, operations) }
+      + stored.mutating.flatMap { $0.parameters(target, subresource, operations) }
   }
 
   /// Holds a request to the policies.
   /// - Parameter namespace: the object's namespace; nil if it has none.
-  /// - Parameter others: the records of `needs`.
+  /// - Parameter records: the records of `requiredKeys`.
   /// - Parameter annotations: hear what is to be noted.
   /// - Returns: what is said against it, and let pass.
-  func examine(
-    _ request: AdmissionAttributes, in namespace: Value?, _ others: [Bytes: StoredRecord],
-    noting annotations: AuditAnnotations?
+  func validate(
+    _ request: AdmissionAttributes, in namespace: Value?, _ records: [Bytes: StoredRecord],
+    auditingTo annotations: AuditAnnotations?
   ) throws(APIError) -> [String] {
     guard let stored = stored(for: request.target) else { return [] }
-    var examination = PolicyEvaluation(
-      request: request, namespace: namespace, others: others, annotations: annotations)
-    for entry in stored.validating where entry.mayConcern(request) {
-      examination.run(entry.policy, entry.bindings)
+    var evaluation = PolicyEvaluation(
+      request: request, namespace: namespace, records: records, annotations: annotations)
+    for entry in stored.validating where entry.mayMatch(request) {
+      evaluation.run(entry.policy, entry.bindings)
     }
-    if let refusal = examination.refusal { throw refusal }
-    return examination.warnings
+    if let rejection = evaluation.rejection { throw rejection }
+    return evaluation.warnings
   }
 
   /// The policies that may change the object of a request, in the order of their names, with their bindings.
@@ -96,16 +96,16 @@ public struct AdmissionPolicies: Sendable {
     _ request: AdmissionAttributes
   ) -> [(policy: MutatingPolicy, bindings: [PolicyBinding])] {
     guard let stored = stored(for: request.target) else { return [] }
-    return stored.mutating.filter { $0.mayConcern(request) }.map { ($0.policy, $0.bindings) }
+    return stored.mutating.filter { $0.mayMatch(request) }.map { ($0.policy, $0.bindings) }
   }
 
   /// The webhooks that may have to be asked about a request, in the order of their configurations' names.
   func webhooks(
-    thatChange changesObjects: Bool, _ request: AdmissionAttributes
+    isMutating: Bool, _ request: AdmissionAttributes
   ) -> [Webhook] {
     guard let stored = stored(for: request.target) else { return [] }
     return stored.webhooks.filter {
-      $0.changesObjects == changesObjects
+      $0.isMutating == isMutating
         && $0.mayMatch(request.target, request.subresource, [request.operation])
     }
   }

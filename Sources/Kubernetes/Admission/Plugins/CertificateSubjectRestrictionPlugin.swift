@@ -1,7 +1,6 @@
 internal import APIMachinery
 internal import Documents
 internal import Kinds
-internal import Primitives
 internal import Requests
 
 /// Records the authenticated user in a CertificateSigningRequest, and rejects client certificates for `system:masters`.

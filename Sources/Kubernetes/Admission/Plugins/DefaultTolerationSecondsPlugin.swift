@@ -1,8 +1,6 @@
 internal import APIMachinery
 internal import Documents
 internal import Kinds
-internal import Primitives
-internal import Requests
 
 /// Lets a Pod stay for five minutes on a node that is not ready or unreachable, unless it tolerates that itself.
 struct DefaultTolerationSecondsPlugin: AdmissionPlugin {
@@ -11,7 +9,7 @@ struct DefaultTolerationSecondsPlugin: AdmissionPlugin {
   func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError) {
     try object.withSpec { (spec) throws(APIError) in
       var tolerations = spec["tolerations"]?.elements ?? []
-      for (key, toleration) in Self.usualTolerations {
+      for (key, toleration) in Self.defaultTolerations {
         let isTolerated = tolerations.contains {
           ["", key].contains($0.text("key")) && ["", "NoExecute"].contains($0.text("effect"))
         }
@@ -21,7 +19,7 @@ struct DefaultTolerationSecondsPlugin: AdmissionPlugin {
     }
   }
 
-  private static let usualTolerations = FixedPart.tolerations.map { part in
+  private static let defaultTolerations = FixedPart.tolerations.map { part in
     (key: part.value.text("key"), toleration: part.value)
   }
 }

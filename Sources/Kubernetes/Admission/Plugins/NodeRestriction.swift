@@ -14,19 +14,19 @@ public struct NodeRestriction: Sendable {
   let node: String
   private let target: WriteTarget
   /// The part of the object that the request's path names; empty for the object as a whole.
-  private let part: String
+  private let subresource: String
 
   /// Nil if the request is not that of a kubelet.
-  public init?(_ target: WriteTarget, part: String? = nil) {
+  public init?(_ target: WriteTarget, subresource: String? = nil) {
     guard let node = target.options.requester.node else { return nil }
     self.node = node
     self.target = target
-    self.part = part ?? ""
+    self.subresource = subresource ?? ""
   }
 
   private var title: String { "node \(GoText.quoted(node))" }
 
-  private func refusal(_ message: String) -> APIError {
+  private func forbidden(_ message: String) -> APIError {
     .forbidden(target.type, target.name, message)
   }
 
@@ -40,11 +40,11 @@ public struct NodeRestriction: Sendable {
     case .pods: try checkPod(object, owner())
     case .nodes:
       if object[path: "spec", "configSource"] != nil {
-        throw refusal("\(title) is not allowed to create pods with a non-nil configSource")
+        throw forbidden("\(title) is not allowed to create pods with a non-nil configSource")
       }
-      let labels = refusedLabels(object, replacing: .emptyObject)
+      let labels = forbiddenLabels(object, replacing: .emptyObject)
       if labels.isEmpty { return }
-      throw refusal("\(title) is not allowed to set the following labels: \(labels)")
+      throw forbidden("\(title) is not allowed to set the following labels: \(labels)")
     case .resourceSlices: try checkSlice(object, "create")
     case .certificateSigningRequests: try checkRequest(SigningRequest(object))
     default: return
@@ -53,26 +53,26 @@ public struct NodeRestriction: Sendable {
 
   /// Checks a change of an object, or of a part of it.
   /// - Parameter new: as the request wants it, even where that says more than the part may.
-  public func checkChange(_ new: Value, replacing old: Value) throws(APIError) {
+  public func checkUpdate(_ new: Value, replacing old: Value) throws(APIError) {
     try check(.update)
     switch target.type {
     case .pods: try checkStatus(ofPod: new, replacing: old)
     case .nodes: try checkNode(new, replacing: old)
     case .persistentVolumeClaims:
-      if target.isSame(Self.fixed(new), Self.fixed(old)) { return }
-      throw refusal(
+      if target.isSame(Self.withoutKubeletFields(new), Self.withoutKubeletFields(old)) { return }
+      throw forbidden(
         "\(title) is not allowed to update fields other than status.quantity and status.conditions")
     default: return
     }
   }
 
   /// Checks the deletion of an object that is there.
-  public func checkRemoval(of old: Value) throws(APIError) {
+  public func checkDeletion(of old: Value) throws(APIError) {
     try check(.delete)
     switch target.type {
     case .pods:
-      if isHere(old) { return }
-      throw refusal("\(title) can only delete pods with spec.nodeName set to itself")
+      if isOnNode(old) { return }
+      throw forbidden("\(title) can only delete pods with spec.nodeName set to itself")
     case .resourceSlices: try checkSlice(old, "delete")
     default: return
     }
@@ -80,40 +80,40 @@ public struct NodeRestriction: Sendable {
 
   /// Checks what is made for a pod: a kubelet may evict those on its node, and nothing else.
   /// - Parameter pod: nil if there is none.
-  public func checkUse(of pod: Value?) throws(APIError) {
+  public func checkPodAccess(of pod: Value?) throws(APIError) {
     try check(.create)
     guard let pod else { throw NodeRules.missingPod(target.name) }
-    if isHere(pod) { return }
-    throw refusal("node \(node) can only evict pods with spec.nodeName set to itself")
+    if isOnNode(pod) { return }
+    throw forbidden("node \(node) can only evict pods with spec.nodeName set to itself")
   }
 
   /// Checks what does not depend on what an object says.
   private func check(_ operation: AdmissionAttributes.Operation) throws(APIError) {
-    if node.isEmpty { throw refusal(NodeRules.namelessMessage) }
+    if node.isEmpty { throw forbidden(NodeRules.namelessMessage) }
     switch target.type {
     case .pods:
-      if !["", "status", "eviction"].contains(part) {
-        throw refusal(
-          "unexpected pod subresource \(GoText.quoted(part)), only 'status' and 'eviction' are allowed"
+      if !["", "status", "eviction"].contains(subresource) {
+        throw forbidden(
+          "unexpected pod subresource \(GoText.quoted(subresource)), only 'status' and 'eviction' are allowed"
         )
       }
-      if part.isEmpty, operation == .update {
-        throw refusal(
+      if subresource.isEmpty, operation == .update {
+        throw forbidden(
           "unexpected operation \"UPDATE\", \(title) can only create and delete mirror pods")
       }
     case .nodes:
       if isSame(target.name, node) { return }
-      throw refusal("\(title) is not allowed to modify node \(GoText.quoted(target.name))")
+      throw forbidden("\(title) is not allowed to modify node \(GoText.quoted(target.name))")
     case .persistentVolumeClaims:
-      if part != "status" { throw refusal("may only update PVC status") }
+      if subresource != "status" { throw forbidden("may only update PVC status") }
     case .leases:
-      if target.namespace != NodeRules.leases { throw refusal(NodeRules.leasesMessage) }
+      if target.namespace != NodeRules.leases { throw forbidden(NodeRules.leasesMessage) }
       if !isSame(target.name, node) {
-        throw refusal(NodeRules.errorMessage(aboutNameOf: "node lease"))
+        throw forbidden(NodeRules.errorMessage(aboutNameOf: "node lease"))
       }
     case .csiNodes:
       if !isSame(target.name, node) {
-        throw refusal(NodeRules.errorMessage(aboutNameOf: "CSINode"))
+        throw forbidden(NodeRules.errorMessage(aboutNameOf: "CSINode"))
       }
     default: return
     }
@@ -121,27 +121,27 @@ public struct NodeRestriction: Sendable {
 
   // MARK: Pods
 
-  private func isHere(_ object: Value) -> Bool { isSame(object.text("spec", "nodeName"), node) }
+  private func isOnNode(_ object: Value) -> Bool { isSame(object.text("spec", "nodeName"), node) }
 
   /// A kubelet may only show pods that it runs itself, and that name nothing it could read then.
   private func checkPod(_ pod: Value, _ owner: Value?) throws(APIError) {
     if !PodReferences.isMirror(pod) {
-      throw refusal(
+      throw forbidden(
         "pod does not have \(GoText.quoted(PodReferences.mirrorAnnotation)) annotation, \(title) can only create "
           + "mirror pods")
     }
     let only = "\(title) can only create pods with"
-    if !isHere(pod) { throw refusal("\(only) spec.nodeName set to itself") }
+    if !isOnNode(pod) { throw forbidden("\(only) spec.nodeName set to itself") }
     let owners = pod.list("metadata", "ownerReferences")
-    if owners.count > 1 { throw refusal("\(only) a single owner reference set to itself") }
+    if owners.count > 1 { throw forbidden("\(only) a single owner reference set to itself") }
     guard let reference = owners.first, reference.text("apiVersion") == "v1",
       reference.text("kind") == "Node", isSame(reference.text("name"), node)
-    else { throw refusal("\(only) an owner reference set to itself") }
+    else { throw forbidden("\(only) an owner reference set to itself") }
     if reference["controller"] != true {
-      throw refusal("\(only) a controller owner reference set to itself")
+      throw forbidden("\(only) a controller owner reference set to itself")
     }
     if reference["blockOwnerDeletion"] == true {
-      throw refusal("\(title) must not set blockOwnerDeletion on an owner reference")
+      throw forbidden("\(title) must not set blockOwnerDeletion on an owner reference")
     }
     guard let owner else {
       var error = APIError.notFound(.known("nodes"), node)
@@ -151,10 +151,10 @@ public struct NodeRestriction: Sendable {
     }
     let uid = owner.text("metadata", "uid")
     if uid != reference.text("uid") {
-      throw refusal("node \(node) UID mismatch: expected \(reference.text("uid")) got \(uid)")
+      throw forbidden("node \(node) UID mismatch: expected \(reference.text("uid")) got \(uid)")
     }
     if let reference = Self.reference(in: pod) {
-      throw refusal("\(title) can not create pods that reference \(reference)")
+      throw forbidden("\(title) can not create pods that reference \(reference)")
     }
   }
 
@@ -186,19 +186,19 @@ public struct NodeRestriction: Sendable {
   }
 
   private func checkStatus(ofPod new: Value, replacing old: Value) throws(APIError) {
-    if !isHere(old) {
-      throw refusal(
+    if !isOnNode(old) {
+      throw forbidden(
         "\(title) can only update pod status for pods with spec.nodeName set to itself")
     }
     if Self.labels(new) != Self.labels(old) {
-      throw refusal("\(title) cannot update labels through pod status")
+      throw forbidden("\(title) cannot update labels through pod status")
     }
     // By these a node gets to read claims.
     for (field, name) in [
       ("resourceClaimStatuses", "resource claim statues"),
       ("extendedResourceClaimStatus", "extended resource claim status"),
     ] where !Self.agree(on: field, new["status"], old["status"]) {
-      throw refusal("\(title) cannot update \(name)")
+      throw forbidden("\(title) cannot update \(name)")
     }
   }
 
@@ -208,18 +208,19 @@ public struct NodeRestriction: Sendable {
     if new[path: "spec", "configSource"] != nil,
       !Self.agree(on: "configSource", new["spec"], old["spec"])
     {
-      throw refusal("\(title) is not allowed to update configSource to a new non-nil configSource")
+      throw forbidden(
+        "\(title) is not allowed to update configSource to a new non-nil configSource")
     }
-    for (part, field) in [("spec", "taints"), ("metadata", "ownerReferences")]
-    where !Self.agree(on: field, new[part], old[part]) {
-      throw refusal("\(title) is not allowed to modify \(field)")
+    for (parent, field) in [("spec", "taints"), ("metadata", "ownerReferences")]
+    where !Self.agree(on: field, new[parent], old[parent]) {
+      throw forbidden("\(title) is not allowed to modify \(field)")
     }
-    let labels = refusedLabels(new, replacing: old)
-    if !labels.isEmpty { throw refusal("is not allowed to modify labels: \(labels)") }
+    let labels = forbiddenLabels(new, replacing: old)
+    if !labels.isEmpty { throw forbidden("is not allowed to modify labels: \(labels)") }
   }
 
   /// Labels of Kubernetes that kubelets know. All others of it may lead pods to a node.
-  private static let ownLabels: Set<String> = [
+  private static let kubeletLabels: Set<String> = [
     "beta.kubernetes.io/arch", "beta.kubernetes.io/instance-type", "beta.kubernetes.io/os",
     "failure-domain.beta.kubernetes.io/region", "failure-domain.beta.kubernetes.io/zone",
     "kubernetes.io/arch", "kubernetes.io/hostname", "kubernetes.io/os",
@@ -228,19 +229,19 @@ public struct NodeRestriction: Sendable {
   ]
 
   /// The labels that differ and are not for the node to choose, with commas between them.
-  private func refusedLabels(_ new: Value, replacing old: Value) -> String {
+  private func forbiddenLabels(_ new: Value, replacing old: Value) -> String {
     let (new, old) = (Self.labels(new), Self.labels(old))
     let changed = Set(new.keys).union(old.keys).filter { new[$0] != old[$0] }
-    return changed.filter(Self.isRefused).sorted { isOrdered($0, before: $1) }
+    return changed.filter(Self.isForbiddenLabel).sorted { isOrdered($0, before: $1) }
       .joined(separator: ", ")
   }
 
-  private static func isRefused(_ label: String) -> Bool {
+  private static func isForbiddenLabel(_ label: String) -> Bool {
     guard let end = label.utf8.firstIndex(of: UInt8(ascii: "/")) else { return false }
     let domain = String(label[..<end])
     func lies(below other: String) -> Bool { domain == other || domain.hasSuffix("." + other) }
     if lies(below: "node-restriction.kubernetes.io") { return true }
-    return (lies(below: "kubernetes.io") || lies(below: "k8s.io")) && !ownLabels.contains(label)
+    return (lies(below: "kubernetes.io") || lies(below: "k8s.io")) && !kubeletLabels.contains(label)
       && !lies(below: "kubelet.kubernetes.io") && !lies(below: "node.kubernetes.io")
   }
 
@@ -252,8 +253,8 @@ public struct NodeRestriction: Sendable {
   // MARK: Other objects
 
   private func checkSlice(_ slice: Value, _ verb: String) throws(APIError) {
-    if isHere(slice) { return }
-    throw refusal("can only \(verb) ResourceSlice with the same NodeName as the requesting node")
+    if isOnNode(slice) { return }
+    throw forbidden("can only \(verb) ResourceSlice with the same NodeName as the requesting node")
   }
 
   private func checkRequest(_ wanted: SigningRequest) throws(APIError) {
@@ -261,12 +262,12 @@ public struct NodeRestriction: Sendable {
     let name = UserInfo.nodeUserPrefix + node
     do throws(CertificateError) {
       if let found = try wanted.request().commonName, isSame(found, name) { return }
-    } catch { throw refusal("unable to parse csr: \(error.description)") }
-    throw refusal("can only create a node CSR with CN=\(name)")
+    } catch { throw forbidden("unable to parse csr: \(error.description)") }
+    throw forbidden("can only create a node CSR with CN=\(name)")
   }
 
   /// A claim without what a kubelet may tell of it.
-  private static func fixed(_ claim: Value) -> Value {
+  private static func withoutKubeletFields(_ claim: Value) -> Value {
     var status = claim["status"]?.object ?? Value.Object()
     for field in ["allocatedResourceStatuses", "allocatedResources", "capacity", "conditions"] {
       status[field] = nil

@@ -21,7 +21,7 @@ public struct ObjectMutation {
   /// Who was asked, and wants to see what others change afterwards.
   private var invoked: Set<String> = []
   /// Who has to be asked once more.
-  private var again: Set<String> = []
+  private var toReinvoke: Set<String> = []
 
   /// - Parameter namespace: the object's namespace; nil if there is none.
   init(_ admission: AdmissionChain, _ request: AdmissionAttributes, in namespace: Value?) {
@@ -33,32 +33,32 @@ public struct ObjectMutation {
 
   /// Asks all that the request concerns, and some of them a second time.
   mutating func run(_ completed: Completion) throws(APIError) {
-    try askAll(isSecondTime: false, completed)
+    try invokeAll(isReinvocation: false, completed)
     guard let object = changed else { return }
     if request.subresource.isEmpty, request.old == nil {
       // A container that a webhook has added gets what containers get.
       let admitted = try admission.mutate(object)
-      if !admitted.isIdentical(to: object) { take(admitted) }
+      if !admitted.isIdentical(to: object) { accept(admitted) }
     }
-    if !again.isEmpty { try askAll(isSecondTime: true, completed) }
+    if !toReinvoke.isEmpty { try invokeAll(isReinvocation: true, completed) }
   }
 
-  private mutating func askAll(
-    isSecondTime: Bool, _ completed: Completion
+  private mutating func invokeAll(
+    isReinvocation: Bool, _ completed: Completion
   ) throws(APIError) {
-    if request.object != nil { try applyPolicies(isSecondTime: isSecondTime, completed) }
-    for webhook in admission.policies.webhooks(thatChange: true, request)
-    where !isSecondTime || again.contains(webhook.identity) {
-      guard let consultation = admission.consultation,
+    if request.object != nil { try applyPolicies(isReinvocation: isReinvocation, completed) }
+    for webhook in admission.policies.webhooks(isMutating: true, request)
+    where !isReinvocation || toReinvoke.contains(webhook.identity) {
+      guard let dispatcher = admission.dispatcher,
         let call = try webhook.call(about: request, in: namespace)
       else { continue }
-      for reply in try consultation.replies(to: [call]) {
+      for reply in try dispatcher.replies(to: [call]) {
         guard let patch = try admission.verdict(of: reply)?.patch, !patch.isEmpty else {
           continue
         }
         try apply(patch, of: call, completed)
       }
-      if webhook.isAskedAgain { invoked.insert(webhook.identity) }
+      if webhook.allowsReinvocation { invoked.insert(webhook.identity) }
     }
   }
 
@@ -75,7 +75,7 @@ public struct ObjectMutation {
     do throws(JSONPatch.Misfit) { patched = try patch.applied(checking: seen) } catch {
       throw .internalError(error.message)
     }
-    if !patched.isIdentical(to: seen) { try take(patched, from: call.place, completed) }
+    if !patched.isIdentical(to: seen) { try accept(patched, from: call.matched, completed) }
   }
 
   // MARK: Policies
@@ -84,77 +84,77 @@ public struct ObjectMutation {
   private struct Invocation {
     var policy: MutatingPolicy
     var binding: PolicyBinding
-    var place: MatchedResource
+    var matched: MatchedResource
     var parameters: Value?
 
     /// What tells it apart from others.
     var identity: String {
       let metadata = parameters?["metadata"]
       return [
-        "policy", policy.frame.name, binding.name, metadata?.text("namespace") ?? "",
+        "policy", policy.base.name, binding.name, metadata?.text("namespace") ?? "",
         metadata?.text("name") ?? "",
       ].joined(separator: "/")
     }
   }
 
   private mutating func applyPolicies(
-    isSecondTime: Bool, _ completed: Completion
+    isReinvocation: Bool, _ completed: Completion
   ) throws(APIError) {
-    var refusal = PolicyRefusal()
-    for invocation in invocations(&refusal)
-    where !isSecondTime || again.contains(invocation.identity) {
-      do throws(PolicyProblem) {
+    var failures = PolicyFailures()
+    for invocation in invocations(&failures)
+    where !isReinvocation || toReinvoke.contains(invocation.identity) {
+      do throws(PolicyError) {
         for mutation in try mutations(of: invocation) {
           guard let object = request.object else { break }
-          let seen = request.converted(object, to: invocation.place)
+          let seen = request.converted(object, to: invocation.matched)
           let patched = try mutation.applied(
-            to: seen, request.target.kinds.schema.type(request.kind(at: invocation.place)),
+            to: seen, request.target.kinds.schema.type(request.kind(at: invocation.matched)),
             scope(of: invocation))
           if patched.isIdentical(to: seen) { continue }
-          do throws(APIError) { try take(patched, from: invocation.place, completed) } catch {
-            throw PolicyProblem(error.message)
+          do throws(APIError) { try accept(patched, from: invocation.matched, completed) } catch {
+            throw PolicyError(error.message)
           }
         }
       } catch {
-        refusal.note(error, invocation.policy.frame, invocation.binding)
+        failures.add(error, invocation.policy.base, invocation.binding)
       }
-      if invocation.policy.isAskedAgain { invoked.insert(invocation.identity) }
+      if invocation.policy.allowsReinvocation { invoked.insert(invocation.identity) }
     }
-    if let error = refusal.error(request.target) { throw error }
+    if let error = failures.error(request.target) { throw error }
   }
 
   private func scope(of invocation: Invocation) -> AdmissionScope {
     AdmissionScope(
-      request, as: invocation.place, in: namespace, parameters: invocation.parameters,
-      variables: invocation.policy.frame.variables)
+      request, as: invocation.matched, in: namespace, parameters: invocation.parameters,
+      variables: invocation.policy.base.variables)
   }
 
   /// What a policy does to an object; nothing if its conditions do not hold.
   private func mutations(
     of invocation: Invocation
-  ) throws(PolicyProblem) -> [MutatingPolicy.Mutation] {
-    switch invocation.policy.frame.conditions.outcome(scope(of: invocation)) {
+  ) throws(PolicyError) -> [MutatingPolicy.Mutation] {
+    switch invocation.policy.base.conditions.outcome(scope(of: invocation)) {
     case .met: return invocation.policy.mutations
     case .unmet: return []
-    case .failed(let message): throw PolicyProblem(message)
+    case .failed(let message): throw PolicyError(message)
     }
   }
 
   /// The policies that the request concerns, each with its bindings and their parameters.
-  private func invocations(_ refusal: inout PolicyRefusal) -> [Invocation] {
+  private func invocations(_ failures: inout PolicyFailures) -> [Invocation] {
     var invocations: [Invocation] = []
     for (policy, bindings) in admission.policies.mutatingPolicies(request) {
-      guard let place = policy.frame.matcher.match(request, in: namespace) else { continue }
+      guard let matched = policy.base.matcher.match(request, in: namespace) else { continue }
       for binding in bindings where binding.matcher.match(request, in: namespace) != nil {
-        do throws(PolicyProblem) {
+        do throws(PolicyError) {
           invocations += try binding.parameters(
-            policy.frame.parameterKind, request.target, admission.others
+            policy.base.parameterKind, request.target, admission.records
           ).map {
-            Invocation(policy: policy, binding: binding, place: place, parameters: $0)
+            Invocation(policy: policy, binding: binding, matched: matched, parameters: $0)
           }
         } catch {
-          let problem = PolicyProblem("failed to configure binding: \(error.message)")
-          refusal.note(problem, policy.frame, binding, reason: "Forbidden")
+          let problem = PolicyError("failed to configure binding: \(error.message)")
+          failures.add(problem, policy.base, binding, reason: "Forbidden")
         }
       }
     }
@@ -169,19 +169,19 @@ public struct ObjectMutation {
   }
 
   /// Takes an object that somebody has changed, so that others see it.
-  private mutating func take(_ object: Value) {
+  private mutating func accept(_ object: Value) {
     changed = object
     request.object = shown(object)
-    again.formUnion(invoked)
+    toReinvoke.formUnion(invoked)
     invoked = []
   }
 
   /// Takes an object as it came out of a change.
-  /// - Parameter place: the resource and version in which it was changed.
-  private mutating func take(
-    _ patched: Value, from place: MatchedResource, _ completed: Completion
+  /// - Parameter matched: the resource and version in which it was changed.
+  private mutating func accept(
+    _ patched: Value, from matched: MatchedResource, _ completed: Completion
   ) throws(APIError) {
-    let kind = request.kind(at: place)
+    let kind = request.kind(at: matched)
     var object = patched
     if let schema = request.target.kinds.schema.type(kind) {
       var reader = FieldReader()
@@ -195,18 +195,18 @@ public struct ObjectMutation {
     if kind != request.kind {
       object = try request.target.converted(object, to: request.kind.apiVersion)
     }
-    take(try completed(object))
+    accept(try completed(object))
   }
 }
 
 /// Why policies could not do what they are to do.
-private struct PolicyRefusal {
+private struct PolicyFailures {
   private var messages: [String] = []
   /// Of the first one.
   private var reason = ""
 
-  mutating func note(
-    _ problem: PolicyProblem, _ policy: PolicyFrame, _ binding: PolicyBinding,
+  mutating func add(
+    _ problem: PolicyError, _ policy: PolicyBase, _ binding: PolicyBinding,
     reason: String = "Invalid"
   ) {
     if policy.ignoresFailures { return }

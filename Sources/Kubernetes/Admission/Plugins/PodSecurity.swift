@@ -3,7 +3,7 @@ internal import Documents
 /// The Pod Security Standards, to which a namespace can hold its pods.
 ///
 /// Source: https://kubernetes.io/docs/concepts/security/pod-security-standards.
-public struct PodSecurity {
+struct PodSecurity {
   /// The pod's spec, or that of the pods that are made.
   private let spec: Value
   private let annotations: Value?
@@ -46,10 +46,10 @@ public struct PodSecurity {
 
   /// Reports the containers for which something holds.
   private mutating func report(
-    _ what: String, _ rule: String, where isBad: (Value) -> Bool
+    _ what: String, _ rule: String, where violates: (Value) -> Bool
   ) {
-    let bad = containers.filter(isBad)
-    if !bad.isEmpty { report(what, ["\(Self.title(bad)) \(rule)"]) }
+    let violators = containers.filter(violates)
+    if !violators.isEmpty { report(what, ["\(Self.title(violators)) \(rule)"]) }
   }
 
   private static func context(_ container: Value, _ field: String) -> Value? {
@@ -58,17 +58,17 @@ public struct PodSecurity {
 
   // MARK: Baseline
 
-  private static let usualCapabilities: Set<Value> = [
+  private static let baselineCapabilities: Set<Value> = [
     "AUDIT_WRITE", "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "MKNOD", "NET_BIND_SERVICE",
     "SETFCAP", "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT",
   ]
-  private static let harmlessSettings: Set<Value> = [
+  private static let safeSysctls: Set<Value> = [
     "kernel.shm_rmid_forced", "net.ipv4.ip_local_port_range", "net.ipv4.ip_unprivileged_port_start",
     "net.ipv4.tcp_syncookies", "net.ipv4.ping_group_range", "net.ipv4.ip_local_reserved_ports",
     "net.ipv4.tcp_keepalive_time", "net.ipv4.tcp_fin_timeout", "net.ipv4.tcp_keepalive_intvl",
     "net.ipv4.tcp_keepalive_probes", "net.ipv4.tcp_rmem", "net.ipv4.tcp_wmem",
   ]
-  private static let usualLabels: Set<Value> = [
+  private static let seLinuxTypes: Set<Value> = [
     "", "container_t", "container_init_t", "container_kvm_t", "container_engine_t",
   ]
 
@@ -93,23 +93,23 @@ public struct PodSecurity {
     report("procMount", "must not set securityContext.procMount to \"Unmasked\"") {
       Self.context($0, "procMount") == "Unmasked"
     }
-    checkLabels()
-    if !isRestricted { checkProfiles() }
+    checkSELinux()
+    if !isRestricted { checkSeccomp() }
     let settings = spec.list("securityContext", "sysctls").compactMap { $0["name"] }
-      .filter { !Self.harmlessSettings.contains($0) }.compactMap(\.text)
+      .filter { !Self.safeSysctls.contains($0) }.compactMap(\.text)
     report("forbidden sysctls", settings.isEmpty ? [] : [settings.joined(separator: ", ")])
     checkWindows()
   }
 
   private mutating func checkAppArmor() {
-    func isBad(_ owner: Value) -> Bool {
+    func violates(_ owner: Value) -> Bool {
       owner[path: "securityContext", "appArmorProfile", "type"] == "Unconfined"
     }
     var details: [String] = []
     let rule = "must not set AppArmor profile type to \"Unconfined\""
-    if isBad(spec) { details.append("pod \(rule)") }
-    let bad = containers.filter(isBad)
-    if !bad.isEmpty { details.append("\(Self.title(bad)) \(rule)") }
+    if violates(spec) { details.append("pod \(rule)") }
+    let violators = containers.filter(violates)
+    if !violators.isEmpty { details.append("\(Self.title(violators)) \(rule)") }
     let prefix = "container.apparmor.security.beta.kubernetes.io/"
     for annotation in annotations?.object?.members ?? []
     where annotation.name.hasPrefix(prefix) && annotation.value == "unconfined" {
@@ -120,80 +120,80 @@ public struct PodSecurity {
 
   private mutating func checkCapabilities() {
     var names: [String] = []
-    let bad = containers.filter { container in
+    let violators = containers.filter { container in
       let added = container.list("securityContext", "capabilities", "add")
-        .filter { !Self.usualCapabilities.contains($0) }.compactMap(\.text)
+        .filter { !Self.baselineCapabilities.contains($0) }.compactMap(\.text)
       names += added.filter { !names.contains($0) }
       return !added.isEmpty
     }
-    if bad.isEmpty { return }
+    if violators.isEmpty { return }
     report(
       "non-default capabilities",
       [
-        "\(Self.title(bad)) must not include \(Self.quoted(names.sorted())) in "
+        "\(Self.title(violators)) must not include \(Self.quoted(names.sorted())) in "
           + "securityContext.capabilities.add"
       ])
   }
 
   private mutating func checkPorts() {
     var ports: [Int64] = []
-    let bad = containers.filter { container in
+    let violators = containers.filter { container in
       let used = container.list("ports").compactMap { $0["hostPort"]?.integerValue }
         .filter { $0 != 0 }
       ports += used.filter { !ports.contains($0) }
       return !used.isEmpty
     }
-    if bad.isEmpty { return }
+    if violators.isEmpty { return }
     let texts = ports.sorted().map(String.init).joined(separator: ", ")
     report(
       "hostPort",
       [
-        "\(Self.title(bad)) use\(bad.count == 1 ? "s" : "") hostPort\(ports.count == 1 ? "" : "s") "
+        "\(Self.title(violators)) use\(violators.count == 1 ? "s" : "") hostPort\(ports.count == 1 ? "" : "s") "
           + texts
       ])
   }
 
-  private mutating func checkLabels() {
-    func isBad(_ owner: Value) -> Bool {
+  private mutating func checkSELinux() {
+    func violates(_ owner: Value) -> Bool {
       guard let options = owner[path: "securityContext", "seLinuxOptions"] else { return false }
-      return !Self.usualLabels.contains(options["type"] ?? "") || !options.text("user").isEmpty
+      return !Self.seLinuxTypes.contains(options["type"] ?? "") || !options.text("user").isEmpty
         || !options.text("role").isEmpty
     }
     var details: [String] = []
     let rule = "set forbidden securityContext.seLinuxOptions"
-    if isBad(spec) { details.append("pod \(rule)") }
-    let bad = containers.filter(isBad)
-    if !bad.isEmpty { details.append("\(Self.title(bad)) \(rule)") }
+    if violates(spec) { details.append("pod \(rule)") }
+    let violators = containers.filter(violates)
+    if !violators.isEmpty { details.append("\(Self.title(violators)) \(rule)") }
     report("seLinuxOptions", details)
   }
 
-  private mutating func checkProfiles() {
-    func isBad(_ owner: Value) -> Bool {
+  private mutating func checkSeccomp() {
+    func violates(_ owner: Value) -> Bool {
       owner[path: "securityContext", "seccompProfile", "type"] == "Unconfined"
     }
     var details: [String] = []
     let rule = "must not set securityContext.seccompProfile.type to \"Unconfined\""
-    if isBad(spec) { details.append("pod \(rule)") }
-    let bad = containers.filter(isBad)
-    if !bad.isEmpty { details.append("\(Self.title(bad)) \(rule)") }
+    if violates(spec) { details.append("pod \(rule)") }
+    let violators = containers.filter(violates)
+    if !violators.isEmpty { details.append("\(Self.title(violators)) \(rule)") }
     report("seccompProfile", details)
   }
 
   private mutating func checkWindows() {
-    func isBad(_ owner: Value) -> Bool {
+    func violates(_ owner: Value) -> Bool {
       owner[path: "securityContext", "windowsOptions", "hostProcess"] == true
     }
     var details: [String] = []
     let rule = "must not set securityContext.windowsOptions.hostProcess=true"
-    if isBad(spec) { details.append("pod \(rule)") }
-    let bad = containers.filter(isBad)
-    if !bad.isEmpty { details.append("\(Self.title(bad)) \(rule)") }
+    if violates(spec) { details.append("pod \(rule)") }
+    let violators = containers.filter(violates)
+    if !violators.isEmpty { details.append("\(Self.title(violators)) \(rule)") }
     report("hostProcess", details)
   }
 
   // MARK: Restricted
 
-  private static let usualVolumes: Set<String> = [
+  private static let restrictedVolumeTypes: Set<String> = [
     "name", "configMap", "csi", "downwardAPI", "emptyDir", "ephemeral", "image",
     "persistentVolumeClaim", "projected", "secret",
   ]
@@ -222,8 +222,8 @@ public struct PodSecurity {
     let ofPod = isSafe(spec)
     var details: [String] = []
     if ofPod == false { details.append("pod \(ownRule)") }
-    let bad = containers.filter { isSafe($0) == false }
-    if !bad.isEmpty { details.append("\(Self.title(bad)) \(ownRule)") }
+    let violators = containers.filter { isSafe($0) == false }
+    if !violators.isEmpty { details.append("\(Self.title(violators)) \(ownRule)") }
     let open = ofPod == nil ? containers.filter { isSafe($0) == nil } : []
     if details.isEmpty, !open.isEmpty { details.append("pod or \(Self.title(open)) \(rule)") }
     report(what, details)
@@ -234,7 +234,7 @@ public struct PodSecurity {
       !$0.list("securityContext", "capabilities", "drop").contains("ALL")
     }
     var names: [String] = []
-    let bad = containers.filter { container in
+    let violators = containers.filter { container in
       let added = container.list("securityContext", "capabilities", "add")
         .filter { $0 != "NET_BIND_SERVICE" }.compactMap(\.text)
       names += added.filter { !names.contains($0) }
@@ -244,22 +244,23 @@ public struct PodSecurity {
     if !open.isEmpty {
       details.append("\(Self.title(open)) must set securityContext.capabilities.drop=[\"ALL\"]")
     }
-    if !bad.isEmpty {
+    if !violators.isEmpty {
       details.append(
-        "\(Self.title(bad)) must not include \(Self.quoted(names.sorted())) in "
+        "\(Self.title(violators)) must not include \(Self.quoted(names.sorted())) in "
           + "securityContext.capabilities.add")
     }
     report("unrestricted capabilities", details)
   }
 
   private mutating func checkVolumes() {
-    let bad = spec.list("volumes").compactMap { volume -> String? in
-      let kind = volume.object?.members.first { !Self.usualVolumes.contains($0.name) }?.name
+    let violators = spec.list("volumes").compactMap { volume -> String? in
+      let kind = volume.object?.members.first { !Self.restrictedVolumeTypes.contains($0.name) }?
+        .name
       return kind.map {
         "volume \"\(volume.text("name"))\" uses restricted volume type \"\($0)\""
       }
     }
-    report("restricted volume types", bad)
+    report("restricted volume types", violators)
   }
 
   private mutating func checkUser() {
@@ -270,8 +271,8 @@ public struct PodSecurity {
     func isRoot(_ owner: Value) -> Bool { owner[path: "securityContext", "runAsUser"] == 0 }
     var details: [String] = []
     if isRoot(spec) { details.append("pod must not set runAsUser=0") }
-    let bad = containers.filter(isRoot)
-    if !bad.isEmpty { details.append("\(Self.title(bad)) must not set runAsUser=0") }
+    let violators = containers.filter(isRoot)
+    if !violators.isEmpty { details.append("\(Self.title(violators)) must not set runAsUser=0") }
     report("runAsUser=0", details)
   }
 }

@@ -2,7 +2,6 @@ internal import APIMachinery
 internal import Authorization
 internal import Documents
 internal import Kinds
-internal import Primitives
 internal import Requests
 
 /// Enforces the namespace's Pod Security Standard on Pods, and warns of violations in pod templates.

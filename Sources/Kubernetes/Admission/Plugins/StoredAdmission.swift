@@ -1,13 +1,13 @@
-public import APIMachinery
+import APIMachinery
 internal import Documents
 internal import Primitives
 internal import Requests
 internal import Serialization
 
 /// All stored objects that say how others are admitted.
-public final class StoredAdmission: Sendable {
+final class StoredAdmission: Sendable {
   /// A policy with what puts it in force.
-  struct Entry<Policy: FramedPolicy>: Sendable {
+  struct Entry<Policy: CompiledPolicy>: Sendable {
     var policy: Policy
     var bindings: [PolicyBinding]
   }
@@ -42,7 +42,7 @@ public final class StoredAdmission: Sendable {
   }
 
   /// The kinds that are read.
-  public static let types = [
+  static let types = [
     "validatingadmissionpolicies", "validatingadmissionpolicybindings",
     "mutatingadmissionpolicies", "mutatingadmissionpolicybindings",
     "mutatingwebhookconfigurations", "validatingwebhookconfigurations",
@@ -93,7 +93,7 @@ public final class StoredAdmission: Sendable {
   ) -> [Entry<Policy>] {
     let byPolicy = Dictionary(grouping: bindings, by: \.policy)
     return policies.compactMap { policy in
-      byPolicy[policy.frame.name].map { Entry(policy: policy, bindings: $0) }
+      byPolicy[policy.base.name].map { Entry(policy: policy, bindings: $0) }
     }
   }
 
@@ -102,31 +102,31 @@ public final class StoredAdmission: Sendable {
 }
 
 /// A policy of either kind.
-protocol FramedPolicy: Sendable {
-  var frame: PolicyFrame { get }
+protocol CompiledPolicy: Sendable {
+  var base: PolicyBase { get }
 }
 
-extension ValidatingPolicy: FramedPolicy {}
+extension ValidatingPolicy: CompiledPolicy {}
 
-extension MutatingPolicy: FramedPolicy {}
+extension MutatingPolicy: CompiledPolicy {}
 
 extension StoredAdmission.Entry {
   /// Whether the policy may turn out to be about a request, as far as that can be told without its objects.
-  func mayConcern(
+  func mayMatch(
     _ target: WriteTarget, _ subresource: String, _ operations: [AdmissionAttributes.Operation]
   ) -> Bool {
-    policy.frame.matcher.mayMatch(target, subresource, operations)
+    policy.base.matcher.mayMatch(target, subresource, operations)
   }
 
-  func mayConcern(_ request: AdmissionAttributes) -> Bool {
-    mayConcern(request.target, request.subresource, [request.operation])
+  func mayMatch(_ request: AdmissionAttributes) -> Bool {
+    mayMatch(request.target, request.subresource, [request.operation])
   }
 
   /// Keys of the parameters that the policy is evaluated with.
   func parameters(
     _ target: WriteTarget, _ subresource: String, _ operations: [AdmissionAttributes.Operation]
   ) -> [Bytes] {
-    guard mayConcern(target, subresource, operations) else { return [] }
-    return bindings.compactMap { $0.parametersKey(policy.frame.parameterKind, target) }
+    guard mayMatch(target, subresource, operations) else { return [] }
+    return bindings.compactMap { $0.parametersKey(policy.base.parameterKind, target) }
   }
 }

@@ -11,53 +11,53 @@ internal import Requests
 /// Used by one thread, for one plan.
 public final class WebhookDispatcher: @unchecked Sendable {
   /// What has been asked for the request.
-  private let known: [WebhookReply]
+  private let received: [WebhookReply]
   private let stamp: RequestStamp
   /// What has to be asked before the plan can be made.
-  public private(set) var openCalls: [WebhookCall] = []
+  public private(set) var pendingCalls: [WebhookCall] = []
   /// What webhooks want the client to be told.
   public var warnings: [String] = []
 
-  public init(_ known: [WebhookReply], _ stamp: RequestStamp) {
-    self.known = known
+  public init(_ received: [WebhookReply], _ stamp: RequestStamp) {
+    self.received = received
     self.stamp = stamp
   }
 
   /// The answers to some questions, which are asked at once.
-  /// - Throws: if there are none yet; whoever makes the plan looks at `openCalls` first.
+  /// - Throws: if there are none yet; whoever makes the plan looks at `pendingCalls` first.
   func replies(to calls: [WebhookCall]) throws(APIError) -> [WebhookReply] {
     var replies: [WebhookReply] = []
     for var call in calls {
-      if let reply = known.last(where: { $0.call.isSame(as: call) }) {
+      if let reply = received.last(where: { $0.call.isSame(as: call) }) {
         replies.append(reply)
       } else {
         // Numbers from here on belong to nothing else that the request makes up.
-        let random = stamp.numbered(1 << 32 + known.count + openCalls.count).random
+        let random = stamp.numbered(1 << 32 + received.count + pendingCalls.count).random
         call.uid = RequestStamp.uniqueIdentifier(
           UInt64(truncatingIfNeeded: random >> 64), UInt64(truncatingIfNeeded: random))
-        openCalls.append(call)
+        pendingCalls.append(call)
       }
     }
-    if !openCalls.isEmpty { throw .internalError("webhooks have to be asked first") }
+    if !pendingCalls.isEmpty { throw .internalError("webhook calls are pending") }
     return replies
   }
 }
 
 extension AdmissionChain {
   /// Asks the webhooks that decide about a request, all of them at once.
-  func askWebhooks(
+  func callValidatingWebhooks(
     about request: AdmissionAttributes, in namespace: Value?
   ) throws(APIError) {
-    guard let consultation else { return }
+    guard let dispatcher else { return }
     var calls: [WebhookCall] = []
-    for webhook in policies.webhooks(thatChange: false, request) {
+    for webhook in policies.webhooks(isMutating: false, request) {
       if let call = try webhook.call(about: request, in: namespace) { calls.append(call) }
     }
-    var refusal: APIError?
-    for reply in try consultation.replies(to: calls) {
-      do throws(APIError) { _ = try verdict(of: reply) } catch { refusal = refusal ?? error }
+    var rejection: APIError?
+    for reply in try dispatcher.replies(to: calls) {
+      do throws(APIError) { _ = try verdict(of: reply) } catch { rejection = rejection ?? error }
     }
-    if let refusal { throw refusal }
+    if let rejection { throw rejection }
   }
 
   /// What an answer means for the request; nil if there is none, and the request passes nevertheless.
@@ -69,11 +69,11 @@ extension AdmissionChain {
       throw .internalError(
         "failed calling webhook \(GoText.quoted(webhook.name)): \(error.message)")
     }
-    consultation?.warnings += verdict.warnings
+    dispatcher?.warnings += verdict.warnings
     for annotation in verdict.annotations {
       auditAnnotations?.add("\(webhook.name)/\(annotation.name)", annotation.text)
     }
-    if let refusal = verdict.refusal { throw refusal }
+    if let rejection = verdict.rejection { throw rejection }
     return verdict
   }
 }

@@ -29,10 +29,10 @@ public struct AdmissionAttributes: Sendable {
   var namespace: String { isNamespace ? target.name : target.namespace ?? "" }
 
   /// The request without its objects, as `request` in expressions and in what a webhook is sent.
-  /// - Parameter place: the resource and version under which a rule took it.
-  func request(as place: MatchedResource) -> Value {
+  /// - Parameter matched: the resource and version under which a rule took it.
+  func request(as matched: MatchedResource) -> Value {
     var request: Value.Object = [
-      "kind": Self.kind(kind(at: place)), "resource": place.value,
+      "kind": Self.kind(kind(at: matched)), "resource": matched.value,
       "requestKind": Self.kind(kind), "requestResource": MatchedResource(target).value,
       "operation": .string(operation.rawValue), "userInfo": target.options.requester.value,
       "dryRun": .bool(target.options.isDryRun), "options": options,
@@ -45,16 +45,16 @@ public struct AdmissionAttributes: Sendable {
   }
 
   /// What the objects are under another version of the resource; parts have kinds of their own, which stay.
-  func kind(at place: MatchedResource) -> GroupVersionKind {
+  func kind(at matched: MatchedResource) -> GroupVersionKind {
     guard kind == GroupVersionKind(apiVersion: target.apiVersion, kind: target.type.kind) else {
       return kind
     }
-    return GroupVersionKind(apiVersion: place.apiVersion, kind: kind.kind)
+    return GroupVersionKind(apiVersion: matched.apiVersion, kind: kind.kind)
   }
 
   /// An object, or the part of one, under another version of the resource.
-  func converted(_ object: Value, to place: MatchedResource) -> Value {
-    let kind = kind(at: place)
+  func converted(_ object: Value, to matched: MatchedResource) -> Value {
+    let kind = kind(at: matched)
     if kind == self.kind { return object }
     // Where a webhook has to be asked first, nothing counts that comes of this.
     return (try? target.converted(object, to: kind.apiVersion)) ?? object

@@ -19,11 +19,11 @@ final class AdmissionScope: @unchecked Sendable {
   /// What it takes to begin with another expression, as parts of one.
   private static let startHeight = 10
 
-  /// - Parameter place: the resource and version under which a rule took the request.
+  /// - Parameter matched: the resource and version under which a rule took the request.
   /// - Parameter namespace: the object's namespace; nil if it has none.
   /// - Parameter parameters: the object that the binding names; nil if there is none.
   init(
-    _ request: AdmissionAttributes, as place: MatchedResource, in namespace: Value?,
+    _ request: AdmissionAttributes, as matched: MatchedResource, in namespace: Value?,
     parameters: Value? = nil, variables: [String: AdmissionExpression] = [:]
   ) {
     self.variables = variables
@@ -32,16 +32,16 @@ final class AdmissionScope: @unchecked Sendable {
       value.flatMap { try? ExpressionValue(ExpressionNode($0), as: type) } ?? .null
     }
     inputs = [
-      value(request.object.map { request.converted($0, to: place) }),
-      value(request.old.map { request.converted($0, to: place) }),
-      value(request.request(as: place), .object(AdmissionExpression.request)),
+      value(request.object.map { request.converted($0, to: matched) }),
+      value(request.old.map { request.converted($0, to: matched) }),
+      value(request.request(as: matched), .object(AdmissionExpression.request)),
       value(request.isNamespace ? nil : namespace, .object(AdmissionExpression.namespace)),
       .map(MapValue(ScopeVariables(self), names: variables.keys.sorted())), value(parameters),
     ]
   }
 
   /// Computes expressions that have a budget of their own.
-  func withBudget<Answer>(_ units: Int, _ body: () -> Answer) -> Answer {
+  func withBudget<Output>(_ units: Int, _ body: () -> Output) -> Output {
     let former = budget
     budget = CostBudget(units: units)
     defer { budget = former }

@@ -1,8 +1,8 @@
-internal import Primitives
 internal import APIMachinery
 internal import CEL
 internal import Documents
 internal import FieldManager
+internal import Primitives
 
 /// A `MutatingAdmissionPolicy`, compiled once for all requests.
 ///
@@ -15,15 +15,15 @@ struct MutatingPolicy: Sendable {
     let isConfiguration: Bool
   }
 
-  let frame: PolicyFrame
+  let base: PolicyBase
   let mutations: [Mutation]
   /// Whether it wants to see again what others change after it.
-  let isAskedAgain: Bool
+  let allowsReinvocation: Bool
 
   init(_ policy: Value) {
     let spec = policy["spec"] ?? .emptyObject
-    frame = PolicyFrame(policy)
-    var names = frame.names
+    base = PolicyBase(policy)
+    var names = base.names
     names.makesPatches = true
     mutations = spec.list("mutations").map { [names] mutation in
       let isConfiguration = mutation["patchType"] != "JSONPatch"
@@ -34,12 +34,12 @@ struct MutatingPolicy: Sendable {
           results: [isConfiguration ? .extended("Object") : .list(.extended("JSONPatch"))]),
         isConfiguration: isConfiguration)
     }
-    isAskedAgain = spec["reinvocationPolicy"] == "IfNeeded"
+    allowsReinvocation = spec["reinvocationPolicy"] == "IfNeeded"
   }
 
   /// What is wrong with the expressions, for whoever writes the policy.
   var errors: [FieldError] {
-    frame.errors
+    base.errors
       + mutations.enumerated().flatMap { index, mutation in
         let field =
           "spec.mutations[\(index)]."
@@ -55,35 +55,35 @@ extension MutatingPolicy.Mutation {
   /// - Parameter type: what the object is made of; nil if nobody knows.
   func applied(
     to object: Value, _ type: SchemaType?, _ scope: AdmissionScope
-  ) throws(PolicyProblem) -> Value {
+  ) throws(PolicyError) -> Value {
     let result: Value
     do throws(EvaluationError) {
       result = try Value(evaluated: try scope.result(of: expression).get())
     } catch {
-      throw PolicyProblem(error.message)
+      throw PolicyError(error.message)
     }
     return isConfiguration
       ? try merged(result, into: object, ValueSchema(type)) : try patched(object, by: result)
   }
 
-  private func patched(_ object: Value, by steps: Value) throws(PolicyProblem) -> Value {
+  private func patched(_ object: Value, by steps: Value) throws(PolicyError) -> Value {
     let patch: JSONPatch
     do throws(APIError) { patch = try JSONPatch(steps) } catch {
-      throw PolicyProblem(error.message)
+      throw PolicyError(error.message)
     }
     do throws(JSONPatch.Misfit) { return try patch.applied(checking: object) } catch {
       // A test that fails means that there is nothing to change.
       if error.isTest { return object }
-      throw PolicyProblem("JSON Patch: \(error.message)")
+      throw PolicyError("JSON Patch: \(error.message)")
     }
   }
 
   private func merged(
     _ fields: Value, into object: Value, _ schema: ValueSchema
-  ) throws(PolicyProblem) -> Value {
+  ) throws(PolicyError) -> Value {
     let fields = fields.with("apiVersion", object["apiVersion"]).with("kind", object["kind"])
-    func problem(_ message: String) -> PolicyProblem {
-      PolicyProblem("error applying patch: \(message)")
+    func problem(_ message: String) -> PolicyError {
+      PolicyError("error applying patch: \(message)")
     }
     if let errorMessage = ConfigurationChecker.errorMessage(about: fields, schema) {
       throw problem("failed to convert patch object to typed object: \(errorMessage)")

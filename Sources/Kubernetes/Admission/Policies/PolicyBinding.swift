@@ -51,38 +51,38 @@ struct PolicyBinding: Sendable {
   }
 
   /// The objects that the policy is to be evaluated with, one after the other; nil stands for none.
-  /// - Parameter others: the records of `parametersKey`, among others.
+  /// - Parameter records: the records of `parametersKey`, among others.
   /// - Throws: why there is nothing to evaluate it with.
   func parameters(
-    _ kind: GroupVersionKind?, _ target: WriteTarget, _ others: [Bytes: StoredRecord]
-  ) throws(PolicyProblem) -> [Value?] {
+    _ kind: GroupVersionKind?, _ target: WriteTarget, _ records: [Bytes: StoredRecord]
+  ) throws(PolicyError) -> [Value?] {
     guard let parameters, let kind else { return [nil] }
     guard let type = target.kinds.type(apiVersion: kind.apiVersion, kind: kind.kind) else {
-      throw PolicyProblem("failed to find resource referenced by paramKind: '\(kind.goText)'")
+      throw PolicyError("failed to find resource referenced by paramKind: '\(kind.goText)'")
     }
     if !parameters.namespace.isEmpty, !type.isNamespaced {
-      throw PolicyProblem(
+      throw PolicyError(
         "paramRef.namespace must not be provided for a cluster-scoped `paramKind`")
     }
     guard let key = parametersKey(kind, target) else {
-      throw PolicyProblem(
+      throw PolicyError(
         "cannot use namespaced paramRef in policy binding that matches cluster-scoped resources")
     }
     var found: [Value] = []
-    if let record = others[key] {
+    if let record = records[key] {
       found = [try object(record, type, kind, target)]
     } else if key.last == UInt8(ascii: "/") {
-      let keys = others.keys.filter { $0.starts(with: key) }
+      let keys = records.keys.filter { $0.starts(with: key) }
         .sorted { $0.lexicographicallyPrecedes($1) }
       for key in keys {
-        guard let record = others[key] else { continue }
+        guard let record = records[key] else { continue }
         let object = try object(record, type, kind, target)
         let labels = object[path: "metadata", "labels"]
         if ObjectRules.selects(parameters.selector, labels) { found.append(object) }
       }
     }
     if found.isEmpty, parameters.areRequired {
-      throw PolicyProblem(
+      throw PolicyError(
         "no params found for policy binding with `Deny` parameterNotFoundAction")
     }
     return found
@@ -90,17 +90,17 @@ struct PolicyBinding: Sendable {
 
   private func object(
     _ record: StoredRecord, _ type: ResourceType, _ kind: GroupVersionKind, _ target: WriteTarget
-  ) throws(PolicyProblem) -> Value {
+  ) throws(PolicyError) -> Value {
     do throws(APIError) {
       return try record.object(type, in: kind.apiVersion, by: target.conversions)
     } catch {
-      throw PolicyProblem(error.message)
+      throw PolicyError(error.message)
     }
   }
 }
 
 /// Why a policy or a binding cannot be evaluated.
-struct PolicyProblem: Error {
+struct PolicyError: Error {
   let message: String
 
   init(_ message: String) { self.message = message }

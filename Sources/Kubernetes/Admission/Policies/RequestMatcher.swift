@@ -11,7 +11,7 @@ struct RequestMatcher: Sendable {
     var operations: [String]
     var groups: [String]
     var versions: [String]
-    var resources: [(name: Substring, part: Substring)]
+    var resources: [(name: Substring, subresource: Substring)]
     var scope: String
     /// Names of objects; empty: all.
     var names: [String]
@@ -29,15 +29,16 @@ struct RequestMatcher: Sendable {
       names = texts("resourceNames")
     }
 
-    func takes(_ place: MatchedResource, _ part: String, isNamespaced: Bool) -> Bool {
+    func matches(_ matched: MatchedResource, _ subresource: String, isNamespaced: Bool) -> Bool {
       (scope == "*" || (scope == "Namespaced") == isNamespaced)
-        && Self.has(groups, place.group) && Self.has(versions, place.version)
+        && Self.has(groups, matched.group) && Self.has(versions, matched.version)
         && resources.contains {
-          ($0.name == "*" || $0.name == place.plural) && ($0.part == "*" || $0.part == part)
+          ($0.name == "*" || $0.name == matched.plural)
+            && ($0.subresource == "*" || $0.subresource == subresource)
         }
     }
 
-    func takes(_ operations: [AdmissionAttributes.Operation]) -> Bool {
+    func matches(_ operations: [AdmissionAttributes.Operation]) -> Bool {
       operations.contains { Self.has(self.operations, $0.rawValue) }
     }
 
@@ -50,9 +51,9 @@ struct RequestMatcher: Sendable {
   private let exclusions: [Rule]
   private let namespaceSelector: Value?
   private let objectSelector: Value?
-  private let takesEquivalents: Bool
+  private let matchesEquivalents: Bool
   /// Whether no rules at all mean every request, as in bindings.
-  private let takesAllWithoutRules: Bool
+  private let matchesAllWithoutRules: Bool
 
   /// Reads the `matchConstraints` of a policy, the `matchResources` of a binding, or a webhook.
   /// - Parameter rules: the name of the field with the rules.
@@ -61,8 +62,8 @@ struct RequestMatcher: Sendable {
     exclusions = (constraints?.list("excludeResourceRules") ?? []).map(Rule.init)
     namespaceSelector = Self.selector(constraints?["namespaceSelector"])
     objectSelector = Self.selector(constraints?["objectSelector"])
-    takesEquivalents = constraints?["matchPolicy"] != "Exact"
-    takesAllWithoutRules = field == "resourceRules"
+    matchesEquivalents = constraints?["matchPolicy"] != "Exact"
+    matchesAllWithoutRules = field == "resourceRules"
   }
 
   /// A selector; nil if it takes everything.
@@ -78,51 +79,52 @@ struct RequestMatcher: Sendable {
   func mayMatch(
     _ target: WriteTarget, _ subresource: String, _ operations: [AdmissionAttributes.Operation]
   ) -> Bool {
-    if rules.isEmpty { return takesAllWithoutRules }
-    let candidates = rules.filter { $0.takes(operations) }
-    return !candidates.isEmpty && place(of: target, subresource, in: candidates) != nil
+    if rules.isEmpty { return matchesAllWithoutRules }
+    let candidates = rules.filter { $0.matches(operations) }
+    return !candidates.isEmpty && matchedResource(of: target, subresource, in: candidates) != nil
   }
 
   /// Under which name and version a request is meant; nil if it is not.
   /// - Parameter namespace: the object's namespace; nil if there is none.
   func match(_ request: AdmissionAttributes, in namespace: Value?) -> MatchedResource? {
-    guard takesNamespace(of: request, namespace), takesObjects(of: request) else { return nil }
+    guard matchesNamespace(of: request, namespace), matchesObjects(of: request) else { return nil }
     func fitting(_ rules: [Rule]) -> [Rule] {
       rules.filter {
-        $0.takes([request.operation])
+        $0.matches([request.operation])
           && ($0.names.isEmpty || $0.names.contains(request.target.name))
       }
     }
-    if place(of: request.target, request.subresource, in: fitting(exclusions)) != nil {
+    if matchedResource(of: request.target, request.subresource, in: fitting(exclusions)) != nil {
       return nil
     }
-    if rules.isEmpty { return takesAllWithoutRules ? MatchedResource(request.target) : nil }
-    return place(of: request.target, request.subresource, in: fitting(rules))
+    if rules.isEmpty { return matchesAllWithoutRules ? MatchedResource(request.target) : nil }
+    return matchedResource(of: request.target, request.subresource, in: fitting(rules))
   }
 
-  private func place(
+  private func matchedResource(
     of target: WriteTarget, _ subresource: String, in rules: [Rule]
   ) -> MatchedResource? {
     if rules.isEmpty { return nil }
     let isNamespaced = target.namespace != nil
-    func isTaken(_ place: MatchedResource) -> Bool {
-      rules.contains { $0.takes(place, subresource, isNamespaced: isNamespaced) }
+    func isMatched(_ matched: MatchedResource) -> Bool {
+      rules.contains { $0.matches(matched, subresource, isNamespaced: isNamespaced) }
     }
     let own = MatchedResource(target)
-    if isTaken(own) { return own }
-    return takesEquivalents ? MatchedResource.equivalents(of: target).first(where: isTaken) : nil
+    if isMatched(own) { return own }
+    return matchesEquivalents
+      ? MatchedResource.equivalents(of: target).first(where: isMatched) : nil
   }
 
   // MARK: Selectors
 
-  private func takesNamespace(of request: AdmissionAttributes, _ namespace: Value?) -> Bool {
+  private func matchesNamespace(of request: AdmissionAttributes, _ namespace: Value?) -> Bool {
     // No selector exempts other objects of the cluster.
     guard let namespaceSelector, !request.namespace.isEmpty else { return true }
     let object = request.isNamespace ? request.object ?? request.old : namespace
     return ObjectRules.selects(namespaceSelector, object?[path: "metadata", "labels"])
   }
 
-  private func takesObjects(of request: AdmissionAttributes) -> Bool {
+  private func matchesObjects(of request: AdmissionAttributes) -> Bool {
     guard let objectSelector else { return true }
     return [request.object, request.old].contains { object in
       object.map { ObjectRules.selects(objectSelector, $0[path: "metadata", "labels"]) } ?? false

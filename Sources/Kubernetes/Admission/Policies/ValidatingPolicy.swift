@@ -21,10 +21,10 @@ struct ValidatingPolicy: Sendable {
     /// What programs tell it apart by.
     var reason = "Invalid"
     /// Which validation denies it.
-    var place = 0
+    var index = 0
   }
 
-  let frame: PolicyFrame
+  let base: PolicyBase
   private let validations: [Validation]
   /// What is to be noted in the audit log, under which name. An expression without a value counts where there is no log, too.
   private let annotations: [(name: String, expression: AdmissionExpression)]
@@ -34,8 +34,8 @@ struct ValidatingPolicy: Sendable {
 
   init(_ policy: Value) {
     let spec = policy["spec"] ?? .emptyObject
-    frame = PolicyFrame(policy)
-    let names = frame.names
+    base = PolicyBase(policy)
+    let names = base.names
     var plain = names
     plain.hasAuthorizer = false
     validations = spec.list("validations").map { validation in
@@ -58,7 +58,7 @@ struct ValidatingPolicy: Sendable {
 
   /// What is wrong with the expressions, for whoever writes the policy.
   var errors: [FieldError] {
-    var errors = frame.errors
+    var errors = base.errors
     for (index, validation) in validations.enumerated() {
       let field = "spec.validations[\(index)]"
       errors += validation.expression.errors(at: "\(field).expression")
@@ -72,19 +72,19 @@ struct ValidatingPolicy: Sendable {
 
   /// Why the policy denies a request; empty if it does not.
   /// - Parameter notes: hear what is to be noted.
-  func denials(_ scope: AdmissionScope, noting notes: AuditAnnotations?) -> [Denial] {
-    switch frame.conditions.outcome(scope) {
+  func denials(_ scope: AdmissionScope, auditingTo notes: AuditAnnotations?) -> [Denial] {
+    switch base.conditions.outcome(scope) {
     case .unmet: return []
     case .failed(let message): return failure(message)
     case .met: break
     }
     var denials: [Denial] = []
-    for (place, validation) in validations.enumerated() {
+    for (index, validation) in validations.enumerated() {
       switch scope.result(of: validation.expression) {
       case .success(.bool(true)): break
       case .success:
         denials.append(denial(of: validation, scope))
-        denials[denials.count - 1].place = place
+        denials[denials.count - 1].index = index
       case .failure(let error):
         if scope.isSpent { return failure(AdmissionScope.overBudget) }
         denials += failure(error.message)
@@ -106,7 +106,7 @@ struct ValidatingPolicy: Sendable {
 
   /// What follows if something cannot be computed.
   func failure(_ message: String) -> [Denial] {
-    frame.ignoresFailures ? [] : [Denial(message: message)]
+    base.ignoresFailures ? [] : [Denial(message: message)]
   }
 
   private func denial(of validation: Validation, _ scope: AdmissionScope) -> Denial {

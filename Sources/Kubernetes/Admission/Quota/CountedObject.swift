@@ -6,9 +6,9 @@ public import Documents
 /// Source: https://kubernetes.io/docs/concepts/policy/resource-quotas.
 public struct CountedObject: Equatable, Sendable {
   /// What counts as long as there is the object.
-  private var lasting = ResourceList()
+  private var permanentUsage = ResourceList()
   /// What it uses besides until it has ended.
-  private var passing = ResourceList()
+  private var activeUsage = ResourceList()
   /// When it has ended in any case, in seconds since 1970; nil: nobody knows.
   private var endSeconds: Int64?
   /// The scopes that it is in.
@@ -30,15 +30,15 @@ public struct CountedObject: Equatable, Sendable {
 
   /// Objects that only their number matters of.
   init(some count: Int, of type: ResourceType) {
-    for name in type.countNames { lasting[name] = Quantity(count) }
+    for name in type.countNames { permanentUsage[name] = Quantity(count) }
   }
 
   /// How much it uses at some time, by the names that quotas have for it.
   func amounts(at seconds: Int64) -> ResourceList {
-    if passing.isEmpty { return lasting }
-    if let endSeconds, seconds > endSeconds { return lasting }
-    var amounts = passing
-    amounts.add(lasting)
+    if activeUsage.isEmpty { return permanentUsage }
+    if let endSeconds, seconds > endSeconds { return permanentUsage }
+    var amounts = activeUsage
+    amounts.add(permanentUsage)
     return amounts
   }
 
@@ -73,19 +73,19 @@ public struct CountedObject: Equatable, Sendable {
         let name = item.text("deviceClassName") + ResourceType.deviceClassSuffix
         most.raise(to: ResourceList(name, Quantity(count)))
       }
-      lasting.add(most)
+      permanentUsage.add(most)
     }
   }
 
   private mutating func read(service: Value) {
     let ports = service.list("spec", "ports")
     let type = service.text("spec", "type")
-    if type == "LoadBalancer" { lasting["services.loadbalancers"] = Quantity(1) }
+    if type == "LoadBalancer" { permanentUsage["services.loadbalancers"] = Quantity(1) }
     let hasChosenPorts =
       type == "LoadBalancer" && service[path: "spec", "allocateLoadBalancerNodePorts"] == false
     if hasChosenPorts || type == "LoadBalancer" || type == "NodePort" {
       let count = hasChosenPorts ? ports.count { $0.number("nodePort") != 0 } : ports.count
-      lasting["services.nodeports"] = Quantity(count)
+      permanentUsage["services.nodeports"] = Quantity(count)
     }
   }
 
@@ -97,14 +97,14 @@ public struct CountedObject: Equatable, Sendable {
     {
       storage = granted.roundedUp
     }
-    lasting["requests.storage"] = storage
+    permanentUsage["requests.storage"] = storage
     let name = claim.text(
       "metadata", "annotations", "volume.beta.kubernetes.io/storage-class",
       or: claim.text("spec", "storageClassName"))
     if !name.isEmpty {
       let start = name + ResourceType.storageClassInfix
-      lasting[start + "persistentvolumeclaims"] = Quantity(1)
-      lasting[start + "requests.storage"] = storage
+      permanentUsage[start + "persistentvolumeclaims"] = Quantity(1)
+      permanentUsage[start + "requests.storage"] = storage
     }
     let names = [
       claim.text("spec", "volumeAttributesClassName"),
@@ -118,9 +118,9 @@ public struct CountedObject: Equatable, Sendable {
 
   private mutating func read(pod: Value) {
     scopes.insert(Self.hasDeadline(pod) ? "Terminating" : "NotTerminating")
-    let isPoor = pod.text("status", "qosClass") == "BestEffort"
-    scopes.insert(isPoor ? "BestEffort" : "NotBestEffort")
-    if Self.looksElsewhere(pod) { scopes.insert("CrossNamespacePodAffinity") }
+    let isBestEffort = pod.text("status", "qosClass") == "BestEffort"
+    scopes.insert(isBestEffort ? "BestEffort" : "NotBestEffort")
+    if Self.hasCrossNamespaceAffinity(pod) { scopes.insert("CrossNamespacePodAffinity") }
     let name = pod.text("spec", "priorityClassName")
     classes["PriorityClass"] = name.isEmpty ? [] : [name]
     if ["Failed", "Succeeded"].contains(pod.text("status", "phase")) { return }
@@ -131,7 +131,7 @@ public struct CountedObject: Equatable, Sendable {
       let (seconds, isNever) = end.addingReportingOverflow(grace)
       if !isNever { endSeconds = seconds }
     }
-    passing = PodResources.amounts(of: pod)
+    activeUsage = PodResources.amounts(of: pod)
   }
 
   /// Whether a pod ends by itself.
@@ -140,7 +140,7 @@ public struct CountedObject: Equatable, Sendable {
   }
 
   /// Whether it matters for a pod's place where those of other namespaces are.
-  private static func looksElsewhere(_ pod: Value) -> Bool {
+  private static func hasCrossNamespaceAffinity(_ pod: Value) -> Bool {
     ["podAffinity", "podAntiAffinity"].contains { kind in
       let affinity = pod[path: "spec", "affinity", kind]
       let preferred = affinity?.list("preferredDuringSchedulingIgnoredDuringExecution") ?? []

@@ -1,5 +1,4 @@
 public import Documents
-internal import Primitives
 
 /// The quotas of a namespace, which a change in it is held to.
 public struct NamespaceQuotas: Sendable {

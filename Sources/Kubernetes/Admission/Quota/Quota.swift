@@ -1,6 +1,5 @@
 public import APIMachinery
 public import Documents
-internal import Primitives
 public import Serialization
 
 /// A ResourceQuota as it is stored.
@@ -9,7 +8,7 @@ public struct Quota: Sendable {
   /// With its revision.
   let object: Value
   /// How much may be used, as users want it.
-  let wanted: ResourceList
+  let specHard: ResourceList
   /// The same as of the last count: what holds.
   private(set) var hard: ResourceList
   /// What is used of that.
@@ -22,7 +21,7 @@ public struct Quota: Sendable {
     guard let object = try? record.object(.resourceQuotas, in: "v1") else { return nil }
     self.record = record
     self.object = object
-    wanted = ResourceList(object[path: "spec", "hard"])
+    specHard = ResourceList(object[path: "spec", "hard"])
     hard = ResourceList(object[path: "status", "hard"])
     used = ResourceList(object[path: "status", "used"])
     selectors =
@@ -39,17 +38,17 @@ public struct Quota: Sendable {
 
   /// Whether what it says of its namespace is about what users want of it now.
   public var isCounted: Bool {
-    hard == wanted && wanted.names.allSatisfy { used[$0] != nil || !Self.isCountable($0) }
+    hard == specHard && specHard.names.allSatisfy { used[$0] != nil || !Self.isCountable($0) }
   }
 
   /// Whether users want something of a kind's objects to be limited.
-  public func isAbout(_ type: ResourceType) -> Bool {
-    wanted.names.contains(where: type.isCounted(as:))
+  public func tracks(_ type: ResourceType) -> Bool {
+    specHard.names.contains(where: type.isCounted(as:))
   }
 
   /// Whether what it says of a kind's objects is about what users want of it now.
   public func isCounted(for type: ResourceType) -> Bool {
-    hard == wanted && wanted.names.allSatisfy { used[$0] != nil || !type.isCounted(as: $0) }
+    hard == specHard && specHard.names.allSatisfy { used[$0] != nil || !type.isCounted(as: $0) }
   }
 
   /// Whether there is anything that a resource is counted by.
@@ -71,8 +70,8 @@ public struct Quota: Sendable {
   }
 
   /// Notes what is used now of what users want to be limited.
-  public mutating func note(used: ResourceList) {
-    hard = wanted
+  public mutating func setUsed(_ used: ResourceList) {
+    hard = specHard
     self.used = used
   }
 
@@ -80,7 +79,7 @@ public struct Quota: Sendable {
   mutating func add(_ amounts: ResourceList) { used.add(amounts) }
 
   /// The object with what has been noted.
-  public var noted: Value {
+  public var objectWithStatus: Value {
     object.with("status", .object(["hard": hard.value, "used": used.value]))
   }
 }

@@ -44,7 +44,7 @@ public struct QuotaCount: Sendable {
     init(_ object: CountedObject) { self.object = object }
   }
 
-  private struct Known {
+  private struct Entry {
     var key: Bytes
     var revision: Revision
     var share: Share
@@ -53,7 +53,7 @@ public struct QuotaCount: Sendable {
   /// The objects of a kind.
   private struct Kind {
     /// In the order of their keys.
-    var objects: [Known] = []
+    var objects: [Entry] = []
     /// Where it goes on with those that nobody has read yet; nil: all have been.
     var position: Bytes?
 
@@ -65,7 +65,7 @@ public struct QuotaCount: Sendable {
       var share = objects.last?.share
       if share?.object != counted { share = nil }
       objects.append(
-        Known(key: record.key, revision: record.modRevision, share: share ?? Share(counted)))
+        Entry(key: record.key, revision: record.modRevision, share: share ?? Share(counted)))
     }
   }
 
@@ -79,7 +79,7 @@ public struct QuotaCount: Sendable {
     of quota: Quota, in namespace: String, of view: some StoreView
   ) throws(StoreFailure) -> Int {
     var size = 0
-    for type in view.kinds.types where type.isMeasured && quota.isAbout(type) {
+    for type in view.kinds.types where type.isMeasured && quota.tracks(type) {
       size += try view.count(below: type.prefix(namespace: namespace))
     }
     return size
@@ -89,9 +89,9 @@ public struct QuotaCount: Sendable {
     by quota: Quota, in namespace: String, of view: some StoreView, at seconds: Int64
   ) throws(StoreFailure) -> ResourceList {
     var used = ResourceList()
-    let names = quota.wanted.names
+    let names = quota.specHard.names
     for name in names where Quota.isCountable(name) { used[name] = Quantity(0) }
-    for type in view.kinds.types where quota.isAbout(type) {
+    for type in view.kinds.types where quota.tracks(type) {
       let prefix = type.prefix(namespace: namespace)
       if type.isMeasured {
         let kind = try refresh(type, below: prefix, of: view)
@@ -105,7 +105,7 @@ public struct QuotaCount: Sendable {
   }
 
   private static func total(
-    _ objects: [Known], for quota: Quota, at seconds: Int64
+    _ objects: [Entry], for quota: Quota, at seconds: Int64
   ) -> ResourceList {
     var total = ResourceList()
     var start = 0
@@ -130,11 +130,11 @@ public struct QuotaCount: Sendable {
     let former = kinds.removeValue(forKey: type.plural)?.objects ?? []
     var kind = Kind()
     kind.objects.reserveCapacity(changes.count)
-    var place = 0
+    var index = 0
     for (key, revision) in changes {
-      while place < former.count, isOrdered(former[place].key, before: key) { place += 1 }
-      if place < former.count, former[place].revision == revision, former[place].key == key {
-        kind.objects.append(former[place])
+      while index < former.count, isOrdered(former[index].key, before: key) { index += 1 }
+      if index < former.count, former[index].revision == revision, former[index].key == key {
+        kind.objects.append(former[index])
       } else if let record = try view.record(key) {
         kind.append(record, type)
       }
@@ -147,7 +147,7 @@ public struct QuotaCount: Sendable {
   mutating func prepare(
     for quota: Quota, in namespace: String, of view: some StoreView, _ pass: inout some ReadBudget
   ) throws(StoreFailure) -> Bool {
-    for type in view.kinds.types where type.isMeasured && quota.isAbout(type) {
+    for type in view.kinds.types where type.isMeasured && quota.tracks(type) {
       let prefix = type.prefix(namespace: namespace)
       while let position = kinds[type.plural, default: Kind(position: prefix)].position {
         if pass.room == 0 { return false }

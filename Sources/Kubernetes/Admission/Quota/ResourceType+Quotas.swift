@@ -18,7 +18,7 @@ extension ResourceType {
     .persistentVolumeClaims, .pods, .services, .resourceClaims,
   ]
   /// Kinds that were counted before all could be: by their names alone.
-  private static let formerlyCounted: [ResourceType] = [
+  private static let legacyCounted: [ResourceType] = [
     .configMaps, .persistentVolumeClaims, .replicationControllers, .resourceQuotas, .secrets,
     .services,
   ]
@@ -33,7 +33,7 @@ extension ResourceType {
 
   /// The names by which its objects are counted.
   var countNames: [String] {
-    ["count/\(qualifiedName)"] + (Self.formerlyCounted.contains(where: isA) ? [plural] : [])
+    ["count/\(qualifiedName)"] + (Self.legacyCounted.contains(where: isA) ? [plural] : [])
   }
 
   /// Whether a quota that names a resource is about its objects.
@@ -42,7 +42,7 @@ extension ResourceType {
     switch self {
     case .pods:
       return Self.podResources.contains(name) || name.hasPrefix("hugepages-")
-        || name.hasPrefix("requests.hugepages-") || Self.isAdded(name)
+        || name.hasPrefix("requests.hugepages-") || Self.isExtendedResource(name)
     case .persistentVolumeClaims:
       return Self.claimResources.contains {
         name == $0 || name.hasSuffix(Self.storageClassInfix + $0)
@@ -50,12 +50,12 @@ extension ResourceType {
     case .services:
       return ["services", "services.loadbalancers", "services.nodeports"].contains(name)
     case .resourceClaims: return name.hasSuffix(Self.deviceClassSuffix)
-    default: return name == plural && Self.formerlyCounted.contains(where: isA)
+    default: return name == plural && Self.legacyCounted.contains(where: isA)
     }
   }
 
   /// Whether a name is that of requests for a resource that others have added, such as `requests.example.com/gpu`.
-  private static func isAdded(_ name: String) -> Bool {
+  private static func isExtendedResource(_ name: String) -> Bool {
     guard name.hasPrefix("requests."), name.contains("/") else { return false }
     return !name.contains("kubernetes.io/")
       || name.hasPrefix("requests.deviceclass.resource.kubernetes.io/")

@@ -11,7 +11,7 @@ struct Webhook: Sendable {
   /// The kind and the name of its configuration, and its own: no other webhook has the same.
   let identity: String
   /// Whether it may change objects, and not only refuse them.
-  let changesObjects: Bool
+  let isMutating: Bool
   let address: WebhookAddress
   /// Seconds that it has for an answer.
   let timeoutSeconds: Int64
@@ -20,9 +20,9 @@ struct Webhook: Sendable {
   /// Whether a request passes where the webhook does not answer.
   let ignoresFailures: Bool
   /// Whether it may be asked about a request that only wants to know what would happen.
-  let takesDryRuns: Bool
+  let supportsDryRun: Bool
   /// Whether it wants to see again what others change after it.
-  let isAskedAgain: Bool
+  let allowsReinvocation: Bool
   private let matcher: RequestMatcher
   private let conditions: MatchConditions
 
@@ -30,14 +30,14 @@ struct Webhook: Sendable {
     name = webhook.text("name")
     identity =
       "\(configuration.text("kind"))/\(configuration.text("metadata", "name"))/\(name)"
-    changesObjects = configuration["kind"] == "MutatingWebhookConfiguration"
+    isMutating = configuration["kind"] == "MutatingWebhookConfiguration"
     address = WebhookAddress(webhook["clientConfig"] ?? .emptyObject)
     timeoutSeconds = webhook["timeoutSeconds"]?.integerValue ?? 10
     reviewVersion = webhook.list("admissionReviewVersions").compactMap(\.text)
       .first { ["v1", "v1beta1"].contains($0) }
     ignoresFailures = webhook["failurePolicy"] == "Ignore"
-    takesDryRuns = ["None", "NoneOnDryRun"].contains(webhook.text("sideEffects"))
-    isAskedAgain = webhook["reinvocationPolicy"] == "IfNeeded"
+    supportsDryRun = ["None", "NoneOnDryRun"].contains(webhook.text("sideEffects"))
+    allowsReinvocation = webhook["reinvocationPolicy"] == "IfNeeded"
     matcher = RequestMatcher(webhook, rules: "rules")
     conditions = MatchConditions(
       webhook.list("matchConditions"), AdmissionExpression.Names())
@@ -68,9 +68,9 @@ struct Webhook: Sendable {
   func call(
     about request: AdmissionAttributes, in namespace: Value?
   ) throws(APIError) -> WebhookCall? {
-    guard let place = matcher.match(request, in: namespace) else { return nil }
+    guard let matched = matcher.match(request, in: namespace) else { return nil }
     if !conditions.expressions.isEmpty {
-      switch conditions.outcome(AdmissionScope(request, as: place, in: namespace)) {
+      switch conditions.outcome(AdmissionScope(request, as: matched, in: namespace)) {
       case .met: break
       case .unmet: return nil
       case .failed(let message):
@@ -78,15 +78,15 @@ struct Webhook: Sendable {
         throw .forbidden(request.target.type, request.target.name, message)
       }
     }
-    if request.target.options.isDryRun, !takesDryRuns {
+    if request.target.options.isDryRun, !supportsDryRun {
       throw .badRequest("admission webhook \(GoText.quoted(name)) does not support dry run")
     }
     // What it is shown may have to be converted, which is to happen before it is asked.
     if request.target.type.conversion != nil {
       for object in [request.object, request.old] {
-        _ = object.map { request.converted($0, to: place) }
+        _ = object.map { request.converted($0, to: matched) }
       }
     }
-    return WebhookCall(webhook: self, request: request, place: place)
+    return WebhookCall(webhook: self, request: request, matched: matched)
   }
 }

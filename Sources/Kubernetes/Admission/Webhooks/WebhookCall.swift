@@ -9,7 +9,7 @@ public struct WebhookCall: WebhookRequest {
   /// The request that it is about.
   let request: AdmissionAttributes
   /// The resource and version under which a rule of the webhook took the request.
-  let place: MatchedResource
+  let matched: MatchedResource
   /// What the answer has to name.
   var uid = ""
 
@@ -28,7 +28,7 @@ public struct WebhookCall: WebhookRequest {
       guard let value, let other else { return value == nil && other == nil }
       return value.isIdentical(to: other)
     }
-    return webhook.identity == other.webhook.identity && place == other.place
+    return webhook.identity == other.webhook.identity && matched == other.matched
       && request.operation == other.request.operation
       && isSame(request.object, other.request.object) && isSame(request.old, other.request.old)
   }
@@ -54,7 +54,7 @@ public struct WebhookCall: WebhookRequest {
     var text = Bytes(
       #"{"kind":"AdmissionReview","apiVersion":"admission.k8s.io/\#(version)","request":{"uid":"\#(uid)""#
         .utf8)
-    let facts = request.request(as: place)
+    let facts = request.request(as: matched)
     for (field, order) in Self.fields {
       guard let value = facts[field], value != "" else { continue }
       text += Bytes(",\"\(field)\":".utf8)
@@ -70,7 +70,7 @@ public struct WebhookCall: WebhookRequest {
   /// An object as the webhook sees it.
   func shown(_ object: Value?) -> Bytes {
     guard let object else { return Bytes("null".utf8) }
-    return Bytes(ResponseFormat(.json).answer(request.converted(object, to: place)).dropLast())
+    return Bytes(ResponseFormat(.json).answer(request.converted(object, to: matched)).dropLast())
   }
 
   /// Appends a map with its members in an order.

@@ -17,16 +17,16 @@ public struct WebhookReply: Sendable {
   let verdict: Result<WebhookVerdict, WebhookFailure>
 
   /// Reads an answer. Cost: O(its length).
-  public init(_ answer: WebhookResponse, to call: WebhookCall) {
+  public init(_ httpResponse: WebhookResponse, to call: WebhookCall) {
     self.call = call
-    verdict = Result { () throws(WebhookFailure) in try WebhookVerdict(answer, to: call) }
+    verdict = Result { () throws(WebhookFailure) in try WebhookVerdict(httpResponse, to: call) }
   }
 
   /// The name of the webhook.
   public var webhook: String { call.webhook.name }
 
   /// Whether the webhook may change objects, and not only refuse them.
-  public var mayChange: Bool { call.webhook.changesObjects }
+  public var isMutating: Bool { call.webhook.isMutating }
 
   /// What was to happen to the object: `CREATE`, `UPDATE` or `DELETE`.
   public var operation: String { call.request.operation.rawValue }
@@ -34,7 +34,7 @@ public struct WebhookReply: Sendable {
   /// What came of the call.
   public var outcome: Outcome {
     switch verdict {
-    case .success(let verdict): verdict.refusal.map { .denied($0.code) } ?? .allowed
+    case .success(let verdict): verdict.rejection.map { .denied($0.code) } ?? .allowed
     case .failure(let failure):
       .failed(failure.code, isIgnored: call.webhook.ignoresFailures)
     }

@@ -7,7 +7,7 @@ internal import Requests
 /// What a webhook says of a request.
 struct WebhookVerdict: Sendable {
   /// The answer to the request, if the webhook denies it.
-  private(set) var refusal: APIError?
+  private(set) var rejection: APIError?
   /// What it changes in the object.
   private(set) var patch = JSONPatch()
   private(set) var warnings: [String] = []
@@ -16,8 +16,8 @@ struct WebhookVerdict: Sendable {
 
   /// Reads an answer.
   /// - Throws: why it does not count.
-  init(_ answer: WebhookResponse, to call: WebhookCall) throws(WebhookFailure) {
-    let review = try answer.document(orFailing: "failed to call webhook: ")
+  init(_ httpResponse: WebhookResponse, to call: WebhookCall) throws(WebhookFailure) {
+    let review = try httpResponse.document(orFailing: "failed to call webhook: ")
     func invalid(_ message: String) -> WebhookFailure {
       WebhookFailure("received invalid webhook response: \(message)", code: 503)
     }
@@ -46,8 +46,8 @@ struct WebhookVerdict: Sendable {
     annotations = (response["auditAnnotations"]?.object?.members ?? [])
       .compactMap { member in member.value.text.map { (member.name, $0) } }
     if response["allowed"] != true {
-      refusal = Self.refusal(response["status"], by: call.webhook.name)
-    } else if call.webhook.changesObjects, !patch.isEmpty {
+      rejection = Self.rejection(response["status"], by: call.webhook.name)
+    } else if call.webhook.isMutating, !patch.isEmpty {
       self.patch = try Self.steps(patch)
     }
   }
@@ -56,7 +56,7 @@ struct WebhookVerdict: Sendable {
     about patch: String, _ type: Value?, _ call: WebhookCall
   ) -> String? {
     let type = type == .null ? nil : type
-    if !call.webhook.changesObjects {
+    if !call.webhook.isMutating {
       if !patch.isEmpty { return "validating webhook may not return response.patch" }
       return type == nil ? nil : "validating webhook may not return response.patchType"
     }
@@ -83,7 +83,7 @@ struct WebhookVerdict: Sendable {
 
   /// The answer to a request that a webhook denies.
   /// - Parameter status: what the webhook wants it to be.
-  private static func refusal(_ status: Value?, by webhook: String) -> APIError {
+  private static func rejection(_ status: Value?, by webhook: String) -> APIError {
     let title = "admission webhook \(GoText.quoted(webhook)) denied the request"
     let reason = status?.text("reason") ?? ""
     let text = status?.text("message", or: reason) ?? reason

@@ -4,7 +4,7 @@ public import Documents
 ///
 /// Used by one thread at a time, like the request that it belongs to.
 public final class AuditAnnotations: @unchecked Sendable {
-  private(set) var texts: [String: String] = [:]
+  private(set) var strings: [String: String] = [:]
   /// What `validationActions` of policies wants noted.
   private(set) var failures: [Value] = []
 
@@ -13,12 +13,12 @@ public final class AuditAnnotations: @unchecked Sendable {
 
   /// Adds a text; behind another one of the same name, unless that says it.
   public func add(_ name: String, _ text: String) {
-    guard let known = texts[name] else {
-      texts[name] = text
+    guard let known = strings[name] else {
+      strings[name] = text
       return
     }
     if !known.split(separator: ",").contains(where: { $0.drop { $0 == " " } == text }) {
-      texts[name] = "\(known), \(text)"
+      strings[name] = "\(known), \(text)"
     }
   }
 
@@ -26,16 +26,16 @@ public final class AuditAnnotations: @unchecked Sendable {
   public func add(failure: Value) { failures.append(failure) }
 
   /// Forgets everything: the request is looked at anew.
-  public func removeAll() { (texts, failures) = ([:], []) }
+  public func removeAll() { (strings, failures) = ([:], []) }
 
   /// About how much memory they take.
   var byteCount: Int {
-    texts.reduce(failures.count * 1_024) { $0 + 64 + $1.key.utf8.count + $1.value.utf8.count }
+    strings.reduce(failures.count * 1_024) { $0 + 64 + $1.key.utf8.count + $1.value.utf8.count }
   }
 
   /// All of them, in the order of their names.
   var all: [(name: String, text: String)] {
-    var all = texts
+    var all = strings
     if !failures.isEmpty {
       let text = String(decoding: Value.array(failures).json, as: UTF8.self)
       all["validation.policy.admission.k8s.io/validation_failure"] = text

@@ -70,15 +70,15 @@ struct AuditFields {
   }
 
   /// The texts of a list.
-  func texts(_ name: String) throws(SyntaxError) -> [String] {
-    var texts: [String] = []
+  func strings(_ name: String) throws(SyntaxError) -> [String] {
+    var strings: [String] = []
     for element in try nodes(name) {
       guard let text = element.text else {
         throw SyntaxError(element.position, "\(name) has texts, not \(element.kindName)")
       }
-      texts.append(text)
+      strings.append(text)
     }
-    return texts
+    return strings
   }
 
   /// Whether something is to be so; nil if nothing is said.

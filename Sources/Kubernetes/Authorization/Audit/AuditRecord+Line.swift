@@ -72,12 +72,12 @@ extension AuditRecord {
 
   private func appendStatus(to line: inout TextBuffer) {
     line.append(#""responseStatus":{"metadata":{},"#)
-    if let refusal {
+    if let failure {
       line.appendMember("status", "Failure")
       // It may say what is wrong with the contents.
-      if !isSecret { line.appendMember("message", refusal.message) }
-      line.appendMember("reason", refusal.reason)
-      if !isSecret, let details = refusal.details {
+      if !isSecret { line.appendMember("message", failure.message) }
+      line.appendMember("reason", failure.reason)
+      if !isSecret, let details = failure.details {
         line.append(#""details":"#)
         line.append(details.value.goJSON)
         line.append(",")
@@ -93,7 +93,7 @@ extension AuditRecord {
 
   private func appendAnnotations(_ stage: AuditStage, to line: inout TextBuffer) {
     var all: [(name: String, text: String)] = []
-    if isShortened { all.append(("audit.k8s.io/truncated", "true")) }
+    if isTruncated { all.append(("audit.k8s.io/truncated", "true")) }
     if let decision {
       all.append(("authorization.k8s.io/decision", decision.isAllowed ? "allow" : "forbid"))
       all.append(("authorization.k8s.io/reason", decision.reason))

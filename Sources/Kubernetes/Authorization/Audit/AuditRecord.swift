@@ -32,11 +32,11 @@ public struct AuditRecord: Sendable {
   /// What was sent, in JSON.
   private(set) var body: Bytes?
   /// Whether that was too long.
-  private(set) var isShortened = false
+  private(set) var isTruncated = false
   private(set) var decision: (isAllowed: Bool, reason: String)?
   /// Nil as long as there is no answer.
   private(set) var code: Int?
-  private(set) var refusal: APIError?
+  private(set) var failure: APIError?
   /// What policies and webhooks have the log say.
   public var annotations: AuditAnnotations?
   /// Whether what was sent is secret, and what is said about it may be.
@@ -88,13 +88,13 @@ public struct AuditRecord: Sendable {
   }
 
   /// Whether the answer lasts, so that its beginning is told as well.
-  public var isLong: Bool {
+  public var isLongRunning: Bool {
     ["proxy", "watch"].contains(request.verb)
       || ["attach", "exec", "log", "portforward", "proxy"].contains(request.part)
   }
 
   /// Whether the policy wants to hear of a stage.
-  public func tells(of stage: AuditStage) -> Bool { !rule.omittedStages.contains(stage) }
+  public func logs(_ stage: AuditStage) -> Bool { !rule.omittedStages.contains(stage) }
 
   /// About how much memory the record takes.
   public var byteCount: Int {
@@ -110,18 +110,18 @@ public struct AuditRecord: Sendable {
     }
     count += addresses.count * 32 + (decision?.reason.utf8.count ?? 0)
     count += annotations?.byteCount ?? 0
-    return count + (body?.count ?? 0) + 2 * (refusal?.message.utf8.count ?? 0)
+    return count + (body?.count ?? 0) + 2 * (failure?.message.utf8.count ?? 0)
   }
 
   // MARK: What becomes of the request
 
   /// Takes note of what was decided about the request, and why.
-  public mutating func decide(_ isAllowed: Bool, because reason: String) {
+  public mutating func setDecision(_ isAllowed: Bool, because reason: String) {
     decision = (isAllowed, reason)
   }
 
   /// Takes note of the object that was sent.
-  public mutating func note(_ sent: Value) {
+  public mutating func setRequestObject(_ sent: Value) {
     func complete(_ known: inout String, _ field: String) {
       if known.isEmpty { known = sent.text("metadata", field) }
     }
@@ -130,24 +130,24 @@ public struct AuditRecord: Sendable {
     complete(&object.uid, "uid")
     complete(&object.resourceVersion, "resourceVersion")
     let hasManagers = sent[path: "metadata", "managedFields"] != nil
-    note(
-      body: rule.omitsManagedFields && hasManagers
+    setRequestBody(
+      rule.omitsManagedFields && hasManagers
         ? sent.withMetadata { $0["managedFields"] = nil } : sent)
   }
 
   /// Takes note of what was sent that is no object.
-  public mutating func note(body sent: Value) {
+  public mutating func setRequestBody(_ sent: Value) {
     guard level == .request else { return }
     let json = sent.goJSON
-    isShortened = json.count > ObjectLimits.auditedBodyBytes
-    body = isShortened ? nil : json
+    isTruncated = json.count > ObjectLimits.auditedBodyBytes
+    body = isTruncated ? nil : json
   }
 
   /// Takes note of why the request is refused.
-  public mutating func refuse(_ error: APIError) { refusal = error }
+  public mutating func setError(_ error: APIError) { failure = error }
 
   /// Takes note of the answer's code.
-  public mutating func answer(_ code: Int) {
+  public mutating func setStatusCode(_ code: Int) {
     self.code = code
     // What everybody may have, nobody decides about; and some are refused before anybody asks what roles say.
     if decision == nil, code < 400 || code == 403 { decision = (code < 400, "") }

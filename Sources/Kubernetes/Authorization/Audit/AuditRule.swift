@@ -38,11 +38,11 @@ struct AuditRule: Sendable {
     level = try Self.level(node)
     omittedStages = stages.union(try fields.choices("omitStages", of: AuditStage.self))
     self.omitsManagedFields = try fields.boolValue("omitManagedFields") ?? omitsManagedFields
-    users = try fields.texts("users")
-    groups = try fields.texts("userGroups")
-    verbs = try fields.texts("verbs")
-    namespaces = try fields.texts("namespaces")
-    paths = try fields.texts("nonResourceURLs")
+    users = try fields.strings("users")
+    groups = try fields.strings("userGroups")
+    verbs = try fields.strings("verbs")
+    namespaces = try fields.strings("namespaces")
+    paths = try fields.strings("nonResourceURLs")
     var resources: [Resources] = []
     for element in try fields.nodes("resources") { resources.append(try Self.resources(element)) }
     self.resources = resources
@@ -81,8 +81,8 @@ struct AuditRule: Sendable {
         node["group"]?.position ?? node.position, "\(group) is no group, such as apps")
     }
     let found = Resources(
-      group: group, resources: try fields.texts("resources"),
-      names: try fields.texts("resourceNames"))
+      group: group, resources: try fields.strings("resources"),
+      names: try fields.strings("resourceNames"))
     if found.resources.isEmpty, !found.names.isEmpty {
       throw SyntaxError(node.position, "resourceNames need resources")
     }
@@ -110,17 +110,17 @@ struct AuditRule: Sendable {
     if request.isCall, request.resource == RequestAttributes.all { return level != .none }
     return isAboutObject
       && (namespaces.isEmpty || containsExact(namespaces, request.namespace))
-      && (resources.isEmpty || resources.contains { Self.takes($0, request) })
+      && (resources.isEmpty || resources.contains { Self.matchesResource($0, request) })
   }
 
-  private static func takes(_ rule: Resources, _ request: RequestAttributes) -> Bool {
+  private static func matchesResource(_ rule: Resources, _ request: RequestAttributes) -> Bool {
     guard isSame(rule.group, request.group) else { return false }
     if rule.resources.isEmpty { return true }
     guard rule.names.isEmpty || containsExact(rule.names, request.name) else { return false }
     let part = request.part
-    let whole = part.isEmpty ? request.resource : "\(request.resource)/\(part)"
+    let combined = part.isEmpty ? request.resource : "\(request.resource)/\(part)"
     return rule.resources.contains { resource in
-      resource == "*" || isSame(resource, whole) || isSame(resource, "\(request.resource)/*")
+      resource == "*" || isSame(resource, combined) || isSame(resource, "\(request.resource)/*")
         || !part.isEmpty && isSame(resource, "*/\(part)")
     }
   }

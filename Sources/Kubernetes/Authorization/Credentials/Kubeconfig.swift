@@ -6,7 +6,7 @@ public struct Kubeconfig: Hashable, Sendable {
   /// The address, such as `https://127.0.0.1:6443`.
   public var server: String
   /// The certificate by which the server is known, PEM.
-  public var authority: Bytes
+  public var caCertificate: Bytes
   /// What the file calls the user.
   public var user: String
   /// The user's certificate, PEM.
@@ -18,11 +18,11 @@ public struct Kubeconfig: Hashable, Sendable {
 
   /// Describes a file.
   public init(
-    server: String, authority: Bytes, user: String, certificate: Bytes, privateKey: Bytes,
+    server: String, caCertificate: Bytes, user: String, certificate: Bytes, privateKey: Bytes,
     token: String? = nil
   ) {
     self.server = server
-    self.authority = authority
+    self.caCertificate = caCertificate
     self.user = user
     self.certificate = certificate
     self.privateKey = privateKey
@@ -41,7 +41,7 @@ public struct Kubeconfig: Hashable, Sendable {
       - name: keelson
         cluster:
           server: \(server)
-          certificate-authority-data: \(Base64.encoded(authority))
+          certificate-authority-data: \(Base64.encoded(caCertificate))
       users:
       - name: \(user)
         user:

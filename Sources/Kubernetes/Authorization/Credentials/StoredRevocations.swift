@@ -11,7 +11,7 @@ public struct StoredRevocations: Hashable, Sendable {
   public static let usersMax = 10_000
 
   /// From when on a user's certificates have to begin to count, in seconds since 1970.
-  private var begins: [String: Int64] = [:]
+  private var notBefore: [String: Int64] = [:]
 
   /// No certificate is revoked.
   public init() {}
@@ -20,26 +20,26 @@ public struct StoredRevocations: Hashable, Sendable {
   public init?(_ stored: Bytes) {
     guard let users = (try? Value(json: stored))?["users"]?.object else { return nil }
     for user in users.members {
-      guard case .integer(let begin) = user.value else { return nil }
-      begins[user.name] = begin
+      guard case .integer(let cutoff) = user.value else { return nil }
+      notBefore[user.name] = cutoff
     }
   }
 
   /// As they lie in the store.
   public var encoded: Bytes {
     var users = Value.Object()
-    for (user, begin) in begins.sorted(by: { isOrdered($0.key, before: $1.key) }) {
-      users[user] = .integer(begin)
+    for (user, cutoff) in notBefore.sorted(by: { isOrdered($0.key, before: $1.key) }) {
+      users[user] = .integer(cutoff)
     }
     return Value.object(["users": .object(users)]).json
   }
 
   /// When a user's certificates have to begin at the earliest; nil: none was revoked.
-  public func minNotBefore(of user: String) -> Int64? { begins[user] }
+  public func minNotBefore(of user: String) -> Int64? { notBefore[user] }
 
   /// Whether these revoke every certificate that `other` revokes.
   public func include(_ other: StoredRevocations) -> Bool {
-    other.begins.allSatisfy { user, begin in (begins[user] ?? .min) >= begin }
+    other.notBefore.allSatisfy { user, cutoff in (notBefore[user] ?? .min) >= cutoff }
   }
 
   /// Revokes the certificates that a user has.
@@ -47,9 +47,9 @@ public struct StoredRevocations: Hashable, Sendable {
   /// - Returns: false if there is no room.
   public mutating func revoke(_ user: String, at now: Int64) -> Bool {
     // Whoever has got a new one since the last time loses that, too.
-    let begin = max(now, (begins[user] ?? 0) + 1)
-    if begins[user] == nil, begins.count >= Self.usersMax { return false }
-    begins[user] = begin
+    let cutoff = max(now, (notBefore[user] ?? 0) + 1)
+    if notBefore[user] == nil, notBefore.count >= Self.usersMax { return false }
+    notBefore[user] = cutoff
     return true
   }
 }

@@ -7,12 +7,12 @@ internal import Serialization
 ///
 /// It keeps the names, some hundred bytes for each pod. A decision costs two or three look-ups, and for a Secret that no pod
 /// names one for each object that the pods on the node need, however many there are elsewhere.
-public struct NodeIndex: ObjectIndex, NodeRelations {
+public struct NodeIndex: ObjectIndex, NodeGraph {
   /// Something that has a node.
-  private struct Tenant: Hashable, Sendable {
-    var node: ExactText
+  private struct BoundObject: Hashable, Sendable {
+    var node: ExactString
     /// The keys of what it needs there.
-    var needs: Set<Bytes> = []
+    var references: Set<Bytes> = []
   }
 
   /// What a claim has led to.
@@ -22,9 +22,9 @@ public struct NodeIndex: ObjectIndex, NodeRelations {
     var secrets: [Bytes]
   }
 
-  private var tenants: [Bytes: Tenant] = [:]
+  private var boundObjects: [Bytes: BoundObject] = [:]
   /// How many tenants of a node need an object.
-  private var needs: [ExactText: [Bytes: Int]] = [:]
+  private var references: [ExactString: [Bytes: Int]] = [:]
   private var volumes: [Bytes: Volume] = [:]
   /// The volumes by their claims.
   private var volumesOfClaims: [Bytes: Set<Bytes>] = [:]
@@ -33,14 +33,14 @@ public struct NodeIndex: ObjectIndex, NodeRelations {
   public init() {}
 
   public static let pods = ResourceType.known("pods")
-  public static let persistentVolumes = ResourceType.known("persistentvolumes")
-  public static let simpleTypes = ["volumeattachments", "resourceslices"].map(ResourceType.known)
+  private static let persistentVolumes = ResourceType.known("persistentvolumes")
+  private static let simpleTypes = ["volumeattachments", "resourceslices"].map(ResourceType.known)
 
   public static let types = [pods, persistentVolumes] + simpleTypes
   private static let podPrefix = pods.prefix()
   private static let volumePrefix = persistentVolumes.prefix()
   private static let secretPrefix = PodReferences.secrets.prefix()
-  private static let places = simpleTypes.map { (prefix: $0.prefix(), node: NodeName($0)) }
+  private static let nodeNameLookups = simpleTypes.map { (prefix: $0.prefix(), node: NodeName($0)) }
 
   // MARK: What is stored
 
@@ -49,31 +49,33 @@ public struct NodeIndex: ObjectIndex, NodeRelations {
       set(
         key,
         value.flatMap { PodReferences(key, $0) }.map {
-          Tenant(node: ExactText($0.node), needs: $0.keys)
+          BoundObject(node: ExactString($0.node), references: $0.keys)
         }
       )
     } else if key.starts(with: Self.volumePrefix) {
       setVolume(key, value.flatMap { StoredValue($0).object }.flatMap(Self.volume))
-    } else if let place = Self.places.first(where: { key.starts(with: $0.prefix) }) {
-      let node = value.map(place.node.of) ?? ""
-      set(key, node.isEmpty ? nil : Tenant(node: ExactText(node)))
+    } else if let lookup = Self.nodeNameLookups.first(where: { key.starts(with: $0.prefix) }) {
+      let node = value.map(lookup.node.of) ?? ""
+      set(key, node.isEmpty ? nil : BoundObject(node: ExactString(node)))
     }
   }
 
-  private mutating func set(_ key: Bytes, _ new: Tenant?) {
-    let old = tenants[key]
+  private mutating func set(_ key: Bytes, _ new: BoundObject?) {
+    let old = boundObjects[key]
     // Most changes of pods tell only how they are.
     if old == new { return }
-    tenants[key] = new
+    boundObjects[key] = new
     if let new {
-      for need in new.needs { needs[new.node, default: [:]][need, default: 0] += 1 }
+      for reference in new.references {
+        references[new.node, default: [:]][reference, default: 0] += 1
+      }
     }
     guard let old else { return }
-    for need in old.needs {
-      let rest = (needs[old.node]?[need] ?? 1) - 1
-      needs[old.node]?[need] = rest == 0 ? nil : rest
+    for reference in old.references {
+      let rest = (references[old.node]?[reference] ?? 1) - 1
+      references[old.node]?[reference] = rest == 0 ? nil : rest
     }
-    if needs[old.node]?.isEmpty ?? false { needs[old.node] = nil }
+    if references[old.node]?.isEmpty ?? false { references[old.node] = nil }
   }
 
   private mutating func setVolume(_ key: Bytes, _ new: Volume?) {
@@ -98,10 +100,11 @@ public struct NodeIndex: ObjectIndex, NodeRelations {
     guard let claim = object[path: "spec", "claimRef"] else { return nil }
     let namespace = claim.text("namespace")
     var secrets: [Bytes] = []
-    func add(_ name: String, in place: String) {
+    func add(_ name: String, in secretNamespace: String) {
       if name.isEmpty { return }
       secrets.append(
-        PodReferences.secrets.key(namespace: place.isEmpty ? namespace : place, name: name))
+        PodReferences.secrets.key(
+          namespace: secretNamespace.isEmpty ? namespace : secretNamespace, name: name))
     }
     for (source, field) in secretReferences {
       guard let reference = object[path: "spec", source, field] else { continue }
@@ -117,15 +120,15 @@ public struct NodeIndex: ObjectIndex, NodeRelations {
 
   // MARK: Decisions
 
-  public func isNeeded(_ key: Bytes, by node: String) -> Bool {
-    let node = ExactText(node)
-    if tenants[key]?.node == node { return true }
-    guard let needs = needs[node] else { return false }
-    if needs[key] != nil { return true }
-    if let volume = volumes[key] { return needs[volume.claim] != nil }
+  public func isReferenced(_ key: Bytes, by node: String) -> Bool {
+    let node = ExactString(node)
+    if boundObjects[key]?.node == node { return true }
+    guard let references = references[node] else { return false }
+    if references[key] != nil { return true }
+    if let volume = volumes[key] { return references[volume.claim] != nil }
     if !key.starts(with: Self.secretPrefix) { return false }
     // One Secret may serve all volumes that there are, of which a node uses few.
-    return needs.keys.contains { claim in
+    return references.keys.contains { claim in
       volumesOfClaims[claim]?.contains { volumes[$0]?.secrets.contains(key) ?? false } ?? false
     }
   }

@@ -11,7 +11,7 @@ public struct NodeRules: Sendable {
   enum Verdict: Hashable {
     case allowed
     /// With the reason, if there is one.
-    case refused(String)
+    case denied(String)
   }
 
   private let node: String
@@ -29,46 +29,46 @@ public struct NodeRules: Sendable {
   /// - Parameter isRelated: whether the object that is meant belongs to the node, or a pod on it needs it.
   func verdict(isRelated: @autoclosure () -> Bool) -> Verdict {
     if node.isEmpty {
-      return .refused(
+      return .denied(
         "unknown node for user \(GoText.quoted(UserInfo.nodeUserPrefix))")
     }
-    let isPart = !request.subresource.isEmpty
+    let hasSubresource = !request.subresource.isEmpty
     func related() -> Verdict {
-      if request.name.isEmpty { return .refused("No Object name found") }
+      if request.name.isEmpty { return .denied("No Object name found") }
       return isRelated()
-        ? .allowed : .refused("no relationship found between node '\(node)' and this object")
+        ? .allowed : .denied("no relationship found between node '\(node)' and this object")
     }
-    func gotten() -> Verdict {
-      if request.verb != "get" { return .refused("can only get individual resources of this type") }
-      return isPart ? .refused("cannot get subresource") : related()
+    func authorizeGet() -> Verdict {
+      if request.verb != "get" { return .denied("can only get individual resources of this type") }
+      return hasSubresource ? .denied("cannot get subresource") : related()
     }
     func read() -> Verdict {
-      if !isReading { return .refused("can only read resources of this type") }
-      if isPart { return .refused("cannot read subresource") }
+      if !isReading { return .denied("can only read resources of this type") }
+      if hasSubresource { return .denied("cannot read subresource") }
       return request.namespace.isEmpty
-        ? .refused("can only read namespaced object of this type") : related()
+        ? .denied("can only read namespaced object of this type") : related()
     }
-    switch (request.apiGroup, request.path == nil ? request.wholeResource : "") {
+    switch (request.apiGroup, request.path == nil ? request.baseResource : "") {
     case ("", "secrets"), ("", "configmaps"): return read()
     case ("", "persistentvolumeclaims") where request.subresource == "status":
       return ["update", "patch"].contains(request.verb)
-        ? related() : .refused("can only get/update/patch this type")
+        ? related() : .denied("can only get/update/patch this type")
     case ("", "persistentvolumeclaims"), ("", "persistentvolumes"),
       ("resource.k8s.io", "resourceclaims"), ("storage.k8s.io", "volumeattachments"):
-      return gotten()
+      return authorizeGet()
     case ("", "serviceaccounts"):
-      if request.verb == "get", !isPart { return read() }
+      if request.verb == "get", !hasSubresource { return read() }
       if request.verb != "create" || request.name.isEmpty {
-        return .refused("can only create tokens for individual service accounts")
+        return .denied("can only create tokens for individual service accounts")
       }
       return request.subresource == "token"
-        ? related() : .refused("can only create token subresource of serviceaccount")
+        ? related() : .denied("can only create token subresource of serviceaccount")
     case ("", "pods"):
-      if request.subresource.isEmpty, request.verb == "get" { return gotten() }
+      if request.subresource.isEmpty, request.verb == "get" { return authorizeGet() }
       if request.subresource.isEmpty, isReading {
         if selectsNode { return .allowed }
         return request.name.isEmpty
-          ? .refused("can only list/watch pods with spec.nodeName field selector") : related()
+          ? .denied("can only list/watch pods with spec.nodeName field selector") : related()
       }
       return allows(["": ["create", "delete"], "status": Self.changes, "eviction": ["create"]])
     case ("", "nodes"):
@@ -77,42 +77,42 @@ public struct NodeRules: Sendable {
       }
       if isSame(request.name, node) { return .allowed }
       let other = request.name.isEmpty ? "all nodes" : "'\(request.name)'"
-      return .refused("node '\(node)' cannot read \(other), only its own Node object")
+      return .denied("node '\(node)' cannot read \(other), only its own Node object")
     case ("coordination.k8s.io", "leases"):
-      if !mayTouch { return .refused("can only \(Self.touches) a node lease") }
+      if !isSingleObjectVerb { return .denied("can only \(Self.singleObjectVerbs) a node lease") }
       if request.namespace != NodeRules.leases {
-        return .refused(NodeRules.leasesMessage)
+        return .denied(NodeRules.leasesMessage)
       }
-      return isOwn ? .allowed : .refused(NodeRules.errorMessage(aboutNameOf: "node lease"))
+      return isOwn ? .allowed : .denied(NodeRules.errorMessage(aboutNameOf: "node lease"))
     case ("storage.k8s.io", "csinodes"):
-      if !mayTouch { return .refused("can only \(Self.touches) a CSINode") }
-      if isPart { return .refused("cannot authorize CSINode subresources") }
-      return isOwn ? .allowed : .refused(NodeRules.errorMessage(aboutNameOf: "CSINode"))
+      if !isSingleObjectVerb { return .denied("can only \(Self.singleObjectVerbs) a CSINode") }
+      if hasSubresource { return .denied("cannot authorize CSINode subresources") }
+      return isOwn ? .allowed : .denied(NodeRules.errorMessage(aboutNameOf: "CSINode"))
     case ("resource.k8s.io", "resourceslices"):
-      if isPart { return .refused("cannot authorize ResourceSlice subresources") }
+      if hasSubresource { return .denied("cannot authorize ResourceSlice subresources") }
       switch request.verb {
       case "create": return .allowed
       case "get", "update", "patch", "delete": return related()
       case "list", "watch", "deletecollection":
         return selectsNode
           ? .allowed
-          : .refused(
+          : .denied(
             "can only list/watch/deletecollection resourceslices with nodeName field selector")
       default:
-        return .refused(
+        return .denied(
           "only the following verbs are allowed for a ResourceSlice: get, watch, list, create, "
             + "update, patch, delete, deletecollection")
       }
-    default: return Self.usualRules.contains { $0.allows(request) } ? .allowed : .refused("")
+    default: return Self.defaultRules.contains { $0.allows(request) } ? .allowed : .denied("")
     }
   }
 
   private static let changes = ["update", "patch"]
-  private static let touches = "get, create, update, patch, or delete"
+  private static let singleObjectVerbs = "get, create, update, patch, or delete"
 
   private var isReading: Bool { ["get", "list", "watch"].contains(request.verb) }
 
-  private var mayTouch: Bool {
+  private var isSingleObjectVerb: Bool {
     ["get", "create", "update", "patch", "delete"].contains(request.verb)
   }
 
@@ -128,11 +128,11 @@ public struct NodeRules: Sendable {
 
   /// - Parameter verbs: by the parts of the object.
   private func allows(_ verbs: [String: [String]]) -> Verdict {
-    verbs[request.subresource]?.contains(request.verb) ?? false ? .allowed : .refused("")
+    verbs[request.subresource]?.contains(request.verb) ?? false ? .allowed : .denied("")
   }
 
   /// What all nodes may do with objects that belong to none. The role has more, for those who bind it.
-  private static let usualRules: [PolicyRule] = {
+  private static let defaultRules: [PolicyRule] = {
     let role = BootstrapPolicy.items.first { $0.object.text("metadata", "name") == "system:node" }
     guard let role else { fatalError("there is no role for nodes") }
     return PolicyRule.all(of: role.object)

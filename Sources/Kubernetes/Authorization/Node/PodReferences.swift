@@ -18,7 +18,7 @@ public struct PodReferences: Sendable {
   public static let mirrorAnnotation = PodTemplates.mirrorAnnotation
 
   /// Where pods name objects of a type.
-  private struct Place: Sendable {
+  private struct ReferencePath: Sendable {
     let type: ResourceType
     let path: [String]
     /// The same in stored messages.
@@ -31,9 +31,9 @@ public struct PodReferences: Sendable {
     }
   }
 
-  private static let places: [Place] = {
-    func places(_ name: String, _ paths: [String]) -> [Place] {
-      paths.map { Place(.known(name), $0) }
+  private static let referencePaths: [ReferencePath] = {
+    func referencePaths(_ name: String, _ paths: [String]) -> [ReferencePath] {
+      paths.map { ReferencePath(.known(name), $0) }
     }
     func containers(_ paths: String...) -> [String] {
       ["containers", "initContainers", "ephemeralContainers"].flatMap { list in
@@ -43,21 +43,21 @@ public struct PodReferences: Sendable {
     let mounted = ["cephfs", "cinder", "flexVolume", "iscsi", "rbd", "scaleIO", "storageos"].map {
       "spec.volumes.\($0).secretRef.name"
     }
-    return places(
+    return referencePaths(
       "secrets",
       containers("env.valueFrom.secretKeyRef.name", "envFrom.secretRef.name") + mounted + [
         "spec.imagePullSecrets.name", "spec.volumes.azureFile.secretName",
         "spec.volumes.csi.nodePublishSecretRef.name", "spec.volumes.projected.sources.secret.name",
         "spec.volumes.secret.secretName",
       ])
-      + places(
+      + referencePaths(
         "configmaps",
         containers("env.valueFrom.configMapKeyRef.name", "envFrom.configMapRef.name") + [
           "spec.volumes.configMap.name", "spec.volumes.projected.sources.configMap.name",
         ])
-      + places("serviceaccounts", ["spec.serviceAccountName", "spec.serviceAccount"])
-      + places("persistentvolumeclaims", ["spec.volumes.persistentVolumeClaim.claimName"])
-      + places(
+      + referencePaths("serviceaccounts", ["spec.serviceAccountName", "spec.serviceAccount"])
+      + referencePaths("persistentvolumeclaims", ["spec.volumes.persistentVolumeClaim.claimName"])
+      + referencePaths(
         "resourceclaims",
         [
           "spec.resourceClaims.resourceClaimName",
@@ -70,9 +70,9 @@ public struct PodReferences: Sendable {
 
   private static let form = StoredForm(pods)
   private static let nodeName = NodeName(pods)
-  /// `places`, and behind them the names of annotations, and volumes that are made for the pod.
+  /// `referencePaths`, and behind them the names of annotations, and volumes that are made for the pod.
   private static let fields = FieldTree(
-    places.map(\.numbers) + [
+    referencePaths.map(\.numbers) + [
       MessageLookup.numbers(["metadata", "annotations"], of: pods) + [1],
       MessageLookup.numbers(["spec", "volumes", "ephemeral"], of: pods),
     ])
@@ -88,13 +88,13 @@ public struct PodReferences: Sendable {
     var (isMirror, isPlain) = (false, false)
     if let message = Self.form.flatMap({ StoredMessage(value, $0) }) {
       isPlain = true
-      Self.fields.visit(value, in: message.content) { place, content in
-        switch place - Self.places.count {
+      Self.fields.visit(value, in: message.content) { index, content in
+        switch index - Self.referencePaths.count {
         case 0: isMirror = isMirror || value[content].elementsEqual(Self.mirrorAnnotation.utf8)
         case 1: isPlain = false
         default:
           Self.add(
-            Self.places[place].type, String(decoding: value[content], as: UTF8.self),
+            Self.referencePaths[index].type, String(decoding: value[content], as: UTF8.self),
             in: identity.namespace, to: &keys)
         }
       }
@@ -121,8 +121,8 @@ public struct PodReferences: Sendable {
   private static func keys(_ pod: Value, in namespace: String?) -> Set<Bytes> {
     if isMirror(pod) { return [] }
     var keys: Set<Bytes> = []
-    for place in places {
-      visit(pod, place.path[...]) { add(place.type, $0, in: namespace, to: &keys) }
+    for reference in referencePaths {
+      visit(pod, reference.path[...]) { add(reference.type, $0, in: namespace, to: &keys) }
     }
     for volume in pod.list("spec", "volumes") where volume["ephemeral"] != nil {
       // It is made for this pod, and named after it.
@@ -135,8 +135,8 @@ public struct PodReferences: Sendable {
   /// Whether a pod names an object of a type.
   public static func has(_ resource: String, in pod: Value) -> Bool {
     var isFound = false
-    for place in places where place.type.plural == resource {
-      visit(pod, place.path[...]) { if !$0.isEmpty { isFound = true } }
+    for reference in referencePaths where reference.type.plural == resource {
+      visit(pod, reference.path[...]) { if !$0.isEmpty { isFound = true } }
     }
     return isFound
   }
@@ -162,19 +162,19 @@ private struct FieldTree: Sendable {
 
   private init() {}
 
-  /// - Parameter ways: the numbers of the fields on each way, none of which begins with another one.
-  init(_ ways: [[UInt32]]) {
-    for (place, way) in ways.enumerated() { add(way[...], place) }
+  /// - Parameter paths: the numbers of the fields on each way, none of which begins with another one.
+  init(_ paths: [[UInt32]]) {
+    for (index, path) in paths.enumerated() { add(path[...], index) }
   }
 
-  private mutating func add(_ way: ArraySlice<UInt32>, _ place: Int) {
-    guard let number = way.first.map(Int.init) else {
-      end = place
+  private mutating func add(_ path: ArraySlice<UInt32>, _ index: Int) {
+    guard let number = path.first.map(Int.init) else {
+      end = index
       return
     }
     while next.count <= number { next.append(nil) }
     var branch = next[number] ?? FieldTree()
-    branch.add(way.dropFirst(), place)
+    branch.add(path.dropFirst(), index)
     next[number] = branch
   }
 

@@ -5,7 +5,7 @@ public import Requests
 /// What somebody wants to do, in the words of roles.
 public struct AuthorizationAttributes: Hashable, Sendable {
   /// What is to be done, such as `get`; for a path the method in small letters.
-  public var verb: String { didSet { usualVerb = VerbSet(verb) } }
+  public var verb: String { didSet { commonVerb = VerbSet(verb) } }
   /// The group of the resource; empty for the core one.
   public var apiGroup = ""
   /// The resource, with the part of an object that is meant: `pods/log`.
@@ -20,7 +20,7 @@ public struct AuthorizationAttributes: Hashable, Sendable {
   private(set) var selectedFields: [FieldTerm] = []
   /// The path, where that leads to no object; nil for a request about resources.
   public private(set) var path: String?
-  private(set) var usualVerb: VerbSet
+  private(set) var commonVerb: VerbSet
 
   /// Wants to do something to objects.
   public init(
@@ -28,7 +28,7 @@ public struct AuthorizationAttributes: Hashable, Sendable {
     name: String = "", namespace: String = ""
   ) {
     self.verb = verb
-    usualVerb = VerbSet(verb)
+    commonVerb = VerbSet(verb)
     self.resource = subresource.isEmpty ? resource : "\(resource)/\(subresource)"
     self.subresource = subresource
     self.apiGroup = apiGroup
@@ -39,12 +39,12 @@ public struct AuthorizationAttributes: Hashable, Sendable {
   /// Wants something of a path that leads to no object.
   public init(_ verb: String, path: String) {
     self.verb = verb
-    usualVerb = VerbSet(verb)
+    commonVerb = VerbSet(verb)
     self.path = path
   }
 
   /// The resource without the part.
-  var wholeResource: String {
+  var baseResource: String {
     subresource.isEmpty
       ? resource
       : String(decoding: resource.utf8.dropLast(subresource.utf8.count + 1), as: UTF8.self)
@@ -56,7 +56,7 @@ public struct AuthorizationAttributes: Hashable, Sendable {
   /// - Parameter query: a selector may name the only object that a list is about.
   public init(_ verb: Verb, _ path: ObjectPath, _ query: QueryParameters) {
     self.verb = verb.rawValue
-    usualVerb = VerbSet(verb)
+    commonVerb = VerbSet(verb)
     apiGroup = path.resource.group
     resource = path.resource.name
     subresource = path.part ?? ""
@@ -118,15 +118,15 @@ public struct AuthorizationAttributes: Hashable, Sendable {
 
   /// Why a user may not do it, in kube-apiserver's words.
   /// - Parameter reason: what the decision says beside; empty: nothing.
-  public func refusal(of user: String, because reason: String = "") -> APIError {
+  public func forbidden(for user: String, because reason: String = "") -> APIError {
     var text = "User \(GoText.quoted(user)) cannot \(verb) "
     var details = APIError.Details()
     var title = ""
     if let path {
       text += "path \(GoText.quoted(path))"
     } else {
-      (details.name, details.group, details.kind) = (name, apiGroup, wholeResource)
-      title = wholeResource + (apiGroup.isEmpty ? "" : ".\(apiGroup)")
+      (details.name, details.group, details.kind) = (name, apiGroup, baseResource)
+      title = baseResource + (apiGroup.isEmpty ? "" : ".\(apiGroup)")
       title += (name.isEmpty ? "" : " \(GoText.quoted(name))") + " is "
       text += "resource \(GoText.quoted(resource)) in API group \(GoText.quoted(apiGroup)) "
       text +=

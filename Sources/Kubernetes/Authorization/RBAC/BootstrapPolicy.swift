@@ -61,8 +61,8 @@ public enum BootstrapPolicy {
   }
 
   private static func rule(_ words: [Substring]) -> PolicyRule {
-    func list(_ place: Int) -> [String] {
-      words.count > place ? words[place].split(separator: ",").map(String.init) : []
+    func list(_ index: Int) -> [String] {
+      words.count > index ? words[index].split(separator: ",").map(String.init) : []
     }
     if words.count == 2 { return PolicyRule(verbs: list(0), nonResourceURLs: list(1)) }
     return PolicyRule(

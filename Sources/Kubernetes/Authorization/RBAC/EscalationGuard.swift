@@ -7,13 +7,13 @@ public import Requests
 /// Source: "Privilege escalation prevention and bootstrapping" in
 /// https://kubernetes.io/docs/reference/access-authn-authz/rbac.
 public struct EscalationGuard: Sendable {
-  public var authority: any Authorizer
+  public var authorizer: any Authorizer
   public var target: WriteTarget
   /// The part of the object that the request's path names; nil for the object as a whole.
   public var subresource: String?
 
-  public init(authority: any Authorizer, target: WriteTarget, subresource: String? = nil) {
-    self.authority = authority
+  public init(authorizer: any Authorizer, target: WriteTarget, subresource: String? = nil) {
+    self.authorizer = authorizer
     self.target = target
     self.subresource = subresource
   }
@@ -25,7 +25,7 @@ public struct EscalationGuard: Sendable {
     PolicyRule(verbs: ["*"], nonResourceURLs: ["*"]),
   ]
 
-  private var requester: UserInfo { target.options.requester }
+  private var user: UserInfo { target.options.requester }
   private var namespace: String { target.namespace ?? "" }
 
   /// Holds an object that is to be written to what the requester may hand on.
@@ -44,10 +44,10 @@ public struct EscalationGuard: Sendable {
 
   /// Who replaces an object that is not there must be allowed to make it.
   public func checkCreation() throws(APIError) {
-    try authority.check(
+    try authorizer.check(
       AuthorizationAttributes(
         "create", target.type.plural, apiGroup: target.type.group, name: target.name,
-        namespace: namespace), for: requester)
+        namespace: namespace), for: user)
   }
 
   // MARK: Roles
@@ -56,17 +56,17 @@ public struct EscalationGuard: Sendable {
     let escalation = AuthorizationAttributes(
       "escalate", target.type.plural, apiGroup: Self.group, name: old == nil ? "" : target.name,
       namespace: namespace)
-    if authority.allows(escalation, to: requester) || isOnlyCollected(new, old) { return }
+    if authorizer.allows(escalation, to: user) || changesOnlyGCFields(new, old) { return }
     try confirm(PolicyRule.all(of: new))
     // It may come to hold anything.
     let isAggregated = new["aggregationRule"] != nil || old?["aggregationRule"] != nil
     if isAggregated, !missing(Self.everything).isEmpty {
-      throw refusal("must have cluster-admin privileges to use the aggregationRule")
+      throw forbidden("must have cluster-admin privileges to use the aggregationRule")
     }
   }
 
   private func checkBinding(_ new: Value, _ old: Value?) throws(APIError) {
-    if isOnlyCollected(new, old) { return }
+    if changesOnlyGCFields(new, old) { return }
     let kind = new.text("roleRef", "kind")
     let name = new.text("roleRef", "name")
     let resources = ["ClusterRole": "clusterroles", "Role": "roles"]
@@ -75,14 +75,14 @@ public struct EscalationGuard: Sendable {
     let binding = AuthorizationAttributes(
       "bind", resource, apiGroup: new.text("roleRef", "apiGroup", or: Self.group), name: name,
       namespace: namespace)
-    if authority.allows(binding, to: requester) { return }
-    let rules = authority.rules(ofRole: name, in: kind == "Role" ? namespace : "")
+    if authorizer.allows(binding, to: user) { return }
+    let rules = authorizer.rules(ofRole: name, in: kind == "Role" ? namespace : "")
     guard let rules else { throw .notFound(target.type, name) }
     try confirm(rules)
   }
 
   private func missing(_ rules: [PolicyRule]) -> [PolicyRule] {
-    PolicyRule.missing(rules, in: authority.rules(for: requester, in: namespace).rules)
+    PolicyRule.missing(rules, in: authorizer.rules(for: user, in: namespace).rules)
   }
 
   private func confirm(_ rules: [PolicyRule]) throws(APIError) {
@@ -90,20 +90,20 @@ public struct EscalationGuard: Sendable {
     if missing.isEmpty { return }
     let lines = Set(PolicyRule.compact(missing).map(\.description))
       .sorted { isOrdered($0, before: $1) }
-    let problem = authority.rules(for: requester, in: namespace).problem
-    throw refusal(
-      "user \(GoText.quoted(requester.name)) (groups=\(PolicyRule.quoted(requester.groups))) is "
+    let resolutionError = authorizer.rules(for: user, in: namespace).resolutionError
+    throw forbidden(
+      "user \(GoText.quoted(user.name)) (groups=\(PolicyRule.quoted(user.groups))) is "
         + "attempting to grant RBAC permissions not currently held:\n"
         + lines.joined(separator: "\n")
-        + (problem.isEmpty ? "" : "; resolution errors: [\(problem)]"))
+        + (resolutionError.isEmpty ? "" : "; resolution errors: [\(resolutionError)]"))
   }
 
-  private func refusal(_ message: String) -> APIError {
+  private func forbidden(_ message: String) -> APIError {
     .forbidden(target.type, target.name, message)
   }
 
   /// Whether nothing changes but who owns the object and what holds it back: whoever collects garbage has no rights to give.
-  private func isOnlyCollected(_ new: Value, _ old: Value?) -> Bool {
+  private func changesOnlyGCFields(_ new: Value, _ old: Value?) -> Bool {
     guard let old else { return false }
     let same = new.withMetadata { metadata in
       for field in ["finalizers", "managedFields", "ownerReferences"] {
@@ -131,11 +131,11 @@ public struct EscalationGuard: Sendable {
     let name = old.text("spec", "signerName")
     let domain = name.prefix { $0 != "/" }
     let isAllowed = [name, "\(domain)/*"].contains {
-      authority.allows(
+      authorizer.allows(
         AuthorizationAttributes(verb, "signers", apiGroup: "certificates.k8s.io", name: $0),
-        to: requester)
+        to: user)
     }
     if isAllowed { return }
-    throw refusal("user not permitted to \(verb) requests with signerName \(GoText.quoted(name))")
+    throw forbidden("user not permitted to \(verb) requests with signerName \(GoText.quoted(name))")
   }
 }

@@ -77,20 +77,20 @@ public struct Impersonation: Sendable {
   /// - Throws: if the sender may not do that in nobody's name but the own.
   public func requester(
     for request: AuthorizationAttributes, from sender: UserInfo,
-    _ authority: some Authorizer
+    _ authorizer: some Authorizer
   ) throws(APIError) -> UserInfo {
-    var refusal: APIError?
+    var firstError: APIError?
     for mode in Mode.allCases where applies(mode) {
       do throws(APIError) {
         if mode != .any {
           var same = request
           same.verb = "impersonate-on:\(mode.rawValue):\(request.verb)"
-          try authority.check(same, for: sender)
+          try authorizer.check(same, for: sender)
         }
-        return try requester(mode, from: sender, authority)
-      } catch { refusal = refusal ?? error }
+        return try requester(mode, from: sender, authorizer)
+      } catch { firstError = firstError ?? error }
     }
-    throw refusal ?? .unknown("all impersonation modes failed")
+    throw firstError ?? .unknown("all impersonation modes failed")
   }
 
   private var isNameAlone: Bool {
@@ -124,15 +124,16 @@ public struct Impersonation: Sendable {
   }
 
   private func requester(
-    _ mode: Mode, from sender: UserInfo, _ authority: some Authorizer
+    _ mode: Mode, from sender: UserInfo, _ authorizer: some Authorizer
   ) throws(APIError) -> UserInfo {
     func check(
-      _ resource: String, _ name: String, part: String = "", group: String,
+      _ resource: String, _ name: String, subresource: String = "", group: String,
       in namespace: String = ""
     ) throws(APIError) {
-      try authority.check(
+      try authorizer.check(
         AuthorizationAttributes(
-          mode.verb, resource, subresource: part, apiGroup: group, name: name, namespace: namespace),
+          mode.verb, resource, subresource: subresource, apiGroup: group, name: name,
+          namespace: namespace),
         for: sender)
     }
     var requester = wanted
@@ -155,15 +156,15 @@ public struct Impersonation: Sendable {
       // These two are left to those who may impersonate anybody in anything.
       if mode != .any, group.isEmpty || group == UserInfo.administrators {
         throw AuthorizationAttributes(mode.verb, "groups", apiGroup: mode.group, name: group)
-          .refusal(
-            of: sender.name,
+          .forbidden(
+            for: sender.name,
             because:
               "impersonating the \(group.isEmpty ? "empty string" : group) group is not allowed")
       }
       try check("groups", group, group: mode.group)
     }
     for (key, values) in wanted.extra {
-      for value in values { try check("userextras", value, part: key, group: own) }
+      for value in values { try check("userextras", value, subresource: key, group: own) }
     }
     requester.addGeneralGroup()
     return requester

@@ -9,11 +9,11 @@ public import Serialization
 ///
 /// Source: "Parameter resources" in https://kubernetes.io/docs/reference/access-authn-authz/validating-admission-policy.
 public struct ParameterGuard: Sendable {
-  public var authority: any Authorizer
+  public var authorizer: any Authorizer
   public var target: WriteTarget
 
-  public init(authority: any Authorizer, target: WriteTarget) {
-    self.authority = authority
+  public init(authorizer: any Authorizer, target: WriteTarget) {
+    self.authorizer = authorizer
     self.target = target
   }
 
@@ -29,27 +29,27 @@ public struct ParameterGuard: Sendable {
 
   /// Holds a policy or a binding to what the requester may read.
   /// - Parameter old: as it is; nil if there is none.
-  /// - Parameter others: the stored policies, among others.
+  /// - Parameter records: the stored policies, among others.
   public func check(
-    _ new: Value, replacing old: Value?, _ others: [Bytes: StoredRecord]
+    _ new: Value, replacing old: Value?, _ records: [Bytes: StoredRecord]
   ) throws(APIError) {
     guard target.type.group == Self.group, let spec = new["spec"] else { return }
-    func isKept(_ field: String) -> Bool {
+    func isUnchanged(_ field: String) -> Bool {
       guard let before = old?[path: "spec", field] else { return false }
       return before.isIdentical(to: spec[field] ?? .null)
     }
     guard let policies = Self.policies(of: target) else {
-      guard let kind = spec["paramKind"], kind != .null, !isKept("paramKind") else { return }
+      guard let kind = spec["paramKind"], kind != .null, !isUnchanged("paramKind") else { return }
       if allows("get", kind, name: "*", namespace: "*") { return }
-      throw refusal(
+      throw invalid(
         "paramKind",
         "must have \"get\" permission on all objects of the referenced paramKind "
           + "(kind=\(kind.text("kind")), apiVersion=\(kind.text("apiVersion")))")
     }
     guard let parameters = spec["paramRef"], parameters != .null,
-      !isKept("paramRef") || !isKept("policyName")
+      !isUnchanged("paramRef") || !isUnchanged("policyName")
     else { return }
-    let policy = others[policies.key(namespace: nil, name: spec.text("policyName"))]
+    let policy = records[policies.key(namespace: nil, name: spec.text("policyName"))]
       .flatMap { StoredValue($0.value).object }
     let name = parameters.text("name")
     let verb = name.isEmpty ? "list" : "get"
@@ -57,7 +57,7 @@ public struct ParameterGuard: Sendable {
       verb, policy?[path: "spec", "paramKind"], name: name,
       namespace: parameters.text("namespace"))
     if isAllowed { return }
-    throw refusal(
+    throw invalid(
       "paramRef", "does not have \"\(verb)\" permission on the object referenced by paramRef")
   }
 
@@ -73,12 +73,12 @@ public struct ParameterGuard: Sendable {
       let type = target.kinds.type(apiVersion: apiVersion, kind: kind.text("kind"))
       resource = type?.plural ?? resource
     }
-    return authority.allows(
+    return authorizer.allows(
       AuthorizationAttributes(verb, resource, apiGroup: group, name: name, namespace: namespace),
       to: target.options.requester)
   }
 
-  private func refusal(_ field: String, _ message: String) -> APIError {
+  private func invalid(_ field: String, _ message: String) -> APIError {
     let user = target.options.requester
     let extra = user.extra.map { "\($0.name):[\($0.values.joined(separator: " "))]" }
     // The user as Go writes its structure down.

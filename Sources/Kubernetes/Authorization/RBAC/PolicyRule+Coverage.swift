@@ -28,8 +28,8 @@ extension PolicyRule {
 
   /// Whether the rule allows all that a part of another one does.
   private func covers(_ part: PolicyRule) -> Bool {
-    func hasAll(_ texts: [String], _ wanted: [String]) -> Bool {
-      containsExact(texts, "*") || wanted.allSatisfy { containsExact(texts, $0) }
+    func hasAll(_ strings: [String], _ wanted: [String]) -> Bool {
+      containsExact(strings, "*") || wanted.allSatisfy { containsExact(strings, $0) }
     }
     return hasAll(verbs, part.verbs) && hasAll(apiGroups, part.apiGroups)
       && part.resources.allSatisfy(coversResource)
@@ -50,7 +50,7 @@ extension PolicyRule {
   /// The rules with all verbs on one resource, or on one object, put together, as refusals list them.
   public static func compact(_ rules: [PolicyRule]) -> [PolicyRule] {
     var compacted: [PolicyRule] = []
-    var places: [[String]: Int] = [:]
+    var indices: [[String]: Int] = [:]
     for rule in rules {
       guard rule.apiGroups.count == 1, rule.resources.count == 1, rule.resourceNames.count < 2
       else {
@@ -58,14 +58,14 @@ extension PolicyRule {
         continue
       }
       let subject = rule.apiGroups + rule.resources + rule.resourceNames
-      guard let place = places[subject] else {
-        places[subject] = compacted.count
+      guard let index = indices[subject] else {
+        indices[subject] = compacted.count
         compacted.append(rule)
         continue
       }
-      let known = compacted[place]
-      compacted[place] = PolicyRule(
-        verbs: known.verbs + rule.verbs.filter { !containsExact(known.verbs, $0) },
+      let existing = compacted[index]
+      compacted[index] = PolicyRule(
+        verbs: existing.verbs + rule.verbs.filter { !containsExact(existing.verbs, $0) },
         apiGroups: rule.apiGroups, resources: rule.resources, resourceNames: rule.resourceNames)
     }
     return compacted

@@ -16,7 +16,7 @@ public struct PolicyRule: Hashable, Sendable {
   /// Paths that lead to no object; an asterisk at the end stands for whatever follows.
   public let nonResourceURLs: [String]
   /// The usual verbs among `verbs`, so that most rules are passed over without looking at texts.
-  let usualVerbs: VerbSet
+  let commonVerbs: VerbSet
 
   /// Allows some verbs on resources, or on paths.
   public init(
@@ -28,15 +28,15 @@ public struct PolicyRule: Hashable, Sendable {
     self.resources = resources
     self.resourceNames = resourceNames
     self.nonResourceURLs = nonResourceURLs
-    usualVerbs = VerbSet(verbs)
+    commonVerbs = VerbSet(verbs)
   }
 
   /// Reads a rule as roles have it.
   init(_ rule: Value) {
-    func texts(_ field: String) -> [String] { rule.list(field).compactMap(\.text) }
+    func strings(_ field: String) -> [String] { rule.list(field).compactMap(\.text) }
     self.init(
-      verbs: texts("verbs"), apiGroups: texts("apiGroups"), resources: texts("resources"),
-      resourceNames: texts("resourceNames"), nonResourceURLs: texts("nonResourceURLs"))
+      verbs: strings("verbs"), apiGroups: strings("apiGroups"), resources: strings("resources"),
+      resourceNames: strings("resourceNames"), nonResourceURLs: strings("nonResourceURLs"))
   }
 
   /// The rules of a role.
@@ -45,8 +45,8 @@ public struct PolicyRule: Hashable, Sendable {
   /// The rule as roles have it.
   public var value: Value {
     var value = Value.Object()
-    for (field, texts) in fields where !texts.isEmpty {
-      value[field] = .array(texts.map(Value.string))
+    for (field, strings) in fields where !strings.isEmpty {
+      value[field] = .array(strings.map(Value.string))
     }
     return .object(value)
   }
@@ -60,33 +60,34 @@ public struct PolicyRule: Hashable, Sendable {
 
   /// The rule as refusals show it: `{APIGroups:["apps"], Resources:["deployments"], Verbs:["get" "list"]}`.
   var description: String {
-    let parts = fields.filter { !$0.value.isEmpty }.map { field, texts in
+    let parts = fields.filter { !$0.value.isEmpty }.map { field, strings in
       let name =
         field == "apiGroups" ? "APIGroups" : field.prefix(1).uppercased() + field.dropFirst()
-      return name + ":" + Self.quoted(texts)
+      return name + ":" + Self.quoted(strings)
     }
     return "{" + parts.joined(separator: ", ") + "}"
   }
 
   /// Texts as `%q` has them in Go.
-  static func quoted(_ texts: [String]) -> String {
-    "[" + texts.map(GoText.quoted).joined(separator: " ") + "]"
+  static func quoted(_ strings: [String]) -> String {
+    "[" + strings.map(GoText.quoted).joined(separator: " ") + "]"
   }
 
   // MARK: Requests
 
   /// Whether the rule allows a request. Cost: a comparison for most rules; no allocation.
   func allows(_ request: AuthorizationAttributes) -> Bool {
-    guard usualVerbs.isSuperset(of: request.usualVerb) else { return false }
-    if request.usualVerb.isEmpty, !usualVerbs.contains(.all), !containsExact(verbs, request.verb) {
+    guard commonVerbs.isSuperset(of: request.commonVerb) else { return false }
+    if request.commonVerb.isEmpty, !commonVerbs.contains(.all), !containsExact(verbs, request.verb)
+    {
       return false
     }
     if let path = request.path { return nonResourceURLs.contains { Self.covers($0, path: path) } }
-    return Self.matches(apiGroups, request.apiGroup) && takes(request)
+    return Self.matches(apiGroups, request.apiGroup) && matchesResource(request)
       && (resourceNames.isEmpty || containsExact(resourceNames, request.name))
   }
 
-  private func takes(_ request: AuthorizationAttributes) -> Bool {
+  private func matchesResource(_ request: AuthorizationAttributes) -> Bool {
     resources.contains { resource in
       resource == "*" || isSame(resource, request.resource)
         || !request.subresource.isEmpty && Self.isAny(resource, with: request.subresource)
@@ -99,8 +100,8 @@ public struct PolicyRule: Hashable, Sendable {
       && resource.utf8.dropFirst(2).elementsEqual(part.utf8)
   }
 
-  private static func matches(_ texts: [String], _ text: String) -> Bool {
-    texts.contains { $0 == "*" || isSame($0, text) }
+  private static func matches(_ strings: [String], _ text: String) -> Bool {
+    strings.contains { $0 == "*" || isSame($0, text) }
   }
 
   /// Whether a pattern stands for a path, or for all that another pattern stands for.

@@ -12,30 +12,30 @@ public struct RBACIndex: Authorizer, ObjectIndex {
   /// A role, or the place of one that bindings name and nobody has made.
   private struct Role: Sendable {
     var name: RoleName
-    var isThere = false
+    var exists = false
     /// The bindings that name it.
     var uses = 0
   }
 
   /// What a role is called; without a namespace it is a ClusterRole.
   struct RoleName: Hashable, Sendable {
-    var namespace: ExactText
-    var name: ExactText
+    var namespace: ExactString
+    var name: ExactString
   }
 
   /// What a role allows.
-  private struct Rights: Sendable {
+  private struct Permissions: Sendable {
     let rules: [PolicyRule]
     /// The usual verbs of the rules about objects, and of those about other paths. Most roles are passed over by them.
     let objectVerbs: VerbSet
     let pathVerbs: VerbSet
 
-    static let none = Rights([])
+    static let none = Permissions([])
 
     init(_ rules: [PolicyRule]) {
       self.rules = rules
       func verbs(_ things: KeyPath<PolicyRule, [String]>) -> VerbSet {
-        rules.reduce([]) { $1[keyPath: things].isEmpty ? $0 : $0.union($1.usualVerbs) }
+        rules.reduce([]) { $1[keyPath: things].isEmpty ? $0 : $0.union($1.commonVerbs) }
       }
       objectVerbs = verbs(\.resources)
       pathVerbs = verbs(\.nonResourceURLs)
@@ -51,19 +51,19 @@ public struct RBACIndex: Authorizer, ObjectIndex {
   /// What a subject has.
   private struct Grants: Sendable {
     var everywhere: [Grant] = []
-    var inNamespaces: [ExactText: [Grant]] = [:]
+    var inNamespaces: [ExactString: [Grant]] = [:]
 
     var isEmpty: Bool { everywhere.isEmpty && inNamespaces.isEmpty }
   }
 
   private var roles = SlotList<Role>()
-  private var rolePlaces: [RoleName: Int] = [:]
+  private var roleSlots: [RoleName: Int] = [:]
   /// By the places of their roles.
-  private var rights: [Rights] = []
+  private var permissions: [Permissions] = []
   private var bindings = SlotList<RoleBinding>()
-  private var bindingPlaces: [Bytes: Int] = [:]
-  private var users: [ExactText: Grants] = [:]
-  private var groups: [ExactText: Grants] = [:]
+  private var bindingSlots: [Bytes: Int] = [:]
+  private var users: [ExactString: Grants] = [:]
+  private var groups: [ExactString: Grants] = [:]
 
   /// Nobody may do anything, but for administrators.
   public init() {}
@@ -91,7 +91,7 @@ public struct RBACIndex: Authorizer, ObjectIndex {
         if let object { add(RoleBinding(object, identity), key) }
       } else {
         let name = RoleName(
-          namespace: ExactText(identity.namespace ?? ""), name: ExactText(identity.name))
+          namespace: ExactString(identity.namespace ?? ""), name: ExactString(identity.name))
         set(name, object.map(PolicyRule.all))
       }
       return
@@ -99,34 +99,34 @@ public struct RBACIndex: Authorizer, ObjectIndex {
   }
 
   private mutating func set(_ name: RoleName, _ rules: [PolicyRule]?) {
-    let place = place(of: name)
-    roles[place].isThere = rules != nil
-    rights[place] = rules.map(Rights.init) ?? .none
-    forget(place)
+    let slot = slot(of: name)
+    roles[slot].exists = rules != nil
+    permissions[slot] = rules.map(Permissions.init) ?? .none
+    removeIfUnused(slot)
   }
 
-  private mutating func place(of name: RoleName) -> Int {
-    if let place = rolePlaces[name] { return place }
-    let place = roles.insert(Role(name: name))
-    if place == rights.count { rights.append(.none) }
-    rolePlaces[name] = place
-    return place
+  private mutating func slot(of name: RoleName) -> Int {
+    if let slot = roleSlots[name] { return slot }
+    let slot = roles.insert(Role(name: name))
+    if slot == permissions.count { permissions.append(.none) }
+    roleSlots[name] = slot
+    return slot
   }
 
   /// Lets go of a role that is not there, and that nobody names.
-  private mutating func forget(_ place: Int) {
-    if roles[place].uses > 0 || roles[place].isThere { return }
-    rolePlaces[roles[place].name] = nil
-    roles.remove(place)
+  private mutating func removeIfUnused(_ slot: Int) {
+    if roles[slot].uses > 0 || roles[slot].exists { return }
+    roleSlots[roles[slot].name] = nil
+    roles.remove(slot)
   }
 
   private mutating func add(_ new: RoleBinding, _ key: Bytes) {
     var binding = new
-    binding.role = place(of: binding.roleName)
+    binding.role = slot(of: binding.roleName)
     roles[binding.role].uses += 1
-    let place = bindings.insert(binding)
-    bindingPlaces[key] = place
-    let grant = Grant(binding: place, role: binding.role)
+    let slot = bindings.insert(binding)
+    bindingSlots[key] = slot
+    let grant = Grant(binding: slot, role: binding.role)
     for subject in binding.distinctSubjects {
       func add(_ grants: inout Grants) {
         if binding.namespace.text.isEmpty {
@@ -144,15 +144,15 @@ public struct RBACIndex: Authorizer, ObjectIndex {
   }
 
   private mutating func removeBinding(_ key: Bytes) {
-    guard let place = bindingPlaces.removeValue(forKey: key) else { return }
-    let binding = bindings[place]
-    bindings.remove(place)
+    guard let slot = bindingSlots.removeValue(forKey: key) else { return }
+    let binding = bindings[slot]
+    bindings.remove(slot)
     for subject in binding.distinctSubjects {
-      func remove(_ all: inout [ExactText: Grants]) {
+      func remove(_ all: inout [ExactString: Grants]) {
         if binding.namespace.text.isEmpty {
-          all[subject.name]?.everywhere.removeAll { $0.binding == place }
+          all[subject.name]?.everywhere.removeAll { $0.binding == slot }
         } else {
-          all[subject.name]?.inNamespaces[binding.namespace]?.removeAll { $0.binding == place }
+          all[subject.name]?.inNamespaces[binding.namespace]?.removeAll { $0.binding == slot }
           if all[subject.name]?.inNamespaces[binding.namespace]?.isEmpty ?? false {
             all[subject.name]?.inNamespaces[binding.namespace] = nil
           }
@@ -162,7 +162,7 @@ public struct RBACIndex: Authorizer, ObjectIndex {
       if subject.isGroup { remove(&groups) } else { remove(&users) }
     }
     roles[binding.role].uses -= 1
-    forget(binding.role)
+    removeIfUnused(binding.role)
   }
 
   // MARK: Decisions
@@ -170,33 +170,33 @@ public struct RBACIndex: Authorizer, ObjectIndex {
   /// Goes through the bindings of a requester, those of the whole cluster first, until `body` answers false. One that names
   /// several of the requester's names comes as often.
   private func visit(
-    _ requester: UserInfo, in namespace: String, _ body: (Grant) -> Bool
+    _ user: UserInfo, in namespace: String, _ body: (Grant) -> Bool
   ) {
-    let user = ExactText(requester.name)
-    if !(users[user]?.everywhere.allSatisfy(body) ?? true) { return }
-    for group in requester.groups {
-      if !(groups[ExactText(group)]?.everywhere.allSatisfy(body) ?? true) { return }
+    let userName = ExactString(user.name)
+    if !(users[userName]?.everywhere.allSatisfy(body) ?? true) { return }
+    for group in user.groups {
+      if !(groups[ExactString(group)]?.everywhere.allSatisfy(body) ?? true) { return }
     }
     if namespace.isEmpty { return }
-    let place = ExactText(namespace)
-    if !(users[user]?.inNamespaces[place]?.allSatisfy(body) ?? true) { return }
-    for group in requester.groups {
-      if !(groups[ExactText(group)]?.inNamespaces[place]?.allSatisfy(body) ?? true) { return }
+    let scope = ExactString(namespace)
+    if !(users[userName]?.inNamespaces[scope]?.allSatisfy(body) ?? true) { return }
+    for group in user.groups {
+      if !(groups[ExactString(group)]?.inNamespaces[scope]?.allSatisfy(body) ?? true) { return }
     }
   }
 
   /// Cost: some hundred nanoseconds for a requester with few bindings, and no allocation.
-  public func allows(_ request: AuthorizationAttributes, to requester: UserInfo) -> Bool {
-    if requester.isAdministrator { return true }
+  public func allows(_ request: AuthorizationAttributes, to user: UserInfo) -> Bool {
+    if user.isAdministrator { return true }
     // In any order, so that each name is looked up once.
-    let namespace = request.namespace.isEmpty ? nil : ExactText(request.namespace)
-    return allows(request, users[ExactText(requester.name)], in: namespace)
-      || requester.groups.contains { allows(request, groups[ExactText($0)], in: namespace) }
+    let namespace = request.namespace.isEmpty ? nil : ExactString(request.namespace)
+    return allows(request, users[ExactString(user.name)], in: namespace)
+      || user.groups.contains { allows(request, groups[ExactString($0)], in: namespace) }
   }
 
   /// - Parameter grants: what one of the requester's names has; nil: nothing.
   private func allows(
-    _ request: AuthorizationAttributes, _ grants: Grants?, in namespace: ExactText?
+    _ request: AuthorizationAttributes, _ grants: Grants?, in namespace: ExactString?
   ) -> Bool {
     guard let grants else { return false }
     func isEnough(_ grant: Grant) -> Bool { allows(request, role: grant.role) }
@@ -206,44 +206,44 @@ public struct RBACIndex: Authorizer, ObjectIndex {
   }
 
   private func allows(_ request: AuthorizationAttributes, role: Int) -> Bool {
-    let verbs = request.path == nil ? rights[role].objectVerbs : rights[role].pathVerbs
-    return verbs.isSuperset(of: request.usualVerb)
-      && rights[role].rules.contains { $0.allows(request) }
+    let verbs = request.path == nil ? permissions[role].objectVerbs : permissions[role].pathVerbs
+    return verbs.isSuperset(of: request.commonVerb)
+      && permissions[role].rules.contains { $0.allows(request) }
   }
 
   public func reason(
-    for request: AuthorizationAttributes, of requester: UserInfo
+    for request: AuthorizationAttributes, of user: UserInfo
   ) -> String {
-    if requester.isAdministrator { return "" }
-    if let reason = reasons(for: request, of: requester).first { return reason }
-    let problem = problem(of: requester, in: request.namespace)
-    return problem.isEmpty ? "" : "RBAC: \(problem)"
+    if user.isAdministrator { return "" }
+    if let reason = reasons(for: request, of: user).first { return reason }
+    let resolutionError = resolutionError(of: user, in: request.namespace)
+    return resolutionError.isEmpty ? "" : "RBAC: \(resolutionError)"
   }
 
   /// Each binding that allows a request, in words.
-  func reasons(for request: AuthorizationAttributes, of requester: UserInfo) -> [String] {
-    grants(of: requester, in: request.namespace).filter { allows(request, role: $0.role) }.map {
-      "RBAC: allowed by " + bindings[$0.binding].description(for: requester)
+  func reasons(for request: AuthorizationAttributes, of user: UserInfo) -> [String] {
+    grants(of: user, in: request.namespace).filter { allows(request, role: $0.role) }.map {
+      "RBAC: allowed by " + bindings[$0.binding].description(for: user)
     }
   }
 
   /// The bindings of a requester, in words, with the rules of their roles; nil where a role is not there.
   func grantedRules(
-    for requester: UserInfo, in namespace: String
+    for user: UserInfo, in namespace: String
   ) -> [(binding: String, rules: [PolicyRule]?)] {
-    grants(of: requester, in: namespace).map {
+    grants(of: user, in: namespace).map {
       (
-        bindings[$0.binding].description(for: requester),
-        roles[$0.role].isThere ? rights[$0.role].rules : nil
+        bindings[$0.binding].description(for: user),
+        roles[$0.role].exists ? permissions[$0.role].rules : nil
       )
     }
   }
 
   /// The bindings of a requester, each once.
-  private func grants(of requester: UserInfo, in namespace: String) -> [Grant] {
+  private func grants(of user: UserInfo, in namespace: String) -> [Grant] {
     var grants: [Grant] = []
     var seen: Set<Int> = []
-    visit(requester, in: namespace) { grant in
+    visit(user, in: namespace) { grant in
       if seen.insert(grant.binding).inserted { grants.append(grant) }
       return true
     }
@@ -251,11 +251,11 @@ public struct RBACIndex: Authorizer, ObjectIndex {
   }
 
   /// Which roles bindings name that are not there; empty if all are.
-  private func problem(of requester: UserInfo, in namespace: String) -> String {
+  private func resolutionError(of user: UserInfo, in namespace: String) -> String {
     var missing: [String] = []
-    for grant in grants(of: requester, in: namespace) {
+    for grant in grants(of: user, in: namespace) {
       let role = roles[grant.role]
-      if role.isThere { continue }
+      if role.exists { continue }
       let kind = role.name.namespace.text.isEmpty ? "clusterrole" : "role"
       let text =
         "\(kind).\(Self.clusterRoles.group) \(GoText.quoted(role.name.name.text)) not found"
@@ -265,14 +265,14 @@ public struct RBACIndex: Authorizer, ObjectIndex {
   }
 
   public func rules(
-    for requester: UserInfo, in namespace: String
-  ) -> (rules: [PolicyRule], problem: String) {
-    let grants = grants(of: requester, in: namespace).sorted { $0.binding < $1.binding }
-    return (grants.flatMap { rights[$0.role].rules }, problem(of: requester, in: namespace))
+    for user: UserInfo, in namespace: String
+  ) -> (rules: [PolicyRule], resolutionError: String) {
+    let grants = grants(of: user, in: namespace).sorted { $0.binding < $1.binding }
+    return (grants.flatMap { permissions[$0.role].rules }, resolutionError(of: user, in: namespace))
   }
 
   public func rules(ofRole name: String, in namespace: String) -> [PolicyRule]? {
-    let place = rolePlaces[RoleName(namespace: ExactText(namespace), name: ExactText(name))]
-    return place.flatMap { roles[$0].isThere ? rights[$0].rules : nil }
+    let slot = roleSlots[RoleName(namespace: ExactString(namespace), name: ExactString(name))]
+    return slot.flatMap { roles[$0].exists ? permissions[$0].rules : nil }
   }
 }

@@ -10,7 +10,7 @@ struct RoleBinding: Sendable {
     /// As the binding has it; for accounts with the namespace behind a slash.
     var title: String
     /// The user or the group that is meant.
-    var name: ExactText
+    var name: ExactString
 
     var isGroup: Bool { kind == "Group" }
 
@@ -19,11 +19,11 @@ struct RoleBinding: Sendable {
       kind = subject.text("kind")
       title = subject.text("name")
       switch kind {
-      case "User", "Group": name = ExactText(title)
+      case "User", "Group": name = ExactString(title)
       case "ServiceAccount":
         let own = subject.text("namespace", or: namespace)
         if own.isEmpty { return nil }
-        name = ExactText("system:serviceaccount:\(own):\(title)")
+        name = ExactString("system:serviceaccount:\(own):\(title)")
         title += "/\(own)"
       default: return nil
       }
@@ -32,7 +32,7 @@ struct RoleBinding: Sendable {
 
   let name: String
   /// Where the role counts; empty: everywhere.
-  let namespace: ExactText
+  let namespace: ExactString
   let roleKind: String
   let roleName: RBACIndex.RoleName
   let subjects: [Subject]
@@ -42,28 +42,28 @@ struct RoleBinding: Sendable {
   init(_ binding: Value, _ identity: (namespace: String?, name: String)) {
     name = identity.name
     let namespace = identity.namespace ?? ""
-    self.namespace = ExactText(namespace)
+    self.namespace = ExactString(namespace)
     roleKind = binding.text("roleRef", "kind")
     roleName = RBACIndex.RoleName(
-      namespace: ExactText(roleKind == "Role" ? namespace : ""),
-      name: ExactText(binding.text("roleRef", "name")))
+      namespace: ExactString(roleKind == "Role" ? namespace : ""),
+      name: ExactString(binding.text("roleRef", "name")))
     subjects = binding.list("subjects").compactMap { Subject($0, in: namespace) }
   }
 
   /// The users and groups that are meant, each once.
   var distinctSubjects: [Subject] {
-    var seen: Set<[ExactText]> = []
+    var seen: Set<[ExactString]> = []
     return subjects.filter {
-      seen.insert([$0.name, ExactText($0.isGroup ? "Group" : "")]).inserted
+      seen.insert([$0.name, ExactString($0.isGroup ? "Group" : "")]).inserted
     }
   }
 
   /// The binding with its role, and the first of its subjects that a requester is.
-  func description(for requester: UserInfo) -> String {
+  func description(for user: UserInfo) -> String {
     let subject = subjects.first { subject in
       subject.isGroup
-        ? requester.groups.contains { isSame($0, subject.name.text) }
-        : isSame(requester.name, subject.name.text)
+        ? user.groups.contains { isSame($0, subject.name.text) }
+        : isSame(user.name, subject.name.text)
     }
     let title =
       namespace.text.isEmpty

@@ -12,12 +12,12 @@ public struct AccessExplanation: Hashable, Sendable {
   /// - Parameter index: all roles and bindings.
   /// - Parameter nodes: what is on all nodes; only needed if a kubelet asks.
   public init(
-    _ request: AuthorizationAttributes, by requester: UserInfo, _ index: RBACIndex,
+    _ request: AuthorizationAttributes, by user: UserInfo, _ index: RBACIndex,
     _ nodes: NodeIndex = NodeIndex()
   ) {
-    let verdict = NodeAuthorizer(index, nodes).verdict(request, requester)
-    isAllowed = verdict == .allowed || index.allows(request, to: requester)
-    if requester.isAdministrator {
+    let verdict = NodeAuthorizer(index, nodes).verdict(request, user)
+    isAllowed = verdict == .allowed || index.allows(request, to: user)
+    if user.isAdministrator {
       lines = ["Group \(GoText.quoted(UserInfo.administrators)) may do everything"]
       return
     }
@@ -25,7 +25,7 @@ public struct AccessExplanation: Hashable, Sendable {
       lines = ["Kubelets need no role for this"]
       return
     }
-    let grants = index.grantedRules(for: requester, in: request.namespace)
+    let grants = index.grantedRules(for: user, in: request.namespace)
     if isAllowed {
       lines = grants.flatMap { binding, rules in
         (rules ?? []).filter { $0.allows(request) }
@@ -37,14 +37,14 @@ public struct AccessExplanation: Hashable, Sendable {
       request.path.map { PolicyRule(verbs: [request.verb], nonResourceURLs: [$0]) }
       ?? PolicyRule(
         verbs: [request.verb], apiGroups: [request.apiGroup], resources: [request.resource])
-    let obstacle = if case .refused(let reason)? = verdict { reason } else { "" }
+    let denialReason = if case .denied(let reason)? = verdict { reason } else { "" }
     var missing =
-      [request.refusal(of: requester.name, because: obstacle).message]
+      [request.forbidden(for: user.name, because: denialReason).message]
       + grants.flatMap { binding, rules in
         Self.shortfalls(of: rules, request).map { "\(binding) \($0)" }
       }
     // Kubelets have what they need without a role.
-    if requester.node == nil {
+    if user.node == nil {
       missing.append("To allow it, add a binding to a role with the rule \(wanted.description)")
     }
     lines = missing

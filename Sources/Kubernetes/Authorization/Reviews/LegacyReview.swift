@@ -8,22 +8,22 @@ public import Requests
 /// Source: https://kubernetes.io/docs/reference/access-authn-authz/webhook.
 public struct LegacyReview: Sendable {
   private static let version = "authorization.k8s.io/v1beta1"
-  private static let present = "authorization.k8s.io/v1"
+  private static let currentVersion = "authorization.k8s.io/v1"
 
   /// The question as it is asked today.
-  public let question: Bytes
+  public let request: Bytes
 
   /// Reads the body of a request; nil if it is nothing of that form.
   public init?(_ body: Bytes, for resource: ServedResource) {
     guard resource.name == "subjectaccessreviews",
       let review = try? Value(json: body), review.text("apiVersion") == Self.version
     else { return nil }
-    question = Self.rewritten(review, Self.present, from: "group", to: "groups").json
+    request = Self.rewritten(review, Self.currentVersion, from: "group", to: "groups").json
   }
 
   /// An answer in the form of the question.
-  public func answer(_ answer: Value) -> Value {
-    Self.rewritten(answer, Self.version, from: "groups", to: "group")
+  public func downgrade(_ response: Value) -> Value {
+    Self.rewritten(response, Self.version, from: "groups", to: "group")
   }
 
   private static func rewritten(

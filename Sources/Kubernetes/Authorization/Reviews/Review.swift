@@ -11,41 +11,41 @@ public struct Review: Sendable {
   private let resource: ServedResource
   private let namespace: String?
   private let options: WriteOptions
-  private let authority: any Authorizer
+  private let authorizer: any Authorizer
   private let stamp: RequestStamp
 
   /// - Parameter namespace: the one in the path, if there is one.
   /// - Parameter options: with who asks.
-  /// - Parameter authority: knows who may do what.
+  /// - Parameter authorizer: knows who may do what.
   public init(
     _ resource: ServedResource, namespace: String?, options: WriteOptions,
-    authority: any Authorizer, at stamp: RequestStamp
+    authorizer: any Authorizer, at stamp: RequestStamp
   ) {
     self.resource = resource
     self.namespace = namespace
     self.options = options
-    self.authority = authority
+    self.authorizer = authorizer
     self.stamp = stamp
   }
 
   /// The token that a question is about, and for whom it has to be; nil if it is about none.
   /// - Parameter rules: for whom tokens are where the question names nobody.
   public func token(
-    in question: Value, _ rules: TokenRules
+    in review: Value, _ rules: TokenRules
   ) throws(APIError) -> (text: String, audiences: [String])? {
     guard resource.name == "tokenreviews" else { return nil }
-    let token = question.text("spec", "token")
+    let token = review.text("spec", "token")
     if token.isEmpty { throw .badRequest("token is required for TokenReview in authentication") }
-    let audiences = question.list("spec", "audiences").compactMap(\.text)
+    let audiences = review.list("spec", "audiences").compactMap(\.text)
     return (token, audiences.isEmpty ? rules.audiences : audiences)
   }
 
   /// The question with its answer.
-  /// - Parameter question: of the resource's kind.
-  /// - Parameter finding: what is known of the token that it is about.
+  /// - Parameter review: of the resource's kind.
+  /// - Parameter tokenResult: what is known of the token that it is about.
   /// - Throws: what is wrong with the question.
-  public func answer(
-    _ question: Value, about finding: TokenResult = .nobody(nil)
+  public func response(
+    to review: Value, about tokenResult: TokenResult = .unauthenticated(nil)
   ) throws(APIError) -> Value {
     switch resource.name {
     case "selfsubjectreviews":
@@ -54,16 +54,16 @@ public struct Review: Sendable {
         "metadata": .object(["creationTimestamp": .string(Timestamp.text(stamp.seconds))]),
         "status": .object(["userInfo": options.requester.value]),
       ])
-    case "tokenreviews": return answered(question, Self.identity(finding))
-    case "selfsubjectrulesreviews": return try rules(question)
-    default: return try answered(question, access(question))
+    case "tokenreviews": return withStatus(review, Self.identity(tokenResult))
+    case "selfsubjectrulesreviews": return try rules(review)
+    default: return try withStatus(review, access(review))
     }
   }
 
   /// The question as it was asked, with whoever asked it, and the answer.
-  private func answered(_ question: Value, _ status: Value) -> Value {
+  private func withStatus(_ review: Value, _ status: Value) -> Value {
     FieldOwnership.recorded(
-      question.with("status", nil).withMetadata { _ in }, replacing: nil, manager: options.manager,
+      review.with("status", nil).withMetadata { _ in }, replacing: nil, manager: options.manager,
       subresource: "",
       apiVersion: resource.apiVersion, time: Timestamp.text(stamp.seconds),
       schema: Schema.kubernetes.type(resource.kind)
@@ -72,14 +72,14 @@ public struct Review: Sendable {
 
   // MARK: Who somebody is
 
-  private static func identity(_ finding: TokenResult) -> Value {
-    switch finding {
-    case .user(let requester, let audiences):
+  private static func identity(_ tokenResult: TokenResult) -> Value {
+    switch tokenResult {
+    case .user(let user, let audiences):
       .object([
-        "authenticated": true, "user": requester.value,
+        "authenticated": true, "user": user.value,
         "audiences": .array(audiences.map(Value.string)),
       ])
-    case .nobody(let reason):
+    case .unauthenticated(let reason):
       .object([
         "user": .emptyObject,
         "error": .string(
@@ -90,8 +90,8 @@ public struct Review: Sendable {
 
   // MARK: What somebody may do
 
-  private func access(_ question: Value) throws(APIError) -> Value {
-    let spec = question["spec"] ?? .emptyObject
+  private func access(_ review: Value) throws(APIError) -> Value {
+    let spec = review["spec"] ?? .emptyObject
     let isAboutSelf = resource.name == "selfsubjectaccessreviews"
     var errors = Self.errors(spec, isAboutSelf: isAboutSelf)
     if let namespace {
@@ -112,24 +112,24 @@ public struct Review: Sendable {
       // The API leaves out what kind it is.
       throw .invalid(group: resource.group, kind: "", name: "", errors)
     }
-    let requester = subject(of: question)
+    let user = subject(of: review)
     let request = AuthorizationAttributes(review: spec)
-    var status: Value.Object = ["allowed": .bool(authority.allows(request, to: requester))]
-    let reason = authority.reason(for: request, of: requester)
+    var status: Value.Object = ["allowed": .bool(authorizer.allows(request, to: user))]
+    let reason = authorizer.reason(for: request, of: user)
     if !reason.isEmpty { status["reason"] = .string(reason) }
     return .object(status)
   }
 
   /// Who is asked about.
-  public func subject(of question: Value) -> UserInfo {
+  public func subject(of review: Value) -> UserInfo {
     guard ["localsubjectaccessreviews", "subjectaccessreviews"].contains(resource.name) else {
       return options.requester
     }
-    var requester = UserInfo()
-    requester.name = question.text("spec", "user")
+    var user = UserInfo()
+    user.name = review.text("spec", "user")
     // Only those that the question names: it may be about somebody who has not said who he is.
-    requester.groups = question.list("spec", "groups").compactMap(\.text)
-    return requester
+    user.groups = review.list("spec", "groups").compactMap(\.text)
+    return user
   }
 
   private static func errors(_ spec: Value, isAboutSelf: Bool) -> [FieldError] {
@@ -163,11 +163,11 @@ public struct Review: Sendable {
 
   // MARK: All that the requester may do
 
-  private func rules(_ question: Value) throws(APIError) -> Value {
-    let namespace = question.text("spec", "namespace")
+  private func rules(_ review: Value) throws(APIError) -> Value {
+    let namespace = review.text("spec", "namespace")
     if namespace.isEmpty { throw .badRequest("no namespace on request") }
-    let (rules, problem) = authority.rules(for: options.requester, in: namespace)
-    let gap = authority.gap(inRulesFor: options.requester)
+    let (rules, resolutionError) = authorizer.rules(for: options.requester, in: namespace)
+    let incompletenessReason = authorizer.incompletenessReason(for: options.requester)
     var resources = rules.filter { !$0.resources.isEmpty }
     var paths = rules.filter { !$0.nonResourceURLs.isEmpty }
     // They may do everything, even if a role was taken from them.
@@ -178,9 +178,10 @@ public struct Review: Sendable {
     }
     var status: Value.Object = [
       "resourceRules": .array(resources.map(\.value)),
-      "nonResourceRules": .array(paths.map(\.value)), "incomplete": .bool(gap != nil),
+      "nonResourceRules": .array(paths.map(\.value)),
+      "incomplete": .bool(incompletenessReason != nil),
     ]
-    let problems = [gap ?? "", problem].filter { !$0.isEmpty }
+    let problems = [incompletenessReason ?? "", resolutionError].filter { !$0.isEmpty }
     if !problems.isEmpty {
       status["evaluationError"] = .string(
         problems.count == 1 ? problems[0] : "[\(problems.joined(separator: ", "))]")

@@ -8,41 +8,41 @@ internal import Primitives
 /// are those of a kube-apiserver.
 struct NodeTokenRules {
   let node: String
-  let requester: UserInfo
+  let user: UserInfo
   let namespace: String
   /// The name of the service account.
   let account: String
   /// Knows for whom else the requester gets tokens.
-  let authority: any Authorizer
+  let authorizer: any Authorizer
 
   /// Finds the object of a type with a name; nil if there is none.
   typealias Finder = (ResourceType, String) throws(APIError) -> Value?
 
-  private func refusal(_ message: String) -> APIError {
+  private func forbidden(_ message: String) -> APIError {
     .forbidden(.serviceAccounts, account, message)
   }
 
   /// - Parameter spec: what is asked for.
   func check(_ spec: Value, find: Finder) throws(APIError) {
-    if node.isEmpty { throw refusal(NodeRules.namelessMessage) }
-    let bond = spec["boundObjectRef"] ?? .emptyObject
-    let name = bond.text("name")
-    guard bond.text("apiVersion") == "v1", bond.text("kind") == "Pod", !name.isEmpty else {
-      throw refusal("node requested token not bound to a pod")
+    if node.isEmpty { throw forbidden(NodeRules.namelessMessage) }
+    let boundRef = spec["boundObjectRef"] ?? .emptyObject
+    let name = boundRef.text("name")
+    guard boundRef.text("apiVersion") == "v1", boundRef.text("kind") == "Pod", !name.isEmpty else {
+      throw forbidden("node requested token not bound to a pod")
     }
-    let uid = bond.text("uid")
-    if uid.isEmpty { throw refusal("node requested token with a pod binding without a uid") }
+    let uid = boundRef.text("uid")
+    if uid.isEmpty { throw forbidden("node requested token with a pod binding without a uid") }
     guard let pod = try find(.known("pods"), name) else { throw NodeRules.missingPod(name) }
     if pod.text("metadata", "uid") != uid {
-      throw refusal(
+      throw forbidden(
         "the UID in the bound object reference (\(uid)) does not match the UID in record. The object "
           + "might have been deleted and then recreated")
     }
     if !isSame(pod.text("spec", "nodeName"), node) {
-      throw refusal("node requested token bound to a pod scheduled on a different node")
+      throw forbidden("node requested token bound to a pod scheduled on a different node")
     }
     let audiences = spec.list("audiences").compactMap(\.text)
-    if audiences.count > 1 { throw refusal("node may only request 0 or 1 audiences") }
+    if audiences.count > 1 { throw forbidden("node may only request 0 or 1 audiences") }
     try check(audience: audiences.first ?? "", of: pod, find)
   }
 
@@ -83,9 +83,9 @@ struct NodeTokenRules {
     }
     let right = AuthorizationAttributes(
       "request-serviceaccounts-token-audience", audience, name: account, namespace: namespace)
-    if authority.allows(right, to: requester) { return }
-    throw refusal(
-      "audience \(GoText.quoted(audience)) not found in pod spec volume, \(requester.name) is not "
+    if authorizer.allows(right, to: user) { return }
+    throw forbidden(
+      "audience \(GoText.quoted(audience)) not found in pod spec volume, \(user.name) is not "
         + "authorized to request tokens for this audience")
   }
 }

@@ -31,7 +31,7 @@ public struct OpenIDRules: Sendable {
   }
 
   /// Why a token counts for nothing.
-  public struct Refusal: Error, Hashable, Sendable {
+  public struct ValidationError: Error, Hashable, Sendable {
     /// What is told about it.
     public let reason: String
 
@@ -42,43 +42,48 @@ public struct OpenIDRules: Sendable {
   /// - Parameter claims: what it says, as JSON.
   public func user(
     of claims: Bytes, at seconds: Int64
-  ) throws(Refusal) -> (requester: UserInfo, end: Int64) {
-    guard let claims = try? Value(json: claims) else { throw Refusal("parse claims: no JSON") }
-    guard claims["iss"]?.text == issuer else { throw Refusal("verify token: another issuer") }
+  ) throws(ValidationError) -> (requester: UserInfo, end: Int64) {
+    guard let claims = try? Value(json: claims) else {
+      throw ValidationError("parse claims: no JSON")
+    }
+    guard claims["iss"]?.text == issuer else {
+      throw ValidationError("verify token: another issuer")
+    }
     let audiences = claims["aud"]?.text.map { [$0] } ?? claims.list("aud").compactMap(\.text)
     guard audiences.contains(client) else {
-      throw Refusal("verify token: expected audience \(GoText.quoted(client))")
+      throw ValidationError("verify token: expected audience \(GoText.quoted(client))")
     }
     guard let end = claims["exp"]?.numericDate, end >= seconds else {
-      throw Refusal("verify token: token is expired")
+      throw ValidationError("verify token: token is expired")
     }
     if let start = claims["nbf"]?.numericDate, start > seconds + Self.leewaySeconds {
-      throw Refusal("verify token: token is not valid yet")
+      throw ValidationError("verify token: token is not valid yet")
     }
     for (name, value) in requiredClaims where claims[name]?.text != value {
-      throw Refusal("required claim \(name) is not there, or has another value")
+      throw ValidationError("required claim \(name) is not there, or has another value")
     }
     let requester = UserInfo(try user(claims), groups: try groups(claims))
     return (requester, end)
   }
 
-  private func user(_ claims: Value) throws(Refusal) -> String {
+  private func user(_ claims: Value) throws(ValidationError) -> String {
     guard let name = claims[userClaim]?.text, !name.isEmpty else {
-      throw Refusal("parse username claims \(GoText.quoted(userClaim)): claim not present")
+      throw ValidationError("parse username claims \(GoText.quoted(userClaim)): claim not present")
     }
     guard userClaim == "email" else { return (userPrefix ?? "\(issuer)#") + name }
     if let isVerified = claims["email_verified"], isVerified != true {
-      throw Refusal("email not verified")
+      throw ValidationError("email not verified")
     }
     return (userPrefix ?? "") + name
   }
 
-  private func groups(_ claims: Value) throws(Refusal) -> [String] {
+  private func groups(_ claims: Value) throws(ValidationError) -> [String] {
     guard !groupsClaim.isEmpty, let claim = claims[groupsClaim], claim != .null else { return [] }
     // Some issuers have one role, and no list.
     let names = claim.text.map { [$0] } ?? claim.elements?.compactMap(\.text)
     guard let names, names.count == claim.elements?.count ?? 1 else {
-      throw Refusal("parse groups claim \(GoText.quoted(groupsClaim)): it is no list of texts")
+      throw ValidationError(
+        "parse groups claim \(GoText.quoted(groupsClaim)): it is no list of texts")
     }
     return names.map { groupsPrefix + $0 }
   }

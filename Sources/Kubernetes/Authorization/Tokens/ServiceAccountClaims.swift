@@ -46,7 +46,7 @@ public struct ServiceAccountClaims: Hashable, Sendable {
   private static let leewaySeconds: Int64 = 60
   private static let own = "kubernetes.io"
   /// Who issues the tokens that lie in Secrets. They name no audience, and do not end by themselves.
-  static let storedIssuer = "kubernetes/serviceaccount"
+  static let legacyIssuer = "kubernetes/serviceaccount"
   private static let stored = "kubernetes.io/serviceaccount"
 
   /// Describes a token that begins at once.
@@ -66,7 +66,7 @@ public struct ServiceAccountClaims: Hashable, Sendable {
   /// Describes a token that lies in a Secret.
   public init(storedIn secret: String, namespace: String, account: Reference) {
     self.init(
-      issuer: Self.storedIssuer, audiences: [], id: "", start: 0, end: .max, namespace: namespace,
+      issuer: Self.legacyIssuer, audiences: [], id: "", start: 0, end: .max, namespace: namespace,
       account: account)
     // Which Secret of that name it is tells the token in it.
     self.secret = Reference(name: secret, uid: "")
@@ -87,7 +87,7 @@ public struct ServiceAccountClaims: Hashable, Sendable {
   /// Reads what a token says; nil if it lacks something, or is none of a service account.
   public init?(_ json: Bytes) {
     guard let claims = try? Value(json: json) else { return nil }
-    if claims["iss"]?.text == Self.storedIssuer {
+    if claims["iss"]?.text == Self.legacyIssuer {
       self.init(stored: claims)
     } else {
       self.init(issued: claims)
@@ -173,33 +173,37 @@ public struct ServiceAccountClaims: Hashable, Sendable {
   }
 
   /// The keys of the objects that the token ends with, the account first.
-  public var needs: [Bytes] {
-    bonds.map { bond in
-      ResourceType.known(bond.plural).key(
-        namespace: bond.plural == "nodes" ? nil : namespace, name: bond.reference.name)
+  public var requiredKeys: [Bytes] {
+    boundObjects.map { boundRef in
+      ResourceType.known(boundRef.plural).key(
+        namespace: boundRef.plural == "nodes" ? nil : namespace, name: boundRef.reference.name)
     }
   }
 
-  private var bonds: [(plural: String, reference: Reference)] {
-    var bonds = [("serviceaccounts", account)]
-    if let secret { bonds.append(("secrets", secret)) }
-    if let pod { bonds.append(("pods", pod)) } else if let node { bonds.append(("nodes", node)) }
-    return bonds
+  private var boundObjects: [(plural: String, reference: Reference)] {
+    var boundObjects = [("serviceaccounts", account)]
+    if let secret { boundObjects.append(("secrets", secret)) }
+    if let pod {
+      boundObjects.append(("pods", pod))
+    } else if let node {
+      boundObjects.append(("nodes", node))
+    }
+    return boundObjects
   }
 
   /// Why the token does not count, as its objects are; nil if it does.
   /// - Parameter token: the token itself.
-  /// - Parameter records: those of `needs`, in that order; nil for objects that are gone.
+  /// - Parameter records: those of `requiredKeys`, in that order; nil for objects that are gone.
   /// - Parameter end: becomes the time from which on it will not, if an object is about to go.
   public func errorMessage(
     of token: String = "", about records: [StoredRecord?], at seconds: Int64, end: inout Int64
   ) -> String? {
-    for (bond, record) in zip(bonds, records) {
-      let isAccount = bond.plural == "serviceaccounts"
+    for (boundRef, record) in zip(boundObjects, records) {
+      let isAccount = boundRef.plural == "serviceaccounts"
       let invalidated = "service account token has been invalidated"
       guard let record, let metadata = ObjectMetadata(record.value) else {
         return isAccount
-          ? "serviceaccounts \(GoText.quoted(bond.reference.name)) not found" : invalidated
+          ? "serviceaccounts \(GoText.quoted(boundRef.reference.name)) not found" : invalidated
       }
       if isStored, !isAccount {
         let secret = StoredToken(record)
@@ -209,11 +213,11 @@ public struct ServiceAccountClaims: Hashable, Sendable {
         }
         continue
       }
-      let title = isAccount ? "service account" : String(bond.plural.dropLast())
-      guard metadata.uid == bond.reference.uid else {
+      let title = isAccount ? "service account" : String(boundRef.plural.dropLast())
+      guard metadata.uid == boundRef.reference.uid else {
         return "\(title) UID (\(metadata.uid)) does not match "
           + (isAccount ? "claim" : "service account \(title) ref claim")
-          + " (\(bond.reference.uid))"
+          + " (\(boundRef.reference.uid))"
       }
       guard metadata.isDeleted else { continue }
       // What is still there may have work to finish.

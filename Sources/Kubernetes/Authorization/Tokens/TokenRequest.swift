@@ -13,13 +13,13 @@ public struct TokenRequest: Sendable {
   private let account: String
   private let options: WriteOptions
   private let rules: TokenRules
-  private let authority: any Authorizer
+  private let authorizer: any Authorizer
   private let stamp: RequestStamp
 
   private static let kind = GroupVersionKind(
     apiVersion: "authentication.k8s.io/v1", kind: "TokenRequest")
   private static let accounts = ResourceType.known("serviceaccounts")
-  private static let usualSeconds: Int64 = 3_600
+  private static let defaultSeconds: Int64 = 3_600
   private static let secondsAllowed: ClosedRange<Int64> = 600...(1 << 32)
   /// What the tokens ask for that a server puts into pods, and how long they last so that nobody is locked out who reads
   /// his only once.
@@ -28,12 +28,12 @@ public struct TokenRequest: Sendable {
 
   /// - Parameter account: the name of the service account.
   /// - Parameter options: with who asks.
-  /// - Parameter authority: knows who may do what.
+  /// - Parameter authorizer: knows who may do what.
   public init(
     _ account: String, in namespace: String, options: WriteOptions, rules: TokenRules,
-    authority: any Authorizer, at stamp: RequestStamp
+    authorizer: any Authorizer, at stamp: RequestStamp
   ) {
-    self.authority = authority
+    self.authorizer = authorizer
     self.account = account
     self.namespace = namespace
     self.options = options
@@ -47,29 +47,29 @@ public struct TokenRequest: Sendable {
   ///   - read: finds what lies at a key; nil: nothing.
   ///   - sign: makes a token of claims.
   /// - Returns: also the texts of `Warning` headers.
-  public func answer(
-    _ question: Value, read: (Bytes) throws(APIError) -> StoredRecord?,
+  public func response(
+    to request: Value, read: (Bytes) throws(APIError) -> StoredRecord?,
     sign: (Bytes) throws(APIError) -> String
-  ) throws(APIError) -> (answer: Value, warnings: [String]) {
+  ) throws(APIError) -> (response: Value, warnings: [String]) {
     if let node = options.requester.node {
       try NodeTokenRules(
-        node: node, requester: options.requester, namespace: namespace, account: account,
-        authority: authority
-      ).check(question["spec"] ?? .emptyObject) { type, name throws(APIError) in
+        node: node, user: options.requester, namespace: namespace, account: account,
+        authorizer: authorizer
+      ).check(request["spec"] ?? .emptyObject) { type, name throws(APIError) in
         try found(type, name, read)
       }
     }
-    try check(question["metadata"] ?? .emptyObject)
+    try check(request["metadata"] ?? .emptyObject)
     let uid = try object(Self.accounts, account, read).text("metadata", "uid")
-    var spec = question["spec"]?.object ?? Value.Object()
-    let seconds = spec["expirationSeconds"]?.integerValue ?? Self.usualSeconds
+    var spec = request["spec"]?.object ?? Value.Object()
+    let seconds = spec["expirationSeconds"]?.integerValue ?? Self.defaultSeconds
     spec["expirationSeconds"] = .integer(seconds)
     let recorded = FieldOwnership.recorded(
-      question.with("spec", .object(spec)).with("status", nil).withMetadata { _ in },
+      request.with("spec", .object(spec)).with("status", nil).withMetadata { _ in },
       replacing: nil, manager: options.manager, subresource: "token",
       apiVersion: Self.kind.apiVersion, time: Timestamp.text(stamp.seconds),
       schema: Schema.kubernetes.type(Self.kind))
-    if question.list("spec", "audiences").isEmpty {
+    if request.list("spec", "audiences").isEmpty {
       spec["audiences"] = .array(rules.audiences.map(Value.string))
     }
     try check(seconds: seconds)
@@ -79,7 +79,9 @@ public struct TokenRequest: Sendable {
         UInt64(truncatingIfNeeded: stamp.random >> 64), UInt64(truncatingIfNeeded: stamp.random)),
       start: stamp.seconds, end: 0, namespace: namespace,
       account: .init(name: account, uid: uid))
-    if let bond = spec["boundObjectRef"], bond != .null { try bind(&claims, to: bond, read) }
+    if let boundRef = spec["boundObjectRef"], boundRef != .null {
+      try bind(&claims, to: boundRef, read)
+    }
     var warnings: [String] = []
     var granted = seconds
     if let most = rules.secondsMax, granted > most {
@@ -87,7 +89,7 @@ public struct TokenRequest: Sendable {
       granted = most
     }
     claims.end = stamp.seconds + granted
-    if rules.extendsUsualTokens, claims.pod != nil, granted == Self.podSeconds,
+    if rules.extendsTokenExpiration, claims.pod != nil, granted == Self.podSeconds,
       claims.audiences.allSatisfy(rules.audiences.contains)
     {
       claims.renewal = claims.end
@@ -96,7 +98,7 @@ public struct TokenRequest: Sendable {
     }
     spec["expirationSeconds"] = .integer(granted)
     if spec["boundObjectRef"] == nil { spec["boundObjectRef"] = .null }
-    let answer = recorded.with("spec", .object(spec)).withMetadata { metadata in
+    let response = recorded.with("spec", .object(spec)).withMetadata { metadata in
       metadata["name"] = .string(account)
       metadata["namespace"] = .string(namespace)
       metadata["uid"] = .string(uid)
@@ -106,7 +108,7 @@ public struct TokenRequest: Sendable {
       "token": .string(try sign(claims.json)),
       "expirationTimestamp": .string(Timestamp.text(stamp.seconds + granted)),
     ]
-    return (answer.with("status", .object(status)), warnings)
+    return (response.with("status", .object(status)), warnings)
   }
 
   // MARK: What may be asked
@@ -143,12 +145,12 @@ public struct TokenRequest: Sendable {
   // MARK: What the token ends with
 
   private func bind(
-    _ claims: inout ServiceAccountClaims, to bond: Value,
+    _ claims: inout ServiceAccountClaims, to boundRef: Value,
     _ read: (Bytes) throws(APIError) -> StoredRecord?
   ) throws(APIError) {
-    let kind = bond.text("kind")
-    let name = bond.text("name")
-    let parts = bond.text("apiVersion").split(separator: "/", omittingEmptySubsequences: false)
+    let kind = boundRef.text("kind")
+    let name = boundRef.text("name")
+    let parts = boundRef.text("apiVersion").split(separator: "/", omittingEmptySubsequences: false)
     let group = parts.count > 1 ? String(parts[0]) : ""
     let uid: String
     switch (group, kind) {
@@ -161,12 +163,12 @@ public struct TokenRequest: Sendable {
       }
       uid = pod.text("metadata", "uid")
       claims.pod = .init(name: name, uid: uid)
-      let place = pod.text("spec", "nodeName")
-      if !place.isEmpty {
+      let nodeName = pod.text("spec", "nodeName")
+      if !nodeName.isEmpty {
         // The pod may have been given to a node that is not there yet, or no longer.
-        let node = try read(ResourceType.known("nodes").key(namespace: nil, name: place))
+        let node = try read(ResourceType.known("nodes").key(namespace: nil, name: nodeName))
         let found = node.flatMap { ObjectMetadata($0.value) }
-        claims.node = .init(name: place, uid: found?.uid ?? "")
+        claims.node = .init(name: nodeName, uid: found?.uid ?? "")
       }
     case ("", "Secret"):
       uid = try object(.known("secrets"), name, read).text("metadata", "uid")
@@ -178,7 +180,7 @@ public struct TokenRequest: Sendable {
       throw .badRequest(
         "cannot bind token to object of type \(group)/\(parts.last ?? ""), Kind=\(kind)")
     }
-    let wanted = bond.text("uid")
+    let wanted = boundRef.text("uid")
     if wanted.isEmpty || wanted == uid { return }
     var details = APIError.Details()
     (details.name, details.kind) = (name, kind)

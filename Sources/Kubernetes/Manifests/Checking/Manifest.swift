@@ -14,7 +14,7 @@ public struct Manifest: Hashable, Sendable {
   /// Its namespace; nil for kinds of the cluster.
   public var namespace: String?
   /// Where its namespace is named, or else the object itself.
-  public var namespacePosition: Position
+  var namespacePosition: Position
   /// Its name.
   public var name: String
   /// The object itself. Nulls are kept: they say that a field must not be there.
@@ -29,13 +29,13 @@ public struct Manifest: Hashable, Sendable {
   public var title: String { type.title(of: name) }
 
   /// Whether others may need it before they can be imported: namespaces and definitions of kinds.
-  public var comesFirst: Bool { isNamespace || definesType }
+  var isPrerequisite: Bool { isNamespace || isCRD }
 
   /// Whether it is a Namespace.
   public var isNamespace: Bool { type.isA(.namespaces) }
 
   /// Whether it is a CustomResourceDefinition.
-  public var definesType: Bool {
+  var isCRD: Bool {
     type.isA(.customResourceDefinitions)
   }
 }

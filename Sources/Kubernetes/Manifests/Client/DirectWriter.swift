@@ -8,11 +8,11 @@ internal import Serialization
 /// Why a change was not carried out.
 enum WriteFailure: Error {
   /// A server would refuse it as well.
-  case refused(APIError)
+  case rejected(APIError)
   /// What the record holds cannot be read, so that nobody knows what a change would lose.
   case unreadable(StoredRecord)
   /// Others changed the object so often that there was no time to write it.
-  case overtaken(times: Int)
+  case tooManyConflicts(times: Int)
   /// The store failed.
   case store(StoreFailure)
 }
@@ -21,9 +21,9 @@ enum WriteFailure: Error {
 /// still the same, and else anew. Services that take addresses have a writer of their own.
 struct DirectWriter<Store: WritableObjectStore>: Sendable {
   /// What is known of the object.
-  enum Known {
+  enum CurrentRecord {
     /// Nobody has looked.
-    case nothing
+    case unknown
     /// Its newest record; nil if there is none.
     case record(StoredRecord?)
 
@@ -44,57 +44,58 @@ struct DirectWriter<Store: WritableObjectStore>: Sendable {
   private static var attemptsMax: Int { 8 }
 
   /// - Parameter others: the records that the plan goes by, if they have been read lately; else they are read.
-  func carryOut(
-    _ write: WriteRequest, replacing known: Known, among others: [Bytes: StoredRecord]? = nil
+  func execute(
+    _ write: WriteRequest, replacing current: CurrentRecord,
+    among others: [Bytes: StoredRecord]? = nil
   ) async throws(WriteFailure) -> Done {
     var write = write
-    var known = known
+    var current = current
     var others = others
     for _ in 0..<Self.attemptsMax {
       let basis: [Bytes: StoredRecord]
       if let others {
         basis = others
       } else {
-        let needs = write.needs
-        basis = try await reaching { () async throws(StoreFailure) in
-          try await store.others(needs)
+        let requiredKeys = write.requiredKeys
+        basis = try await accessingStore { () async throws(StoreFailure) in
+          try await store.admissionRecords(requiredKeys)
         }
         others = basis
       }
       let plan: WritePlan
       do throws(APIError) {
-        plan = try Self.plan(&write, known.record, basis)
+        plan = try Self.plan(&write, current.record, basis)
       } catch {
-        if let record = known.record { throw Self.failure(error, write, record) }
+        if let record = current.record { throw Self.failure(error, write, record) }
         // What a new object may not be, an older one may, and nobody has looked whether this one is new. Where its namespace
         // is missing, there is none.
-        guard case .nothing = known, error.reason != "NotFound" else { throw .refused(error) }
+        guard case .unknown = current, error.reason != "NotFound" else { throw .rejected(error) }
         let key = write.key
-        let record = try await reaching { () async throws(StoreFailure) in
+        let record = try await accessingStore { () async throws(StoreFailure) in
           try await store.record(key)
         }
-        if record == nil { throw .refused(error) }
-        known = .record(record)
+        if record == nil { throw .rejected(error) }
+        current = .record(record)
         continue
       }
-      guard let transaction = plan.transaction(write.key, replacing: known.record) else {
+      guard let transaction = plan.transaction(write.key, replacing: current.record) else {
         return Done(
-          plan: plan, former: known.record, revision: known.record?.modRevision ?? .zero)
+          plan: plan, former: current.record, revision: current.record?.modRevision ?? .zero)
       }
-      let outcome = try await reaching { () async throws(StoreFailure) in
+      let outcome = try await accessingStore { () async throws(StoreFailure) in
         try await store.commit(transaction)
       }
       switch outcome {
       case .written(let revision):
-        return Done(plan: plan, former: known.record, revision: revision)
+        return Done(plan: plan, former: current.record, revision: revision)
       case .conflict(let record):
         write.conflictCount += 1
         // If the object is as it was, others have changed what it depends on.
-        if record?.modRevision == known.record?.modRevision { others = nil }
-        known = .record(record)
+        if record?.modRevision == current.record?.modRevision { others = nil }
+        current = .record(record)
       }
     }
-    throw .overtaken(times: Self.attemptsMax)
+    throw .tooManyConflicts(times: Self.attemptsMax)
   }
 
   /// Why a plan cannot be made for an object that is there.
@@ -102,29 +103,29 @@ struct DirectWriter<Store: WritableObjectStore>: Sendable {
     _ error: APIError, _ write: WriteRequest, _ record: StoredRecord
   ) -> WriteFailure {
     let isUnreadable = error.reason == "InternalError" && (try? write.shown(record)) == nil
-    return isUnreadable ? .unreadable(record) : .refused(error)
+    return isUnreadable ? .unreadable(record) : .rejected(error)
   }
 
   /// A plan that needs no more answers.
   static func plan(
     _ write: inout WriteRequest, _ current: StoredRecord?, _ others: [Bytes: StoredRecord],
-    network: ServiceAllocator? = nil
+    allocator: ServiceAllocator? = nil
   ) throws(APIError) -> WritePlan {
     while true {
-      let plan = try write.plan(current, others, network: network)
-      let answer = WebhookResponse.none(
+      let plan = try write.plan(current, others, allocator: allocator)
+      let response = WebhookResponse.none(
         "only members that serve the Kubernetes API call webhooks: use kubectl")
       if let conversion = plan.conversion {
-        write.note(ConversionReply(answer, to: conversion))
+        write.addReply(ConversionReply(response, to: conversion))
       } else if plan.calls.isEmpty {
         return plan
       } else {
-        write.note(plan.calls.map { WebhookReply(answer, to: $0) })
+        write.addReplies(plan.calls.map { WebhookReply(response, to: $0) })
       }
     }
   }
 
-  private func reaching<Result>(
+  private func accessingStore<Result>(
     _ body: () async throws(StoreFailure) -> Result
   ) async throws(WriteFailure) -> Result {
     do throws(StoreFailure) { return try await body() } catch { throw .store(error) }
@@ -151,7 +152,7 @@ extension APIError {
 
 extension WriteFailure {
   /// What a person can act on.
-  static func text(overtaken times: Int) -> String {
+  static func text(tooManyConflicts times: Int) -> String {
     "others changed it \(times) times meanwhile; try again"
   }
 }

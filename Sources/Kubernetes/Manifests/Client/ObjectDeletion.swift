@@ -20,7 +20,7 @@ public enum DeletionOutcome: Hashable, Sendable {
   /// A namespace stays, marked as to be deleted, until the namespace controller has removed what is in it.
   case emptying(finalizers: [String])
   /// It was not touched, for this reason.
-  case refused(String)
+  case rejected(String)
 }
 
 /// Deletes objects as an API server does, without one.
@@ -31,7 +31,7 @@ public struct ObjectDeletion<Store: WritableObjectStore>: Sendable {
   private let store: Store
   private let now: @Sendable () -> Int64
   /// The policies that all deletions are held to.
-  private let policies: KnownPolicies
+  private let policies: PolicyCache
   /// Only tells what would happen.
   public var isDryRun = false
   /// Removes running pods and objects that cannot be read at once; finalizers hold an object nevertheless.
@@ -46,7 +46,7 @@ public struct ObjectDeletion<Store: WritableObjectStore>: Sendable {
   init(in store: Store, now: @escaping @Sendable () -> Int64, policies: AdmissionPolicies?) {
     self.store = store
     self.now = now
-    self.policies = KnownPolicies(policies)
+    self.policies = PolicyCache(policies)
   }
 
   /// Deletes one object, or marks it as to be deleted, in one transaction.
@@ -59,14 +59,15 @@ public struct ObjectDeletion<Store: WritableObjectStore>: Sendable {
     }
     do throws(WriteFailure) {
       let write = try await request(type, namespace: namespace, name: name)
-      let done = try await DirectWriter(store: store).carryOut(write, replacing: .record(record))
+      let done = try await DirectWriter(store: store).execute(write, replacing: .record(record))
       return Self.outcome(of: done.plan, type)
     } catch {
       switch error {
       case .store(let failure): throw failure
-      case .overtaken(let times): return .refused(WriteFailure.text(overtaken: times))
-      case .refused(let error):
-        return error.reason == "NotFound" ? .absent : .refused(error.explanation)
+      case .tooManyConflicts(let times):
+        return .rejected(WriteFailure.text(tooManyConflicts: times))
+      case .rejected(let error):
+        return error.reason == "NotFound" ? .absent : .rejected(error.explanation)
       case .unreadable(let record): return try await deleteUnreadable(record)
       }
     }
@@ -85,7 +86,7 @@ public struct ObjectDeletion<Store: WritableObjectStore>: Sendable {
       write = try WriteRequest(
         .delete, type: type, version: type.versions[0], namespace: namespace, name: name,
         options: options, kinds: .kubernetes, at: RequestStamp(seconds: now(), random: 0))
-    } catch { throw .refused(error) }
+    } catch { throw .rejected(error) }
     write.keepsVersion = true
     do throws(StoreFailure) {
       write.policies = try await policies.read(in: store)
@@ -97,7 +98,7 @@ public struct ObjectDeletion<Store: WritableObjectStore>: Sendable {
   /// What a plan means for the object.
   private static func outcome(of plan: WritePlan, _ type: ResourceType) -> DeletionOutcome {
     if plan.removesObject { return .deleted }
-    let object = plan.answer(at: .zero)
+    let object = plan.response(at: .zero)
     let finalizers = object.list("metadata", "finalizers").compactMap(\.text)
     if type.isA(.namespaces) {
       return .emptying(
@@ -118,11 +119,11 @@ public struct ObjectDeletion<Store: WritableObjectStore>: Sendable {
     if let object = stored.object {
       let finalizers = ["metadata", "spec"].flatMap { object.list($0, "finalizers") }
       if !finalizers.isEmpty {
-        return .refused(
+        return .rejected(
           "it has finalizers, and cannot be marked in the version that the store holds it in")
       }
     } else if !isForced {
-      return .refused(
+      return .rejected(
         "the store holds it as \(stored.name), so that its finalizers cannot be seen; delete it "
           + "with --force, or through the API server")
     }
@@ -130,12 +131,12 @@ public struct ObjectDeletion<Store: WritableObjectStore>: Sendable {
     let outcome = try await store.commit(
       RecordTransaction(record.key, changedAt: record.modRevision, value: nil))
     if case .written = outcome { return .deleted }
-    return .refused(WriteFailure.text(overtaken: 1))
+    return .rejected(WriteFailure.text(tooManyConflicts: 1))
   }
 }
 
 /// The policies of a store, and the kinds that they may name, read when somebody asks for them first.
-private final class KnownPolicies: Sendable {
+private final class PolicyCache: Sendable {
   private let policies: Mutex<AdmissionPolicies?>
   private let kinds = Mutex<ResourceTable?>(nil)
 

@@ -56,9 +56,7 @@ public struct ObjectReader<Store: ObjectStore>: Sendable {
   ) -> ObjectPages<Store> {
     ObjectPages(store: store, type: type, namespace: namespace, revision: revision)
   }
-}
 
-extension ObjectReader {
   /// The newest events that are looked at for one object. Beyond: the last by name.
   private static var eventsMax: Int { 1_000 }
 
@@ -172,9 +170,7 @@ extension Value {
     object["metadata"] = .object(metadata)
     return .object(object)
   }
-}
 
-extension Value {
   /// When the object was last changed, if it says so: the latest time of its writers, or for its first version the
   /// time of its creation.
   public func changeTime(isFirst: Bool) -> String? {

@@ -19,7 +19,7 @@ struct ServiceWriter<Store: WritableObjectStore>: Sendable {
     /// How often others were faster.
     var attempts = 0
     /// The row that it was planned in.
-    fileprivate var row = 0
+    fileprivate var chain = 0
 
     init(write: WriteRequest, others: [Bytes: StoredRecord]) {
       self.write = write
@@ -36,67 +36,69 @@ struct ServiceWriter<Store: WritableObjectStore>: Sendable {
   }
 
   private let store: Store
-  private var network: ServiceAllocator
+  private var allocator: ServiceAllocator
   /// Counts rows of plans that go by one another: when one fails, those behind it fail as well.
-  private var row = 0
+  private var chain = 0
 
   /// How often others may be faster: each of their services is in the way.
   private static var attemptsMax: Int { 64 }
 
-  /// - Parameter network: what services may have, as of now.
-  init(store: Store, network: ServiceAllocator) {
+  /// - Parameter allocator: what services may have, as of now.
+  init(store: Store, allocator: ServiceAllocator) {
     self.store = store
-    self.network = network
+    self.allocator = allocator
   }
 
   /// Plans a service with what is free.
   mutating func plan(_ service: inout Service) async throws(WriteFailure) -> Step {
-    if service.attempts >= Self.attemptsMax { throw .overtaken(times: service.attempts) }
+    if service.attempts >= Self.attemptsMax { throw .tooManyConflicts(times: service.attempts) }
     // A row that has ended tells nothing about the present one.
-    if service.attempts > 0, service.row == row { try await catchUp(&service) }
+    if service.attempts > 0, service.chain == chain { try await catchUp(&service) }
     do throws(APIError) { return try next(&service) } catch {
       let isTaken = error.details?.causes.contains { $0.message.hasSuffix("already allocated") }
       guard isTaken == true else { throw Self.failure(error, service) }
     }
     // It may be free by now.
-    try await reaching { (self) async throws(StoreFailure) in try await self.renew() }
+    try await accessingStore { (self) async throws(StoreFailure) in try await self.renew() }
     do throws(APIError) { return try next(&service) } catch { throw Self.failure(error, service) }
   }
 
   private mutating func next(_ service: inout Service) throws(APIError) -> Step {
     let plan = try DirectWriter<Store>.plan(
-      &service.write, service.current, service.others, network: network)
+      &service.write, service.current, service.others, allocator: allocator)
     guard let transaction = plan.transaction(service.write.key, replacing: service.current) else {
       let revision = service.current?.modRevision ?? .zero
       return .done(.init(plan: plan, former: service.current, revision: revision))
     }
-    network.note(plan)
-    service.row = row
+    allocator.reserve(plan)
+    service.chain = chain
     return .commit(plan, transaction)
   }
 
   private static func failure(_ error: APIError, _ service: Service) -> WriteFailure {
-    service.current.map { DirectWriter<Store>.failure(error, service.write, $0) } ?? .refused(error)
+    service.current.map { DirectWriter<Store>.failure(error, service.write, $0) }
+      ?? .rejected(error)
   }
 
   /// Begins a new row with what is in the store now.
   private mutating func catchUp(_ service: inout Service) async throws(WriteFailure) {
-    row += 1
-    let needs = service.write.needs
-    service.others = try await reaching { (self) async throws(StoreFailure) in
-      let records = try await self.store.others(needs + ServiceAllocator.recordKeys)
+    chain += 1
+    let requiredKeys = service.write.requiredKeys
+    service.others = try await accessingStore { (self) async throws(StoreFailure) in
+      let records = try await self.store.admissionRecords(
+        requiredKeys + ServiceAllocator.recordKeys)
       // Mostly those were faster that were planned here. A kube-apiserver's addresses are not in these records.
-      if service.attempts > 1 || !self.network.resume(from: records) { try await self.renew() }
+      if service.attempts > 1 || !self.allocator.resume(from: records) { try await self.renew() }
       return records
     }
   }
 
   private mutating func renew() async throws(StoreFailure) {
-    row += 1
-    if let network = try await store.network() { self.network = network }
+    chain += 1
+    if let allocator = try await store.allocator() { self.allocator = allocator }
   }
 
-  private mutating func reaching<Result>(
+  private mutating func accessingStore<Result>(
     _ body: (inout Self) async throws(StoreFailure) -> Result
   ) async throws(WriteFailure) -> Result {
     do throws(StoreFailure) { return try await body(&self) } catch { throw .store(error) }

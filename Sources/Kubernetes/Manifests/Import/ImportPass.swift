@@ -3,35 +3,36 @@ internal import APIMachinery
 /// The order in which objects are imported, wherever they stand. Files are read once for each pass.
 enum ImportPass: CaseIterable {
   /// Namespaces, and definitions of kinds.
-  case places
+  case namespacesAndCRDs
   /// What has a say in new objects of other kinds: accounts, limits, classes.
-  case terms
+  case admissionInputs
   /// Everything else.
-  case others
+  case remaining
 
   /// The pass in which a manifest has its turn.
   init(of manifest: Manifest) {
-    if manifest.comesFirst {
-      self = .places
+    if manifest.isPrerequisite {
+      self = .namespacesAndCRDs
     } else {
       self =
-        Self.termKinds.contains(manifest.type.kind) && !manifest.type.isCustom ? .terms : .others
+        Self.admissionInputKinds.contains(manifest.type.kind) && !manifest.type.isCustom
+        ? .admissionInputs : .remaining
     }
   }
 
   /// Words one of which every document has that the pass is for; empty: it is for all.
-  var words: [StaticString] {
+  var keywords: [StaticString] {
     switch self {
-    case .places: ["Namespace", "CustomResourceDefinition"]
-    case .terms: Self.termWords
-    case .others: []
+    case .namespacesAndCRDs: ["Namespace", "CustomResourceDefinition"]
+    case .admissionInputs: Self.admissionInputNames
+    case .remaining: []
     }
   }
 
-  private static let termWords: [StaticString] = [
+  private static let admissionInputNames: [StaticString] = [
     "IngressClass", "LimitRange", "PriorityClass", "RuntimeClass", "ServiceAccount",
     "StorageClass",
   ]
 
-  private static let termKinds = Set(termWords.map(\.description))
+  private static let admissionInputKinds = Set(admissionInputNames.map(\.description))
 }

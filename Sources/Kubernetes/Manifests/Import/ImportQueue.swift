@@ -16,12 +16,12 @@ struct ImportQueue<Store: WritableObjectStore> {
     case done(Manifest, Outcome)
     case warned([ManifestError])
     /// All that is wrong with one object or file.
-    case refused([ManifestError])
+    case rejected([ManifestError])
   }
 
   /// An object under way.
   struct Ticket: Sendable {
-    fileprivate var place: Int
+    fileprivate var index: Int
     fileprivate var key: Bytes
     fileprivate var manifest: Manifest
   }
@@ -36,16 +36,16 @@ struct ImportQueue<Store: WritableObjectStore> {
 
   /// What a task hands back.
   enum Finished: Sendable {
-    case over([(Ticket, Outcome)])
+    case completed([(Ticket, Outcome)])
     /// A service whose turn it is to take addresses.
-    case open(Ticket, ServiceWriter<Store>.Service)
+    case needsAllocation(Ticket, ServiceWriter<Store>.Service)
   }
 
   private let objects: ObjectImport<Store>
   private let concurrency: Int
   private var busy: Set<Bytes> = []
   private var waiting: [Int: Slot] = [:]
-  private var nextPlace = 0
+  private var nextIndex = 0
   private var nextReport = 0
   /// Tasks under way.
   private var tasks = 0
@@ -61,16 +61,16 @@ struct ImportQueue<Store: WritableObjectStore> {
   }
 
   /// Whether all that was put in has been reported.
-  var isEmpty: Bool { nextReport == nextPlace }
+  var isEmpty: Bool { nextReport == nextIndex }
 
   /// Objects that one task writes, one after the other: few of a short import, so that all tasks have some.
-  private var batchSize: Int { min(8, 1 + nextPlace / (8 * concurrency)) }
+  private var batchSize: Int { min(8, 1 + nextIndex / (8 * concurrency)) }
 
   /// Whether an object must wait for another to finish.
   func mustWait(_ manifest: Manifest) -> Bool {
     let needsTask = batch.count + 1 >= batchSize || manifest.type.strategy.allocatesAddresses
     return needsTask && tasks >= concurrency
-      || nextPlace - nextReport >= 4 * concurrency * batchSize
+      || nextIndex - nextReport >= 4 * concurrency * batchSize
       || busy.contains(manifest.type.key(namespace: manifest.namespace, name: manifest.name))
   }
 
@@ -95,18 +95,18 @@ struct ImportQueue<Store: WritableObjectStore> {
     tasks += 1
     group.addTask { [objects, areExpected = expectsObjects] in
       let outcomes = await objects.apply(items, areExpected: areExpected)
-      return .over(Array(zip(items.map(\.ticket), outcomes)))
+      return .completed(Array(zip(items.map(\.ticket), outcomes)))
     }
   }
 
   private mutating func ticket(_ manifest: Manifest, _ key: Bytes) -> Ticket {
     busy.insert(key)
-    defer { nextPlace += 1 }
-    return Ticket(place: nextPlace, key: key, manifest: manifest)
+    defer { nextIndex += 1 }
+    return Ticket(index: nextIndex, key: key, manifest: manifest)
   }
 
   /// Puts what is wrong with an object or a file in its place between the others.
-  mutating func add(_ errors: [ManifestError]) { add(.refused(errors)) }
+  mutating func add(_ errors: [ManifestError]) { add(.rejected(errors)) }
 
   /// Puts what was tolerated in its place in front of the object.
   mutating func add(warnings: [ManifestError]) {
@@ -114,8 +114,8 @@ struct ImportQueue<Store: WritableObjectStore> {
   }
 
   private mutating func add(_ slot: Slot) {
-    waiting[nextPlace] = slot
-    nextPlace += 1
+    waiting[nextIndex] = slot
+    nextIndex += 1
   }
 
   /// Takes in what a task hands back.
@@ -123,10 +123,10 @@ struct ImportQueue<Store: WritableObjectStore> {
   mutating func take(_ finished: Finished) -> (Ticket, ServiceWriter<Store>.Service)? {
     tasks -= 1
     switch finished {
-    case .over(let outcomes):
+    case .completed(let outcomes):
       for (ticket, outcome) in outcomes { finish(ticket, outcome) }
       return nil
-    case .open(let ticket, let service): return (ticket, service)
+    case .needsAllocation(let ticket, let service): return (ticket, service)
     }
   }
 
@@ -134,7 +134,7 @@ struct ImportQueue<Store: WritableObjectStore> {
   mutating func finish(_ ticket: Ticket, _ outcome: Outcome) {
     busy.remove(ticket.key)
     if case .success(let result) = outcome { expectsObjects = result.action != .created }
-    waiting[ticket.place] = .done(ticket.manifest, outcome)
+    waiting[ticket.index] = .done(ticket.manifest, outcome)
   }
 
   /// What is next in order; nil if it is not done yet, or if there is nothing.
@@ -156,14 +156,14 @@ struct ImportQueue<Store: WritableObjectStore> {
     group.addTask { [store = objects.store] in
       var service = service
       do throws(StoreFailure) { service.current = try await store.record(ticket.key) } catch {
-        return .over([(ticket, .failure(.store(error)))])
+        return .completed([(ticket, .failure(.store(error)))])
       }
-      return .open(ticket, service)
+      return .needsAllocation(ticket, service)
     }
   }
 
   /// Goes on with a service that has been planned.
-  mutating func goOn(
+  mutating func proceed(
     _ ticket: Ticket, _ service: ServiceWriter<Store>.Service, _ step: ServiceWriter<Store>.Step,
     _ group: inout TaskGroup<Finished>
   ) {
@@ -180,14 +180,14 @@ struct ImportQueue<Store: WritableObjectStore> {
         case .written(let revision):
           let done = DirectWriter<Store>.Done(
             plan: plan, former: service.current, revision: revision)
-          return .over([(ticket, objects.outcome(of: done, service.write))])
+          return .completed([(ticket, objects.outcome(of: done, service.write))])
         case .conflict(let record):
           service.current = record
           service.attempts += 1
-          return .open(ticket, service)
+          return .needsAllocation(ticket, service)
         }
       } catch {
-        return .over([(ticket, .failure(.store(error)))])
+        return .completed([(ticket, .failure(.store(error)))])
       }
     }
   }

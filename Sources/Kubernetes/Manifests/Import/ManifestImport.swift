@@ -74,15 +74,15 @@ public struct ManifestImport<Store: WritableObjectStore> {
 
   private let store: Store
   private let objects: ObjectImport<Store>
-  private let catalogue: ObjectReader<Store>
+  private let objectReader: ObjectReader<Store>
   private let options: Options
   private var checker: ManifestChecker
-  private var terms: ImportTerms<Store>
+  private var recordCache: ImportRecordCache<Store>
   /// Plans services where a server gives out addresses; nil: nobody has looked yet.
   private var services: ServiceWriter<Store>??
   private var applied: AppliedSet?
   private var summary = Summary()
-  private var hasLoadedDefinitions = false
+  private var hasLoadedCRDs = false
   private var bytesDone = 0
   private var failure: StoreFailure?
 
@@ -96,12 +96,12 @@ public struct ManifestImport<Store: WritableObjectStore> {
     objects = ObjectImport(
       store: store, isDryRun: options.isDryRun, showsDifferences: options.showsDifferences,
       now: now, random: random)
-    catalogue = ObjectReader(store)
+    objectReader = ObjectReader(store)
     self.options = options
     checker = ManifestChecker(
       table: .kubernetes, defaultNamespace: options.namespace ?? "default",
       requiresNamespace: options.namespace != nil, mode: options.validation)
-    terms = ImportTerms(store, now: now)
+    recordCache = ImportRecordCache(store, now: now)
     if options.prune != nil { applied = AppliedSet() }
   }
 
@@ -112,8 +112,8 @@ public struct ManifestImport<Store: WritableObjectStore> {
   ) async throws(StoreFailure) -> Summary {
     for pass in ImportPass.allCases {
       // What comes first is written one after the other: later kinds depend on it.
-      let concurrency = pass == .places ? 1 : options.concurrency
-      terms.beginPass()
+      let concurrency = pass == .namespacesAndCRDs ? 1 : options.concurrency
+      recordCache.beginPass()
       var queue = ImportQueue(objects, concurrency: concurrency)
       await withTaskGroup(of: ImportQueue<Store>.Finished.self) { group in
         for file in files where failure == nil {
@@ -137,14 +137,14 @@ public struct ManifestImport<Store: WritableObjectStore> {
     _ group: inout TaskGroup<ImportQueue<Store>.Finished>, _ report: (Event) -> Void
   ) async {
     func fail(_ position: Position?, _ message: String) {
-      guard pass == .others else { return }
+      guard pass == .remaining else { return }
       queue.add([ManifestError(file: file.name, position: position, message: message)])
     }
     var reader: DocumentReader
     do throws(SourceError) {
       reader = DocumentReader(
         try file.open(), limits: options.limits, takesListsApart: true,
-        mentioning: pass.words)
+        mentioning: pass.keywords)
     } catch {
       return fail(nil, error.message)
     }
@@ -175,17 +175,17 @@ public struct ManifestImport<Store: WritableObjectStore> {
     of part: DocumentPart, in file: any ManifestFile, _ pass: ImportPass
   ) async throws(StoreFailure) -> [ManifestChecker.Outcome] {
     let outcomes = checker.check(part, file: file.name)
-    guard pass == .others, !hasLoadedDefinitions,
+    guard pass == .remaining, !hasLoadedCRDs,
       outcomes.contains(where: { if case .unknown = $0 { true } else { false } })
     else { return outcomes }
-    try await loadDefinitions()
+    try await loadCRDs()
     return checker.check(part, file: file.name)
   }
 
-  private mutating func loadDefinitions() async throws(StoreFailure) {
-    if hasLoadedDefinitions { return }
-    hasLoadedDefinitions = true
-    for definition in try await catalogue.definitions() { checker.define(definition) }
+  private mutating func loadCRDs() async throws(StoreFailure) {
+    if hasLoadedCRDs { return }
+    hasLoadedCRDs = true
+    for crd in try await objectReader.definitions() { checker.define(crd) }
   }
 
   private mutating func take(
@@ -200,57 +200,57 @@ public struct ManifestImport<Store: WritableObjectStore> {
       if failure != nil { return }
       do throws(WriteFailure) {
         var write = try request(manifest)
-        let others = try await others(for: &write)
+        let records = try await admissionRecords(for: &write)
         applied?.insert(manifest)
         if write.needsAllocator, case .some(.some) = services {
-          queue.start(manifest, .init(write: write, others: others), &group)
+          queue.start(manifest, .init(write: write, others: records), &group)
         } else {
-          queue.start(manifest, write, among: others, &group)
+          queue.start(manifest, write, among: records, &group)
         }
       } catch {
         if !isFinal(error) { queue.add(manifest.errorMessages(about: error)) }
         return
       }
       // Later documents may be of the kind, or in the namespace, that this one makes.
-      if pass == .places {
+      if pass == .namespacesAndCRDs {
         while failure == nil, !queue.isEmpty { await advance(&queue, &group, report) }
       }
     case .errors(let errors, let manifest):
-      guard pass == .others else { return }
+      guard pass == .remaining else { return }
       var all = errors
       if let manifest {
-        let places = Set(errors.map(\.position))
+        let positions = Set(errors.map(\.position))
         // Of custom objects a server says the same again, in its own words.
         all += await furtherErrors(in: manifest)
-          .filter { !manifest.type.isCustom || !places.contains($0.position) }
+          .filter { !manifest.type.isCustom || !positions.contains($0.position) }
       }
       queue.add(all.sorted { $0.position ?? .start < $1.position ?? .start })
     case .unknown(let error):
-      if pass == .others { queue.add([error]) }
+      if pass == .remaining { queue.add([error]) }
     }
   }
 
   private func request(_ manifest: Manifest) throws(WriteFailure) -> WriteRequest {
     do throws(APIError) { return try objects.request(manifest, checker.table) } catch {
-      throw .refused(error)
+      throw .rejected(error)
     }
   }
 
   /// The records that the plan for a manifest goes by.
-  private mutating func others(
+  private mutating func admissionRecords(
     for write: inout WriteRequest
   ) async throws(WriteFailure) -> [Bytes: StoredRecord] {
     do throws(StoreFailure) {
-      let others = try await terms.others(for: &write)
+      let records = try await recordCache.admissionRecords(for: &write)
       if write.needsKinds {
-        try await loadDefinitions()
+        try await loadCRDs()
         write.kinds = checker.table
       }
       if write.needsAllocator, services == nil {
         services = .some(
-          try await store.network().map { ServiceWriter(store: store, network: $0) })
+          try await store.allocator().map { ServiceWriter(store: store, allocator: $0) })
       }
-      return others
+      return records
     } catch {
       throw .store(error)
     }
@@ -258,13 +258,14 @@ public struct ManifestImport<Store: WritableObjectStore> {
 
   /// What else a server would find wrong with an object that is refused already.
   private mutating func furtherErrors(in manifest: Manifest) async -> [ManifestError] {
-    guard var write = try? request(manifest), let others = try? await terms.others(for: &write)
+    guard var write = try? request(manifest),
+      let records = try? await recordCache.admissionRecords(for: &write)
     else { return [] }
     do throws(APIError) {
-      _ = try write.plan(nil, others)
+      _ = try write.plan(nil, records)
       return []
     } catch {
-      return error.reason == "Invalid" ? manifest.errorMessages(about: .refused(error)) : []
+      return error.reason == "Invalid" ? manifest.errorMessages(about: .rejected(error)) : []
     }
   }
 
@@ -286,7 +287,7 @@ public struct ManifestImport<Store: WritableObjectStore> {
         guard let step = try await services??.plan(&service) else {
           fatalError("a service waits for addresses where nobody gives any out")
         }
-        queue.goOn(ticket, service, step, &group)
+        queue.proceed(ticket, service, step, &group)
       } catch {
         queue.finish(ticket, .failure(error))
       }
@@ -299,7 +300,7 @@ public struct ManifestImport<Store: WritableObjectStore> {
       switch slot {
       case .done(let manifest, let outcome): settle(manifest, outcome, report)
       case .warned(let warnings): for warning in warnings { report(.warned(warning)) }
-      case .refused(let errors):
+      case .rejected(let errors):
         summary.failed += 1
         for error in errors { report(.failed(error)) }
       }
@@ -311,9 +312,9 @@ public struct ManifestImport<Store: WritableObjectStore> {
   ) {
     switch outcome {
     case .success(let result):
-      if manifest.definesType { checker.define(manifest.object) }
-      if options.isDryRun, ImportPass(of: manifest) != .others, let after = result.after {
-        terms.imagine(
+      if manifest.isCRD { checker.define(manifest.object) }
+      if options.isDryRun, ImportPass(of: manifest) != .remaining, let after = result.after {
+        recordCache.addDryRunObject(
           after, at: manifest.type.key(namespace: manifest.namespace, name: manifest.name))
       }
       switch result.action {
@@ -338,13 +339,13 @@ public struct ManifestImport<Store: WritableObjectStore> {
     _ selector: LabelSelector, _ report: (Event) -> Void
   ) async throws(StoreFailure) {
     guard let applied else { return }
-    var deletion = ObjectDeletion(in: store, now: objects.now, policies: terms.policies)
+    var deletion = ObjectDeletion(in: store, now: objects.now, policies: recordCache.policies)
     deletion.isDryRun = options.isDryRun
     let pruning = ObjectPruning(
       store: store, selector: selector, applied: applied, deletion: deletion)
     var table = checker.table
-    if !hasLoadedDefinitions {
-      for definition in try await catalogue.definitions() { table.define(definition) }
+    if !hasLoadedCRDs {
+      for crd in try await objectReader.definitions() { table.define(crd) }
     }
     for type in table.types.reversed() {
       for outcome in try await pruning.prune(type) {

@@ -6,14 +6,14 @@ enum ObjectDifference {
   /// Empty if nothing changes.
   static func text(_ manifest: Manifest, _ result: ImportResult) -> String {
     guard result.action != .unchanged, let after = result.after else { return "" }
-    let place = [
+    let path = [
       manifest.object["apiVersion"]?.text?.split(separator: "/").joined(separator: "."),
       manifest.type.kind, manifest.namespace, manifest.name,
     ].compactMap { $0 }.joined(separator: ".")
     return LineDiff.unified(
       result.before.map { shown($0).yaml } ?? "", shown(after).yaml,
-      oldName: "LIVE/\(place)",
-      newName: "MERGED/\(place)")
+      oldName: "LIVE/\(path)",
+      newName: "MERGED/\(path)")
   }
 
   /// Without what only repeats the object or books its changes.

@@ -41,7 +41,7 @@ struct ObjectImport<Store: WritableObjectStore>: Sendable {
   /// Random numbers for unique identifiers.
   let random: @Sendable () -> UInt64
   /// Namespaces and other objects that most manifests go by.
-  private let known = ObjectCache()
+  private let cache = ObjectCache()
 
   init(
     store: Store, isDryRun: Bool, showsDifferences: Bool, now: @escaping @Sendable () -> Int64,
@@ -65,7 +65,7 @@ struct ObjectImport<Store: WritableObjectStore>: Sendable {
     var write = try WriteRequest(
       applying: manifest, options: options, kinds: kinds,
       at: RequestStamp(seconds: now(), random: UInt128(high) << 64 | UInt128(random())))
-    write.read = { [known] in known.object(of: $0) }
+    write.read = { [cache] in cache.object(of: $0) }
     return write
   }
 
@@ -86,14 +86,15 @@ struct ObjectImport<Store: WritableObjectStore>: Sendable {
     var outcomes: [Result<ImportResult, WriteFailure>] = []
     for item in items {
       do throws(WriteFailure) {
-        var known = found.map { DirectWriter<Store>.Known.record($0[item.write.key]) } ?? .nothing
+        var current =
+          found.map { DirectWriter<Store>.CurrentRecord.record($0[item.write.key]) } ?? .unknown
         if found == nil, isDryRun || areExpected {
           do throws(StoreFailure) {
-            known = .record(try await store.record(item.write.key))
+            current = .record(try await store.record(item.write.key))
           } catch { throw .store(error) }
         }
         let done = try await DirectWriter(store: store)
-          .carryOut(item.write, replacing: known, among: item.others)
+          .execute(item.write, replacing: current, among: item.others)
         outcomes.append(.success(try result(of: done, item.write)))
       } catch {
         outcomes.append(.failure(error))
@@ -117,10 +118,10 @@ struct ObjectImport<Store: WritableObjectStore>: Sendable {
       isTracked: done.plan.annotations?[LastApplied.annotation] != nil,
       warnings: done.plan.warnings)
     guard isDryRun || showsDifferences else { return result }
-    let after = done.plan.answer(at: done.revision)
+    let after = done.plan.response(at: done.revision)
     result.after = after
     guard let former = done.former else { return result }
-    do throws(APIError) { result.before = try write.shown(former) } catch { throw .refused(error) }
+    do throws(APIError) { result.before = try write.shown(former) } catch { throw .rejected(error) }
     if isDryRun {
       result.action = result.before?.isIdentical(to: after) == true ? .unchanged : .configured
     }

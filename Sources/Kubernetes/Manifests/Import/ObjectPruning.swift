@@ -55,7 +55,7 @@ struct ObjectPruning<Store: WritableObjectStore> {
     case .absent: return nil
     case .deleted, .held, .stopping, .emptying:
       return .success(type.title(of: identity.name))
-    case .refused(let reason):
+    case .rejected(let reason):
       return .failure(
         ManifestError(
           file: String(decoding: record.key, as: UTF8.self), position: nil, message: reason))

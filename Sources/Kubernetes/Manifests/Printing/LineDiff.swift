@@ -21,17 +21,17 @@ public enum LineDiff {
   }
 
   /// The hunks of the difference without a head.
-  public static func hunks(_ old: String, _ new: String) -> String {
+  static func hunks(_ old: String, _ new: String) -> String {
     let left = split(old)
     let right = split(new)
     let edits = edits(left, right)
     var text = ""
-    var place = 0
+    var index = 0
     var (leftLine, rightLine) = (0, 0)
-    while let first = edits[place...].firstIndex(where: { $0 != .keep }) {
-      let start = max(place, first - contextLines)
-      leftLine += start - place
-      rightLine += start - place
+    while let first = edits[index...].firstIndex(where: { $0 != .keep }) {
+      let start = max(index, first - contextLines)
+      leftLine += start - index
+      rightLine += start - index
       let end = hunkEnd(edits, from: first)
       let hunk = edits[start..<end]
       let removed = hunk.count { $0 != .insert }
@@ -47,7 +47,7 @@ public enum LineDiff {
         if edit != .insert { leftLine += 1 }
         if edit != .remove { rightLine += 1 }
       }
-      place = end
+      index = end
     }
     return text
   }

@@ -17,7 +17,7 @@ public struct ObjectOrder: Sendable {
     case missing
     case boolValue(Bool)
     case number(Double)
-    case amount(Double, String)
+    case quantity(Double, String)
     case text(String)
     case other
   }
@@ -25,21 +25,21 @@ public struct ObjectOrder: Sendable {
   /// The objects in this order; those that are the same stay as they are.
   /// - Throws: if no object has the field, or a path cannot be followed.
   public func sorted(_ objects: [StoredObject]) throws(SelectionError) -> [StoredObject] {
-    var keyed: [(key: Key, place: Int)] = []
+    var keyed: [(key: Key, index: Int)] = []
     var found = false
-    for (place, object) in objects.enumerated() {
+    for (index, object) in objects.enumerated() {
       let key = try key(of: object)
       if case .missing = key {} else { found = true }
-      keyed.append((key, place))
+      keyed.append((key, index))
     }
     guard found || objects.isEmpty else {
       throw SelectionError("couldn't find any field with path \"\(text)\" in the list of objects")
     }
     keyed.sort { left, right in
       if Self.isLess(left.key, right.key) { return true }
-      return !Self.isLess(right.key, left.key) && left.place < right.place
+      return !Self.isLess(right.key, left.key) && left.index < right.index
     }
-    return keyed.map { objects[$0.place] }
+    return keyed.map { objects[$0.index] }
   }
 
   private func key(of object: StoredObject) throws(SelectionError) -> Key {
@@ -51,7 +51,7 @@ public struct ObjectOrder: Sendable {
     case .bool(let boolValue): .boolValue(boolValue)
     case .integer(let number): .number(Double(number))
     case .number(let number): .number(number)
-    case .string(let text): Self.amount(text).map { .amount($0, text) } ?? .text(text)
+    case .string(let text): Self.quantity(text).map { .quantity($0, text) } ?? .text(text)
     case .array, .object: .other
     }
   }
@@ -63,9 +63,9 @@ public struct ObjectOrder: Sendable {
     case (_, .missing): false
     case (.boolValue(let left), .boolValue(let right)): !left && right
     case (.number(let left), .number(let right)): left < right
-    case (.amount(let left, _), .amount(let right, _)): left < right
-    case (.text(let left), .text(let right)), (.amount(_, let left), .text(let right)),
-      (.text(let left), .amount(_, let right)):
+    case (.quantity(let left, _), .quantity(let right, _)): left < right
+    case (.text(let left), .text(let right)), (.quantity(_, let left), .text(let right)),
+      (.text(let left), .quantity(_, let right)):
       isOrdered(left, before: right)
     default: rank(left) < rank(right)
     }
@@ -76,13 +76,13 @@ public struct ObjectOrder: Sendable {
     case .missing: 0
     case .boolValue: 1
     case .number: 2
-    case .amount, .text: 3
+    case .quantity, .text: 3
     case .other: 4
     }
   }
 
   /// A number with a suffix of the International System or of powers of two; nil for anything else.
-  static func amount(_ text: String) -> Double? {
+  static func quantity(_ text: String) -> Double? {
     let digits = text.prefix { "+-.0123456789".contains($0) }
     guard !digits.isEmpty, let number = Double(digits) else { return nil }
     let suffix = String(text[digits.endIndex...])

@@ -23,9 +23,7 @@ public enum TerminalText {
     let head = text.prefix(charactersMax)
     return printable(String(head)) + (head.endIndex < text.endIndex ? "…" : "")
   }
-}
 
-extension TerminalText {
   /// Several lines, with control characters but line breaks and tabs written out.
   public static func lines(_ text: String) -> String {
     text.split(separator: "\n", omittingEmptySubsequences: false).map { line in

@@ -14,7 +14,7 @@ enum TokenFlags {
     if rules.issuers.isEmpty {
       throw FlagError(description: "--service-account-issuer must not be empty")
     }
-    rules.ownAudiences = values.list("api-audiences")
+    rules.apiAudiences = values.list("api-audiences")
     let seconds = values.nanoseconds("service-account-max-token-expiration") / 1_000_000_000
     if values.nanoseconds("service-account-max-token-expiration") != 0 {
       guard (3_600...longest).contains(seconds) else {
@@ -24,7 +24,7 @@ enum TokenFlags {
       }
       rules.secondsMax = seconds
     }
-    rules.extendsUsualTokens = values.flag("service-account-extend-token-expiration")
+    rules.extendsTokenExpiration = values.flag("service-account-extend-token-expiration")
     let place = values.text("service-account-jwks-uri")
     if !place.isEmpty {
       try checkURL(place, of: "service-account-jwks-uri")

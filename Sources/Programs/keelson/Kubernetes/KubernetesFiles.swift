@@ -120,7 +120,7 @@ struct KubernetesFiles: Sendable {
     description.minNotBefore = authority.administratorNotBefore
     let client = try CertificateIssuer.issue(description, by: authority.pair)
     let file = Kubeconfig(
-      server: url, authority: authority.pair.certificate, user: StoredCA.administrator,
+      server: url, caCertificate: authority.pair.certificate, user: StoredCA.administrator,
       certificate: client.certificate, privateKey: client.privateKey, token: authority.token)
     try write(Bytes(file.text.utf8), "admin.kubeconfig", mode: 0o600)
   }

@@ -152,7 +152,7 @@ struct KubeDelete: AsyncParsableCommand {
       if !ignoreNotFound {
         failures.append("\(target.type.qualifiedName) \"\(target.name)\" not found")
       }
-    case .refused(let reason): failures.append("\(title): \(reason)")
+    case .rejected(let reason): failures.append("\(title): \(reason)")
     }
   }
 

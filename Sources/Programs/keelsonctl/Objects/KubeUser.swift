@@ -67,7 +67,7 @@ struct KubeUser: AsyncParsableCommand {
       name, by: authority, asked, beginning: revocations?.value.minNotBefore(of: name) ?? 0)
     let file = Kubeconfig(
       server: server ?? Self.address(of: session.settings.endpoints.first ?? ""),
-      authority: authority.certificate, user: name, certificate: pair.certificate,
+      caCertificate: authority.certificate, user: name, certificate: pair.certificate,
       privateKey: pair.privateKey)
     try Self.write(file.text, to: path)
     Output.write(path + "\n")

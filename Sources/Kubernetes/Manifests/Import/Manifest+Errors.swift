@@ -18,8 +18,9 @@ extension Manifest {
             : "the store holds it as \(form) under \(key), which is not overwritten: change it "
               + "through the API server that wrote it")
       ]
-    case .overtaken(let times): return [errorMessage(WriteFailure.text(overtaken: times))]
-    case .refused(let error):
+    case .tooManyConflicts(let times):
+      return [errorMessage(WriteFailure.text(tooManyConflicts: times))]
+    case .rejected(let error):
       let causes = error.details?.causes ?? []
       if error.reason == "Invalid", causes.contains(where: { !$0.field.isEmpty }) {
         // A server looks at some fields twice.
@@ -40,8 +41,8 @@ extension Manifest {
     }
   }
 
-  private func errorMessage(_ reason: String, at place: Position? = nil) -> ManifestError {
-    ManifestError(file: file, position: place ?? position, message: "\(title): \(reason)")
+  private func errorMessage(_ reason: String, at location: Position? = nil) -> ManifestError {
+    ManifestError(file: file, position: location ?? position, message: "\(title): \(reason)")
   }
 
   private func located(_ error: FieldError) -> ManifestError {

@@ -2,59 +2,59 @@ internal import APIMachinery
 internal import Primitives
 
 /// Which controllers hear of the objects of each kind: found by the key of an object, since every change asks for it.
-struct KindFollowers: Sendable {
+struct KindSubscribers: Sendable {
   /// The objects of one kind.
-  struct Place: Sendable {
+  struct Entry: Sendable {
     let type: ResourceType
     /// What their keys begin with.
     let prefix: Bytes
     /// Who hears of them, by their numbers.
-    let followers: [Int]
+    let subscribers: [Int]
     /// The next larger place that this one lies in; nil for nearly all.
-    let surrounding: Int?
+    let parent: Int?
   }
 
   /// The kinds that are meant; nil before any were named.
   let kinds: ResourceTable?
   /// In the order of their prefixes.
-  private let places: [Place]
+  private let entries: [Entry]
 
   /// Nobody hears of anything.
   init() {
     kinds = nil
-    places = []
+    entries = []
   }
 
-  /// - Parameter followers: tells who hears of a kind's objects.
-  init(_ kinds: ResourceTable, followers: (ResourceType) -> [Int]) {
+  /// - Parameter subscribers: tells who hears of a kind's objects.
+  init(_ kinds: ResourceTable, subscribers: (ResourceType) -> [Int]) {
     self.kinds = kinds
     var seen: Set<String> = []
     let types = kinds.types.filter { seen.insert($0.storagePath).inserted }
       .map { (type: $0, prefix: $0.prefix()) }.sorted { isOrdered($0.prefix, before: $1.prefix) }
-    var places: [Place] = []
+    var entries: [Entry] = []
     for (type, prefix) in types {
-      var surrounding = places.indices.last
-      while let place = surrounding, !prefix.starts(with: places[place].prefix) {
-        surrounding = places[place].surrounding
+      var parent = entries.indices.last
+      while let index = parent, !prefix.starts(with: entries[index].prefix) {
+        parent = entries[index].parent
       }
-      places.append(
-        Place(type: type, prefix: prefix, followers: followers(type), surrounding: surrounding))
+      entries.append(
+        Entry(type: type, prefix: prefix, subscribers: subscribers(type), parent: parent))
     }
-    self.places = places
+    self.entries = entries
   }
 
   /// The kind of the object that lies at a key; nil if none is known whose objects do. Cost: O(log n), without memory.
-  func place(of key: Bytes) -> Place? {
+  func entry(of key: Bytes) -> Entry? {
     var low = 0
-    var high = places.count
+    var high = entries.count
     while low < high {
       let middle = (low + high) / 2
-      if isOrdered(key, before: places[middle].prefix) { high = middle } else { low = middle + 1 }
+      if isOrdered(key, before: entries[middle].prefix) { high = middle } else { low = middle + 1 }
     }
     var candidate = low > 0 ? low - 1 : nil
-    while let place = candidate {
-      if key.starts(with: places[place].prefix) { return places[place] }
-      candidate = places[place].surrounding
+    while let index = candidate {
+      if key.starts(with: entries[index].prefix) { return entries[index] }
+      candidate = entries[index].parent
     }
     return nil
   }

@@ -8,11 +8,12 @@ internal import Serialization
 /// What the plan of a change goes by beside the object itself.
 extension WritableObjectStore {
   /// The records that a request needs, with what every cluster has.
-  func others(_ needs: [Bytes]) async throws(StoreFailure) -> [Bytes: StoredRecord] {
-    if needs.isEmpty { return [:] }
+  func admissionRecords(_ requiredKeys: [Bytes]) async throws(StoreFailure) -> [Bytes: StoredRecord]
+  {
+    if requiredKeys.isEmpty { return [:] }
     var others: [Bytes: StoredRecord] = [:]
-    for record in try await records(at: needs) { others[record.key] = record }
-    ImpliedObjects.add(to: &others, for: needs)
+    for record in try await records(at: requiredKeys) { others[record.key] = record }
+    ImpliedObjects.add(to: &others, for: requiredKeys)
     return others
   }
 
@@ -29,18 +30,18 @@ extension WritableObjectStore {
   }
 
   /// Which addresses and ports services may have, and which they have. Cost: reads all services.
-  func network() async throws(StoreFailure) -> ServiceAllocator? {
+  func allocator() async throws(StoreFailure) -> ServiceAllocator? {
     // Before the services: whoever finds these records unchanged later knows all that took something.
-    guard var network = ServiceAllocator(try await ranges()),
+    guard var allocator = ServiceAllocator(try await ranges()),
       let type = ResourceTable.kubernetes.type(named: "services")
     else { return nil }
-    try await forEach(below: ServiceAllocator.addressPrefix) { network.note(address: $0) }
+    try await forEach(below: ServiceAllocator.addressPrefix) { allocator.update(address: $0) }
     try await forEach(below: type.prefix()) { record in
       if let service = StoredValue(record.value).object {
-        network.take(ServiceAllocations(service))
+        allocator.markAllocated(ServiceAllocations(service))
       }
     }
-    return network
+    return allocator
   }
 
   /// Reads all records whose keys begin with a prefix, as of one revision.

@@ -4,7 +4,7 @@ internal import Documents
 
 /// What validating and mutating policies have in common: which requests they are about, and what their expressions may
 /// name.
-struct PolicyFrame: Sendable {
+struct PolicyBase: Sendable {
   let name: String
   let matcher: RequestMatcher
   /// Whether a request passes where the policy cannot be evaluated.

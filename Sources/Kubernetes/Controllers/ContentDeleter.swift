@@ -3,13 +3,13 @@ internal import Primitives
 internal import Serialization
 
 /// Deletes all objects of some kinds, in steps: it goes through them again and again until none is left.
-struct ContentRemoval: Sendable {
+struct ContentDeleter: Sendable {
   /// The types that are left on this way, the next one last.
   private var types: [ResourceType] = []
   /// Where the next page of the last type begins; nil at its beginning.
   private var position: Bytes?
   /// Objects of this way that are still there.
-  private var known = 0
+  private var pendingObjects = 0
   /// How many ways there were on which objects were asked to go.
   private var attempts: Int64 = 0
 
@@ -43,7 +43,7 @@ struct ContentRemoval: Sendable {
     while let type = types.last {
       let room = pass.room
       if room == 0 {
-        pass.lookAgain(after: 0)
+        pass.requeue(after: 0)
         return false
       }
       let prefix = type.prefix(namespace: namespace)
@@ -60,32 +60,32 @@ struct ContentRemoval: Sendable {
     }
     if deletions > 0 {
       // It takes less if all of them go, and longer and longer if that does not work.
-      pass.lookAgain(after: known <= 0 ? 0 : 1 << min(attempts, 6))
+      pass.requeue(after: pendingObjects <= 0 ? 0 : 1 << min(attempts, 6))
       attempts += 1
     } else if !isEmpty {
-      pass.lookAgain(after: Self.pauseSeconds)
+      pass.requeue(after: Self.pauseSeconds)
     }
     return true
   }
 
   private mutating func begin(_ all: [ResourceType]) {
-    (known, deletions, remaining, finalizers, failures) = (0, 0, [:], [:], [])
+    (pendingObjects, deletions, remaining, finalizers, failures) = (0, 0, [:], [:], [])
     var seen: Set<String> = []
-    let places = all.filter { seen.insert($0.storagePath).inserted }
-    types = places.filter { !$0.isA(.pods) }.reversed() + places.filter { $0.isA(.pods) }
+    let distinct = all.filter { seen.insert($0.storagePath).inserted }
+    types = distinct.filter { !$0.isA(.pods) }.reversed() + distinct.filter { $0.isA(.pods) }
   }
 
   /// Hears that an object is gone.
   /// - Returns: whether it was the last one that is known, so that there is no reason to wait any longer.
-  mutating func loseObject() -> Bool {
-    known -= 1
-    return types.isEmpty && known == 0
+  mutating func objectWasDeleted() -> Bool {
+    pendingObjects -= 1
+    return types.isEmpty && pendingObjects == 0
   }
 
   private mutating func remove(
     _ record: StoredRecord, _ type: ResourceType, _ pass: inout ControllerPass
   ) {
-    known += 1
+    pendingObjects += 1
     let metadata = ObjectMetadata(record.value)
     if metadata?.isDeleted != true {
       do throws(APIError) {

@@ -4,12 +4,12 @@ internal import Documents
 ///
 /// Swift's strings call texts equal that are written differently (one letter with an accent, or a letter and an accent);
 /// here that would let one user pass for another.
-struct ExactText: Hashable, Sendable {
+struct ExactString: Hashable, Sendable {
   let text: String
 
   init(_ text: String) { self.text = text }
 
-  static func == (left: ExactText, right: ExactText) -> Bool { isSame(left.text, right.text) }
+  static func == (left: ExactString, right: ExactString) -> Bool { isSame(left.text, right.text) }
 
   func hash(into hasher: inout Hasher) {
     let isHashed: Void? = unsafe text.utf8.withContiguousStorageIfAvailable {
@@ -27,33 +27,33 @@ struct SlotList<Element: Sendable>: Sendable {
   private var free: [Int] = []
 
   /// The element at a place where there is one.
-  subscript(place: Int) -> Element {
+  subscript(slot: Int) -> Element {
     get {
-      guard let element = elements[place] else { fatalError("nothing is at the place \(place)") }
+      guard let element = elements[slot] else { fatalError("slot \(slot) is empty") }
       return element
     }
     _modify {
-      guard var element = elements[place].take() else {
-        fatalError("nothing is at the place \(place)")
+      guard var element = elements[slot].take() else {
+        fatalError("slot \(slot) is empty")
       }
-      defer { elements[place] = element }
+      defer { elements[slot] = element }
       yield &element
     }
   }
 
   /// Adds an element, and tells its place.
   mutating func insert(_ element: Element) -> Int {
-    if let place = free.popLast() {
-      elements[place] = element
-      return place
+    if let slot = free.popLast() {
+      elements[slot] = element
+      return slot
     }
     elements.append(element)
     return elements.count - 1
   }
 
   /// Takes the element at a place away.
-  mutating func remove(_ place: Int) {
-    elements[place] = nil
-    free.append(place)
+  mutating func remove(_ slot: Int) {
+    elements[slot] = nil
+    free.append(slot)
   }
 }
