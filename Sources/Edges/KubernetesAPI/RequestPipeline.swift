@@ -216,7 +216,7 @@ struct RequestPipeline: Sendable {
     case .get: try call.get(path, type)
     case .list: try ListHandler(call, path, type).start()
     case .watch: try WatchHandler(call, path, type).start()
-    case _ where path.part == "token": try call.issueToken(path)
+    case _ where path.subresource == "token": try call.issueToken(path)
     case .deleteCollection: try DeleteCollectionHandler(call, path, type).start()
     default: try WriteHandler(call, verb, path, type).start()
     }

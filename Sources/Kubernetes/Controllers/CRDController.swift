@@ -9,7 +9,7 @@ struct CRDController: ObjectController {
   static let names = ["customresourcedefinitions"]
   static let isPartOfAPIServer = true
 
-  private static let type = ResourceType.known("customresourcedefinitions")
+  private static let type = ResourceType.builtIn("customresourcedefinitions")
 
   private var givenNames = CRDNames()
   /// Definitions that did not get all their names, by their groups.
@@ -184,6 +184,6 @@ struct CRDController: ObjectController {
     // Objects are there even if no version is served any more.
     let versions = crd.list("spec", "versions").map { $0.with("served", true) }
     let served = crd.with(path: ["spec", "versions"], .array(versions))
-    return ResourceType(definition: served).map { [$0] } ?? []
+    return ResourceType(crd: served).map { [$0] } ?? []
   }
 }

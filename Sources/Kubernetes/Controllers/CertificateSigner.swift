@@ -47,7 +47,7 @@ struct CertificateSigner: ObjectController {
       let object = try? record.object(type, in: type.apiVersion("v1"))
     else { return }
     let csr = SigningRequest(object)
-    guard let signer = csr.signer, csr.isToBeSigned else { return }
+    guard let signer = csr.signer, csr.needsSigning else { return }
     func fail(_ errorMessage: String) {
       var conditions = StatusConditions(of: object, time: pass.time)
       conditions.set("Failed", true, "SignerValidationFailure", errorMessage)

@@ -18,7 +18,7 @@ public struct ControlPlaneLeases: Sendable {
 
   private var renewals: [Bytes: Renewal] = [:]
 
-  private static let type = ResourceType.known("leases")
+  private static let type = ResourceType.builtIn("leases")
   private static let namespace = "kube-system"
   /// API servers that are looked at: more than any cluster has.
   private static let serversMax = 100

@@ -47,7 +47,7 @@ extension ExpiryController {
 struct EventExpiry: ExpiryController {
   static let names = ["events"]
   static let isPartOfAPIServer = true
-  static let type = ResourceType.known("events")
+  static let type = ResourceType.builtIn("events")
   static let policy = WriteOptions.PropagationPolicy.background
 
   private static let lifetimeSeconds: Int64 = 3_600
@@ -77,7 +77,7 @@ struct EventExpiry: ExpiryController {
 /// Deletes jobs that are done, after the time that they say themselves.
 struct FinishedJobExpiry: ExpiryController {
   static let names = ["ttl-after-finished", "ttl-after-finished-controller"]
-  static let type = ResourceType.known("jobs")
+  static let type = ResourceType.builtIn("jobs")
   static let policy = WriteOptions.PropagationPolicy.foreground
 
   static func expiry(of job: Value) -> Int64? {

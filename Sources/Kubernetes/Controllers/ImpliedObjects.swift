@@ -35,7 +35,7 @@ public enum ImpliedObjects {
 
   /// The account that each namespace gets, if a need is about it.
   private static func account(_ requiredKey: Bytes) -> (key: Bytes, object: Bytes)? {
-    let accounts = ResourceType.known("serviceaccounts")
+    let accounts = ResourceType.builtIn("serviceaccounts")
     guard requiredKey.starts(with: accounts.prefix()) else { return nil }
     let rest = requiredKey.dropFirst(accounts.prefix().count)
     let namespace = String(decoding: rest.prefix { $0 != UInt8(ascii: "/") }, as: UTF8.self)

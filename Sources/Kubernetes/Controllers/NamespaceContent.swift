@@ -50,7 +50,7 @@ extension NamespaceContent {
 /// Gives each namespace the account that its pods act as unless they say otherwise.
 struct ServiceAccountController: NamespaceContent {
   static let names = ["serviceaccount", "serviceaccount-controller"]
-  static let type = ResourceType.known("serviceaccounts")
+  static let type = ResourceType.builtIn("serviceaccounts")
   static let name = "default"
 
   func complete(_ namespace: String, _ record: StoredRecord?, _ pass: inout ControllerPass) {
@@ -66,7 +66,7 @@ struct RootCertificatePublisher: NamespaceContent {
     "root-ca-certificate-publisher", "root-ca-certificate-publisher-controller",
     "root-ca-cert-publisher",
   ]
-  static let type = ResourceType.known("configmaps")
+  static let type = ResourceType.builtIn("configmaps")
   static let name = "kube-root-ca.crt"
 
   private static let annotation = "kubernetes.io/description"

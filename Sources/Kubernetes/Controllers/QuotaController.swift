@@ -70,8 +70,8 @@ struct QuotaController: ObjectController {
     if !isKnown || Quota(record)?.isCounted == false { queue.add(object.key) }
   }
 
-  private static let storedPod = StoredForm(.known("pods"))
-  private static let phase = MessageLookup(["status", "phase"], of: .known("pods"))
+  private static let storedPod = StoredForm(.builtIn("pods"))
+  private static let phase = MessageLookup(["status", "phase"], of: .builtIn("pods"))
 
   /// Whether an object uses nothing any more, as far as that is seen at a glance.
   private static func releasesQuota(_ object: ObservedObject) -> Bool {

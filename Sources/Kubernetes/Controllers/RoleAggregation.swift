@@ -11,7 +11,7 @@ internal import Serialization
 struct RoleAggregation: ObjectController {
   static let names = ["clusterrole-aggregation", "clusterrole-aggregation-controller"]
 
-  private static let type = ResourceType.known("clusterroles")
+  private static let type = ResourceType.builtIn("clusterroles")
 
   /// The labels of those that have any.
   private var labels: [Bytes: Value] = [:]

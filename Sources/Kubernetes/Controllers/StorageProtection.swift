@@ -10,8 +10,8 @@ struct PVCProtection: ObjectController {
   static let names = ["pvc-protection", "persistentvolumeclaim-protection-controller"]
 
   private static let finalizer = "kubernetes.io/pvc-protection"
-  private static let pods = ResourceType.known("pods")
-  private static let claims = ResourceType.known("persistentvolumeclaims")
+  private static let pods = ResourceType.builtIn("pods")
+  private static let claims = ResourceType.builtIn("persistentvolumeclaims")
 
   /// The claims of each pod that has some.
   private var used: [Bytes: [Bytes]] = [:]
@@ -100,7 +100,7 @@ struct PVProtection: ObjectController {
   static let names = ["pv-protection", "persistentvolume-protection-controller"]
 
   private static let finalizer = "kubernetes.io/pv-protection"
-  private static let type = ResourceType.known("persistentvolumes")
+  private static let type = ResourceType.builtIn("persistentvolumes")
 
   func watches(_ type: ResourceType) -> Bool { type.storagePath == Self.type.storagePath }
 

@@ -79,7 +79,7 @@ struct SystemObjects: ObjectController {
   }
 
   private static var priorityClasses: [Item] {
-    let type = ResourceType.known("priorityclasses")
+    let type = ResourceType.builtIn("priorityclasses")
     func item(_ name: String, _ value: Int64, _ description: String) -> Item {
       var object = named(name).object ?? Value.Object()
       object["value"] = .integer(value)
@@ -107,7 +107,7 @@ struct SystemObjects: ObjectController {
         $0["name"] = "kubernetes"
         $0["labels"] = .object(labels)
       }
-      return Item(type: .known(name), namespace: "default", object: complete, enforced: enforced)
+      return Item(type: .builtIn(name), namespace: "default", object: complete, enforced: enforced)
     }
     let port: Value.Object = [
       "name": "https", "port": .integer(cluster.serverPort), "protocol": "TCP",
@@ -161,7 +161,7 @@ struct SystemObjects: ObjectController {
     }
     return [
       Item(
-        type: .known("configmaps"), namespace: "kube-system", object: complete,
+        type: .builtIn("configmaps"), namespace: "kube-system", object: complete,
         enforced: .object(["data": .object(enforced)]))
     ]
   }

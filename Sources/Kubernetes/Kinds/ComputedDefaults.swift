@@ -7,7 +7,7 @@ enum ComputedDefaults {
   typealias Computation = @Sendable (inout Value.Object, DefaultingRoot) -> Void
 
   /// In the order of the schema's types; nil where nothing is computed.
-  static let byPlace: [Computation?] = {
+  static let byTypeIndex: [Computation?] = {
     var computations: [String: Computation] = [:]
     for (name, computation) in table { computations[KubernetesSchema.fullName(name)] = computation }
     return KubernetesSchema.shared.types.map { computations[$0.name] }

@@ -123,7 +123,7 @@ public struct CustomObjectRules {
     if let bound = schema["minLength"]?.integerValue, count < bound {
       invalid(path, .string(text), "should be at least \(bound) chars long")
     }
-    if let pattern = schema["pattern"]?.text, !TextPattern.matches(pattern, text) {
+    if let pattern = schema["pattern"]?.text, !PatternCache.matches(pattern, text) {
       invalid(path, .string(text), "should match '\(pattern)'")
     }
     if let format = schema["format"]?.text, !Self.hasFormat(format, text) {
@@ -140,7 +140,7 @@ public struct CustomObjectRules {
     case "date": text.utf8.count == 10 && Timestamp.seconds(text + "T00:00:00Z") != nil
     case "byte": Base64.decoded(text) != nil
     case "uuid":
-      TextPattern.matches(
+      PatternCache.matches(
         "(?i)^[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}$", text)
     default: true
     }

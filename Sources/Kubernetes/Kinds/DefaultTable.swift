@@ -10,20 +10,20 @@ enum DefaultTable {
   struct Entry: Sendable {
     var field: String
     /// The field's place in the type.
-    var place: Int
+    var fieldIndex: Int
     var value: Value
     /// Whether a zero is something that a manifest says; elsewhere it leaves the field open.
     var keepsZero: Bool
     /// Whether it holds for pods themselves, and not for what makes pods.
     var isForPodsOnly = false
     /// Whether it is a zero value that an API server never leaves out, and no default.
-    var isShape = false
+    var isZeroValue = false
     /// The place of the type if it is a structure without anything in it, which has defaults of its own.
     var structure: Int?
   }
 
   /// What each type has by default, in the order of its fields; the types in that of the schema.
-  static let byPlace: [[Entry]] = {
+  static let byTypeIndex: [[Entry]] = {
     var special: [String: [(String, Value, Bool)]] = [:]
     for (table, isForPodsOnly) in [(table, false), (Array(PodStrategy.podOnlyDefaults), true)] {
       for (names, fields) in table {
@@ -37,27 +37,27 @@ enum DefaultTable {
     return KubernetesSchema.shared.types.map { type in
       var entries: [Entry] = []
       for (field, value, isForPodsOnly) in special[type.name] ?? [] {
-        guard let place = type.place(of: field) else {
+        guard let fieldIndex = type.fieldIndex(of: field) else {
           fatalError("\(type.name) has no field \(field)")
         }
         entries.append(
           Entry(
-            field: field, place: place, value: value, keepsZero: type.fields[place].keepsZero,
+            field: field, fieldIndex: fieldIndex, value: value, keepsZero: type.fields[fieldIndex].keepsZero,
             isForPodsOnly: isForPodsOnly))
       }
-      for (place, field) in type.fields.enumerated() {
-        guard let value = field.defaultValue, !entries.contains(where: { $0.place == place })
+      for (fieldIndex, field) in type.fields.enumerated() {
+        guard let value = field.defaultValue, !entries.contains(where: { $0.fieldIndex == fieldIndex })
         else { continue }
         entries.append(
           Entry(
-            field: field.name, place: place, value: value, keepsZero: field.keepsZero, isShape: true
+            field: field.name, fieldIndex: fieldIndex, value: value, keepsZero: field.keepsZero, isZeroValue: true
           ))
       }
       for index in entries.indices where entries[index].value == .emptyObject {
-        guard case .structure(let inner) = type.fields[entries[index].place].type else { continue }
+        guard case .structure(let inner) = type.fields[entries[index].fieldIndex].type else { continue }
         entries[index].structure = inner.builtInIndex
       }
-      entries.sort { $0.place < $1.place }
+      entries.sort { $0.fieldIndex < $1.fieldIndex }
       return entries
     }
   }()

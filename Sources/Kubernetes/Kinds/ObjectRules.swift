@@ -8,10 +8,10 @@ public enum ObjectRules {
   /// - Parameter existing: the object that it replaces; nil if it is new.
   /// - Parameter schema: what objects of the version are made of.
   /// - Parameter evaluatesRules: whether the rules that a stored definition has for its objects are looked at.
-  /// - Parameter isFilled: whether `existing` has the defaults of its kind.
+  /// - Parameter isDefaulted: whether `existing` has the defaults of its kind.
   public static func errors(
     in object: Value, replacing existing: Value?, _ type: ResourceType, _ schema: SchemaType,
-    evaluatesRules: Bool = true, isFilled: Bool = false
+    evaluatesRules: Bool = true, isDefaulted: Bool = false
   ) -> [FieldError] {
     var errors = RuleChecker.errors(in: object, of: type, schema, isNew: existing == nil)
     if type.isCustom {
@@ -24,16 +24,16 @@ public enum ObjectRules {
       let schema = StorageVersion.schema(of: type, version, in: .kubernetes)
     else { return errors }
     // What was stored is read with its defaults, too.
-    let filled = isFilled ? existing : ObjectDefaults.filled(existing, schema)
+    let defaulted = isDefaulted ? existing : ObjectDefaults.defaulted(existing, schema)
     if !errors.isEmpty, let prefix = type.strategy.ratchetedFieldPrefix {
-      let known = Set(RuleChecker.errors(in: filled, of: type, schema, isNew: false))
+      let known = Set(RuleChecker.errors(in: defaulted, of: type, schema, isNew: false))
       errors.removeAll { $0.field.hasPrefix(prefix) && known.contains($0) }
     }
-    let changes = updateErrors(from: filled, to: object, type)
+    let changes = updateErrors(from: defaulted, to: object, type)
     if changes.isEmpty { return errors }
     // An amount that is written in another way is no change.
     let (before, after) = (
-      ObjectDefaults.comparable(filled, schema), ObjectDefaults.comparable(object, schema)
+      ObjectDefaults.comparable(defaulted, schema), ObjectDefaults.comparable(object, schema)
     )
     return updateErrors(from: before, to: after, type).isEmpty ? errors : errors + changes
   }

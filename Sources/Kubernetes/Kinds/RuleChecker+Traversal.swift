@@ -17,8 +17,8 @@ extension RuleChecker {
   mutating func check(_ value: Value, _ type: FieldType) {
     switch (type, value) {
     case (.structure(let type), .object(let object)):
-      guard let place = type.builtInIndex, let rules = TypeRules.byPlace[place],
-        FixedPart.find(object, place) == nil
+      guard let typeIndex = type.builtInIndex, let rules = TypeRules.byTypeIndex[typeIndex],
+        InjectedValue.find(object, typeIndex) == nil
       else { return }
       check(value, object, type, rules)
     case (.list(let element), .array(let elements)):
@@ -41,8 +41,8 @@ extension RuleChecker {
     _ value: Value, _ object: Value.Object, _ type: SchemaType, _ rules: TypeRules
   ) {
     let present = type.contents.bits(of: object)
-    if !rules.tellsChildrenFirst { checkFields(object, rules, present) }
-    rules.together?.body(&self, value)
+    if !rules.reportsChildrenFirst { checkFields(object, rules, present) }
+    rules.crossField?.body(&self, value)
     for index in rules.children.indices where present & rules.children[index].bit != 0 {
       let name = rules.children[index].name
       guard let member = object.value(of: name, rules.children[index].bit, among: present) else {
@@ -52,7 +52,7 @@ extension RuleChecker {
       check(member, rules.children[index].type)
       path.pop()
     }
-    if rules.tellsChildrenFirst { checkFields(object, rules, present) }
+    if rules.reportsChildrenFirst { checkFields(object, rules, present) }
   }
 
   /// - Parameter present: the bits of the fields that there are.
@@ -60,7 +60,7 @@ extension RuleChecker {
     _ object: Value.Object, _ rules: TypeRules, _ present: UInt64
   ) {
     for index in rules.fields.indices
-    where present & rules.fields[index].bit != 0 || rules.fields[index].mindsAbsence {
+    where present & rules.fields[index].bit != 0 || rules.fields[index].rejectsAbsence {
       let name = rules.fields[index].name
       let value =
         present & rules.fields[index].bit == 0

@@ -54,9 +54,9 @@ public enum StorageVersion {
   public static func served(_ object: Value) -> Value {
     guard object["kind"]?.text == "CustomResourceDefinition",
       object["apiVersion"]?.text == "apiextensions.k8s.io/v1beta1",
-      case .object(var definition) = object, case .object(var spec)? = object["spec"]
+      case .object(var crd) = object, case .object(var spec)? = object["spec"]
     else { return object }
-    definition["apiVersion"] = "apiextensions.k8s.io/v1"
+    crd["apiVersion"] = "apiextensions.k8s.io/v1"
     let shared: [(name: String, value: Value?)] = [
       ("schema", spec["validation"]), ("subresources", spec["subresources"]),
       ("additionalPrinterColumns", spec["additionalPrinterColumns"]),
@@ -92,8 +92,8 @@ public enum StorageVersion {
       if let webhook, webhook["clientConfig"] != nil { conversion["webhook"] = .object(webhook) }
       spec["conversion"] = .object(conversion)
     }
-    definition["spec"] = .object(spec)
-    return .object(definition)
+    crd["spec"] = .object(spec)
+    return .object(crd)
   }
 
   /// The core group's event and the other one are one kind under two names.

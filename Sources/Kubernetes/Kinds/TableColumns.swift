@@ -7,12 +7,12 @@ public enum TableColumns {
   public static func definitions(
     _ type: ResourceType, version: String? = nil
   ) -> [ResourceColumn] {
-    let said =
+    let declared =
       version.map { type.columns[$0] } ?? type.versions.lazy.compactMap { type.columns[$0] }.first
     let name = ResourceColumn(name: "Name", kind: .string, format: "name")
     let age = ResourceColumn(
       name: "Age", kind: .date, jsonPath: type.isCustom ? ".metadata.creationTimestamp" : nil)
-    return type.isCustom ? [name] + (said ?? [age]) : said ?? [name, age]
+    return type.isCustom ? [name] + (declared ?? [age]) : declared ?? [name, age]
   }
 
   /// What stands in a column.

@@ -39,7 +39,7 @@ struct ObjectCreation: Sendable {
       errors = strategy.validateContent(of: object, replacing: nil, subresource: nil)
     }
     if !errors.isEmpty { throw target.invalid(errors, object) }
-    let shown = admission.needsSlowAdmission(.create) ? target.answered(object) : nil
+    let shown = admission.needsSlowAdmission(.create) ? target.inResponseForm(object) : nil
     let warnings =
       proposed.warnings + ObjectWarnings.texts(for: object, replacing: nil, target.type)
       + (try admission.validate(object))
@@ -82,7 +82,7 @@ struct ObjectCreation: Sendable {
         ("selfLink", nil), ("uid", .string(target.stamp.uniqueIdentifier)))
     }
     object = strategy.defaultMetadata(of: object)
-    if let schema = target.schema { object = ObjectDefaults.filled(object, schema) }
+    if let schema = target.schema { object = ObjectDefaults.defaulted(object, schema) }
     var fields: Bytes?
     if !admission.needsSlowAdmission(.create), let created = target.created(object, proposed) {
       (object, fields) = (created.object, created.fields)
@@ -125,7 +125,7 @@ struct ObjectCreation: Sendable {
         $0["managedFields"] = metadata?["managedFields"]
         $0["namespace"] = metadata?["namespace"]
       }
-      return target.schema.map { ObjectDefaults.filled(object, $0) } ?? object
+      return target.schema.map { ObjectDefaults.defaulted(object, $0) } ?? object
     }
     return changed.withMetadata { for field in hidden { $0[field] = metadata?[field] } }
   }

@@ -59,7 +59,7 @@ struct ObjectRemoval: Sendable {
   {
     let bytes = try target.stored(object, replacing: current)
     let isChanged = !target.options.isDryRun && bytes != current.value
-    return WritePlan(isChanged ? .write(bytes) : .none, response: target.answered(object))
+    return WritePlan(isChanged ? .write(bytes) : .none, response: target.inResponseForm(object))
   }
 
   /// The object is gone, or nobody has to be told again that it goes.
@@ -67,7 +67,7 @@ struct ObjectRemoval: Sendable {
     let effective = target.options.isDryRun ? .none : change
     var plan: WritePlan
     if target.type.strategy.returnsDeletedObject {
-      plan = WritePlan(effective, response: target.answered(object))
+      plan = WritePlan(effective, response: target.inResponseForm(object))
     } else {
       var details = APIError.Details(target.type, name: target.name)
       details.uid = object.text("metadata", "uid")

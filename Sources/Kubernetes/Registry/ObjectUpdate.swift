@@ -20,7 +20,7 @@ struct ObjectUpdate: Sendable {
   private var strategy: any ResourceStrategy { target.type.strategy }
 
   /// What the request's path shows of an object.
-  func part(of object: Value) -> Value { target.part(subresource, of: object) }
+  func part(of object: Value) -> Value { target.view(subresource, of: object) }
 
   /// - Parameter old: the object as it is.
   /// - Parameter proposed: what the request wants in its place, or in that of the part.
@@ -112,14 +112,14 @@ struct ObjectUpdate: Sendable {
   /// Returns the stored object with the changes that a write to the subresource, or to the object itself, may make.
   private func merged(_ proposed: Value, into old: Value) throws(APIError) -> Value {
     guard let subresource else {
-      return UnwrittenFields.kept(proposed, from: old, target.schema, "")
+      return ResetFields.kept(proposed, from: old, target.schema, "")
     }
     if let merged = strategy.merge(subresource, of: proposed, into: old, now: target.time) {
       return merged
     }
     switch subresource {
     case "status" where target.type.isCustom: return old.with("status", proposed["status"])
-    case "status": return UnwrittenFields.kept(proposed, from: old, target.schema, "status")
+    case "status": return ResetFields.kept(proposed, from: old, target.schema, "status")
     case "scale":
       guard let paths = target.type.scalePaths(in: target.version) else { throw .unknownResource }
       return try Scale.applied(proposed, to: old, paths, name: target.name)
@@ -184,7 +184,7 @@ struct ObjectUpdate: Sendable {
       metadata["selfLink"] = nil
     }
     new = strategy.defaultMetadata(of: new)
-    return target.schema.map { ObjectDefaults.filled(new, $0) } ?? new
+    return target.schema.map { ObjectDefaults.defaulted(new, $0) } ?? new
   }
 
   /// Books a change that controllers have to react to.
@@ -221,7 +221,7 @@ struct ObjectUpdate: Sendable {
     var errors =
       target.type.isCustom
       ? CustomObjectRules.errors(in: new, replacing: old, target.type, schema)
-      : ObjectRules.errors(in: new, replacing: old, target.type, schema, isFilled: true)
+      : ObjectRules.errors(in: new, replacing: old, target.type, schema, isDefaulted: true)
     if subresource == "status", !target.type.isCustom {
       // Whoever writes the status cannot help what is wrong with the rest.
       errors = errors.filter { $0.field.hasPrefix("metadata.") }

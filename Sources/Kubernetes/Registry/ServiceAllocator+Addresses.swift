@@ -18,7 +18,7 @@ extension ServiceAllocator {
     var end: Int64
   }
 
-  public static let type = ResourceType.known("ipaddresses")
+  public static let type = ResourceType.builtIn("ipaddresses")
   /// What the keys of the objects begin with.
   public static let addressPrefix = type.prefix()
   /// How long a kube-apiserver takes at most from the object to the service, in seconds. Later the service is gone.

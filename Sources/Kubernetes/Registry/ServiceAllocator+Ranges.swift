@@ -56,7 +56,7 @@ extension ServiceAllocator {
   }
   static let portsKey = Bytes("/registry/ranges/servicenodeports".utf8)
   /// What the ranges of addresses are, where a kube-apiserver from 1.34 on keeps no records of them.
-  static let rangesKey = ResourceType.known("servicecidrs")
+  static let rangesKey = ResourceType.builtIn("servicecidrs")
     .key(namespace: nil, name: "kubernetes")
 
   /// The network that the records of a store describe, in which nothing is taken yet; nil if no server gives out addresses

@@ -170,7 +170,7 @@ public struct WriteRequest: Sendable {
 
   /// An object as an answer to the request would show it.
   public func shown(_ record: StoredRecord) throws(APIError) -> Value {
-    target.answered(try target.read(record))
+    target.inResponseForm(try target.read(record))
   }
 
   /// Whether it makes no difference what else is written at the same time: bindings may name roles that are not there yet.
@@ -221,8 +221,8 @@ public struct WriteRequest: Sendable {
       return try write.target.readBack(plan, subresource: subresource, isDeletion: verb == .delete)
     }
     // Whatever came of it without them does not count.
-    if let call = conversions.openCall { return WritePlan(awaiting: call) }
-    if let refusal = conversions.refusal { throw refusal }
+    if let call = conversions.pendingCall { return WritePlan(awaiting: call) }
+    if let refusal = conversions.failure { throw refusal }
     return try plan.get()
   }
 

@@ -27,7 +27,7 @@ extension WriteTarget {
     return FieldOwnership.recorded(
       object, replacing: old, manager: options.manager, subresource: subresource ?? "",
       apiVersion: apiVersion, time: Timestamp.text(stamp.seconds), schema: schema,
-      areFilled: true, elsewhere: elsewhere)
+      areDefaulted: true, otherVersions: elsewhere)
   }
 
   /// Books who sets the fields of a new object, if that can be told without comparing anything, and nobody looks at the
@@ -38,8 +38,8 @@ extension WriteTarget {
       // Else it turns out only when the object is written in which form that is.
       type.isStoredAsProtobuf, apiVersion == type.storageVersion,
       object["apiVersion"]?.text == apiVersion, let schema, schema.kind?.apiVersion == apiVersion,
-      schema.hasMessage, let index = schema.builtInIndex, UnwrittenFields.areUsual(schema),
-      let fields = CreatorFields.text(of: object, index, besides: FieldOwnership.nothing(schema))
+      schema.hasMessage, let index = schema.builtInIndex, ResetFields.areUsual(schema),
+      let fields = CreatorFields.text(of: object, index, besides: FieldOwnership.emptyObject(schema))
     else { return nil }
     let entry = ManagedFields.Entry(
       manager: .init(options.manager, applies: false, apiVersion: apiVersion, subresource: ""),

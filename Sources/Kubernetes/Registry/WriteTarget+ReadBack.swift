@@ -17,7 +17,7 @@ extension WriteTarget {
       if isDeletion { return try converted(object, to: apiVersion) }
       guard let stored = plan.stored, apiVersion != type.storageVersion else { return object }
       let record = StoredRecord(key: key, value: stored, modRevision: .zero)
-      let read = part(subresource, of: try record.object(type, in: apiVersion, by: conversions))
+      let read = view(subresource, of: try record.object(type, in: apiVersion, by: conversions))
       // Where nothing is written, the object has the revision that it had.
       let revision = object[path: "metadata", "resourceVersion"]
       return read.withMetadata { $0["resourceVersion"] = revision }

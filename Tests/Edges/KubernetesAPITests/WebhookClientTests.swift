@@ -28,7 +28,7 @@ struct WebhookClientTests {
     let path = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"
     let answer = try await server.ask("POST", path, configuration)
     try #require(answer.head.contains(" 201 "), "\(answer.text)")
-    let type = ResourceType.known("validatingwebhookconfigurations")
+    let type = ResourceType.builtIn("validatingwebhookconfigurations")
     let found = try server.member.store.range(RangeOperation(.prefix(type.prefix())))
     var write = try WriteRequest(
       .create, type: .namespaces, version: "v1", namespace: nil, name: "",

@@ -12,9 +12,9 @@ struct DefaultsTests {
     let type = try #require(
       Schema.kubernetes.type(
         apiVersion: value["apiVersion"]?.text ?? "", kind: value["kind"]?.text ?? ""))
-    let filled = ObjectDefaults.filled(value, type)
+    let filled = ObjectDefaults.defaulted(value, type)
     #expect(
-      ObjectDefaults.filled(filled, type).json == filled.json, "filling twice changes nothing")
+      ObjectDefaults.defaulted(filled, type).json == filled.json, "filling twice changes nothing")
     return filled
   }
 
@@ -115,7 +115,7 @@ struct DefaultsTests {
 
   @Test("each entry of the table names a type and a field that there are")
   func table() {
-    for (type, entries) in zip(Schema.types, DefaultTable.byPlace) {
+    for (type, entries) in zip(Schema.types, DefaultTable.byTypeIndex) {
       for entry in entries {
         #expect(type.field(named: entry.field) != nil, "\(type.name).\(entry.field)")
       }
@@ -161,7 +161,7 @@ struct DefaultsTests {
       "a": 1000, "b": .number(0.25), "c": "1.000001", "d": "1.250", "e": "1500u", "f": "-1500u",
       "g": 64_000_000,
     ]
-    let filled = ObjectDefaults.filled(
+    let filled = ObjectDefaults.defaulted(
       .object(["spec": .object(["overhead": .object(overhead)])]), pod)
     let expected: Value.Object = [
       "a": "1k", "b": "250m", "c": "1001m", "d": "1.250", "e": "2m", "f": "-2m", "g": "64M",

@@ -13,7 +13,7 @@ struct FilledObjectTests {
     for (place, type) in Schema.types.enumerated() where type.kind != nil {
       var generator = ObjectGenerator(seed: seed * 10_000 + UInt64(place))
       let object = generator.object(type)
-      let filled = ObjectDefaults.filled(object, type)
+      let filled = ObjectDefaults.defaulted(object, type)
       #expect(
         filled.inResponseForm(type).isIdentical(to: ResponseForm.completed(filled, type)),
         "\(type.name), seed \(seed)")
@@ -24,8 +24,8 @@ struct FilledObjectTests {
   func isKept(seed: UInt64) throws {
     for (place, type) in Schema.types.enumerated() where type.kind != nil {
       var generator = ObjectGenerator(seed: seed * 10_000 + UInt64(place))
-      let filled = ObjectDefaults.filled(generator.object(type), type)
-      let again = ObjectDefaults.filled(filled, type)
+      let filled = ObjectDefaults.defaulted(generator.object(type), type)
+      let again = ObjectDefaults.defaulted(filled, type)
       #expect(
         try again.object?.isCopy(of: #require(filled.object)) == true, "\(type.name), seed \(seed)")
     }

@@ -34,7 +34,7 @@ struct AccessExplanationTests {
     let pod = try yaml(
       "{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {nodeName: n1, serviceAccountName: a}}"
     )
-    nodes.update(ResourceType.known("pods").key(namespace: "shop", name: "p"), pod.json)
+    nodes.update(ResourceType.builtIn("pods").key(namespace: "shop", name: "p"), pod.json)
     let request = AuthorizationAttributes("get", "serviceaccounts", name: "a", namespace: "shop")
     for (node, isAllowed) in [("n1", true), ("n2", false)] {
       let kubelet = UserInfo("system:node:\(node)", groups: ["system:nodes"])

@@ -14,13 +14,13 @@ struct BookedFieldsTests {
     for type in Schema.types where type.hasMessage && type.field(named: "spec") != nil {
       guard let kind = type.kind, let place = type.builtInIndex else { continue }
       var maker = ObjectMaker(state: seed << 32 | UInt64(place))
-      var object = ObjectDefaults.filled(maker.object(type), type)
+      var object = ObjectDefaults.defaulted(maker.object(type), type)
       var managed = ManagedFields()
       func manager(_ name: String, applies: Bool = false) -> ManagedFields.Manager {
         .init(name, applies: applies, apiVersion: kind.apiVersion, subresource: "")
       }
       for (round, name) in ["a", "m", "m", "m", "o", "m", "o", "m", "m", "o"].enumerated() {
-        let new = ObjectDefaults.filled(maker.changed(object), type)
+        let new = ObjectDefaults.defaulted(maker.changed(object), type)
         let changes = FieldComparison(round == 1 ? .emptyObject : object, new, ValueSchema(type))
         let manager = manager(name, applies: round == 0)
         let time = "2030-01-01T00:00:0\(round)Z"

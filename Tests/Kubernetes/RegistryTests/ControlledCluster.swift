@@ -104,7 +104,7 @@ struct MemoryStore: StoreView {
 
   /// Learns the kinds of all stored definitions.
   private mutating func readKinds() {
-    let prefix = ResourceType.known("customresourcedefinitions").prefix()
+    let prefix = ResourceType.builtIn("customresourcedefinitions").prefix()
     let definitions = keys.filter { $0.starts(with: prefix) }
       .compactMap { key in records[key].map { (key, StoredValue($0.value)) } }
     kinds = .kubernetes

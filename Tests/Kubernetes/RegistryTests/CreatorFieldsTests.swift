@@ -12,15 +12,15 @@ struct CreatorFieldsTests {
   func kinds(seed: UInt64) throws {
     var count = 0
     for type in Schema.types where type.hasMessage && type.field(named: "metadata") != nil {
-      guard let kind = type.kind, let place = type.builtInIndex, UnwrittenFields.areUsual(type)
+      guard let kind = type.kind, let place = type.builtInIndex, ResetFields.areUsual(type)
       else { continue }
       var maker = ObjectMaker(state: seed << 32 | UInt64(place))
-      let object = ObjectDefaults.filled(maker.object(type), type)
+      let object = ObjectDefaults.defaulted(maker.object(type), type)
       let recorded = FieldOwnership.recorded(
         object, replacing: nil, manager: "m", subresource: "", apiVersion: kind.apiVersion,
-        time: "2030-01-01T00:00:00Z", schema: type, areFilled: true)
+        time: "2030-01-01T00:00:00Z", schema: type, areDefaulted: true)
       let entry = recorded["metadata"]?["managedFields"]?.elements?.first
-      let fields = CreatorFields.text(of: object, place, besides: FieldOwnership.nothing(type))
+      let fields = CreatorFields.text(of: object, place, besides: FieldOwnership.emptyObject(type))
       #expect(fields.map(text) == entry?["fieldsV1"]?.jsonText, "\(kind): \(object.jsonText)")
       count += 1
     }

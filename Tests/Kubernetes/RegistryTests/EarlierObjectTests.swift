@@ -34,7 +34,7 @@ struct EarlierObjectTests {
           + "spec: {hard: {secrets: '\(secrets)'}, scopes: [\(scopes)]}}")
     }
     func isRefused(_ new: Value, after old: Value?) -> Bool {
-      ObjectRules.errors(in: new, replacing: old, .known("resourcequotas"), schema)
+      ObjectRules.errors(in: new, replacing: old, .builtIn("resourcequotas"), schema)
         .contains { $0.field == "spec.scopes" }
     }
     let old = try quota("Terminating, Any")

@@ -16,19 +16,19 @@ struct ListOptionsTests {
 
   @Test("say which state is meant")
   func states() throws {
-    #expect(try Self.options("").state == .newest)
-    #expect(try Self.options("resourceVersion=0").state == .notOlderThan(.zero))
-    #expect(try Self.options("resourceVersion=5").state == .notOlderThan(Revision(5)))
-    #expect(try Self.options("resourceVersion=5&limit=1").state == .exactly(Revision(5)))
+    #expect(try Self.options("").consistency == .newest)
+    #expect(try Self.options("resourceVersion=0").consistency == .notOlderThan(.zero))
+    #expect(try Self.options("resourceVersion=5").consistency == .notOlderThan(Revision(5)))
+    #expect(try Self.options("resourceVersion=5&limit=1").consistency == .exactly(Revision(5)))
     #expect(
-      try Self.options("resourceVersion=5&resourceVersionMatch=Exact").state
+      try Self.options("resourceVersion=5&resourceVersionMatch=Exact").consistency
         == .exactly(Revision(5)))
     let watch = try Self.options("watch")
-    #expect(watch.isWatch && watch.sendsInitialEvents && watch.state == .newest)
+    #expect(watch.isWatch && watch.sendsInitialEvents && watch.consistency == .newest)
     #expect(try !Self.options("watch=1&resourceVersion=5").sendsInitialEvents)
     #expect(try !Self.options("watch=false").isWatch)
     let last = try Self.options("watch=1&resourceVersion=\(UInt64.max)")
-    #expect(last.state == .notOlderThan(Revision(.max - 1)), "a watch begins behind it")
+    #expect(last.consistency == .notOlderThan(Revision(.max - 1)), "a watch begins behind it")
     #expect(try Self.options("limit=5").limit == 5)
     #expect(try Self.options("limit=5&resourceVersion=0").limit == 0)
   }
@@ -98,9 +98,9 @@ struct ListOptionsTests {
   }
 
   @Test("can say that one name alone is meant")
-  func onlyName() throws {
-    #expect(try Self.options("fieldSelector=metadata.name%3Dp").selector.onlyName == "p")
-    #expect(try Self.options("fieldSelector=metadata.name!%3Dp").selector.onlyName == nil)
+  func singleName() throws {
+    #expect(try Self.options("fieldSelector=metadata.name%3Dp").selector.singleName == "p")
+    #expect(try Self.options("fieldSelector=metadata.name!%3Dp").selector.singleName == nil)
   }
 
   @Test("take the name of a single object from an old path")
@@ -111,7 +111,7 @@ struct ListOptionsTests {
       try ListOptions(
         QueryParameters(query), Samples.type("pods"), version: "v1", path: path)
     }
-    #expect(try options("").isWatch && options("").selector.onlyName == "p")
+    #expect(try options("").isWatch && options("").selector.singleName == "p")
     #expect(throws: Never.self) { try options("fieldSelector=metadata.name%3Dp") }
     #expect(throws: APIError.self) { try options("fieldSelector=metadata.name%3Dq") }
     for (node, isMeant) in [("n1", true), ("n2", false)] {
@@ -124,11 +124,11 @@ struct ListOptionsTests {
   func tokens() throws {
     let prefix = Bytes("/registry/configmaps/raw/".utf8)
     let token = ContinueToken(
-      behind: prefix + Bytes("c2".utf8), prefix: prefix, revision: Revision(1078))
+      after: prefix + Bytes("c2".utf8), prefix: prefix, revision: Revision(1078))
     #expect(token.text == "eyJ2IjoibWV0YS5rOHMuaW8vdjEiLCJydiI6MTA3OCwic3RhcnQiOiIvYzJcdTAwMDAifQ")
     #expect(try ContinueToken(token.text) == token)
     #expect(token.key(prefix: prefix) == prefix + Bytes("c2\0".utf8))
-    #expect(try ContinueToken(token.inNewestState.text).revision == nil)
+    #expect(try ContinueToken(token.atLatestRevision.text).revision == nil)
     for start in ["../secrets/s", "/../s", "a//b", "/", "./a", "a/"] {
       let json = #"{"v":"meta.k8s.io/v1","rv":5,"start":"\#(start)"}"#
       let text = Base64.encoded(Bytes(json.utf8)).filter { $0 != "=" }

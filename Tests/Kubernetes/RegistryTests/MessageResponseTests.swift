@@ -61,10 +61,10 @@ struct MessageResponseTests {
   func order(seed: UInt64) throws {
     var (quick, all) = (0, 0)
     for resource in ResourceTable.kubernetes.types {
-      guard let form = StoredForm(resource), let type = resource.storedForm else { continue }
+      guard let form = StoredForm(resource), let type = resource.storageSchema else { continue }
       var random = SplitMix64(seed: seed << 32 | UInt64(form.place))
       var maker = ObjectMaker(state: random.next())
-      let object = ObjectDefaults.filled(maker.object(type), type)
+      let object = ObjectDefaults.defaulted(maker.object(type), type)
       let stored = try ObjectCodec.encode(object, as: .protobuf).bytes
       let content = form.content(of: stored.span)
       var message = Bytes(stored[try #require(content)])
@@ -88,8 +88,8 @@ struct MessageResponseTests {
     let pod = Value.object([
       "metadata": .object(["name": "p"]),
       "spec": .object([
-        "tolerations": .array(FixedPart.tolerations.map(\.value) + [.object(["key": "a"])]),
-        "volumes": .array([.object(["name": "t", "projected": FixedPart.token.value])]),
+        "tolerations": .array(InjectedValue.tolerations.map(\.value) + [.object(["key": "a"])]),
+        "volumes": .array([.object(["name": "t", "projected": InjectedValue.token.value])]),
       ]),
     ])
     var encoder = MessageEncoder()
@@ -108,10 +108,10 @@ struct MessageResponseTests {
   func damage(seed: UInt64) throws {
     var answers = 0
     for resource in ResourceTable.kubernetes.types {
-      guard let form = StoredForm(resource), let type = resource.storedForm else { continue }
+      guard let form = StoredForm(resource), let type = resource.storageSchema else { continue }
       var random = SplitMix64(seed: seed << 32 | UInt64(form.place))
       var maker = ObjectMaker(state: random.next())
-      let object = ObjectDefaults.filled(maker.object(type), type)
+      let object = ObjectDefaults.defaulted(maker.object(type), type)
       let stored = try ObjectCodec.encode(object, as: .protobuf).bytes
       let content = form.content(of: stored.span)
       let message = Bytes(stored[try #require(content)])

@@ -52,7 +52,7 @@ struct NamespaceControllerTests {
     try cluster.settle()
     _ = try cluster.store.carryOut(
       WriteRequest(
-        .create, type: .known("customresourcedefinitions"), version: "v1", namespace: nil, name: "",
+        .create, type: .builtIn("customresourcedefinitions"), version: "v1", namespace: nil, name: "",
         body: Samples.definition, kinds: .kubernetes, at: cluster.stamp))
     try cluster.create(Self.map("m"))
     try cluster.create(
@@ -77,7 +77,7 @@ struct NamespaceControllerTests {
     options.gracePeriodSeconds = 0
     _ = try cluster.store.carryOut(
       WriteRequest(
-        .delete, type: .known("pods"), version: "v1", namespace: "team", name: "p",
+        .delete, type: .builtIn("pods"), version: "v1", namespace: "team", name: "p",
         options: options, kinds: .kubernetes, at: cluster.stamp))
     #expect(try cluster.get(pod) == nil)
     try cluster.settle(seconds: 0)

@@ -11,7 +11,7 @@ struct NodeIndexTests {
   private static let node = "n1"
 
   private static func key(_ type: String, _ name: String) -> Bytes {
-    let type = ResourceType.known(type)
+    let type = ResourceType.builtIn(type)
     return type.key(namespace: type.isNamespaced ? "shop" : nil, name: name)
   }
 
@@ -20,7 +20,7 @@ struct NodeIndexTests {
     _ type: String, _ name: String, _ text: String, in index: NodeIndex = NodeIndex(),
     _ body: (inout NodeIndex) throws -> Void
   ) throws {
-    let kind = ResourceType.known(type)
+    let kind = ResourceType.builtIn(type)
     let object = try yaml(text).with("apiVersion", .string(kind.storageVersion))
       .with("kind", .string(kind.kind)).withMetadata { $0["name"] = .string(name) }
     for bytes in [object.json, try ObjectCodec.encodeForStorage(object, kind).bytes] {
@@ -102,7 +102,7 @@ struct NodeIndexTests {
       let secrets = (0..<count).map { Value.object(["name": .string("s\($0)")]) }
       let spec: Value = .object(["nodeName": "n1", "imagePullSecrets": .array(secrets)])
       let pod = Value.object(["apiVersion": "v1", "kind": "Pod", "spec": spec])
-      let bytes = try ObjectCodec.encodeForStorage(pod, ResourceType.known("pods")).bytes
+      let bytes = try ObjectCodec.encodeForStorage(pod, ResourceType.builtIn("pods")).bytes
       return processorTime {
         var index = NodeIndex()
         index.update(Self.key("pods", "p"), bytes)

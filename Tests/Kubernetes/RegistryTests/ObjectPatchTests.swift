@@ -20,7 +20,7 @@ struct ObjectPatchTests {
     }
   }
 
-  private static let doesNotFit =
+  private static let patchFailed =
     "422 the server rejected our request due to an error in our request"
 
   @Test("that look like the object do at once what their members do one by one", arguments: 1...4)
@@ -80,7 +80,7 @@ struct ObjectPatchTests {
       #"[{"op":"add","value":1}]"#, #"[{"op":"merge","path":"/a"}]"#, "[null]",
     ])
   func misfits(patch: String) throws {
-    #expect(try patched(.json, #"{"a":[1,2,3]}"#, patch) == Self.doesNotFit)
+    #expect(try patched(.json, #"{"a":[1,2,3]}"#, patch) == Self.patchFailed)
   }
 
   @Test("of another shape are refused before anything is read")
@@ -226,6 +226,6 @@ struct ObjectPatchTests {
     let result = #"{"spec":{"volumes":[\#(list(0..<30_000))]}}"#
     #expect(try patched(.strategic, object, patch, "Pod") == result)
     let schema = ValueSchema(Schema.kubernetes.type(apiVersion: "v1", kind: "Pod"))
-    #expect(OwnedValue.merged(json(patch), into: json(object), schema).jsonText == result)
+    #expect(TypedValue.merged(json(patch), into: json(object), schema).jsonText == result)
   }
 }

@@ -92,7 +92,7 @@ struct ObjectServer {
     let apiVersion = object.text("apiVersion")
     let kind = GroupVersionKind(apiVersion: apiVersion, kind: object.text("kind"))
     let type = kinds.type(apiVersion: apiVersion, kind: kind.kind)
-    let question = ServedResource.questions.first { $0.kind == kind }
+    let question = ServedResource.virtualResources.first { $0.kind == kind }
     guard let plural = type?.plural ?? question?.name else {
       return Outcome(refusal: .unknownResource)
     }
@@ -121,7 +121,7 @@ struct ObjectServer {
       throw .unknownResource
     }
     guard let type = path.resource.type else { return try answer(request, path, query) }
-    if path.part == "token" { return try issueToken(request, path, query) }
+    if path.subresource == "token" { return try issueToken(request, path, query) }
     let version = path.resource.version
     let verbs: [Verb: (WriteRequest.Verb, String)] = [
       .create: (.create, "CreateOptions"), .update: (.update, "UpdateOptions"),
@@ -144,14 +144,14 @@ struct ObjectServer {
     default:
       body = try ObjectBody(
         request.body, ObjectEncoding(contentType: request.contentType, isCustom: type.isCustom),
-        as: ObjectBody.bodyKind(of: type, version: version, subresource: path.part), kinds: kinds,
+        as: ObjectBody.bodyKind(of: type, version: version, subresource: path.subresource), kinds: kinds,
         validation: options.fieldValidation)
     }
     options.requester = requester
     options.userAgent = request.userAgent
     let write = try WriteRequest(
       verb, type: type, version: version, namespace: path.namespace, name: path.name ?? "",
-      subresource: path.part, body: body?.object, patch: patch, options: options, kinds: kinds,
+      subresource: path.subresource, body: body?.object, patch: patch, options: options, kinds: kinds,
       at: RequestStamp(seconds: time, random: numbers.next()))
     var outcome = try carryOut(
       write, ResponseEncoder(type, version: version, form: ResponseFormat(.json), now: 0))
@@ -303,7 +303,7 @@ struct ObjectServer {
   /// An object of the same kind and name as a GET returns it; nil if there is none.
   func get(_ object: Value) -> Value? {
     guard let target = target(of: object), let record = records[target.key] else { return nil }
-    return (try? target.read(record)).map(target.answered)
+    return (try? target.read(record)).map(target.inResponseForm)
   }
 
   /// An object as a GET returns it in a version; nil if there is none.

@@ -322,7 +322,7 @@ struct ObjectWriteTests {
 
   @Test("an object of an older server can be changed, and one with unknown fields cannot")
   func olderObjects() throws {
-    let type = ResourceType.known("configmaps")
+    let type = ResourceType.builtIn("configmaps")
     let namespace: Bytes = [0x1a, 7] + "default".utf8
     for (field, isKnown) in [([0x7a, 0], true), ([0x7a, 1, 0x61], false)] as [(Bytes, Bool)] {
       // The message of an object whose metadata have a field that is not in the schema.

@@ -11,7 +11,7 @@ import Testing
 struct PlainObjectTests {
   /// What the reader makes of a text that can complain; nil if it does.
   private func carefully(_ text: Bytes, as kind: GroupVersionKind) -> Value? {
-    let body = try? ObjectBody(carefully: text, .json, as: kind, kinds: .kubernetes, .warn)
+    let body = try? ObjectBody(validating: text, .json, as: kind, kinds: .kubernetes, .warn)
     return body.flatMap { $0.warnings.isEmpty ? $0.object : nil }
   }
 
@@ -35,12 +35,12 @@ struct PlainObjectTests {
     for type in Schema.types where type.hasMessage {
       guard let kind = type.kind, let place = type.builtInIndex else { continue }
       var maker = ObjectMaker(state: seed << 32 | UInt64(place))
-      let filled = ObjectDefaults.filled(maker.object(type), type)
+      let filled = ObjectDefaults.defaulted(maker.object(type), type)
       guard let bytes = try? ObjectCodec.encode(filled, as: .protobuf).bytes,
         let object = Value(protobuf: bytes, plainly: kind)
       else { continue }
       count += 1
-      let body = try ObjectBody(carefully: bytes, .protobuf, as: kind, kinds: .kubernetes, .warn)
+      let body = try ObjectBody(validating: bytes, .protobuf, as: kind, kinds: .kubernetes, .warn)
       #expect(body.object.isIdentical(to: object), "\(kind) \(seed)")
     }
     #expect(count > 50)

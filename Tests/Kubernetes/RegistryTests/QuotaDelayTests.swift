@@ -12,7 +12,7 @@ import Testing
 
 @Suite("Quotas: whom they keep waiting")
 struct QuotaDelayTests {
-  private static let pods = ResourceType.known("pods")
+  private static let pods = ResourceType.builtIn("pods")
   private static let pod = #"{"metadata": {"name": "p"}, "spec": {"activeDeadlineSeconds": 9}}"#
 
   /// Changes of objects that are there or not, and whether quotas may have a say.
@@ -47,7 +47,7 @@ struct QuotaDelayTests {
       options.fieldManager = "m"
       let body = json(change.body)
       let write = try WriteRequest(
-        change.verb, type: .known(change.type), version: "v1", namespace: "n",
+        change.verb, type: .builtIn(change.type), version: "v1", namespace: "n",
         name: change.verb == .create && change.part == nil ? "" : "p", subresource: change.part,
         body: change.patch == nil ? body : nil,
         patch: try change.patch.map { try ObjectPatch($0, body) }, options: options,
@@ -120,7 +120,7 @@ struct QuotaDelayTests {
     try cluster.create(Self.quota)
     func quotas(_ name: String) throws -> [String] {
       let write = try WriteRequest(
-        .create, type: .known(name), version: "v1", namespace: "default", name: "",
+        .create, type: .builtIn(name), version: "v1", namespace: "default", name: "",
         body: json("{}"), kinds: .kubernetes, at: cluster.stamp)
       return try NamespaceQuotas(
         for: write, in: cluster.store, hasController: true, at: cluster.stamp

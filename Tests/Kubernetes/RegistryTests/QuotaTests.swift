@@ -161,7 +161,7 @@ struct QuotaTests {
       options.isDryRun = isDryRun
       _ = try cluster.store.carryOut(
         WriteRequest(
-          verb, type: .known("pods"), version: "v1", namespace: "default",
+          verb, type: .builtIn("pods"), version: "v1", namespace: "default",
           name: part == nil ? "" : "a", subresource: part, body: object, options: options,
           kinds: .kubernetes, at: cluster.stamp))
     }
@@ -229,7 +229,7 @@ struct QuotaTests {
       "status", json(#"{"phase": "Bound", "allocatedResources": {"storage": "4Gi"}}"#))
     _ = try cluster.store.carryOut(
       WriteRequest(
-        .update, type: .known("persistentvolumeclaims"), version: "v1", namespace: "default",
+        .update, type: .builtIn("persistentvolumeclaims"), version: "v1", namespace: "default",
         name: "c", subresource: "status", body: grown, kinds: .kubernetes, at: cluster.stamp))
     #expect(try Self.used(cluster) == "requests.storage=4Gi")
     let refusal = try Self.refusal { try cluster.create(Self.claim("d")) }
@@ -291,7 +291,7 @@ struct QuotaTests {
     ended = ended.with("status", ended["status"]?.with("phase", "Succeeded"))
     _ = try cluster.store.carryOut(
       WriteRequest(
-        .update, type: .known("pods"), version: "v1", namespace: "default", name: "b",
+        .update, type: .builtIn("pods"), version: "v1", namespace: "default", name: "b",
         subresource: "status", body: ended, kinds: .kubernetes, at: cluster.stamp))
     try cluster.settle(seconds: 1)
     #expect(try Self.used(cluster) == "count/gadgets.shop.example=0,count/pods=2,pods=1")

@@ -59,14 +59,14 @@ struct ReadingServer {
       } else {
         let options = try ListOptions(
           exchange.query, type, version: path.resource.version, path: path)
-        switch (exchange.status, options.state) {
+        switch (exchange.status, options.consistency) {
         case (504, .notOlderThan(let state)), (504, .exactly(let state)):
           throw APIError.tooLargeRevision(state, current: Self.current(exchange))
         case (410, _):
           let error = options.start == nil ? APIError.expiredList : .expiredContinue
           return Answer(
             status: error.code, contentType: form.contentType,
-            body: error.answer(form, next: options.start?.inNewestState))
+            body: error.answer(form, next: options.start?.atLatestRevision))
         default: break
         }
         body =
@@ -124,7 +124,7 @@ struct ReadingServer {
     var next: ContinueToken?
     if let token = metadata?["continue"]?.text, !token.isEmpty, let last = records.last {
       next = ContinueToken(
-        behind: last.key, prefix: writer.type.prefix(namespace: namespace), revision: revision)
+        after: last.key, prefix: writer.type.prefix(namespace: namespace), revision: revision)
       #expect(try next == ContinueToken(token))
     }
     let page = ListPage(

@@ -312,7 +312,7 @@ struct RecordedWriteTests {
     else { return "there is no such object" }
     let writer = ResponseEncoder(
       type, version: path.resource.version, form: ResponseFormat(.json), now: 0)
-    let answer = try writer.answer(record, part: path.part)
+    let answer = try writer.answer(record, part: path.subresource)
     return Recordings.difference(
       String(decoding: answer.dropLast(), as: UTF8.self), exchange.body?.jsonText ?? "")
   }

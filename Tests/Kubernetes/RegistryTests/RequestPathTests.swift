@@ -48,7 +48,7 @@ struct RequestPathTests {
     #expect(objects.resource.name == resource)
     #expect(objects.namespace == namespace)
     #expect(objects.name == name)
-    #expect(objects.part == part)
+    #expect(objects.subresource == part)
     #expect(!objects.isWatch)
   }
 

@@ -122,7 +122,7 @@ struct RoleIndexTests {
     #expect(
       index.reason(for: request, of: dev)
         == #"RBAC: allowed by RoleBinding "read/shop" of ClusterRole "reader" to Group "devs""#)
-    let role = ResourceType.known("clusterroles").key(namespace: nil, name: "reader")
+    let role = ResourceType.builtIn("clusterroles").key(namespace: nil, name: "reader")
     index.update(role, nil)
     #expect(!index.allows(request, to: dev))
     #expect(
@@ -132,7 +132,7 @@ struct RoleIndexTests {
       "{kind: ClusterRole, metadata: {name: reader}, rules: [{apiGroups: [''], resources: [pods], verbs: [get]}]}"
     )
     #expect(index.allows(request, to: dev))
-    let binding = ResourceType.known("rolebindings").key(namespace: "shop", name: "read")
+    let binding = ResourceType.builtIn("rolebindings").key(namespace: "shop", name: "read")
     index.update(binding, nil)
     #expect(!index.allows(request, to: dev) && index.reason(for: request, of: dev) == "")
     // The same binding for somebody else takes the place of the old one.

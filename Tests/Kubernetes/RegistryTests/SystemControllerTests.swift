@@ -235,7 +235,7 @@ struct SystemControllerTests {
         .with("conditions", .array(conditions)))
     _ = try cluster.store.carryOut(
       WriteRequest(
-        .update, type: .known("jobs"), version: "v1", namespace: "default", name: "j",
+        .update, type: .builtIn("jobs"), version: "v1", namespace: "default", name: "j",
         subresource: "status", body: done, kinds: .kubernetes, at: cluster.stamp))
     try cluster.settle(seconds: 90)
     #expect(try cluster.get(job) != nil)

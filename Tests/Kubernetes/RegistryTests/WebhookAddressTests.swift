@@ -10,7 +10,7 @@ struct WebhookAddressTests {
   /// Where a webhook is, or why it is nowhere.
   private static func place(_ address: WebhookAddress, _ records: [StoredRecord] = []) -> String {
     do throws(WebhookFailure) {
-      let place = try address.place(records, random: 7)
+      let place = try address.resolve(records, random: 7)
       return "\(place.host) \(place.port)"
     } catch { return error.message }
   }

@@ -33,7 +33,7 @@ extension KubernetesCall {
     if record.lacksValue || record.valueCount > SizeThreshold.inlineRead {
       return onReaderThread { self.serveFromEngine(key, path, type) }
     }
-    if path.part == nil {
+    if path.subresource == nil {
       let isServed = unsafe record.withValue { value in
         let value = unsafe value.assumingMemoryBound(to: UInt8.self).span
         return path.resource.answer(value, at: record.revision.main, in: form) {
@@ -74,7 +74,7 @@ extension KubernetesCall {
   private func encode(_ record: StoredRecord, _ path: ObjectPath, _ type: ResourceType) {
     rejectingErrors { () throws(APIError) in
       let encoder = ResponseEncoder(type, version: path.resource.version, form: form)
-      respond(200, try encoder.answer(record, part: path.part))
+      respond(200, try encoder.answer(record, part: path.subresource))
     }
   }
 }

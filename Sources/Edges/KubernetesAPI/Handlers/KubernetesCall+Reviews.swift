@@ -87,7 +87,7 @@ extension KubernetesCall {
   ]
 
   func isNodeProxy(_ path: ObjectPath) -> Bool {
-    path.part.map(Self.nodeProxySubresources.contains) ?? false
+    path.subresource.map(Self.nodeProxySubresources.contains) ?? false
   }
 
   /// Rejects a request that would be proxied to a node, with 404 if the object does not exist.

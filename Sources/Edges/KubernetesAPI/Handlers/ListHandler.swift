@@ -26,7 +26,7 @@ final class ListHandler: Sendable {
     writer = ResponseEncoder(type, version: version, form: call.form)
     prefix = type.prefix(namespace: path.namespace)
     converter = RecordConverter(type, version: version, for: call)
-    call.restart = options.start?.inNewestState
+    call.restart = options.start?.atLatestRevision
   }
 
   func start() {
@@ -35,7 +35,7 @@ final class ListHandler: Sendable {
         self.read()
       }
     }
-    switch options.state {
+    switch options.consistency {
     case .newest: call.afterReadBarrier(read)
     case .notOlderThan(let requested), .exactly(let requested): call.afterReaching(requested, read)
     }
@@ -46,7 +46,7 @@ final class ListHandler: Sendable {
 
   /// Whether very many keys must be counted first, at a past revision.
   private var countsMany: Bool {
-    guard case .exactly(let requested) = options.state else { return false }
+    guard case .exactly(let requested) = options.consistency else { return false }
     var operation = RangeOperation(keys)
     operation.revision = requested
     return call.context.member.store.estimatedCost(of: operation) > ReaderScheduler.longCountKeys
@@ -61,7 +61,7 @@ final class ListHandler: Sendable {
   private func read() {
     do throws(APIError) {
       var operation = RangeOperation(keys)
-      switch options.state {
+      switch options.consistency {
       case .newest: break
       case .notOlderThan(let requested): try check(requested)
       case .exactly(let requested):

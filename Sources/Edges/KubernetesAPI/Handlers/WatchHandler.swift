@@ -63,7 +63,7 @@ final class WatchHandler: @unchecked Sendable {
     changes = WatchEventEncoder(
       type, version: version, form: call.form, selector: options.selector, call.context.events)
     converter = RecordConverter(type, version: version, for: call)
-    if let name = path.name ?? options.selector.onlyName,
+    if let name = path.name ?? options.selector.singleName,
       path.namespace != nil || !type.isNamespaced
     {
       keys = KeyRange(type.key(namespace: path.namespace, name: name))
@@ -85,7 +85,7 @@ final class WatchHandler: @unchecked Sendable {
     }
     call.responder.onCancel = { self.close() }
     let requested: Revision? =
-      switch options.state {
+      switch options.consistency {
       case .newest: nil
       case .notOlderThan(let revision), .exactly(let revision): revision
       }
@@ -111,7 +111,7 @@ final class WatchHandler: @unchecked Sendable {
   private func list() {
     let store = call.context.member.store
     do throws(APIError) {
-      if case .notOlderThan(let requested) = options.state, requested > store.currentRevision {
+      if case .notOlderThan(let requested) = options.consistency, requested > store.currentRevision {
         throw .tooLargeRevision(requested, current: store.currentRevision)
       }
       let cursor: RangeCursor
@@ -283,7 +283,7 @@ final class WatchHandler: @unchecked Sendable {
     }
     // The client resumes from its last event, with the new CRD.
     if !hasSameConversion(in: kinds.table) { return end() }
-    let visible = VisibleRecords(of: events, needsPrevious: !options.selector.isEverything)
+    let visible = VisibleRecords(of: events, needsPrevious: !options.selector.selectsAll)
     guard let converter, visible.records.contains(where: { converter.changes($0.value) }) else {
       return send(events)
     }

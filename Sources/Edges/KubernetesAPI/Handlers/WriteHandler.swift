@@ -43,7 +43,7 @@ struct WriteHandler {
       action = verb == .update ? .update : .create
       let written = try ObjectBody(
         request.body, ObjectEncoding(contentType: contentType, isCustom: type.isCustom),
-        as: ObjectBody.bodyKind(of: type, version: version, subresource: path.part),
+        as: ObjectBody.bodyKind(of: type, version: version, subresource: path.subresource),
         kinds: call.kinds, validation: options.fieldValidation)
       body = written.object
       warnings = written.warnings
@@ -52,7 +52,7 @@ struct WriteHandler {
     self.warnings = warnings
     var write = try WriteRequest(
       action, type: type, version: version, namespace: path.namespace, name: path.name ?? "",
-      subresource: path.part, body: body, patch: patch, options: options, kinds: call.kinds,
+      subresource: path.subresource, body: body, patch: patch, options: options, kinds: call.kinds,
       at: .now)
     if !call.requester.isAdministrator { write.authorizer = call.context.authorizer }
     write.auditAnnotations = call.audit?.annotations

@@ -80,10 +80,10 @@ struct ListChunks: ResponseChunks {
   private func append(
     _ records: [Record], to list: inout ListResponse, _ chunk: inout Bytes
   ) throws(APIError) {
-    guard selector.isEverything, writer.form.encoding == .protobuf else {
+    guard selector.selectsAll, writer.form.encoding == .protobuf else {
       let stored = records.map { StoredRecord($0) }
       return try list.append(
-        selector.isEverything ? stored : stored.filter(selector.matches), to: &chunk)
+        selector.selectsAll ? stored : stored.filter(selector.matches), to: &chunk)
     }
     for (offset, record) in records.enumerated() {
       records.prefetch(at: offset + 2, bytes: 4_096)
@@ -97,7 +97,7 @@ struct ListChunks: ResponseChunks {
 
   /// Returns an object's encoded size, or zero if the selector excludes it.
   private func itemByteCount(of record: Record) throws(APIError) -> Int {
-    if selector.isEverything {
+    if selector.selectsAll {
       let count = unsafe record.withValue {
         unsafe ListResponse.itemByteCount(
           of: $0.assumingMemoryBound(to: UInt8.self).span, at: record.revision.main, writer)
@@ -189,9 +189,9 @@ struct PageChunks: ResponseChunks {
   private func page(_ last: Bytes?) throws(APIError) -> Bytes {
     var page = ListPage(revision: source.revision)
     // With a selector, the number of remaining items is unknown.
-    let remaining = options.selector.isEverything ? Int64(count) - seen : nil
+    let remaining = options.selector.selectsAll ? Int64(count) - seen : nil
     if let last, remaining.map({ $0 > 0 }) ?? true {
-      page.next = ContinueToken(behind: last, prefix: prefix, revision: source.revision)
+      page.next = ContinueToken(after: last, prefix: prefix, revision: source.revision)
       page.remaining = remaining
     }
     var length = 0

@@ -74,7 +74,7 @@ struct WatchEventEncoder {
     guard let previous = change.previous else {
       if change.record.version == 1 { return new.flatMap { isSelected ? (.added, $0) : nil } }
       // The previous value was compacted.
-      guard isSelected, selector.isEverything, let new else {
+      guard isSelected, selector.selectsAll, let new else {
         throw .expiredWatch(change.revision.main, oldest: change.revision.main)
       }
       return (.modified, new)
@@ -85,7 +85,7 @@ struct WatchEventEncoder {
   }
 
   private func isSelected(_ record: Record) -> Bool {
-    selector.isEverything || selector.matches(StoredRecord(record))
+    selector.selectsAll || selector.matches(StoredRecord(record))
   }
 
   /// Appends an `ADDED` event for an existing object.

@@ -139,7 +139,7 @@ final class WebhookClient: Sendable {
     let path = address.path(timeoutSeconds: Int64(seconds.rounded(.up)))
     let title = "Post \"https://\(address.authority)\(path)\": "
     let trust: ServerTrust
-    do throws(TransportError) { trust = try self.trust(address.authorities) } catch {
+    do throws(TransportError) { trust = try self.trust(address.caBundle) } catch {
       return completion(.unusable("unable to load root certificates: \(error.message)"))
     }
     let endpoint: Endpoint
@@ -182,10 +182,10 @@ final class WebhookClient: Sendable {
 
   private func endpoint(_ address: WebhookAddress) throws(WebhookFailure) -> Endpoint {
     let records: [StoredRecord]
-    do throws(StoreError) { records = try store.readRecords(at: address.needs) } catch {
+    do throws(StoreError) { records = try store.readRecords(at: address.requiredKeys) } catch {
       throw WebhookFailure("the store cannot be read: \(error)")
     }
-    let target = try address.place(records, random: LinuxEntropy().next())
+    let target = try address.resolve(records, random: LinuxEntropy().next())
     return .tcp(host: target.host, port: target.port)
   }
 

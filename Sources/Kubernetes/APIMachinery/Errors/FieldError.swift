@@ -46,16 +46,16 @@ public struct FieldError: Error, Hashable, Sendable, CustomStringConvertible {
   /// What may help whoever wrote the object, beyond what the API says.
   public var hint = ""
   /// The text that is wrong, where the field is the map or the list around it.
-  var culprit: String?
+  var badValue: String?
 
   public init(
-    reason: Reason, field: String, message: String, hint: String = "", culprit: String? = nil
+    reason: Reason, field: String, message: String, hint: String = "", badValue: String? = nil
   ) {
     self.reason = reason
     self.field = field
     self.message = message
     self.hint = hint
-    self.culprit = culprit
+    self.badValue = badValue
   }
 
   /// Says what is wrong with a field.
@@ -91,10 +91,10 @@ extension FieldError {
     }
     switch node.content {
     case .object(let members):
-      if let member = members.first(where: { $0.name == culprit }) { return member.position }
-      return members.first { culprit != nil && $0.node.text == culprit }?.node.position ?? position
+      if let member = members.first(where: { $0.name == badValue }) { return member.position }
+      return members.first { badValue != nil && $0.node.text == badValue }?.node.position ?? position
     case .array(let elements):
-      return elements.first { culprit != nil && $0.text == culprit }?.position ?? position
+      return elements.first { badValue != nil && $0.text == badValue }?.position ?? position
     case .scalar: return position
     }
   }
@@ -137,9 +137,9 @@ extension FieldError {
 
   /// The value is not one of those that are known.
   public static func unsupported(
-    _ field: String, _ value: Value?, _ known: [String]
+    _ field: String, _ value: Value?, _ supported: [String]
   ) -> FieldError {
-    let texts = known.map(GoText.quoted).joined(separator: ", ")
+    let texts = supported.map(GoText.quoted).joined(separator: ", ")
     return FieldError(
       .notSupported, field, "Unsupported value: \(text(value)): supported values: \(texts)")
   }

@@ -58,10 +58,10 @@ extension RequestStamp {
     return unsafe String(unsafeUninitializedCapacity: 36) { buffer in
       let text = UnsafeMutableRawBufferPointer(buffer)
       // Eight digits at a time: where a group has four, those behind it are overwritten.
-      func write(_ bits: UInt64, at place: Int) {
+      func write(_ bits: UInt64, at offset: Int) {
         unsafe text.storeBytes(
-          of: digits(of: UInt32(truncatingIfNeeded: bits)), toByteOffset: place, as: UInt64.self)
-        if place > 0, place < 28 { unsafe text[place - 1] = UInt8(ascii: "-") }
+          of: digits(of: UInt32(truncatingIfNeeded: bits)), toByteOffset: offset, as: UInt64.self)
+        if offset > 0, offset < 28 { unsafe text[offset - 1] = UInt8(ascii: "-") }
       }
       write(high >> 32, at: 0)
       write(high, at: 9)

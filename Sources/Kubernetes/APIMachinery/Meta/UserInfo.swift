@@ -34,10 +34,10 @@ public struct UserInfo: Sendable {
 
   /// Who has said nothing of himself.
   public static let anonymous: UserInfo = {
-    var requester = UserInfo()
-    requester.name = "system:anonymous"
-    requester.groups = [unauthenticated]
-    return requester
+    var user = UserInfo()
+    user.name = "system:anonymous"
+    user.groups = [unauthenticated]
+    return user
   }()
 
   /// Somebody who has proved who he is, and is in the group of all those as well.
@@ -45,12 +45,12 @@ public struct UserInfo: Sendable {
     self.name = name
     self.uid = uid
     self.groups = groups
-    addGeneralGroup()
+    addAuthenticationGroup()
   }
 
   /// Puts the requester into the group of all who have said who they are, or of those who have not, unless the groups
   /// say that already.
-  public mutating func addGeneralGroup() {
+  public mutating func addAuthenticationGroup() {
     if isAnonymous {
       if !groups.contains(Self.unauthenticated) { groups.append(Self.unauthenticated) }
     } else if !groups.contains(Self.unauthenticated), !groups.contains(Self.authenticated) {

@@ -12,15 +12,15 @@ public struct ConversionWebhook: Hashable, Sendable {
   public let revision: String
 
   /// Reads a definition of either form; nil if its versions have the same fields.
-  init?(definition: Value) {
-    let conversion = definition[path: "spec", "conversion"]
+  init?(crd: Value) {
+    let conversion = crd[path: "spec", "conversion"]
     guard conversion?["strategy"] == "Webhook" else { return nil }
     let webhook = conversion?["webhook"]
     client = webhook?["clientConfig"] ?? conversion?["webhookClientConfig"] ?? .emptyObject
     let versions =
       webhook?["conversionReviewVersions"] ?? conversion?["conversionReviewVersions"]
     reviewVersions = (versions?.elements ?? []).compactMap(\.text)
-    let metadata = definition["metadata"]
+    let metadata = crd["metadata"]
     revision =
       "\(metadata?["uid"]?.text ?? "")/\(metadata?["generation"]?.integerValue ?? 0)"
   }

@@ -33,16 +33,16 @@ public enum NameRules {
   }
 
   public static func isSubdomain(_ text: String) -> Bool {
-    unsafe holds(text) { unsafe $0.count <= 253 && isLabels($0) }
+    unsafe withBytes(text) { unsafe $0.count <= 253 && isLabels($0) }
   }
 
   /// Asks about the bytes of a text, which as a rule lie in one piece.
   @inline(__always)
-  private static func holds(
-    _ text: String, _ isSo: (UnsafeBufferPointer<UInt8>) -> Bool
+  private static func withBytes(
+    _ text: String, _ predicate: (UnsafeBufferPointer<UInt8>) -> Bool
   ) -> Bool {
     var text = text
-    return text.withUTF8(isSo)
+    return text.withUTF8(predicate)
   }
 
   /// Whether it is labels with dots between them, of whatever length.
@@ -62,7 +62,7 @@ public enum NameRules {
 
   /// Whether a text can be the key of a label or an annotation.
   public static func isQualifiedName(_ text: String) -> Bool {
-    unsafe holds(text) { text in
+    unsafe withBytes(text) { text in
       guard let slash = unsafe text.firstIndex(of: UInt8(ascii: "/")) else {
         return unsafe text.count <= 63 && isWord(text)
       }
@@ -74,7 +74,7 @@ public enum NameRules {
 
   /// What is wrong with a text that must be a DNS label; empty if nothing is.
   public static func errorMessages(label text: String) -> [String] {
-    let isLabel = unsafe holds(text) { text in
+    let isLabel = unsafe withBytes(text) { text in
       unsafe text.count <= 63 && isLabels(text) && !text.contains(UInt8(ascii: "."))
     }
     if isLabel { return [] }
@@ -99,7 +99,7 @@ public enum NameRules {
 
   /// What is wrong with a text that must be DNS labels with dots between them; empty if nothing is.
   public static func errorMessages(subdomain text: String) -> [String] {
-    if unsafe holds(text, { unsafe $0.count <= 253 && isLabels($0) }) { return [] }
+    if unsafe withBytes(text, { unsafe $0.count <= 253 && isLabels($0) }) { return [] }
     return (text.utf8.count > 253 ? ["must be no more than 253 characters"] : [])
       + (isLabels(text.utf8[...]) ? [] : [subdomainRule])
   }
@@ -138,7 +138,7 @@ public enum NameRules {
   /// What is wrong with the value of a label; empty if nothing is.
   public static func errorMessages(labelValue text: String) -> [String] {
     if text.isEmpty { return [] }
-    if unsafe holds(text, { unsafe $0.count <= 63 && isWord($0) }) { return [] }
+    if unsafe withBytes(text, { unsafe $0.count <= 63 && isWord($0) }) { return [] }
     return (text.utf8.count > 63 ? ["must be no more than 63 bytes"] : [])
       + (isWord(text) ? [] : [labelValueRule])
   }
@@ -166,7 +166,7 @@ public enum NameRules {
 
   /// What is wrong with a name inside a ConfigMap or a Secret; empty if nothing is.
   public static func errorMessages(dataKey text: String) -> [String] {
-    let isKey = unsafe holds(text) { text in
+    let isKey = unsafe withBytes(text) { text in
       unsafe (1...253).contains(text.count) && text[0] != UInt8(ascii: ".")
         && text.allSatisfy(isInWord)
     }

@@ -81,11 +81,11 @@ public struct ResourceTable: Equatable, Sendable {
   /// - Returns: the type; nil if the definition does not say what is needed, if another one has the kind, or if it would
   ///   overlap a built-in resource.
   @discardableResult
-  public mutating func define(_ definition: Value) -> ResourceType? {
-    guard let type = ResourceType(definition: definition),
+  public mutating func define(_ crd: Value) -> ResourceType? {
+    guard let type = ResourceType(crd: crd),
       Self.builtInType(group: type.group, plural: type.plural) == nil
     else { return nil }
-    return change { $0.define(type, definition) }
+    return change { $0.define(type, crd) }
   }
 
   /// The built-in resource whose keys or path a custom resource of this name would share.
@@ -105,11 +105,11 @@ public struct ResourceTable: Equatable, Sendable {
 
   /// The type that a path of the API names; nil if there is none.
   public func type(group: String, plural: String) -> ResourceType? {
-    place(group: group, plural: plural).map { types[$0] }
+    index(group: group, plural: plural).map { types[$0] }
   }
 
   /// Where that type stands in `types`. Those of Kubernetes have the same place in every table.
-  public func place(group: String, plural: String) -> Int? {
+  public func index(group: String, plural: String) -> Int? {
     guard let index = shared.contents.byResource[GroupResource(group: group, plural: plural)],
       isSame(types[index].plural, plural)
     else { return nil }
@@ -161,8 +161,8 @@ public struct ResourceTable: Equatable, Sendable {
     let title = "there is no kind \(kind) in \(apiVersion)"
     let sameKind = types.filter { $0.kind == kind }
     if !sameKind.isEmpty {
-      let places = sameKind.flatMap { type in type.versions.map { type.apiVersion($0) } }
-      return "\(title); \(kind) is in \(places.joined(separator: ", "))"
+      let candidates = sameKind.flatMap { type in type.versions.map { type.apiVersion($0) } }
+      return "\(title); \(kind) is in \(candidates.joined(separator: ", "))"
     }
     let (group, version) = Self.groupAndVersion(apiVersion)
     let sameVersion = types.filter { $0.group == group && $0.versions.contains(version) }
@@ -170,9 +170,9 @@ public struct ResourceTable: Equatable, Sendable {
     if !near.isEmpty { return "\(title); did you mean \(near.joined(separator: ", "))?" }
     let far = EditDistance.nearest(kind, among: types.map(\.kind))
     if !far.isEmpty {
-      let places = types.filter { far.contains($0.kind) }
+      let candidates = types.filter { far.contains($0.kind) }
         .map { "\($0.kind) (\($0.apiVersion($0.versions[0])))" }
-      return "\(title); did you mean \(places.joined(separator: ", "))?"
+      return "\(title); did you mean \(candidates.joined(separator: ", "))?"
     }
     if !types.contains(where: { $0.group == group }) {
       return "\(title), and no CustomResourceDefinition for the group \(group)"
@@ -208,7 +208,7 @@ extension ResourceTable.Contents {
     for name in names where byName[name] == nil { byName[name] = index }
   }
 
-  fileprivate mutating func define(_ type: ResourceType, _ definition: Value) -> ResourceType? {
+  fileprivate mutating func define(_ type: ResourceType, _ crd: Value) -> ResourceType? {
     if let index = byKind[GroupKind(group: type.group, kind: type.kind)] {
       // Objects of the other definition lie elsewhere, and stay where they are.
       guard types[index].isCustom, types[index].storagePath == type.storagePath else { return nil }
@@ -218,21 +218,21 @@ extension ResourceTable.Contents {
     } else {
       add(type)
     }
-    schema.define(definition)
+    schema.define(crd)
     guard let index = byKind[GroupKind(group: type.group, kind: type.kind)] else { return type }
-    func form(_ apiVersion: String) -> SchemaType? {
-      let form = schema.type(apiVersion: apiVersion, kind: type.kind)
-      return form.flatMap { FieldType.structure($0).hasDefaults ? $0 : nil }
+    func schemaWithDefaults(_ apiVersion: String) -> SchemaType? {
+      let schemaWithDefaults = schema.type(apiVersion: apiVersion, kind: type.kind)
+      return schemaWithDefaults.flatMap { FieldType.structure($0).hasDefaults ? $0 : nil }
     }
     if type.conversion == nil {
-      types[index].filledForm = form(type.storageVersion)
+      types[index].defaultingSchema = schemaWithDefaults(type.storageVersion)
     } else {
       // Those that are no longer served may still lie in the store.
-      let versions = definition.list("spec", "versions").compactMap { $0["name"]?.text }
-      let forms = versions.compactMap { version in
-        form(type.apiVersion(version)).map { (type.apiVersion(version), $0) }
+      let versions = crd.list("spec", "versions").compactMap { $0["name"]?.text }
+      let schemas = versions.compactMap { version in
+        schemaWithDefaults(type.apiVersion(version)).map { (type.apiVersion(version), $0) }
       }
-      types[index].filledForms = Dictionary(forms) { first, _ in first }
+      types[index].defaultingSchemas = Dictionary(schemas) { first, _ in first }
     }
     return types[index]
   }

@@ -24,9 +24,9 @@ public struct ResourceType: Hashable, Sendable {
     var isTerminating: Bool = false
     var customSubresources: [String: [String]] = [:]
     var customSelectors: [String: [String]] = [:]
-    var filledForm: SchemaType?
+    var defaultingSchema: SchemaType?
     var conversion: ConversionWebhook?
-    var filledForms: [String: SchemaType] = [:]
+    var defaultingSchemas: [String: SchemaType] = [:]
     var customScales: [String: ScalePaths] = [:]
   }
 
@@ -36,7 +36,7 @@ public struct ResourceType: Hashable, Sendable {
     /// What the keys of all objects begin with.
     let prefix: Bytes
     /// What stored objects are made of; nil for kinds that stored definitions make.
-    let storedForm: SchemaType?
+    let storageSchema: SchemaType?
     let groupedKind: String
     let builtInIndex: Int?
 
@@ -45,7 +45,7 @@ public struct ResourceType: Hashable, Sendable {
       groupedKind = "\(contents.group)/\(contents.kind)"
       builtInIndex = contents.isCustom ? nil : ResourceType.builtInKinds.firstIndex(of: groupedKind)
       let stored = GroupVersionKind(apiVersion: contents.storageVersion, kind: contents.kind)
-      storedForm = contents.isCustom ? nil : KubernetesSchema.shared.kinds[stored]
+      storageSchema = contents.isCustom ? nil : KubernetesSchema.shared.kinds[stored]
       prefix = Bytes((ResourceType.root + contents.storagePath + "/").utf8)
     }
   }
@@ -117,18 +117,18 @@ public struct ResourceType: Hashable, Sendable {
   /// The fields of each version of a stored definition that selectors may name.
   private var customSelectors: [String: [String]] { shared.contents.customSelectors }
   /// What stored objects are made of, if a definition says what they have by default: those that are older than it lack that.
-  /// Nil where a webhook converts objects: then `filledForms` counts.
-  public internal(set) var filledForm: SchemaType? {
-    get { shared.contents.filledForm }
-    set { change { $0.filledForm = newValue } }
+  /// Nil where a webhook converts objects: then `defaultingSchemas` counts.
+  public internal(set) var defaultingSchema: SchemaType? {
+    get { shared.contents.defaultingSchema }
+    set { change { $0.defaultingSchema = newValue } }
   }
   /// What brings objects of a stored definition into another version; nil if all versions have the same fields.
   public var conversion: ConversionWebhook? { shared.contents.conversion }
-  /// The same as `filledForm` for each version, by its `apiVersion`, where a webhook converts objects: what an object lacks
+  /// The same as `defaultingSchema` for each version, by its `apiVersion`, where a webhook converts objects: what an object lacks
   /// is filled in before that.
-  public internal(set) var filledForms: [String: SchemaType] {
-    get { shared.contents.filledForms }
-    set { change { $0.filledForms = newValue } }
+  public internal(set) var defaultingSchemas: [String: SchemaType] {
+    get { shared.contents.defaultingSchemas }
+    set { change { $0.defaultingSchemas = newValue } }
   }
   /// Where each version of a stored definition has what `scale` shows.
   private var customScales: [String: ScalePaths] { shared.contents.customScales }
@@ -162,7 +162,7 @@ public struct ResourceType: Hashable, Sendable {
   }
 
   /// What stored objects of one of Kubernetes' own kinds are made of.
-  public var storedForm: SchemaType? { shared.storedForm }
+  public var storageSchema: SchemaType? { shared.storageSchema }
 
   /// `plural.group`, or `plural` in the core group.
   public var qualifiedName: String { group.isEmpty ? plural : "\(plural).\(group)" }
@@ -210,8 +210,8 @@ public struct ResourceType: Hashable, Sendable {
   }
 
   /// The type that a CustomResourceDefinition makes; nil if the object does not say what is needed.
-  public init?(definition: Value) {
-    guard let spec = definition["spec"], let group = spec["group"]?.text,
+  public init?(crd: Value) {
+    guard let spec = crd["spec"], let group = spec["group"]?.text,
       let kind = spec[path: "names", "kind"]?.text,
       let plural = spec[path: "names", "plural"]?.text
     else { return nil }
@@ -229,10 +229,10 @@ public struct ResourceType: Hashable, Sendable {
     contents.shortNames = (spec[path: "names", "shortNames"]?.elements ?? []).compactMap(\.text)
     contents.isNamespaced = spec["scope"]?.text == "Namespaced"
     contents.storagePath = "\(group)/\(plural)"
-    let sharedParts = spec["subresources"]
+    let sharedSubresources = spec["subresources"]
     for version in versions {
       let own = (spec["versions"]?.elements ?? []).first { $0["name"]?.text == version }
-      let parts = own?["subresources"] ?? sharedParts
+      let parts = own?["subresources"] ?? sharedSubresources
       contents.customSubresources[version] = ["scale", "status"].filter { parts?[$0] != nil }
       contents.customScales[version] = parts?["scale"].map(ScalePaths.init)
       let selectable = own?["selectableFields"] ?? spec["selectableFields"]
@@ -243,8 +243,8 @@ public struct ResourceType: Hashable, Sendable {
     let parts = Set(contents.customSubresources.values.joined())
     contents.subresources = parts.sorted()
     contents.isCustom = true
-    contents.isTerminating = definition[path: "metadata", "deletionTimestamp"] != nil
-    contents.conversion = ConversionWebhook(definition: definition)
+    contents.isTerminating = crd[path: "metadata", "deletionTimestamp"] != nil
+    contents.conversion = ConversionWebhook(crd: crd)
     contents.categories = (spec[path: "names", "categories"]?.elements ?? []).compactMap(\.text)
     contents.verbs = Self.usualVerbs
     let stored = (spec["versions"]?.elements ?? []).first { $0["storage"]?.boolValue == true }
@@ -252,7 +252,7 @@ public struct ResourceType: Hashable, Sendable {
     contents.isStoredAsProtobuf = false
     contents.columns = [:]
     for version in versions {
-      contents.columns[version] = CustomSchema.columns(of: definition, version: version)
+      contents.columns[version] = CustomSchema.columns(of: crd, version: version)
     }
     shared = Shared(contents)
   }

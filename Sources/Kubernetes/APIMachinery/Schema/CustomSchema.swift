@@ -9,8 +9,8 @@ struct CustomSchema {
   private let name: String
 
   /// The types of a definition's versions, those that are not served included; empty if it does not say enough.
-  static func types(of definition: Value) -> [(GroupVersionKind, SchemaType)] {
-    guard let spec = definition["spec"], let group = spec["group"]?.text,
+  static func types(of crd: Value) -> [(GroupVersionKind, SchemaType)] {
+    guard let spec = crd["spec"], let group = spec["group"]?.text,
       let kind = spec[path: "names", "kind"]?.text
     else { return [] }
     let shared = spec[path: "validation", "openAPIV3Schema"]
@@ -31,14 +31,14 @@ struct CustomSchema {
         keepsUnknownFields: keepsUnknownFields(schema) || keepsAll || version.schema == nil,
         kind: identity,
         hasStatusSubresource: (own?["subresources"] ?? spec["subresources"])?["status"] != nil,
-        rules: version.schema.flatMap(CustomRules.init), openAPI: version.schema)
+        rules: version.schema.flatMap(CELValidator.init), openAPI: version.schema)
       return (identity, SchemaType(custom: type))
     }
   }
 
   /// The columns that a version's definition asks for; nil if it asks for none.
-  static func columns(of definition: Value, version: String) -> [ResourceColumn]? {
-    let spec = definition["spec"]
+  static func columns(of crd: Value, version: String) -> [ResourceColumn]? {
+    let spec = crd["spec"]
     let own = spec?["versions"]?.elements?.first { $0["name"]?.text == version }
     let listed =
       own?["additionalPrinterColumns"]?.elements ?? spec?["additionalPrinterColumns"]?.elements

@@ -22,7 +22,7 @@ extension FieldType {
   public var zero: Value? { kind.zero }
 }
 
-extension FieldForm.Kind {
+extension FlatFieldType.Kind {
   /// What an entry of a map holds that has only a key.
   public var zero: Value? {
     switch self {

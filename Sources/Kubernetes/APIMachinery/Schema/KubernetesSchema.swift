@@ -19,7 +19,7 @@ public final class KubernetesSchema: Sendable {
 
   public init() {
     TextKey.checkLayout()
-    var reader = SchemaText(Self.data)
+    var reader = SchemaParser(Self.data)
     reader.read()
     release = reader.release
     types = reader.types.map(Self.withoutNeedlessDefaults)
@@ -27,9 +27,9 @@ public final class KubernetesSchema: Sendable {
     var kinds: [GroupVersionKind: SchemaType] = [:]
     var names: [String: SchemaType] = [:]
     names.reserveCapacity(types.count)
-    for (place, type) in types.enumerated() {
-      names[type.name] = SchemaType(kubernetes: place)
-      if let kind = type.kind { kinds[kind] = SchemaType(kubernetes: place) }
+    for (index, type) in types.enumerated() {
+      names[type.name] = SchemaType(kubernetes: index)
+      if let kind = type.kind { kinds[kind] = SchemaType(kubernetes: index) }
     }
     self.kinds = kinds
     self.names = names
@@ -37,7 +37,7 @@ public final class KubernetesSchema: Sendable {
 
   /// Fields that are left out of answers if they are empty, though the published schema gives them a default as it does
   /// to those that never are.
-  private static let leftOut: [String: Set<String>] = [
+  private static let omittedWhenEmpty: [String: Set<String>] = [
     "name": [
       "LocalObjectReference", "ConfigMapEnvSource", "ConfigMapKeySelector", "ConfigMapProjection",
       "ConfigMapVolumeSource", "SecretEnvSource", "SecretKeySelector", "SecretProjection",
@@ -50,9 +50,9 @@ public final class KubernetesSchema: Sendable {
     guard type.name.hasPrefix(core) else { return type }
     var fields = type.fields
     var hasChanged = false
-    for (field, names) in leftOut where names.contains(String(type.name.dropFirst(core.count))) {
-      guard let place = type.place(of: field) else { continue }
-      fields[place].defaultValue = nil
+    for (field, names) in omittedWhenEmpty where names.contains(String(type.name.dropFirst(core.count))) {
+      guard let index = type.fieldIndex(of: field) else { continue }
+      fields[index].defaultValue = nil
       hasChanged = true
     }
     if !hasChanged { return type }
@@ -64,17 +64,17 @@ public final class KubernetesSchema: Sendable {
   /// Marks the types that hold a marked one, at whatever depth.
   /// - Parameter marks: in the order of the types.
   /// - Parameter isFollowed: whether a field counts.
-  public static func holding(_ marks: [Bool], through isFollowed: (SchemaField) -> Bool) -> [Bool] {
+  public static func containing(_ marks: [Bool], through isFollowed: (SchemaField) -> Bool) -> [Bool] {
     var marks = marks
     var isSettled = false
     while !isSettled {
       isSettled = true
-      for (place, type) in shared.types.enumerated() where !marks[place] {
+      for (index, type) in shared.types.enumerated() where !marks[index] {
         for field in type.fields where isFollowed(field) {
           guard let inner = field.type.innermostStructure?.builtInIndex, marks[inner] else {
             continue
           }
-          marks[place] = true
+          marks[index] = true
           isSettled = false
           break
         }
@@ -84,11 +84,11 @@ public final class KubernetesSchema: Sendable {
   }
 
   /// The place of a type that tables call by the last parts of its package, such as `core.v1.PodSpec`.
-  public static func place(of name: String) -> Int {
-    guard let place = shared.names[fullName(name)]?.builtInIndex else {
+  public static func typeIndex(of name: String) -> Int {
+    guard let index = shared.names[fullName(name)]?.builtInIndex else {
       fatalError("the schema has no type \(name)")
     }
-    return place
+    return index
   }
 
   /// The full name of a type that tables call by the last parts of its package, such as `core.v1.PodSpec`.

@@ -34,8 +34,8 @@ public struct Schema: Equatable, Sendable {
 
   /// Adds the types of a CustomResourceDefinition, a type for each version; what an earlier definition said of the
   /// same kind goes away. Kubernetes' own kinds cannot be redefined.
-  public mutating func define(_ definition: Value) {
-    for (kind, type) in CustomSchema.types(of: definition)
+  public mutating func define(_ crd: Value) {
+    for (kind, type) in CustomSchema.types(of: crd)
     where KubernetesSchema.shared.kinds[kind] == nil {
       custom[kind] = type
     }

@@ -13,13 +13,13 @@ public struct SchemaType: Hashable, Sendable {
 
   private let storage: Storage
 
-  public init(kubernetes place: Int) { storage = .kubernetes(place) }
+  public init(kubernetes index: Int) { storage = .kubernetes(index) }
 
   init(custom fields: SchemaFields) { storage = .custom(fields) }
 
   /// The place in `KubernetesSchema`; nil for types that stored definitions make.
   public var builtInIndex: Int? {
-    if case .kubernetes(let place) = storage { place } else { nil }
+    if case .kubernetes(let index) = storage { index } else { nil }
   }
 
   /// Whether a stored definition makes the type.
@@ -28,7 +28,7 @@ public struct SchemaType: Hashable, Sendable {
   /// What it is made of.
   public var contents: SchemaFields {
     switch storage {
-    case .kubernetes(let place): KubernetesSchema.shared.types[place]
+    case .kubernetes(let index): KubernetesSchema.shared.types[index]
     case .custom(let fields): fields
     }
   }
@@ -51,26 +51,26 @@ public struct SchemaType: Hashable, Sendable {
   /// The field of this name; nil if there is none. Cost: O(log fields).
   public func field(named name: String) -> SchemaField? {
     let contents = contents
-    return contents.place(of: name).map { contents.fields[$0] }
+    return contents.fieldIndex(of: name).map { contents.fields[$0] }
   }
 
   /// What a field of this name may hold; nil if there is none. Cost: O(log fields).
   public func type(ofField name: String) -> FieldType? {
     let contents = contents
-    return contents.place(of: name).map { contents.fields[$0].type }
+    return contents.fieldIndex(of: name).map { contents.fields[$0].type }
   }
 
   /// The place of a field among `fields`; nil if there is none of this name. Cost: O(log fields).
-  public func place(ofField name: String) -> Int? { contents.place(of: name) }
+  public func index(ofField name: String) -> Int? { contents.fieldIndex(of: name) }
 
   /// Appends, for each member of an object, the place of its field among `fields`, and -1 for one that the type does not name.
   /// Cost: O(members and fields).
-  public func appendPlaces(of object: Value.Object, to places: inout [Int32]) {
+  public func appendFieldIndices(of object: Value.Object, to indices: inout [Int32]) {
     let contents = contents
     let members = object.members
     var next = 0
     for index in members.indices {
-      places.append(Int32(contents.place(of: members, at: index, from: &next) ?? -1))
+      indices.append(Int32(contents.fieldIndex(of: members, at: index, from: &next) ?? -1))
     }
   }
 
@@ -121,7 +121,7 @@ public final class SchemaFields: Sendable {
   public let hasMessage: Bool
   let hasStatusSubresource: Bool
   /// The rules that a stored definition has for whole objects.
-  public let rules: CustomRules?
+  public let rules: CELValidator?
   /// What a stored definition says about whole objects.
   let openAPI: Value?
   /// Whether objects of the type are one value: the schema says so at each of its fields.
@@ -162,7 +162,7 @@ public final class SchemaFields: Sendable {
   init(
     name: String, fields: [SchemaField], writtenOrder: [Int] = [], keepsUnknownFields: Bool = false,
     kind: GroupVersionKind? = nil, hasMessage: Bool = false, hasStatusSubresource: Bool = false,
-    rules: CustomRules? = nil, openAPI: Value? = nil
+    rules: CELValidator? = nil, openAPI: Value? = nil
   ) {
     self.name = name
     self.fields = fields
@@ -189,50 +189,50 @@ public final class SchemaFields: Sendable {
   }
 
   /// Whether the list in a field lies in a message of its own.
-  public func isWrapped(_ place: Int) -> Bool { flags[place].contains(.isWrapped) }
+  public func isWrapped(_ fieldIndex: Int) -> Bool { flags[fieldIndex].contains(.isWrapped) }
 
   /// Whether a zero in a field says no more than its absence.
-  public func leavesZeroOut(_ place: Int) -> Bool { flags[place].contains(.leavesZeroOut) }
+  public func leavesZeroOut(_ fieldIndex: Int) -> Bool { flags[fieldIndex].contains(.leavesZeroOut) }
 
   /// Whether null is a value of its own in a field.
-  public func isNullable(_ place: Int) -> Bool { flags[place].contains(.isNullable) }
+  public func isNullable(_ fieldIndex: Int) -> Bool { flags[fieldIndex].contains(.isNullable) }
 
   /// Whether a value says no more than the absence of the field does, so that an API server leaves it out.
-  public func isLeftOut(_ value: Value, at place: Int) -> Bool {
+  public func isOmitted(_ value: Value, at fieldIndex: Int) -> Bool {
     switch value {
-    case .array(let elements): elements.isEmpty && !flags[place].contains(.isAny)
-    case .object(let object): object.isEmpty && flags[place].contains(.isMap)
-    default: flags[place].contains(.leavesZeroOut) && value.isZero
+    case .array(let elements): elements.isEmpty && !flags[fieldIndex].contains(.isAny)
+    case .object(let object): object.isEmpty && flags[fieldIndex].contains(.isMap)
+    default: flags[fieldIndex].contains(.leavesZeroOut) && value.isZero
     }
   }
 
   /// Whether a zero in a field says something else than the absence of the field does.
-  public func showsZero(_ place: Int) -> Bool {
-    fields[place].keepsZero || fields[place].defaultValue != nil
+  public func showsZero(_ fieldIndex: Int) -> Bool {
+    fields[fieldIndex].keepsZero || fields[fieldIndex].defaultValue != nil
   }
 
-  public func place(of name: String) -> Int? {
+  public func fieldIndex(of name: String) -> Int? {
     let key = TextKey(name)
-    guard var place = firstPlace(of: key) else { return nil }
-    if key.isWhole { return place }
+    guard var fieldIndex = firstFieldIndex(of: key) else { return nil }
+    if key.isWhole { return fieldIndex }
     // Of long names several may begin alike.
-    while !isSame(fields[place].name, name) {
-      place += 1
-      guard place < keys.count, keys[place] == key else { return nil }
+    while !isSame(fields[fieldIndex].name, name) {
+      fieldIndex += 1
+      guard fieldIndex < keys.count, keys[fieldIndex] == key else { return nil }
     }
-    return place
+    return fieldIndex
   }
 
   /// The place of the field whose name lies among other bytes; nil if there is none.
-  public func place(of name: Range<Int>, in bytes: Span<UInt8>) -> Int? {
+  public func fieldIndex(of name: Range<Int>, in bytes: Span<UInt8>) -> Int? {
     let key = TextKey(bytes, in: name)
-    guard var place = firstPlace(of: key) else { return nil }
-    if key.isWhole { return place }
-    while !isSame(fields[place].name, bytes, name) {
-      place += 1
-      guard place < keys.count, keys[place] == key else { return nil }
+    guard var fieldIndex = firstFieldIndex(of: key) else { return nil }
+    if key.isWhole { return fieldIndex }
+    while !isSame(fields[fieldIndex].name, bytes, name) {
+      fieldIndex += 1
+      guard fieldIndex < keys.count, keys[fieldIndex] == key else { return nil }
     }
-    return place
+    return fieldIndex
   }
 
   /// A bit for each field that an object has: the first one for the first field. No type of Kubernetes' has more fields than bits.
@@ -241,7 +241,7 @@ public final class SchemaFields: Sendable {
     var bits: UInt64 = 0
     var next = 0
     for index in members.indices {
-      if let place = place(of: members, at: index, from: &next) { bits |= 1 &<< UInt64(place) }
+      if let fieldIndex = fieldIndex(of: members, at: index, from: &next) { bits |= 1 &<< UInt64(fieldIndex) }
     }
     return bits
   }
@@ -249,7 +249,7 @@ public final class SchemaFields: Sendable {
   /// The place of the field that a member is; nil if there is none of its name. For members in their order.
   /// - Parameter next: where to look; then where to look for the next one. Zero for the first.
   @inline(__always)
-  public func place(
+  public func fieldIndex(
     of members: [Value.Object.Member], at index: Int, from next: inout Int
   ) -> Int? {
     // Whoever has made the object has found it before.
@@ -260,35 +260,35 @@ public final class SchemaFields: Sendable {
       next = guess + 1
       return guess
     }
-    return place(of: members[index].name, from: &next)
+    return fieldIndex(of: members[index].name, from: &next)
   }
 
   /// The place of a field; nil if there is none of this name. For names that are asked for in their order, as members come.
   /// - Parameter next: where to look; then where to look for the next one. Zero for the first.
   @inline(never)
-  private func place(of name: String, from next: inout Int) -> Int? {
+  private func fieldIndex(of name: String, from next: inout Int) -> Int? {
     let key = TextKey(name)
-    var place = next
+    var fieldIndex = next
     let found = unsafe keys.withUnsafeBufferPointer { keys in
-      while unsafe place < keys.count && keys[place] < key { place &+= 1 }
-      return unsafe place < keys.count && keys[place] == key
+      while unsafe fieldIndex < keys.count && keys[fieldIndex] < key { fieldIndex &+= 1 }
+      return unsafe fieldIndex < keys.count && keys[fieldIndex] == key
     }
-    next = place
+    next = fieldIndex
     if !found { return nil }
     if !key.isWhole {
       // Of long names several may begin alike.
-      while !isSame(fields[place].name, name) {
-        place += 1
-        guard place < keys.count, keys[place] == key else { return nil }
+      while !isSame(fields[fieldIndex].name, name) {
+        fieldIndex += 1
+        guard fieldIndex < keys.count, keys[fieldIndex] == key else { return nil }
       }
     }
-    next = place + 1
-    return place
+    next = fieldIndex + 1
+    return fieldIndex
   }
 
   /// The first field whose name has a key; nil if none has.
   @inline(__always)
-  private func firstPlace(of key: TextKey) -> Int? {
+  private func firstFieldIndex(of key: TextKey) -> Int? {
     unsafe keys.withUnsafeBufferPointer { keys in
       var low = 0
       var high = keys.count

@@ -13,7 +13,7 @@ public enum ZoneFiles {
   public static func file(of name: String) -> [UInt8]? {
     // Nothing else is a part of a path.
     guard TimeZones.contains(name) else { return nil }
-    if let known = files.withLock({ $0[name] }) { return known }
+    if let cached = files.withLock({ $0[name] }) { return cached }
     guard let file = read(folder + name) else { return nil }
     files.withLock { $0[name] = file }
     return file

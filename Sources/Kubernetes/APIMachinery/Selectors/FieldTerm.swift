@@ -21,11 +21,11 @@ public struct FieldTerm: Hashable, Sendable {
     var parts: [Substring.UTF8View] = []
     var start = selector.utf8.startIndex
     var isEscaped = false
-    for place in selector.utf8.indices {
-      let byte = selector.utf8[place]
+    for position in selector.utf8.indices {
+      let byte = selector.utf8[position]
       if byte == UInt8(ascii: ","), !isEscaped {
-        parts.append(selector.utf8[start..<place])
-        start = selector.utf8.index(after: place)
+        parts.append(selector.utf8[start..<position])
+        start = selector.utf8.index(after: position)
       }
       isEscaped = byte == UInt8(ascii: "\\") && !isEscaped
     }
@@ -38,17 +38,17 @@ public struct FieldTerm: Hashable, Sendable {
   }
 
   private init(_ part: Substring.UTF8View, of selector: String) throws(SelectionError) {
-    var place = part.startIndex
-    while place < part.endIndex {
-      let rest = part[place...]
+    var position = part.startIndex
+    while position < part.endIndex {
+      let rest = part[position...]
       for (mark, isEqual) in [("!=", false), ("==", true), ("=", true)]
       where rest.starts(with: mark.utf8) {
-        field = String(decoding: part[..<place], as: UTF8.self)
+        field = String(decoding: part[..<position], as: UTF8.self)
         value = try Self.unescaped(rest.dropFirst(mark.utf8.count))
         self.isEqual = isEqual
         return
       }
-      place = part.index(after: place)
+      position = part.index(after: position)
     }
     let text = String(decoding: part, as: UTF8.self)
     throw SelectionError("invalid selector: '\(selector)'; can't understand '\(text)'")

@@ -19,7 +19,7 @@ struct LabelSelectorParser {
   }
 
   private var tokens: [Token] = []
-  private var place = 0
+  private var index = 0
 
   private static let symbols = Set("=!(),><".utf8)
   private static let space = Set(" \t\r\n".utf8)
@@ -45,11 +45,11 @@ struct LabelSelectorParser {
     tokens.append(.end)
   }
 
-  private var next: Token { tokens[place] }
+  private var next: Token { tokens[index] }
 
   private mutating func take() -> Token {
-    defer { place = min(place + 1, tokens.count - 1) }
-    return tokens[place]
+    defer { index = min(index + 1, tokens.count - 1) }
+    return tokens[index]
   }
 
   /// What the text asks for.

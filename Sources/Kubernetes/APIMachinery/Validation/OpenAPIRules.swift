@@ -61,7 +61,7 @@ extension SchemaChecker {
   private mutating func checkText(_ text: String, at position: Position, _ rules: Value) {
     let count = text.unicodeScalars.count
     checkCount(count, "characters", at: position, rules, "minLength", "maxLength")
-    if let pattern = rules["pattern"]?.text, !TextPattern.matches(pattern, text) {
+    if let pattern = rules["pattern"]?.text, !PatternCache.matches(pattern, text) {
       report(.invalid, position, "\(path.text) \"\(text)\" must match \(pattern)")
     }
   }

@@ -6,7 +6,7 @@ internal import Primitives
 /// stored definitions make all that their schemas say. What an API server asks of Kubernetes' own kinds beyond that is in
 /// `RuleChecker`.
 public struct SchemaChecker {
-  public private(set) var findings: [Finding] = []
+  public private(set) var diagnostics: [Diagnostic] = []
   private(set) var path = FieldPath()
   /// What is said about bytes that are not in base64.
   public let bytesHint: String
@@ -25,8 +25,8 @@ public struct SchemaChecker {
     path.pop()
   }
 
-  mutating func report(_ position: Position, _ message: String, isTolerable: Bool = false) {
-    findings.append(Finding(position: position, message: message, isTolerable: isTolerable))
+  mutating func report(_ position: Position, _ message: String, isStrictOnly: Bool = false) {
+    diagnostics.append(Diagnostic(position: position, message: message, isStrictOnly: isStrictOnly))
   }
 
   /// Reports what an API server says of a single field.
@@ -34,7 +34,7 @@ public struct SchemaChecker {
     _ reason: FieldError.Reason, _ position: Position, _ message: String, field: String? = nil
   ) {
     let cause = FieldError(reason: reason, field: field ?? path.text, message: message)
-    findings.append(Finding(position: position, message: message, cause: cause))
+    diagnostics.append(Diagnostic(position: position, message: message, cause: cause))
   }
 
   /// What messages call the place: the path, or the kind at the root.
@@ -49,15 +49,15 @@ public struct SchemaChecker {
     let contents = type.contents
     let isCustom = type.builtInIndex == nil
     for member in members {
-      guard let place = contents.place(of: member.name) else {
+      guard let fieldIndex = contents.fieldIndex(of: member.name) else {
         if !contents.keepsUnknownFields { reportUnknown(member, type) }
         continue
       }
       if member.node.isNull { continue }
       path.push(.field(member.name))
-      let before = findings.count
-      check(member.node, contents.fields[place].type)
-      if isCustom, findings.count == before { checkFurther(member.node, contents.fields[place]) }
+      let before = diagnostics.count
+      check(member.node, contents.fields[fieldIndex].type)
+      if isCustom, diagnostics.count == before { checkFurther(member.node, contents.fields[fieldIndex]) }
       path.pop()
     }
     guard isCustom, !path.isInStatus else { return }
@@ -78,7 +78,7 @@ public struct SchemaChecker {
       "\(title(type)) has no field \"\(member.name)\""
         + (near.isEmpty || !hint.isEmpty
           ? hint : "; did you mean \(near.joined(separator: ", "))?"),
-      isTolerable: true)
+      isStrictOnly: true)
   }
 
   /// Checks what kind of value it is.

@@ -19,7 +19,7 @@ struct DefaultTolerationSecondsPlugin: AdmissionPlugin {
     }
   }
 
-  private static let defaultTolerations = FixedPart.tolerations.map { part in
+  private static let defaultTolerations = InjectedValue.tolerations.map { part in
     (key: part.value.text("key"), toleration: part.value)
   }
 }

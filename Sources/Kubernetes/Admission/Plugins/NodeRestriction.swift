@@ -144,7 +144,7 @@ public struct NodeRestriction: Sendable {
       throw forbidden("\(title) must not set blockOwnerDeletion on an owner reference")
     }
     guard let owner else {
-      var error = APIError.notFound(.known("nodes"), node)
+      var error = APIError.notFound(.builtIn("nodes"), node)
       error.message = "node \(GoText.quoted(node)) not found"
       error.details?.kind = "node"
       throw error

@@ -72,7 +72,7 @@ public struct ObjectMutation {
     }
     let seen = ResponseFormat.value(call.shown(object))
     let patched: Value
-    do throws(JSONPatch.Misfit) { patched = try patch.applied(checking: seen) } catch {
+    do throws(JSONPatch.OperationError) { patched = try patch.applied(checking: seen) } catch {
       throw .internalError(error.message)
     }
     if !patched.isIdentical(to: seen) { try accept(patched, from: call.matched, completed) }
@@ -165,7 +165,7 @@ public struct ObjectMutation {
 
   /// The object in the form in which answers have it; parts of objects have it already.
   private func shown(_ object: Value) -> Value {
-    request.kind.kind == request.target.type.kind ? request.target.answered(object) : object
+    request.kind.kind == request.target.type.kind ? request.target.inResponseForm(object) : object
   }
 
   /// Takes an object that somebody has changed, so that others see it.

@@ -86,5 +86,5 @@ struct ServiceAccountPlugin: AdmissionPlugin {
     "mountPath": .string(tokenPath), "name": "", "readOnly": true,
   ])
 
-  private static let tokenVolume: Value = .object(["projected": FixedPart.token.value])
+  private static let tokenVolume: Value = .object(["projected": InjectedValue.token.value])
 }

@@ -46,7 +46,7 @@ final class StoredAdmission: Sendable {
     "validatingadmissionpolicies", "validatingadmissionpolicybindings",
     "mutatingadmissionpolicies", "mutatingadmissionpolicybindings",
     "mutatingwebhookconfigurations", "validatingwebhookconfigurations",
-  ].map(ResourceType.known)
+  ].map(ResourceType.builtIn)
 
   private let validatingPolicies: Compiled<ValidatingPolicy>
   private let validatingBindings: Compiled<PolicyBinding>

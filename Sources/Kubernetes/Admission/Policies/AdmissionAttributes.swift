@@ -89,8 +89,8 @@ public struct AdmissionAttributes: Sendable {
     }
     value["kind"] = operation == .create ? "CreateOptions" : "UpdateOptions"
     if !options.fieldManager.isEmpty { value["fieldManager"] = .string(options.fieldManager) }
-    if !options.writtenValidation.isEmpty {
-      value["fieldValidation"] = .string(options.writtenValidation)
+    if !options.rawFieldValidation.isEmpty {
+      value["fieldValidation"] = .string(options.rawFieldValidation)
     }
     return .object(value)
   }

@@ -71,7 +71,7 @@ extension MutatingPolicy.Mutation {
     do throws(APIError) { patch = try JSONPatch(steps) } catch {
       throw PolicyError(error.message)
     }
-    do throws(JSONPatch.Misfit) { return try patch.applied(checking: object) } catch {
+    do throws(JSONPatch.OperationError) { return try patch.applied(checking: object) } catch {
       // A test that fails means that there is nothing to change.
       if error.isTest { return object }
       throw PolicyError("JSON Patch: \(error.message)")
@@ -94,7 +94,7 @@ extension MutatingPolicy.Mutation {
         "invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: "
           + atomic.joined(separator: ", "))
     }
-    return OwnedValue.merged(fields, into: object, schema)
+    return TypedValue.merged(fields, into: object, schema)
   }
 
   /// Where maps and lists lie that would take the place of others as a whole: what is not named would be lost.

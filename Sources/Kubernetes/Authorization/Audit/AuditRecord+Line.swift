@@ -65,7 +65,7 @@ extension AuditRecord {
     line.appendMember("apiGroup", request.group)
     line.appendMember("apiVersion", request.version)
     line.appendMember("resourceVersion", object.resourceVersion)
-    line.appendMember("subresource", request.part)
+    line.appendMember("subresource", request.subresource)
     line.endObject()
     line.append(",")
   }

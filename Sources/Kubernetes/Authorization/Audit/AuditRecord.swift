@@ -74,7 +74,7 @@ public struct AuditRecord: Sendable {
         + "...TRUNCATED" : userAgent
     isSecret = Self.isSecret(request)
     // What etcd's clients write is anything: nobody can say what is secret of it.
-    level = isSecret || request.isCall ? .metadata : rule.level
+    level = isSecret || request.isEtcdCall ? .metadata : rule.level
     (object.name, object.namespace) = (request.name, request.namespace)
   }
 
@@ -82,7 +82,7 @@ public struct AuditRecord: Sendable {
   private static func isSecret(_ request: RequestAttributes) -> Bool {
     switch (request.group, request.resource) {
     case ("", "configmaps"), ("", "secrets"), ("authentication.k8s.io", "tokenreviews"): true
-    case ("", "serviceaccounts"): request.part == "token"
+    case ("", "serviceaccounts"): request.subresource == "token"
     default: false
     }
   }
@@ -90,7 +90,7 @@ public struct AuditRecord: Sendable {
   /// Whether the answer lasts, so that its beginning is told as well.
   public var isLongRunning: Bool {
     ["proxy", "watch"].contains(request.verb)
-      || ["attach", "exec", "log", "portforward", "proxy"].contains(request.part)
+      || ["attach", "exec", "log", "portforward", "proxy"].contains(request.subresource)
   }
 
   /// Whether the policy wants to hear of a stage.

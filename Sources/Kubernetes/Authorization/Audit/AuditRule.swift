@@ -102,12 +102,12 @@ struct AuditRule: Sendable {
     let isAboutObject = !request.resource.isEmpty
     if !paths.isEmpty {
       // A call about objects has a path as well, which has to be named.
-      return (!isAboutObject || request.isCall && !paths.contains("*"))
+      return (!isAboutObject || request.isEtcdCall && !paths.contains("*"))
         && paths.contains { PolicyRule.covers($0, path: request.path) }
     }
     if namespaces.isEmpty, resources.isEmpty { return true }
     // What is about all objects is about those of the rule, but leaving those out must not hide it.
-    if request.isCall, request.resource == RequestAttributes.all { return level != .none }
+    if request.isEtcdCall, request.resource == RequestAttributes.all { return level != .none }
     return isAboutObject
       && (namespaces.isEmpty || containsExact(namespaces, request.namespace))
       && (resources.isEmpty || resources.contains { Self.matchesResource($0, request) })
@@ -117,7 +117,7 @@ struct AuditRule: Sendable {
     guard isSame(rule.group, request.group) else { return false }
     if rule.resources.isEmpty { return true }
     guard rule.names.isEmpty || containsExact(rule.names, request.name) else { return false }
-    let part = request.part
+    let part = request.subresource
     let combined = part.isEmpty ? request.resource : "\(request.resource)/\(part)"
     return rule.resources.contains { resource in
       resource == "*" || isSame(resource, combined) || isSame(resource, "\(request.resource)/*")

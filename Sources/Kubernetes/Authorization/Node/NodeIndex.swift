@@ -32,9 +32,9 @@ public struct NodeIndex: ObjectIndex, NodeGraph {
   /// Knows of no node.
   public init() {}
 
-  public static let pods = ResourceType.known("pods")
-  private static let persistentVolumes = ResourceType.known("persistentvolumes")
-  private static let simpleTypes = ["volumeattachments", "resourceslices"].map(ResourceType.known)
+  public static let pods = ResourceType.builtIn("pods")
+  private static let persistentVolumes = ResourceType.builtIn("persistentvolumes")
+  private static let simpleTypes = ["volumeattachments", "resourceslices"].map(ResourceType.builtIn)
 
   public static let types = [pods, persistentVolumes] + simpleTypes
   private static let podPrefix = pods.prefix()

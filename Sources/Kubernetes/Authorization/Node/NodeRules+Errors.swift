@@ -17,7 +17,7 @@ extension NodeRules {
 
   /// What is told who means a pod that is not there, where something else is made for it.
   public static func missingPod(_ name: String) -> APIError {
-    var error = APIError.notFound(.known("pods"), name)
+    var error = APIError.notFound(.builtIn("pods"), name)
     error.message = "pod \(GoText.quoted(name)) not found"
     error.details?.kind = "pod"
     return error

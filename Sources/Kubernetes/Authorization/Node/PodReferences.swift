@@ -11,9 +11,9 @@ public struct PodReferences: Sendable {
   /// The keys of the objects.
   let keys: Set<Bytes>
 
-  static let secrets = ResourceType.known("secrets")
-  static let claims = ResourceType.known("persistentvolumeclaims")
-  private static let pods = ResourceType.known("pods")
+  static let secrets = ResourceType.builtIn("secrets")
+  static let claims = ResourceType.builtIn("persistentvolumeclaims")
+  private static let pods = ResourceType.builtIn("pods")
   /// A pod that has it gives its node nothing.
   public static let mirrorAnnotation = PodTemplates.mirrorAnnotation
 
@@ -33,7 +33,7 @@ public struct PodReferences: Sendable {
 
   private static let referencePaths: [ReferencePath] = {
     func referencePaths(_ name: String, _ paths: [String]) -> [ReferencePath] {
-      paths.map { ReferencePath(.known(name), $0) }
+      paths.map { ReferencePath(.builtIn(name), $0) }
     }
     func containers(_ paths: String...) -> [String] {
       ["containers", "initContainers", "ephemeralContainers"].flatMap { list in

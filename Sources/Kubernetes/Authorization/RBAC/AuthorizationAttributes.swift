@@ -59,7 +59,7 @@ public struct AuthorizationAttributes: Hashable, Sendable {
     commonVerb = VerbSet(verb)
     apiGroup = path.resource.group
     resource = path.resource.name
-    subresource = path.part ?? ""
+    subresource = path.subresource ?? ""
     name = path.name ?? ""
     namespace = path.namespace ?? ""
     if path.resource.type?.isA(.namespaces) ?? false {
@@ -84,7 +84,7 @@ public struct AuthorizationAttributes: Hashable, Sendable {
       return
     }
     self.init(
-      attributes.verb, attributes.resource, subresource: attributes.part,
+      attributes.verb, attributes.resource, subresource: attributes.subresource,
       apiGroup: attributes.group, name: attributes.name, namespace: attributes.namespace)
   }
 

@@ -33,7 +33,7 @@ public enum BootstrapPolicy {
     var object = members
     object["metadata"] = .object(metadata)
     return Item(
-      type: .known((isNamespaced ? "" : "cluster") + kind),
+      type: .builtIn((isNamespaced ? "" : "cluster") + kind),
       namespace: isNamespaced ? parts[0] : nil, object: .object(object))
   }
 

@@ -166,7 +166,7 @@ public struct Impersonation: Sendable {
     for (key, values) in wanted.extra {
       for value in values { try check("userextras", value, subresource: key, group: own) }
     }
-    requester.addGeneralGroup()
+    requester.addAuthenticationGroup()
     return requester
   }
 }

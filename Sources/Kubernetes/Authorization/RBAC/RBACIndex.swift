@@ -70,10 +70,10 @@ public struct RBACIndex: Authorizer, ObjectIndex {
 
   // MARK: What is stored
 
-  private static let clusterRoles = ResourceType.known("clusterroles")
-  private static let clusterRoleBindings = ResourceType.known("clusterrolebindings")
-  private static let namespacedRoles = ResourceType.known("roles")
-  private static let namespacedBindings = ResourceType.known("rolebindings")
+  private static let clusterRoles = ResourceType.builtIn("clusterroles")
+  private static let clusterRoleBindings = ResourceType.builtIn("clusterrolebindings")
+  private static let namespacedRoles = ResourceType.builtIn("roles")
+  private static let namespacedBindings = ResourceType.builtIn("rolebindings")
 
   /// The types whose objects are followed.
   public static let types = [

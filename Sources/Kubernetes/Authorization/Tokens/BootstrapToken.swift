@@ -10,7 +10,7 @@ public struct BootstrapToken: Sendable {
   private let identifier: String
   private let secret: Bytes
 
-  private static let type = ResourceType.known("secrets")
+  private static let type = ResourceType.builtIn("secrets")
   private static let secretType = "bootstrap.kubernetes.io/token"
   /// The group of all that have such a token, with which the names of further groups begin.
   private static let group = "system:bootstrappers"

@@ -32,7 +32,7 @@ struct NodeTokenRules {
     }
     let uid = boundRef.text("uid")
     if uid.isEmpty { throw forbidden("node requested token with a pod binding without a uid") }
-    guard let pod = try find(.known("pods"), name) else { throw NodeRules.missingPod(name) }
+    guard let pod = try find(.builtIn("pods"), name) else { throw NodeRules.missingPod(name) }
     if pod.text("metadata", "uid") != uid {
       throw forbidden(
         "the UID in the bound object reference (\(uid)) does not match the UID in record. The object "
@@ -73,9 +73,9 @@ struct NodeTokenRules {
       }
       if !claim.isEmpty {
         let name = try find(PodReferences.claims, claim)?.text("spec", "volumeName") ?? ""
-        source = try find(.known("persistentvolumes"), name)?["spec"] ?? .emptyObject
+        source = try find(.builtIn("persistentvolumes"), name)?["spec"] ?? .emptyObject
       }
-      let driver = try find(.known("csidrivers"), Self.driver(source))
+      let driver = try find(.builtIn("csidrivers"), Self.driver(source))
       let isDriven = driver?.list("spec", "tokenRequests").contains {
         $0.text("audience") == audience
       }

@@ -175,7 +175,7 @@ public struct ServiceAccountClaims: Hashable, Sendable {
   /// The keys of the objects that the token ends with, the account first.
   public var requiredKeys: [Bytes] {
     boundObjects.map { boundRef in
-      ResourceType.known(boundRef.plural).key(
+      ResourceType.builtIn(boundRef.plural).key(
         namespace: boundRef.plural == "nodes" ? nil : namespace, name: boundRef.reference.name)
     }
   }

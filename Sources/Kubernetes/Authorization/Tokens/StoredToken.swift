@@ -5,10 +5,10 @@ public import Serialization
 
 /// A Secret that holds the token of a service account, or is to hold it.
 public struct StoredToken {
-  public static let type = ResourceType.known("secrets")
+  public static let type = ResourceType.builtIn("secrets")
   public static let uidAnnotation = "kubernetes.io/service-account.uid"
   private static let nameAnnotation = "kubernetes.io/service-account.name"
-  private static let accounts = ResourceType.known("serviceaccounts")
+  private static let accounts = ResourceType.builtIn("serviceaccounts")
 
   public let namespace: String
   public let name: String

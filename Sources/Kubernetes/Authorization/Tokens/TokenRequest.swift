@@ -18,7 +18,7 @@ public struct TokenRequest: Sendable {
 
   private static let kind = GroupVersionKind(
     apiVersion: "authentication.k8s.io/v1", kind: "TokenRequest")
-  private static let accounts = ResourceType.known("serviceaccounts")
+  private static let accounts = ResourceType.builtIn("serviceaccounts")
   private static let defaultSeconds: Int64 = 3_600
   private static let secondsAllowed: ClosedRange<Int64> = 600...(1 << 32)
   /// What the tokens ask for that a server puts into pods, and how long they last so that nobody is locked out who reads
@@ -155,7 +155,7 @@ public struct TokenRequest: Sendable {
     let uid: String
     switch (group, kind) {
     case ("", "Pod"):
-      let pod = try object(.known("pods"), name, read)
+      let pod = try object(.builtIn("pods"), name, read)
       guard pod.text("spec", "serviceAccountName") == account else {
         throw .badRequest(
           "cannot bind token for serviceaccount \(GoText.quoted(account)) to pod running with "
@@ -166,15 +166,15 @@ public struct TokenRequest: Sendable {
       let nodeName = pod.text("spec", "nodeName")
       if !nodeName.isEmpty {
         // The pod may have been given to a node that is not there yet, or no longer.
-        let node = try read(ResourceType.known("nodes").key(namespace: nil, name: nodeName))
+        let node = try read(ResourceType.builtIn("nodes").key(namespace: nil, name: nodeName))
         let found = node.flatMap { ObjectMetadata($0.value) }
         claims.node = .init(name: nodeName, uid: found?.uid ?? "")
       }
     case ("", "Secret"):
-      uid = try object(.known("secrets"), name, read).text("metadata", "uid")
+      uid = try object(.builtIn("secrets"), name, read).text("metadata", "uid")
       claims.secret = .init(name: name, uid: uid)
     case ("", "Node"):
-      uid = try object(.known("nodes"), name, read).text("metadata", "uid")
+      uid = try object(.builtIn("nodes"), name, read).text("metadata", "uid")
       claims.node = .init(name: name, uid: uid)
     default:
       throw .badRequest(

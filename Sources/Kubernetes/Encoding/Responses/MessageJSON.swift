@@ -89,7 +89,7 @@ struct MessageJSON: ~Copyable {
   private mutating func appendFixed(
     _ type: Int, _ bytes: Span<UInt8>, in range: Range<Int>
   ) -> Bool {
-    guard FixedPart.exist(of: type),
+    guard InjectedValue.exist(of: type),
       let known = FixedText.all.first(where: {
         $0.part.type == type && $0.part.isAt(range, in: bytes)
       })
@@ -122,11 +122,11 @@ struct MessageJSON: ~Copyable {
 
 /// A part that a server puts into all pods, as JSON.
 private struct FixedText {
-  let part: FixedPart
+  let part: InjectedValue
   /// With a comma behind it.
   let json: Bytes
 
-  static let all = FixedPart.all.map { part in
+  static let all = InjectedValue.all.map { part in
     // Only a writer that expects many objects does not look for such parts.
     var json = MessageJSON(capacity: 1_024, hasMany: true)
     do throws(TranscodingError) {

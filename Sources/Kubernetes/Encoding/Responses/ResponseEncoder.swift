@@ -42,7 +42,7 @@ public struct ResponseEncoder: Sendable {
     if type.isCustom {
       place = nil
     } else if apiVersion == type.storageVersion {
-      place = type.storedForm?.builtInIndex
+      place = type.storageSchema?.builtInIndex
     } else {
       place = Schema.kubernetes.type(apiVersion: apiVersion, kind: type.kind)?.builtInIndex
     }
@@ -118,7 +118,7 @@ public struct ResponseEncoder: Sendable {
       return json.text.append(to: &output)
     }
     var text = TextBuffer(capacity: record.value.count + 512)
-    if type.filledForm == nil,
+    if type.defaultingSchema == nil,
       StoredJSON.appendObject(
         record.value, apiVersion: apiVersion, revision: record.modRevision, to: &text)
     {
@@ -203,6 +203,6 @@ public struct ResponseEncoder: Sendable {
   /// say since it was written.
   public func value(_ record: StoredRecord) throws(APIError) -> Value {
     let object = try record.object(type, in: apiVersion)
-    return type.filledForm.map { ObjectDefaults.filled(object, $0) } ?? object
+    return type.defaultingSchema.map { ObjectDefaults.defaulted(object, $0) } ?? object
   }
 }

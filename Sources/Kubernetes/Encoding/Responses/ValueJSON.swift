@@ -34,7 +34,7 @@ public enum ValueJSON {
     if hasIdentity { layout.append(structure.identity, to: &output) }
     for place in structure.fields {
       let field = layout.fields[place]
-      if let value = object[layout.names[place]], !field.isLeftOut(value, layout.types[place]) {
+      if let value = object[layout.names[place]], !field.isOmitted(value, layout.types[place]) {
         layout.appendLabel(place, to: &output)
         append(value, layout.types[place], isOfList: structure.isList, to: &output)
         output.append(UInt8(ascii: ","))
@@ -123,7 +123,7 @@ public enum ValueJSON {
 
 extension ResponseLayout.Field {
   /// Whether a value says no more than its absence, so that Go leaves it out or writes what stands for it.
-  fileprivate func isLeftOut(_ value: Value, _ type: FieldType) -> Bool {
+  fileprivate func isOmitted(_ value: Value, _ type: FieldType) -> Bool {
     switch value {
     case .null: element != .any || shape != .single
     case .array(let elements): elements.isEmpty && shape == .list

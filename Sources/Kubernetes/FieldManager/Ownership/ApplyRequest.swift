@@ -11,29 +11,29 @@ struct ApplyRequest {
   let time: String
   let schema: ValueSchema
   /// Fields that the request cannot write.
-  let unwritten: FieldSet
+  let resetFields: FieldSet
   /// Nil if all versions have the same fields.
   var versions: FieldVersions?
 
   /// The merged object. The managers get and lose what changes.
   func merged(_ managed: inout ManagedFields, force: Bool) throws(APIError) -> Value {
     let former = managed[manager]
-    let own = OwnedValue.fields(of: configuration, schema).subtractingWhole(unwritten)
+    let own = TypedValue.fields(of: configuration, schema).subtractingWhole(resetFields)
     var entry = ManagedFields.Entry(
       manager: manager, apiVersion: apiVersion, time: former?.time, fields: own)
     managed[manager] = entry
     let merged = try pruned(
-      OwnedValue.merged(configuration, into: live, schema), former, managed)
-    let changes = FieldComparison(live, merged, schema).leavingOut(unwritten)
-    let elsewhere =
+      TypedValue.merged(configuration, into: live, schema), former, managed)
+    let changes = FieldComparison(live, merged, schema).excluding(resetFields)
+    let otherVersions =
       try versions?.changes(from: live, to: merged, for: managed.versions) ?? [:]
     if !force,
-      let conflicts = OwnershipConflicts(changes, elsewhere, of: manager, with: managed),
-      let refused = conflicts.leavingOut(fieldsAppliedByClient())
+      let conflicts = OwnershipConflicts(changes, otherVersions, of: manager, with: managed),
+      let refused = conflicts.excluding(fieldsAppliedByClient())
     {
       throw refused.error
     }
-    managed.take(changes, elsewhere, from: manager)
+    managed.take(changes, otherVersions, from: manager)
     entry.fields = own.subtracting(ManagedFields.unowned)
     if !merged.isIdentical(to: live) { entry.time = time }
     managed[manager] = entry.fields.isEmpty ? nil : entry
@@ -45,58 +45,58 @@ struct ApplyRequest {
     _ merged: Value, _ former: ManagedFields.Entry?, _ managed: ManagedFields
   ) throws(APIError) -> Value {
     guard let former, !former.fields.isEmpty,
-      let origin = try shown(merged, in: former.apiVersion)
+      let origin = try converted(merged, in: former.apiVersion)
     else { return merged }
     let (all, applied) = (origin.fields, former.fields.includingNamedFields(origin.schema))
-    var rest = Shown(
-      object: OwnedValue.removing(applied, from: origin.object, origin.schema),
+    var rest = Versioned(
+      object: TypedValue.removing(applied, from: origin.object, origin.schema),
       schema: origin.schema)
     rest.restore(
       ownedBy: managed.entries(in: versions == nil ? nil : former.apiVersion), of: origin, all)
     for apiVersion in versions == nil ? [] : managed.versions where apiVersion != former.apiVersion
     {
       // Where versions have other fields, those of a manager count in its own.
-      guard let whole = try shown(merged, in: apiVersion),
-        let part = try shown(rest.object, in: apiVersion)
+      guard let whole = try converted(merged, in: apiVersion),
+        let part = try converted(rest.object, in: apiVersion)
       else { continue }
       rest = part
       rest.restore(ownedBy: managed.entries(in: apiVersion), of: whole, whole.fields)
     }
-    let kept = try shown(rest.object, in: former.apiVersion)?.fields ?? all
-    let pruned = OwnedValue.removing(
+    let kept = try converted(rest.object, in: former.apiVersion)?.fields ?? all
+    let pruned = TypedValue.removing(
       all.subtracting(kept).intersection(applied), from: origin.object, origin.schema)
-    return try shown(pruned, in: apiVersion)?.object ?? merged
+    return try converted(pruned, in: apiVersion)?.object ?? merged
   }
 
   /// An object in one version.
-  private struct Shown {
+  private struct Versioned {
     var object: Value
     var schema: ValueSchema
 
-    var fields: FieldSet { OwnedValue.fields(of: object, schema).includingNamedFields(schema) }
+    var fields: FieldSet { TypedValue.fields(of: object, schema).includingNamedFields(schema) }
 
     /// Brings fields back that managers own, with all that they lie in.
     /// - Parameter whole: the object that has them, and `all` its fields.
     mutating func restore(
-      ownedBy managers: [ManagedFields.Entry], of whole: Shown, _ all: FieldSet
+      ownedBy managers: [ManagedFields.Entry], of whole: Versioned, _ all: FieldSet
     ) {
       let owned = FieldSet.union(of: managers.map(\.fields)).includingNamedFields(schema)
-      object = OwnedValue.removing(
+      object = TypedValue.removing(
         all.subtracting(fields.union(owned)), from: whole.object, schema)
     }
   }
 
   /// An object in another version; nil if there is no such version any more.
-  private func shown(_ object: Value, in apiVersion: String) throws(APIError) -> Shown? {
-    guard let versions else { return Shown(object: object, schema: schema) }
+  private func converted(_ object: Value, in apiVersion: String) throws(APIError) -> Versioned? {
+    guard let versions else { return Versioned(object: object, schema: schema) }
     // What is left of an object may have lost its metadata, and webhooks are only sent objects that say who they are.
     let named = object.withMetadata { metadata in
       for field in ["name", "namespace", "uid"] where metadata[field] == nil {
         metadata[field] = live[path: "metadata", field]
       }
     }
-    return try versions.shown([named], in: apiVersion).map {
-      Shown(object: $0.objects[0], schema: ValueSchema($0.schema))
+    return try versions.converted([named], in: apiVersion).map {
+      Versioned(object: $0.objects[0], schema: ValueSchema($0.schema))
     }
   }
 
@@ -107,7 +107,7 @@ struct ApplyRequest {
       ConfigurationChecker.errorMessage(about: applied, schema) == nil
     else { return FieldSet() }
     let changes = FieldComparison(applied, live, schema)
-    return OwnedValue.fields(of: applied, schema).subtracting(changes.modified)
+    return TypedValue.fields(of: applied, schema).subtracting(changes.modified)
       .subtracting(changes.added).subtracting(changes.removed)
   }
 }
@@ -133,7 +133,7 @@ extension FieldSet {
 
 extension Value {
   /// The object with a configuration in the annotation in which kubectl remembers what it applied, if it has one.
-  func remembering(_ configuration: Value) -> Value {
+  func withLastApplied(_ configuration: Value) -> Value {
     guard case .object(var object) = self, case .object(var metadata)? = object["metadata"],
       case .object(var annotations)? = metadata["annotations"],
       annotations[LastApplied.annotation]?.text?.isEmpty == false

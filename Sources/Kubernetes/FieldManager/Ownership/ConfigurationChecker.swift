@@ -7,7 +7,7 @@ public struct ConfigurationChecker {
   private var errorMessages: [String] = []
 
   /// Complaints that are reported of one configuration.
-  private static let complaintsMax = 100
+  private static let errorsMax = 100
 
   /// What is wrong with a configuration, in kube-apiserver's words; nil if nothing is.
   public static func errorMessage(about configuration: Value, _ schema: ValueSchema) -> String? {
@@ -19,7 +19,7 @@ public struct ConfigurationChecker {
   }
 
   private mutating func report(_ message: String) {
-    if errorMessages.count == Self.complaintsMax { return }
+    if errorMessages.count == Self.errorsMax { return }
     let title = path.map(\.title).joined()
     errorMessages.append(title.isEmpty ? message : "\(title): \(message)")
   }

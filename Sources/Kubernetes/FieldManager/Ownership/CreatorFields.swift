@@ -10,19 +10,19 @@ public struct CreatorFields: ~Copyable {
   private var text = TextBuffer(capacity: 1024)
   private let forms = OwnedForms.kubernetes
   /// The fields that the members of the objects are that are being gone through, one object behind the other.
-  private var places: [Int32] = []
+  private var fieldIndices: [Int32] = []
 
-  private init() { places.reserveCapacity(64) }
+  private init() { fieldIndices.reserveCapacity(64) }
 
   /// The fields as `managedFields` has them in JSON; nil if the creator owns none.
   /// - Parameter object: with the defaults of its kind, and before the server itself adds something.
-  /// - Parameter place: the place of its type in the schema.
+  /// - Parameter position: the place of its type in the schema.
   /// - Parameter empty: what an object of the kind has that says nothing.
-  public static func text(of object: Value, _ place: Int, besides empty: Value) -> Bytes? {
+  public static func text(of object: Value, _ position: Int, besides empty: Value) -> Bytes? {
     guard case .object(let members) = object else { return nil }
     var fields = CreatorFields()
     fields.text.append(UInt8(ascii: "{"))
-    fields.addFields(of: members, place, besides: empty.object, .object)
+    fields.addFields(of: members, position, besides: empty.object, .object)
     if fields.text.count == 1 { return nil }
     fields.text.append(UInt8(ascii: "}"))
     return fields.text.bytes
@@ -41,7 +41,7 @@ public struct CreatorFields: ~Copyable {
   }
 
   /// What of a value can be owned.
-  private struct Share {
+  private struct Ownership {
     /// The value as such.
     var isMember = true
     /// What is in it.
@@ -51,15 +51,15 @@ public struct CreatorFields: ~Copyable {
   /// - Parameter former: what an object that says nothing has in the place of the value; nil: nothing.
   /// - Returns: nil if nothing can be.
   @inline(__always)
-  private static func share(
+  private static func ownership(
     of value: Value, _ parts: OwnedForms.Parts, besides former: Value?
-  ) -> Share? {
-    guard let former else { return Share(hasParts: !parts.isEmpty) }
+  ) -> Ownership? {
+    guard let former else { return Ownership(hasParts: !parts.isEmpty) }
     if former.isIdentical(to: value) { return nil }
     if parts.isEmpty || former.isWithoutParts && value.isWithoutParts {
-      return Share(hasParts: false)
+      return Ownership(hasParts: false)
     }
-    return Share(isMember: false)
+    return Ownership(isMember: false)
   }
 
   // MARK: Branches
@@ -72,16 +72,16 @@ public struct CreatorFields: ~Copyable {
   /// Adds what is inside of something whose name and opening brace have been written, and the closing one.
   /// - Parameter start: where that began. If it is not owned, and has nothing inside that is, it goes away.
   private mutating func close(
-    _ value: Value, _ parts: OwnedForms.Parts, _ share: Share, besides former: Value?,
+    _ value: Value, _ parts: OwnedForms.Parts, _ ownership: Ownership, besides former: Value?,
     _ level: Level, since start: Int
   ) {
     let opening = text.count
-    if share.hasParts {
-      if share.isMember { text.append(#"".":{}"#) }
+    if ownership.hasParts {
+      if ownership.isMember { text.append(#"".":{}"#) }
       let rest = text.count
       addParts(of: value, parts, besides: former, level)
       if text.count == rest {
-        if !share.isMember { return text.truncate(to: start) }
+        if !ownership.isMember { return text.truncate(to: start) }
         text.truncate(to: opening)
       }
     }
@@ -92,19 +92,19 @@ public struct CreatorFields: ~Copyable {
     of value: Value, _ parts: OwnedForms.Parts, besides former: Value?, _ level: Level
   ) {
     switch (parts, value) {
-    case (.fields(let place), .object(let object)):
-      addFields(of: object, Int(place), besides: former?.object, level)
-    case (.members(let place), .object(let object)):
+    case (.fields(let position), .object(let object)):
+      addFields(of: object, Int(position), besides: former?.object, level)
+    case (.members(let position), .object(let object)):
       let former = former?.object
-      let element = forms.inner[Int(place)]
+      let element = forms.inner[Int(position)]
       for member in object.members {
         add(member, element, besides: former?[member.name])
       }
-    case (.elements(let place), .array(let elements)):
+    case (.elements(let position), .array(let elements)):
       if elements.count == 1 {
-        add(elements[0], of: Int(place), level)
+        add(elements[0], of: Int(position), level)
       } else {
-        addElements(elements, forms.lists[Int(place)], level)
+        addElements(elements, forms.lists[Int(position)], level)
       }
     default: break
     }
@@ -115,32 +115,32 @@ public struct CreatorFields: ~Copyable {
   private mutating func addFields(
     of object: Value.Object, _ type: Int, besides former: Value.Object?, _ level: Level
   ) {
-    let base = places.count
-    forms.types[type].appendPlaces(of: object, to: &places)
+    let base = fieldIndices.count
+    forms.types[type].appendFieldIndices(of: object, to: &fieldIndices)
     let start = forms.starts[type]
     // Those that an answer has as null where the object has nothing come in between.
     let nulls = level == .map ? [] : forms.nullFields[type]
     var next = 0
     let members = object.members
     for index in members.indices {
-      let place = places[base + index]
-      if place < 0 { continue }
-      while next < nulls.count, nulls[next] <= place {
-        if nulls[next] < place {
+      let position = fieldIndices[base + index]
+      if position < 0 { continue }
+      while next < nulls.count, nulls[next] <= position {
+        if nulls[next] < position {
           let field = forms.fields[start + Int(nulls[next])]
           add(field, .null, besides: former?[name(of: field)], level)
         }
         next += 1
       }
       add(
-        forms.fields[start + Int(place)], members[index].value,
+        forms.fields[start + Int(position)], members[index].value,
         besides: former?[members[index].name], level)
     }
-    for place in nulls[next...] {
-      let field = forms.fields[start + Int(place)]
+    for position in nulls[next...] {
+      let field = forms.fields[start + Int(position)]
       add(field, .null, besides: former?[name(of: field)], level)
     }
-    places.removeLast(members.count)
+    fieldIndices.removeLast(members.count)
   }
 
   /// Adds a field with what is inside it.
@@ -158,16 +158,16 @@ public struct CreatorFields: ~Copyable {
     case .metadata: isUnowned = field.marks.contains(.isUnownedMetadata)
     case .inside, .map: break
     }
-    guard var share = Self.share(of: value, field.parts, besides: former) else { return }
+    guard var ownership = Self.ownership(of: value, field.parts, besides: former) else { return }
     if isUnowned {
-      share.isMember = false
-      if !share.hasParts { return }
+      ownership.isMember = false
+      if !ownership.hasParts { return }
     }
     let start = text.count
     separate()
     let labels = forms.text
     text.append(labels.span.extracting(Int(field.label.lowerBound)..<Int(field.label.upperBound)))
-    close(value, field.parts, share, besides: former, inner, since: start)
+    close(value, field.parts, ownership, besides: former, inner, since: start)
   }
 
   /// The field's name, which stands in its label between `"f:` and `":{`.
@@ -182,7 +182,7 @@ public struct CreatorFields: ~Copyable {
   private mutating func add(
     _ member: Value.Object.Member, _ parts: OwnedForms.Parts, besides former: Value?
   ) {
-    guard let share = Self.share(of: member.value, parts, besides: former) else { return }
+    guard let ownership = Self.ownership(of: member.value, parts, besides: former) else { return }
     let start = text.count
     separate()
     if member.name.utf8.allSatisfy(Self.isPlain) {
@@ -193,7 +193,7 @@ public struct CreatorFields: ~Copyable {
       text.append(Value.string("f:" + member.name).json)
       text.append(":{")
     }
-    close(member.value, parts, share, besides: former, .map, since: start)
+    close(member.value, parts, ownership, besides: former, .map, since: start)
   }
 
   /// Whether a byte stands for itself in any JSON.
@@ -220,7 +220,7 @@ public struct CreatorFields: ~Copyable {
     }
     text.append(":{")
     let parts = forms.lists[list].element
-    close(element, parts, Share(hasParts: !parts.isEmpty), besides: nil, level, since: start)
+    close(element, parts, Ownership(hasParts: !parts.isEmpty), besides: nil, level, since: start)
   }
 
   /// Appends what tells an element from others, such as `"k:{\"name\":\"a\"}"`, if that is texts and numbers that nothing in
@@ -258,20 +258,20 @@ public struct CreatorFields: ~Copyable {
       list.schema.step(to: element, keys: list.keys).map { (text: $0.text, element: element) }
     }
     steps.sort { isOrdered($0.text, before: $1.text) }
-    var place = 0
-    while place < steps.count {
-      let first = place
+    var position = 0
+    while position < steps.count {
+      let first = position
       repeat {
-        place += 1
-      } while place < steps.count && isSame(steps[place].text, steps[first].text)
+        position += 1
+      } while position < steps.count && isSame(steps[position].text, steps[first].text)
       let start = text.count
       separate()
       text.appendText(steps[first].text)
       text.append(":{")
       // Of elements that occur more than once, none can be told from the others.
-      let hasParts = place == first + 1 && !list.element.isEmpty
+      let hasParts = position == first + 1 && !list.element.isEmpty
       close(
-        steps[first].element, list.element, Share(hasParts: hasParts), besides: nil, level,
+        steps[first].element, list.element, Ownership(hasParts: hasParts), besides: nil, level,
         since: start)
     }
   }

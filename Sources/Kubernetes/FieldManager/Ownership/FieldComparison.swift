@@ -25,7 +25,7 @@ public struct FieldComparison {
   var all: FieldSet { modified.union(added).union(removed) }
 
   /// Without some fields and all inside them.
-  func leavingOut(_ fields: FieldSet) -> FieldComparison {
+  func excluding(_ fields: FieldSet) -> FieldComparison {
     var rest = self
     rest.removed = removed.subtractingWhole(fields)
     rest.modified = modified.subtractingWhole(fields)
@@ -85,7 +85,7 @@ public struct FieldComparison {
       inside.added = fields(in: after, schema)
       return (.modified, inside)
     }
-    if parts == .none || hasNothing(before) && hasNothing(after) { return (.modified, inside) }
+    if parts == .none || isEmptyOrNull(before) && isEmptyOrNull(after) { return (.modified, inside) }
     var results = Parts()
     switch parts {
     case .members:
@@ -95,7 +95,7 @@ public struct FieldComparison {
       }
     case .elements(let keys):
       results = elements(
-        Keyed(before.elements ?? [], schema, keys), Keyed(after.elements ?? [], schema, keys),
+        KeyedElements(before.elements ?? [], schema, keys), KeyedElements(after.elements ?? [], schema, keys),
         schema.element)
     case .none: break
     }
@@ -104,7 +104,7 @@ public struct FieldComparison {
 
   /// All fields inside a value that only one version has.
   private static func fields(in value: Value, _ schema: ValueSchema) -> FieldSet {
-    if hasNothing(value) { return FieldSet() }
+    if isEmptyOrNull(value) { return FieldSet() }
     switch schema.parts(of: value) {
     case .none: return FieldSet()
     case .members:
@@ -117,7 +117,7 @@ public struct FieldComparison {
     case .elements(let keys):
       let inner = schema.element
       return FieldSet(
-        Keyed(value.elements ?? [], schema, keys).groups.map { group in
+        KeyedElements(value.elements ?? [], schema, keys).groups.map { group in
           FieldSet.Branch(
             element: group.element, isMember: true,
             inside: group.values.count > 1 ? FieldSet() : fields(in: group.values[0], inner))
@@ -125,7 +125,7 @@ public struct FieldComparison {
     }
   }
 
-  private static func hasNothing(_ value: Value) -> Bool {
+  private static func isEmptyOrNull(_ value: Value) -> Bool {
     switch value {
     case .null: true
     case .array(let elements): elements.isEmpty
@@ -136,7 +136,7 @@ public struct FieldComparison {
 
   /// Elements that occur more than once are compared as a whole, for none can be told from the others.
   private static func elements(
-    _ before: Keyed, _ after: Keyed, _ schema: ValueSchema
+    _ before: KeyedElements, _ after: KeyedElements, _ schema: ValueSchema
   ) -> Parts {
     let steps =
       before.groups.map(\.element) + after.groups.map(\.element).filter { before[$0] == nil }

@@ -23,31 +23,31 @@ public enum FieldOwnership {
   ///   - elsewhere: the same change in versions that have other fields.
   public static func recorded(
     _ after: Value, replacing before: Value?, manager: String, subresource: String,
-    apiVersion: String, time: String, schema: SchemaType?, areFilled: Bool = false,
-    elsewhere: [String: FieldComparison] = [:]
+    apiVersion: String, time: String, schema: SchemaType?, areDefaulted: Bool = false,
+    otherVersions: [String: FieldComparison] = [:]
   ) -> Value {
-    let known = before?["metadata"]?["managedFields"]
+    let stored = before?["metadata"]?["managedFields"]
     // Most requests hand in what they have found. It does not count as a part of the object.
-    let isKept = Value.areIdentical(known, after["metadata"]?["managedFields"])
-    func shape(_ object: Value) -> Value {
-      shaped(isKept ? object : object.withManagedFields(nil), schema, isFilled: areFilled)
+    let isUnchanged = Value.areIdentical(stored, after["metadata"]?["managedFields"])
+    func normalize(_ object: Value) -> Value {
+      normalized(isUnchanged ? object : object.withManagedFields(nil), schema, isDefaulted: areDefaulted)
     }
     let changes = FieldComparison(
-      before.map(shape) ?? nothing(schema), shape(after), ValueSchema(schema)
-    ).leavingOut(UnwrittenFields.of(schema, subresource))
+      before.map(normalize) ?? emptyObject(schema), normalize(after), ValueSchema(schema)
+    ).excluding(ResetFields.of(schema, subresource))
     let manager = ManagedFields.Manager(
       manager, applies: false, apiVersion: apiVersion, subresource: subresource)
     // A kube-apiserver books what is scaled without a time.
     let time = subresource == "scale" ? nil : time
-    if isKept, elsewhere.isEmpty, let time,
-      let booked = StoredManagedFields(known)?.noting(changes, by: manager, time: time)
+    if isUnchanged, otherVersions.isEmpty, let time,
+      let updated = StoredManagedFields(stored)?.noting(changes, by: manager, time: time)
     {
-      return after.withManagedFields(booked)
+      return after.withManagedFields(updated)
     }
     guard var managed = managedFields(after, replacing: before, subresource) else {
       return after.withManagedFields(nil)
     }
-    managed.record(changes, elsewhere: elsewhere, by: manager, apiVersion: apiVersion, time: time)
+    managed.record(changes, otherVersions: otherVersions, by: manager, apiVersion: apiVersion, time: time)
     return after.withManagedFields(managed.value)
   }
 
@@ -72,7 +72,7 @@ public enum FieldOwnership {
       let changes = FieldComparison(
         owned(.emptyObject, schema), owned(live, schema), ValueSchema(schema))
       managed.record(
-        changes.leavingOut(UnwrittenFields.of(schema, subresource)),
+        changes.excluding(ResetFields.of(schema, subresource)),
         by: .init(
           "before-first-apply", applies: false, apiVersion: apiVersion, subresource: subresource),
         apiVersion: apiVersion, time: time)
@@ -81,10 +81,10 @@ public enum FieldOwnership {
       configuration: configuration, live: live.map { owned($0, schema) } ?? .emptyObject,
       manager: .init(manager, applies: true, apiVersion: apiVersion, subresource: subresource),
       apiVersion: apiVersion, time: time, schema: ValueSchema(schema),
-      unwritten: UnwrittenFields.of(schema, subresource), versions: versions)
+      resetFields: ResetFields.of(schema, subresource), versions: versions)
     let merged = try request.merged(&managed, force: force)
     // Whoever goes back to applying on the client finds what was applied here.
-    return (manager == "kubectl" ? merged.remembering(configuration) : merged)
+    return (manager == "kubectl" ? merged.withLastApplied(configuration) : merged)
       .withManagedFields(managed.value)
   }
 
@@ -110,8 +110,8 @@ public enum FieldOwnership {
     if subresource.isEmpty, let given = after["metadata"]?["managedFields"]?.elements {
       if given.isEmpty || given == [.emptyObject] {
         managed = ManagedFields()
-      } else if let known = before?["metadata"]?["managedFields"],
-        known.isIdentical(to: .array(given))
+      } else if let stored = before?["metadata"]?["managedFields"],
+        stored.isIdentical(to: .array(given))
       {
         // Most requests hand in what they have found.
       } else if let read = ManagedFields(.array(given)) {
@@ -123,20 +123,20 @@ public enum FieldOwnership {
 
   /// An object in the form in which versions of it are compared.
   private static func owned(_ object: Value, _ schema: SchemaType?) -> Value {
-    shaped(object.withManagedFields(nil), schema)
+    normalized(object.withManagedFields(nil), schema)
   }
 
-  /// - Parameter isFilled: whether the object has the defaults of its kind.
-  private static func shaped(
-    _ object: Value, _ schema: SchemaType?, isFilled: Bool = false
+  /// - Parameter isDefaulted: whether the object has the defaults of its kind.
+  private static func normalized(
+    _ object: Value, _ schema: SchemaType?, isDefaulted: Bool = false
   ) -> Value {
     guard let schema else { return object }
-    if !isFilled { return object.inResponseForm(schema) }
+    if !isDefaulted { return object.inResponseForm(schema) }
     return schema.isCustom ? object : ResponseForm.completed(object, schema)
   }
 
   /// What is compared with a new object.
-  public static func nothing(_ schema: SchemaType?) -> Value {
+  public static func emptyObject(_ schema: SchemaType?) -> Value {
     schema?.builtInIndex.flatMap { emptyObjects[$0] } ?? owned(.emptyObject, schema)
   }
 
@@ -173,8 +173,8 @@ extension Value {
     guard case .object(let own) = self, case .object(let others) = other,
       own.count == others.count
     else { return isIdentical(to: other) }
-    return own.members.indices.allSatisfy { place in
-      let (member, other) = (own.members[place], others.members[place])
+    return own.members.indices.allSatisfy { index in
+      let (member, other) = (own.members[index], others.members[index])
       guard isSame(member.name, other.name) else { return false }
       if member.name != "metadata" { return member.value.isIdentical(to: other.value) }
       return MemberPairs(member.value.object, other.value.object).allSatisfy { name, own, other in

@@ -21,8 +21,8 @@ public struct FieldSet: Sendable {
   /// Makes a set of branches in any order, with different steps.
   init(_ branches: [Branch]) {
     self.branches = branches.filter { $0.isMember || !$0.inside.isEmpty }
-    let places = self.branches.indices.dropFirst()
-    if places.contains(where: { !(self.branches[$0 - 1].element < self.branches[$0].element) }) {
+    let indices = self.branches.indices.dropFirst()
+    if indices.contains(where: { !(self.branches[$0 - 1].element < self.branches[$0].element) }) {
       self.branches.sort { $0.element < $1.element }
     }
   }
@@ -131,14 +131,14 @@ public struct FieldSet: Sendable {
   /// The paths of all fields as messages have them: those at one level before those inside them.
   var titles: [String] {
     var titles: [String] = []
-    collect(into: &titles, behind: "")
+    collect(into: &titles, prefix: "")
     return titles
   }
 
-  private func collect(into titles: inout [String], behind path: String) {
+  private func collect(into titles: inout [String], prefix path: String) {
     for branch in branches where branch.isMember { titles.append(path + branch.element.title) }
     for branch in branches where !branch.inside.isEmpty {
-      branch.inside.collect(into: &titles, behind: path + branch.element.title)
+      branch.inside.collect(into: &titles, prefix: path + branch.element.title)
     }
   }
 }

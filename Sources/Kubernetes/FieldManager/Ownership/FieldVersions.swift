@@ -22,7 +22,7 @@ public struct FieldVersions {
   }
 
   /// Objects in a version, and what that is made of; nil if there is no such version any more.
-  func shown(
+  func converted(
     _ objects: [Value], in apiVersion: String
   ) throws(APIError) -> (objects: [Value], schema: SchemaType)? {
     let type = target.type
@@ -30,9 +30,9 @@ public struct FieldVersions {
     guard ResourceTable.groupAndVersion(apiVersion).group == type.group,
       let schema = target.kinds.schema.type(apiVersion: apiVersion, kind: type.kind)
     else { return nil }
-    let converted = try type.converted(
+    let result = try type.converted(
       objects, to: apiVersion, by: target.conversions, isNeeded: isNeeded)
-    return (converted, schema)
+    return (result, schema)
   }
 
   /// What a change is in the versions of managers who have booked their fields in another one than the request speaks; those
@@ -45,14 +45,14 @@ public struct FieldVersions {
     for apiVersion in managers
     where apiVersion != target.apiVersion && changes[apiVersion] == nil {
       let versioned: (objects: [Value], schema: SchemaType)?
-      do throws(APIError) { versioned = try shown(bare, in: apiVersion) } catch {
+      do throws(APIError) { versioned = try converted(bare, in: apiVersion) } catch {
         if isNeeded { throw error }
         versioned = nil
       }
       guard let (objects, schema) = versioned else { continue }
       changes[apiVersion] = FieldComparison(
         objects[0].inResponseForm(schema), objects[1].inResponseForm(schema), ValueSchema(schema)
-      ).leavingOut(UnwrittenFields.of(schema, subresource))
+      ).excluding(ResetFields.of(schema, subresource))
     }
     return changes
   }

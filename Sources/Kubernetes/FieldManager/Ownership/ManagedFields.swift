@@ -71,17 +71,17 @@ public struct ManagedFields {
 
   /// Reads what an object says; nil if it cannot be read.
   init?(_ value: Value?) {
-    var places: [Manager: Int] = [:]
+    var indexByKey: [Manager: Int] = [:]
     for element in value?.elements ?? [] {
       guard let manager = Manager(element) else { return nil }
       let entry = Entry(
         manager: manager, apiVersion: element["apiVersion"]?.text ?? "",
         time: element["time"]?.text,
         fields: FieldSet(fieldsV1: element["fieldsV1"]?.object ?? Value.Object()))
-      if let place = places[entry.manager] {
-        entries[place] = entry
+      if let index = indexByKey[entry.manager] {
+        entries[index] = entry
       } else {
-        places[entry.manager] = entries.count
+        indexByKey[entry.manager] = entries.count
         entries.append(entry)
       }
     }
@@ -106,7 +106,7 @@ public struct ManagedFields {
   /// The same without the times of changes.
   var withoutTimes: ManagedFields {
     var rest = self
-    for place in rest.entries.indices { rest.entries[place].time = nil }
+    for index in rest.entries.indices { rest.entries[index].time = nil }
     return rest
   }
 
@@ -122,10 +122,10 @@ public struct ManagedFields {
   subscript(manager: Manager) -> Entry? {
     get { entries.first { $0.manager == manager } }
     set {
-      let place = entries.firstIndex { $0.manager == manager }
-      switch (place, newValue) {
-      case (let place?, let entry?): entries[place] = entry
-      case (let place?, nil): entries.remove(at: place)
+      let index = entries.firstIndex { $0.manager == manager }
+      switch (index, newValue) {
+      case (let index?, let entry?): entries[index] = entry
+      case (let index?, nil): entries.remove(at: index)
       case (nil, let entry?): entries.append(entry)
       case (nil, nil): break
       }
@@ -133,13 +133,13 @@ public struct ManagedFields {
   }
 
   /// Books a change: what is new or different belongs to whoever made it, and no longer to others.
-  /// - Parameter elsewhere: the same change in versions that have other fields.
+  /// - Parameter otherVersions: the same change in versions that have other fields.
   mutating func record(
-    _ changes: FieldComparison, elsewhere: [String: FieldComparison] = [:], by manager: Manager,
+    _ changes: FieldComparison, otherVersions: [String: FieldComparison] = [:], by manager: Manager,
     apiVersion: String, time: String?
   ) {
     let taken = changes.modified.union(changes.added)
-    take(changes, elsewhere, from: nil)
+    take(changes, otherVersions, from: nil)
     let own = taken.subtracting(Self.unowned)
     guard !own.isEmpty else { return }
     let former = self[manager]?.fields ?? FieldSet()
@@ -149,14 +149,14 @@ public struct ManagedFields {
   }
 
   /// Takes the fields of a change away from all managers but one.
-  /// - Parameter elsewhere: the same change in versions that have other fields.
+  /// - Parameter otherVersions: the same change in versions that have other fields.
   mutating func take(
-    _ changes: FieldComparison, _ elsewhere: [String: FieldComparison], from exception: Manager?
+    _ changes: FieldComparison, _ otherVersions: [String: FieldComparison], from exception: Manager?
   ) {
-    let (fields, others) = (changes.all, elsewhere.mapValues(\.all))
-    for place in entries.indices where entries[place].manager != exception {
-      entries[place].fields = entries[place].fields.subtracting(
-        others[entries[place].apiVersion] ?? fields)
+    let (fields, others) = (changes.all, otherVersions.mapValues(\.all))
+    for index in entries.indices where entries[index].manager != exception {
+      entries[index].fields = entries[index].fields.subtracting(
+        others[entries[index].apiVersion] ?? fields)
     }
     entries.removeAll { $0.fields.isEmpty }
   }
@@ -169,13 +169,13 @@ public struct ManagedFields {
     var surplus = updaters.count - Self.updatersMax
     guard surplus > 0 else { return }
     var merged: [(apiVersion: String, entries: [Entry])] = []
-    var places: [String: Int] = [:]
+    var indexByKey: [String: Int] = [:]
     for entry in updaters where surplus > 0 {
-      if let place = places[entry.apiVersion] {
-        merged[place].entries.append(entry)
+      if let index = indexByKey[entry.apiVersion] {
+        merged[index].entries.append(entry)
         surplus -= 1
       } else {
-        places[entry.apiVersion] = merged.count
+        indexByKey[entry.apiVersion] = merged.count
         merged.append((entry.apiVersion, [entry]))
       }
     }

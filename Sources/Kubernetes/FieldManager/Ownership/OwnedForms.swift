@@ -60,12 +60,12 @@ struct OwnedForms: Sendable {
   private(set) var text: Bytes = []
 
   private init() {
-    for (place, type) in types.enumerated() {
+    for (index, type) in types.enumerated() {
       starts.append(fields.count)
-      let nulls = ResponseForm.nullFields(place)
+      let nulls = ResponseForm.nullFields(index)
       let names = type.fields.map(\.name)
       nullFields.append(names.indices.filter { nulls.contains(names[$0]) }.map { Int32($0) })
-      for (name, schema) in zip(names, ValueSchema.fields[place]) {
+      for (name, schema) in zip(names, ValueSchema.fields[index]) {
         let start = Int32(text.count)
         text += "\"f:\(name)\":{".utf8
         fields.append(

@@ -7,14 +7,14 @@ struct OwnershipConflicts {
   private var fields: [(manager: ManagedFields.Manager, fields: FieldSet)] = []
 
   /// Looks for fields of others among those that a configuration changes; nil if there are none.
-  /// - Parameter elsewhere: the same change in versions that have other fields.
+  /// - Parameter otherVersions: the same change in versions that have other fields.
   init?(
-    _ changes: FieldComparison, _ elsewhere: [String: FieldComparison],
+    _ changes: FieldComparison, _ otherVersions: [String: FieldComparison],
     of applier: ManagedFields.Manager, with managed: ManagedFields
   ) {
     let taken = changes.modified.union(changes.added)
     for entry in managed.entries where entry.manager != applier {
-      let others = elsewhere[entry.apiVersion].map { $0.modified.union($0.added) }
+      let others = otherVersions[entry.apiVersion].map { $0.modified.union($0.added) }
       let common = entry.fields.intersection(others ?? taken)
       if !common.isEmpty { fields.append((entry.manager, common)) }
     }
@@ -22,7 +22,7 @@ struct OwnershipConflicts {
   }
 
   /// The conflicts that are not about some fields; nil if there are none.
-  func leavingOut(_ allowed: FieldSet) -> OwnershipConflicts? {
+  func excluding(_ allowed: FieldSet) -> OwnershipConflicts? {
     var rest = self
     rest.fields = fields.map { ($0.manager, $0.fields.subtracting(allowed)) }
       .filter { !$0.1.isEmpty }

@@ -22,21 +22,21 @@ struct StoredManagedFields {
       return nil
     }
     var entries = entries
-    var isBooked = false
-    for place in entries.indices {
-      guard let entry = ManagedFields.Manager(entries[place]),
-        case .object(let owned)? = entries[place]["fieldsV1"], !owned.isEmpty,
-        !entries[place].text("manager").isEmpty
+    var hasEntry = false
+    for index in entries.indices {
+      guard let entry = ManagedFields.Manager(entries[index]),
+        case .object(let owned)? = entries[index]["fieldsV1"], !owned.isEmpty,
+        !entries[index].text("manager").isEmpty
       else { return nil }
-      if entry == manager, !isBooked {
+      if entry == manager, !hasEntry {
         guard Self.has(owned, all: fields) else { return nil }
-        isBooked = true
-        if !fields.isEmpty { entries[place] = entries[place].with("time", .string(time)) }
+        hasEntry = true
+        if !fields.isEmpty { entries[index] = entries[index].with("time", .string(time)) }
       } else if entry == manager || !Self.has(owned, noneOf: fields) {
         return nil
       }
     }
-    return isBooked ? ManagedFields.list(entries) : nil
+    return hasEntry ? ManagedFields.list(entries) : nil
   }
 
   /// - Parameter owned: fields as the list holds them.

@@ -92,9 +92,9 @@ public enum ValueSchema: Sendable {
     case .opaque: return (.opaque, false)
     case .free: return (.free, false)
     case .typed(.structure(let type), _, _):
-      if let place = type.place(ofField: name) {
-        let field = type.builtInIndex.map { Self.fields[$0][place] }
-        return (field ?? Self(type.fields[place]), true)
+      if let position = type.index(ofField: name) {
+        let field = type.builtInIndex.map { Self.fields[$0][position] }
+        return (field ?? Self(type.fields[position]), true)
       }
       return type.keepsUnknownFields ? (.free, false) : nil
     case .typed(.map(let value), _, _): return (.typed(value, nil, isAtomic: nil), false)

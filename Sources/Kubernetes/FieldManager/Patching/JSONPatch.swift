@@ -7,7 +7,7 @@ public import Documents
 /// `test` finds null where there is nothing, and indices may count from a list's end.
 public struct JSONPatch: Sendable {
   /// A step as it was sent.
-  private struct Step: Sendable {
+  private struct Operation: Sendable {
     var operation: String
     var path: String?
     var from: String?
@@ -19,7 +19,7 @@ public struct JSONPatch: Sendable {
 
   private static let members = ["from", "op", "path", "value"]
 
-  private var steps: [Step] = []
+  private var steps: [Operation] = []
   /// Complaints about members that steps do not have.
   private(set) var unknownMembers: [String] = []
 
@@ -50,15 +50,15 @@ public struct JSONPatch: Sendable {
         unknownMembers.append("unknown field \"[\(index)].\(member.name)\"")
       }
       steps.append(
-        Step(
+        Operation(
           operation: try text("op") ?? "", path: try text("path"), from: try text("from"),
           value: element["value"] ?? .null))
     }
   }
 
-  private static func unreadable(_ value: Value, _ place: String) -> APIError {
+  private static func unreadable(_ value: Value, _ target: String) -> APIError {
     .badRequest(
-      "error decoding patch: json: cannot unmarshal \(GoText.jsonKind(of: value)) into Go \(place)")
+      "error decoding patch: json: cannot unmarshal \(GoText.jsonKind(of: value)) into Go \(target)")
   }
 
   /// The maps and lists on the way to the places that the steps name, as maps of one another.
@@ -81,29 +81,29 @@ public struct JSONPatch: Sendable {
   func applied(to object: Value) throws(APIError) -> Value {
     var document = PatchedDocument(object)
     for step in steps { try Self.take(step, in: &document) }
-    guard document.root.object != nil else { throw .doesNotFit }
+    guard document.root.object != nil else { throw .patchFailed }
     return document.root
   }
 
   private static func take(
-    _ step: Step, in document: inout PatchedDocument
+    _ step: Operation, in document: inout PatchedDocument
   ) throws(APIError) {
-    guard let path = step.path else { throw .doesNotFit }
+    guard let path = step.path else { throw .patchFailed }
     switch step.operation {
     case "add": try document.add(step.value, at: JSONPointer(path))
     case "remove": _ = try document.remove(at: JSONPointer(path))
     case "replace": try document.replace(by: step.value, at: JSONPointer(path))
     case "test": try document.test(step.value, at: JSONPointer(path))
     case "move", "copy":
-      guard let from = step.from else { throw .doesNotFit }
+      guard let from = step.from else { throw .patchFailed }
       try document.transfer(
         from: JSONPointer(from), to: JSONPointer(path), keepsSource: step.operation == "copy")
-    default: throw .doesNotFit
+    default: throw .patchFailed
     }
   }
 
   /// A step that does not fit an object.
-  public struct Misfit: Error {
+  public struct OperationError: Error {
     /// Whether it only looks whether there is a value.
     public let isTest: Bool
     /// Which one it is, for whoever wrote the patch.
@@ -112,13 +112,13 @@ public struct JSONPatch: Sendable {
 
   /// The same for a patch that does not come with the request: whoever wrote it is told more than kube-apiserver tells
   /// its clients.
-  public func applied(checking object: Value) throws(Misfit) -> Value {
+  public func applied(checking object: Value) throws(OperationError) -> Value {
     var document = PatchedDocument(object)
     for step in steps {
       do throws(APIError) { try Self.take(step, in: &document) } catch {
         let path = step.path ?? ""
         let isTest = step.operation == "test"
-        throw Misfit(
+        throw OperationError(
           isTest: isTest,
           message: isTest
             ? "testing value \(path) failed: test failed"
@@ -149,7 +149,7 @@ struct JSONPointer {
     }
     let parts = text.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
     // What stands in front of the first slash is not looked at.
-    guard parts.count > 1 else { throw .doesNotFit }
+    guard parts.count > 1 else { throw .patchFailed }
     steps = parts.dropFirst().map(Self.unescaped)
   }
 
@@ -179,7 +179,7 @@ struct JSONPointer {
 
 extension APIError {
   /// A step that does not fit the object: kube-apiserver does not say which, or why.
-  static var doesNotFit: APIError {
+  static var patchFailed: APIError {
     APIError(
       422, "Invalid", "the server rejected our request due to an error in our request", .init())
   }

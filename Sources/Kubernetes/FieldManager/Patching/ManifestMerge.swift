@@ -15,10 +15,10 @@ public enum ManifestMerge {
   ) -> Value {
     let version = manifest["apiVersion"]?.text ?? ""
     let original = LastApplied.configuration(of: existing, besides: manifest, with: applied)
-      .map { StorageVersion.converted(asked($0, type), to: version) }
+      .map { StorageVersion.converted(desiredState($0, type), to: version) }
     let merged = ThreeWayMerge.merged(
       original: original?["apiVersion"]?.text == version ? original : nil,
-      modified: asked(manifest, type),
+      modified: desiredState(manifest, type),
       current: LegacyDefaults.removed(from: existing, original, type), type: schema,
       isCustom: type.isCustom)
     guard case .object(var object) = merged, case .object(var metadata)? = object["metadata"] else {
@@ -36,7 +36,7 @@ public enum ManifestMerge {
 
   /// What a manifest's object asks for: nothing that only a server sets, nothing of a status that controllers write, and
   /// texts as data.
-  private static func asked(_ value: Value, _ type: ResourceType) -> Value {
+  private static func desiredState(_ value: Value, _ type: ResourceType) -> Value {
     guard case .object(var object) = value else { return value }
     if case .object(var metadata)? = object["metadata"] {
       for name in ServerFields.names where metadata[name] != nil { metadata[name] = nil }

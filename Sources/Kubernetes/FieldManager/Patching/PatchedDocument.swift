@@ -39,9 +39,9 @@ struct PatchedDocument {
         return map.count
       },
       inList: { list, name throws(APIError) in
-        let place = name == "-" ? list.count : try Self.index(name, in: list.count + 1)
-        list.insert(value, at: place)
-        return list.count - place
+        let position = name == "-" ? list.count : try Self.index(name, in: list.count + 1)
+        list.insert(value, at: position)
+        return list.count - position
       })
     try spend(shifted)
   }
@@ -51,13 +51,13 @@ struct PatchedDocument {
     let (value, shifted) = try Self.change(
       &root, pointer.steps[...],
       inMap: { map, name throws(APIError) in
-        guard let value = map[name] else { throw .doesNotFit }
+        guard let value = map[name] else { throw .patchFailed }
         map[name] = nil
         return (value, map.count)
       },
       inList: { list, name throws(APIError) in
-        let place = try Self.index(name, in: list.count)
-        return (list.remove(at: place), list.count - place)
+        let position = try Self.index(name, in: list.count)
+        return (list.remove(at: position), list.count - position)
       })
     try spend(shifted)
     return value
@@ -73,7 +73,7 @@ struct PatchedDocument {
       try add(value, at: pointer)
       return
     }
-    guard pointer.steps.count + Extent(value).depth <= Self.depthMax else { throw .doesNotFit }
+    guard pointer.steps.count + Extent(value).depth <= Self.depthMax else { throw .patchFailed }
     try Self.change(
       &root, pointer.steps[...], inMap: { map, name in map[name] = value },
       inList: { list, name throws(APIError) in
@@ -84,7 +84,7 @@ struct PatchedDocument {
   /// Throws if there is another value.
   func test(_ value: Value, at pointer: JSONPointer) throws(APIError) {
     let existing = pointer.steps.isEmpty ? root : try existing(at: pointer) ?? .null
-    guard existing.isIdentical(to: value) else { throw .doesNotFit }
+    guard existing.isIdentical(to: value) else { throw .patchFailed }
   }
 
   /// Moves or copies a value.
@@ -104,10 +104,10 @@ struct PatchedDocument {
 
   /// What lies at a place; nil if a map there has no such member.
   private func existing(at pointer: JSONPointer) throws(APIError) -> Value? {
-    guard let name = pointer.steps.last else { throw .doesNotFit }
+    guard let name = pointer.steps.last else { throw .patchFailed }
     var container = root
     for step in pointer.steps.dropLast() {
-      guard let next = try Self.member(step, of: container) else { throw .doesNotFit }
+      guard let next = try Self.member(step, of: container) else { throw .patchFailed }
       container = next
     }
     return try Self.member(name, of: container)
@@ -117,13 +117,13 @@ struct PatchedDocument {
     switch container {
     case .object(let object): return object[name]
     case .array(let elements): return elements[try index(name, in: elements.count)]
-    default: throw .doesNotFit
+    default: throw .patchFailed
     }
   }
 
   /// A place in a list; negative ones count from its end.
   private static func index(_ name: String, in count: Int) throws(APIError) -> Int {
-    guard let number = Int(name), (-count..<count).contains(number) else { throw .doesNotFit }
+    guard let number = Int(name), (-count..<count).contains(number) else { throw .patchFailed }
     return number < 0 ? number + count : number
   }
 
@@ -142,14 +142,14 @@ struct PatchedDocument {
     inMap: (inout Value.Object, String) throws(APIError) -> Result,
     inList: (inout [Value], String) throws(APIError) -> Result
   ) throws(APIError) -> Result {
-    guard let step = steps.first else { throw .doesNotFit }
+    guard let step = steps.first else { throw .patchFailed }
     let result: Result
     if value.object != nil {
       var map = value.takenObject()
       if steps.count == 1 {
         result = try inMap(&map, step)
       } else {
-        if map[step] == nil { throw .doesNotFit }
+        if map[step] == nil { throw .patchFailed }
         var inner = map[step] ?? .null
         map[step] = .null
         result = try change(&inner, steps.dropFirst(), inMap: inMap, inList: inList)
@@ -161,15 +161,15 @@ struct PatchedDocument {
       if steps.count == 1 {
         result = try inList(&list, step)
       } else {
-        let place = try index(step, in: list.count)
-        var inner = list[place]
-        list[place] = .null
+        let position = try index(step, in: list.count)
+        var inner = list[position]
+        list[position] = .null
         result = try change(&inner, steps.dropFirst(), inMap: inMap, inList: inList)
-        list[place] = inner
+        list[position] = inner
       }
       value = .array(list)
     } else {
-      throw .doesNotFit
+      throw .patchFailed
     }
     return result
   }

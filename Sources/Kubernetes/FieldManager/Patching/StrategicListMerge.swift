@@ -45,7 +45,7 @@ struct StrategicListMerge {
   /// Whether the elements are maps; all must be alike.
   private static func isOfMaps(_ stored: [Value], _ patch: [Value]) throws(APIError) -> Bool {
     let types = Set((stored + patch).lazy.map(GoText.type))
-    if types.contains("[]interface {}") { throw .doesNotFit }
+    if types.contains("[]interface {}") { throw .patchFailed }
     guard types.count == 1 else {
       throw .unknown(
         "list element types are not identical: \(GoText.text(.array([.array(stored), .array(patch)])))"
@@ -98,9 +98,9 @@ struct StrategicListMerge {
   private func check(_ elements: [Value], _ order: [Value], _ key: String?) throws(APIError) {
     guard !elements.isEmpty, !order.isEmpty else { return }
     var rest = elements[...]
-    for place in order {
+    for entry in order {
       guard let element = rest.first else { return }
-      if try Self.identity(of: element, key) == Self.identity(of: place, key) {
+      if try Self.identity(of: element, key) == Self.identity(of: entry, key) {
         rest.removeFirst()
       }
     }
@@ -122,8 +122,8 @@ struct StrategicListMerge {
       own[try Self.identity(of: element, key), default: []].append(element)
     }
     var result: [Value] = []
-    for place in order ?? elements {
-      let identity = try Self.identity(of: place, key)
+    for entry in order ?? elements {
+      let identity = try Self.identity(of: entry, key)
       let isStored = storedCounts[identity, default: 0] > 0
       storedCounts[identity, default: 0] -= 1
       let element = own[identity]?.popLast()

@@ -62,26 +62,26 @@ struct ThreeWayMerge {
   }
 
   /// What the schema knows of a member: a field, or the values of a map.
-  private enum Place {
-    case field(FieldPlace)
+  private enum MemberSchema {
+    case field(FieldReference)
     case value(FieldType)
   }
 
   /// A field, of which only the parts are copied that somebody asks for.
-  private struct FieldPlace {
+  private struct FieldReference {
     let contents: SchemaFields
-    let place: Int
+    let index: Int
 
-    var type: FieldType { contents.fields[place].type }
-    var listType: ListType? { contents.fields[place].listType }
-    var patchStrategy: PatchStrategy? { contents.fields[place].patchStrategy }
+    var type: FieldType { contents.fields[index].type }
+    var listType: ListType? { contents.fields[index].listType }
+    var patchStrategy: PatchStrategy? { contents.fields[index].patchStrategy }
   }
 
-  private static func field(_ name: String, of type: FieldType?) -> Place? {
+  private static func field(_ name: String, of type: FieldType?) -> MemberSchema? {
     switch type {
     case .structure(let type)?:
       let contents = type.contents
-      return contents.place(of: name).map { .field(FieldPlace(contents: contents, place: $0)) }
+      return contents.fieldIndex(of: name).map { .field(FieldReference(contents: contents, index: $0)) }
     case .map(let value)?: return .value(value)
     case .either(let first, _)?: return field(name, of: first)
     default: return nil
@@ -89,13 +89,13 @@ struct ThreeWayMerge {
   }
 
   private func values(
-    _ original: Value?, _ modified: Value, _ current: Value, _ place: Place?
+    _ original: Value?, _ modified: Value, _ current: Value, _ schema: MemberSchema?
   ) -> Value {
     switch (modified, current) {
     case (.object(let own), .object(let stored)):
-      guard case .field(let field)? = place else {
+      guard case .field(let field)? = schema else {
         var type: FieldType?
-        if case .value(let value)? = place { type = value }
+        if case .value(let value)? = schema { type = value }
         return .object(objects(original?.object, own, stored, type))
       }
       let strategy = isStrategic ? field.patchStrategy : nil
@@ -104,7 +104,7 @@ struct ThreeWayMerge {
       if strategy?.retainsKeys == true { return Self.retaining(own, merged, stored) }
       return .object(merged)
     case (.array(let own), .array(let stored)):
-      guard isStrategic, case .field(let field)? = place,
+      guard isStrategic, case .field(let field)? = schema,
         let keys = Self.identity(of: field)
       else { return modified }
       let list = ListMerge(keys: keys, type: field.type)
@@ -118,7 +118,7 @@ struct ThreeWayMerge {
 
   /// Two versions of one element of a list.
   private func merged(
-    element original: Value?, _ modified: Value, _ current: Value, _ field: FieldPlace
+    element original: Value?, _ modified: Value, _ current: Value, _ field: FieldReference
   ) -> Value {
     guard case .object(let own) = modified, case .object(let stored) = current,
       case .list(let type) = field.type
@@ -138,7 +138,7 @@ struct ThreeWayMerge {
   }
 
   /// Under which names the elements of a list are known; nil if the list is one value.
-  private static func identity(of field: FieldPlace) -> [String]? {
+  private static func identity(of field: FieldReference) -> [String]? {
     if let strategy = field.patchStrategy {
       guard strategy.merges else { return nil }
       if case .map(let keys)? = field.listType { return keys }
@@ -189,12 +189,12 @@ public struct ListMerge {
     let before = Dictionary(keyed(original).map { ($0.key, $0.value) }) { first, _ in first }
     let own = keyed(modified)
     let ownKeys = Set(own.map(\.key))
-    var stored: [Key: (place: Int, value: Value)] = [:]
-    var others: [(place: Int, value: Value)] = []
-    for (place, element) in keyed(current).enumerated() {
-      stored[element.key] = (place, element.value)
+    var stored: [Key: (index: Int, value: Value)] = [:]
+    var others: [(index: Int, value: Value)] = []
+    for (index, element) in keyed(current).enumerated() {
+      stored[element.key] = (index, element.value)
       if !ownKeys.contains(element.key), before[element.key] == nil {
-        others.append((place, element.value))
+        others.append((index, element.value))
       }
     }
     var result: [Value] = []
@@ -205,7 +205,7 @@ public struct ListMerge {
         result.append(element.value)
         continue
       }
-      while let other = rest.first, other.place < known.place {
+      while let other = rest.first, other.index < known.index {
         result.append(other.value)
         rest.removeFirst()
       }

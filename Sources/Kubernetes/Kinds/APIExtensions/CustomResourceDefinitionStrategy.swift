@@ -13,11 +13,11 @@ struct CustomResourceDefinitionStrategy: ResourceStrategy {
   }
 
   func prepareForCreate(_ object: inout Value.Object, now: Value) {
-    establish(definition: &object, now: now)
+    establish(crd: &object, now: now)
   }
 
   func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
-    if old["status"]?["acceptedNames"] == nil { establish(definition: &object, now: now) }
+    if old["status"]?["acceptedNames"] == nil { establish(crd: &object, now: now) }
     keepStoredVersions(&object)
   }
 
@@ -65,16 +65,16 @@ struct CustomResourceDefinitionStrategy: ResourceStrategy {
 
   var typeRules: TypeChecks {
     [
-      "apiextensions.v1.CustomResourceDefinition": { $0.checkDefinition($1) }
+      "apiextensions.v1.CustomResourceDefinition": { $0.checkCRD($1) }
     ]
   }
 
   /// Once an object was stored in a version, there may be objects in it.
-  private func keepStoredVersions(_ definition: inout Value.Object) {
-    let stored = storedVersions(definition["spec"])
-    let known = definition["status"]?["storedVersions"]?.elements ?? []
+  private func keepStoredVersions(_ crd: inout Value.Object) {
+    let stored = storedVersions(crd["spec"])
+    let known = crd["status"]?["storedVersions"]?.elements ?? []
     let added = stored.filter { !known.contains($0) }
-    if !added.isEmpty { setStatus(&definition, "storedVersions", .array(known + added)) }
+    if !added.isEmpty { setStatus(&crd, "storedVersions", .array(known + added)) }
   }
 
   private func storedVersions(_ spec: Value?) -> [Value] {
@@ -82,20 +82,20 @@ struct CustomResourceDefinitionStrategy: ResourceStrategy {
   }
 
   /// A definition whose names nobody else has is served at once.
-  private func establish(definition: inout Value.Object, now: Value) {
+  private func establish(crd: inout Value.Object, now: Value) {
     func condition(_ type: Value, _ reason: Value, _ message: Value) -> Value {
       .object([
         "type": type, "status": "True", "lastTransitionTime": now, "reason": reason,
         "message": message,
       ])
     }
-    definition["status"] = .object([
+    crd["status"] = .object([
       "conditions": .array([
         condition("NamesAccepted", "NoConflicts", "no conflicts found"),
         condition("Established", "InitialNamesAccepted", "the initial names have been accepted"),
       ]),
-      "acceptedNames": definition["spec"]?["names"] ?? .emptyObject,
-      "storedVersions": .array(storedVersions(definition["spec"])),
+      "acceptedNames": crd["spec"]?["names"] ?? .emptyObject,
+      "storedVersions": .array(storedVersions(crd["spec"])),
     ])
   }
 }

@@ -3,19 +3,19 @@ public import Documents
 
 extension RuleChecker {
   /// What is wrong with the names of a CRD, of which its keys and paths are made.
-  public static func nameErrors(in definition: Value) -> [FieldError] {
-    var checker = RuleChecker(root: definition, kind: "", isNew: false)
-    checker.checkNameAndGroup(definition)
-    checker.checkNames(definition[path: "spec", "names"] ?? .emptyObject)
-    checker.checkVersionNames(definition.list("spec", "versions"))
+  public static func nameErrors(in crd: Value) -> [FieldError] {
+    var checker = RuleChecker(root: crd, kind: "", isNew: false)
+    checker.checkNameAndGroup(crd)
+    checker.checkNames(crd[path: "spec", "names"] ?? .emptyObject)
+    checker.checkVersionNames(crd.list("spec", "versions"))
     return checker.errors
   }
 
-  private mutating func checkNameAndGroup(_ definition: Value) {
-    let spec = definition["spec"] ?? .emptyObject
+  private mutating func checkNameAndGroup(_ crd: Value) {
+    let spec = crd["spec"] ?? .emptyObject
     let group = spec["group"]?.text ?? ""
     let plural = spec[path: "names", "plural"]?.text ?? ""
-    let name = definition[path: "metadata", "name"]
+    let name = crd[path: "metadata", "name"]
     if name?.text != "\(plural).\(group)" {
       invalid(
         "metadata.name", name,
@@ -30,13 +30,13 @@ extension RuleChecker {
     }
   }
 
-  mutating func checkDefinition(_ definition: Value) {
-    checkNameAndGroup(definition)
-    let spec = definition["spec"] ?? .emptyObject
+  mutating func checkCRD(_ crd: Value) {
+    checkNameAndGroup(crd)
+    let spec = crd["spec"] ?? .emptyObject
     let group = spec["group"]?.text ?? ""
     if group.hasSuffix("k8s.io") || group.hasSuffix("kubernetes.io") {
       let annotation = "api-approved.kubernetes.io"
-      if Value.isMissing(definition[path: "metadata", "annotations", annotation]) {
+      if Value.isMissing(crd[path: "metadata", "annotations", annotation]) {
         required(
           "metadata.annotations[\(annotation)]",
 
@@ -63,7 +63,7 @@ extension RuleChecker {
       return
     }
     if let client {
-      checkClient(client, at: clientField)
+      checkClientConfig(client, at: clientField)
     } else {
       required(clientField, "required when strategy is set to Webhook")
     }
@@ -91,7 +91,7 @@ extension RuleChecker {
       invalid(
         "spec.versions",
         shown: "["
-          + Self.withoutShared(versions).map { InternalForm.text($0, as: .definitionVersion) }
+          + Self.withoutShared(versions).map { GoStruct.text($0, as: .crdVersion) }
           .joined(separator: ",") + "]",
         "must have exactly one version marked as storage version")
       invalid("status.storedVersions", nil, "must have at least one stored version")
@@ -134,30 +134,30 @@ extension RuleChecker {
     let isShared = schemas.allSatisfy { $0 == schemas[0] }
     for (index, schema) in schemas.enumerated() where index == 0 || !isShared {
       guard let schema else { continue }
-      let place =
+      let base =
         isShared
         ? "spec.validation.openAPIV3Schema" : "spec.versions[\(index)].schema.openAPIV3Schema"
       if let type = schema["type"], type != "object" {
-        invalid("\(place).type", type, "must be object at the root")
+        invalid("\(base).type", type, "must be object at the root")
       } else {
-        checkStructure(schema, at: place, isRoot: true)
-        for problem in CustomRules(schema)?.problems(isMissing: false) ?? [] {
+        checkStructure(schema, at: base, isRoot: true)
+        for problem in CELValidator(schema)?.problems(isMissing: false) ?? [] {
           let rule = Self.rule(at: problem.field, in: schema)
           report(
-            .invalid, "\(place).\(problem.field)",
-            "Invalid value: \(InternalForm.text(rule, as: .validationRule)): \(problem.message)")
+            .invalid, "\(base).\(problem.field)",
+            "Invalid value: \(GoStruct.text(rule, as: .validationRule)): \(problem.message)")
         }
       }
     }
   }
 
   /// What leaves open which fields the objects of a definition have.
-  static func structureErrors(in definition: Value) -> [FieldError] {
-    var checker = RuleChecker(root: definition, kind: "", isNew: false)
-    if definition[path: "spec", "preserveUnknownFields"] == true {
+  static func structureErrors(in crd: Value) -> [FieldError] {
+    var checker = RuleChecker(root: crd, kind: "", isNew: false)
+    if crd[path: "spec", "preserveUnknownFields"] == true {
       checker.invalid("spec.preserveUnknownFields", true, "must be false")
     }
-    for (index, version) in definition.list("spec", "versions").enumerated() {
+    for (index, version) in crd.list("spec", "versions").enumerated() {
       guard let schema = version[path: "schema", "openAPIV3Schema"] else { continue }
       checker.checkStructure(
         schema, at: "spec.versions[\(index)].schema.openAPIV3Schema", isRoot: true)
@@ -166,33 +166,33 @@ extension RuleChecker {
   }
 
   /// Every part of a schema says its type, so that an API server can tell what belongs to an object.
-  private mutating func checkStructure(_ schema: Value, at place: String, isRoot: Bool = false) {
+  private mutating func checkStructure(_ schema: Value, at base: String, isRoot: Bool = false) {
     let type = schema["type"]?.text ?? ""
     let isOpen =
       schema["x-kubernetes-int-or-string"] == true
       || schema["x-kubernetes-preserve-unknown-fields"] == true
     if type.isEmpty, !isOpen || isRoot {
       required(
-        "\(place).type", "must not be empty for \(isRoot ? "the root" : "specified object fields")")
+        "\(base).type", "must not be empty for \(isRoot ? "the root" : "specified object fields")")
     }
     if let value = schema["default"], !type.isEmpty, let found = Self.mismatch(value, type, schema)
     {
       report(
-        .typeInvalid, "\(place).default",
+        .typeInvalid, "\(base).default",
         "Invalid value: \"\(found)\":  in body must be of type \(type): \"\(found)\"")
     }
     for member in schema["properties"]?.object?.members ?? [] {
-      checkStructure(member.value, at: "\(place).properties[\(member.name)]")
+      checkStructure(member.value, at: "\(base).properties[\(member.name)]")
     }
     if let items = schema["items"], items.object != nil {
-      checkStructure(items, at: "\(place).items")
+      checkStructure(items, at: "\(base).items")
     } else if type == "array" {
-      required("\(place).items", "must be specified")
+      required("\(base).items", "must be specified")
     }
     if let values = schema["additionalProperties"], values.object != nil {
-      checkStructure(values, at: "\(place).additionalProperties")
+      checkStructure(values, at: "\(base).additionalProperties")
       if schema["properties"] != nil {
-        forbidden("\(place).additionalProperties", "additionalProperties and properties exclude")
+        forbidden("\(base).additionalProperties", "additionalProperties and properties exclude")
       }
     }
   }

@@ -12,11 +12,11 @@ public enum StoredCRDs {
   ///
   /// A valid group and plural contain no slash and are part of the CRD's own key, so no two CRDs share keys. The group's
   /// dot keeps them apart from the allocators' keys below `/registry/ranges/`.
-  public static func problem(with definition: Value, at key: Bytes) -> String? {
-    guard isAtOwnKey(definition, key) else { return "name, key, group and plural do not match" }
-    if let error = RuleChecker.nameErrors(in: definition).first { return error.description }
+  public static func problem(with crd: Value, at key: Bytes) -> String? {
+    guard isAtOwnKey(crd, key) else { return "name, key, group and plural do not match" }
+    if let error = RuleChecker.nameErrors(in: crd).first { return error.description }
     let (group, plural) = (
-      definition.text("spec", "group"), definition.text("spec", "names", "plural")
+      crd.text("spec", "group"), crd.text("spec", "names", "plural")
     )
     return ResourceTable.builtInType(group: group, plural: plural).map {
       "the name is in use by the built-in resource \($0.qualifiedName)"
@@ -24,17 +24,17 @@ public enum StoredCRDs {
   }
 
   /// Whether a CRD's name and key are those that follow from its plural and group.
-  public static func isAtOwnKey(_ definition: Value, _ key: Bytes) -> Bool {
-    let name = definition.text("spec", "names", "plural") + "." + definition.text("spec", "group")
+  public static func isAtOwnKey(_ crd: Value, _ key: Bytes) -> Bool {
+    let name = crd.text("spec", "names", "plural") + "." + crd.text("spec", "group")
     let type = ResourceTable.kubernetes.type(named: "customresourcedefinitions")
-    return definition.text("metadata", "name") == name
+    return crd.text("metadata", "name") == name
       && type?.key(namespace: nil, name: name) == key
   }
 
   /// Rules of a definition that cannot be evaluated here; another server may know their functions.
-  public static func missingFunctions(in definition: Value) -> [FieldError] {
-    definition.list("spec", "versions").enumerated().flatMap { index, version in
-      let rules = version[path: "schema", "openAPIV3Schema"].flatMap(CustomRules.init)
+  public static func missingFunctions(in crd: Value) -> [FieldError] {
+    crd.list("spec", "versions").enumerated().flatMap { index, version in
+      let rules = version[path: "schema", "openAPIV3Schema"].flatMap(CELValidator.init)
       return (rules?.problems(isMissing: true) ?? []).map { problem in
         FieldError(
           reason: .notSupported,
@@ -45,7 +45,7 @@ public enum StoredCRDs {
   }
 
   /// Returns why a CRD's schema is not structural. New CRDs are rejected for that, but stored ones may be older.
-  public static func structureErrors(in definition: Value) -> [FieldError] {
-    RuleChecker.structureErrors(in: definition)
+  public static func structureErrors(in crd: Value) -> [FieldError] {
+    RuleChecker.structureErrors(in: crd)
   }
 }

@@ -85,7 +85,7 @@ extension RuleChecker {
       invalid(
         "timeoutSeconds", .integer(seconds), "the timeout value must be between 1 and 30 seconds")
     }
-    checkClient(webhook["clientConfig"] ?? .emptyObject, at: "clientConfig")
+    checkClientConfig(webhook["clientConfig"] ?? .emptyObject, at: "clientConfig")
     for (index, rule) in (webhook["rules"]?.elements ?? []).enumerated() {
       checkAdmissionRule(rule, at: "rules[\(index)]")
     }

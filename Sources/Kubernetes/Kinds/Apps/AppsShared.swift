@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 
 extension Cells {
-  static func readyOfWanted(_ object: Value) -> String {
+  static func readyOfDesired(_ object: Value) -> String {
     "\(object.number("status", "readyReplicas"))/\(object.number("spec", "replicas", or: 1))"
   }
 }
@@ -16,7 +16,7 @@ extension RuleChecker {
     if let selector, isStrict, Self.isEmptySelector(selector) {
       let title = kind.split(separator: "/").last.map { $0.lowercased() } ?? ""
       invalid("selector", selector, "empty selector is invalid for \(title)")
-    } else if let selector, !Self.isSound(selector) {
+    } else if let selector, !Self.isValidSelector(selector) {
       invalid("selector", selector, "invalid label selector")
     } else if !Self.matches(selector, labels) {
       invalid(
@@ -24,7 +24,7 @@ extension RuleChecker {
         hint: Self.difference(selector, labels))
     }
     if selector == nil { required("selector") }
-    checkLastingPods(spec["template"])
+    checkLongRunningPods(spec["template"])
   }
 
   /// Which labels of a selector the pods lack.
@@ -34,7 +34,7 @@ extension RuleChecker {
     return missing.isEmpty ? "" : ": they lack \(missing.joined(separator: ", "))"
   }
 
-  static func isSound(_ selector: Value) -> Bool {
+  static func isValidSelector(_ selector: Value) -> Bool {
     (selector["matchLabels"]?.object?.members ?? []).allSatisfy {
       NameRules.errorMessages(qualifiedName: $0.name).isEmpty
         && NameRules.errorMessages(labelValue: $0.value.text ?? "").isEmpty
@@ -46,7 +46,7 @@ extension RuleChecker {
   }
 
   /// Whether it is a count or a share of zero.
-  static func isNothing(_ value: Value?) -> Bool {
+  static func isZeroOrUnset(_ value: Value?) -> Bool {
     value == nil || value == 0 || value?.text.map { Int($0.dropLast()) == 0 } ?? false
   }
 
@@ -57,7 +57,7 @@ extension RuleChecker {
 }
 
 extension ResourceStrategy {
-  func fillRollingUpdate(_ strategy: inout Value.Object, _ fields: Value.Object) {
+  func defaultRollingUpdate(_ strategy: inout Value.Object, _ fields: Value.Object) {
     guard strategy["type"] == "RollingUpdate" else { return }
     var update = strategy["rollingUpdate"]?.object ?? Value.Object()
     for field in fields.members where update[field.name] == nil { update[field.name] = field.value }

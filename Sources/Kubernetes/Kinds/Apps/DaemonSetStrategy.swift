@@ -28,14 +28,14 @@ struct DaemonSetStrategy: ResourceStrategy {
   var computedDefaults: DefaultFunctions {
     [
       "apps.v1.DaemonSetUpdateStrategy": { strategy, _ in
-        fillRollingUpdate(&strategy, ["maxSurge": 0, "maxUnavailable": 1])
+        defaultRollingUpdate(&strategy, ["maxSurge": 0, "maxUnavailable": 1])
       }
     ]
   }
 
   var fieldRules: FieldRules {
     [
-      "apps.v1.RollingUpdateDaemonSet": ["maxSurge": .countOrPart, "maxUnavailable": .countOrPart],
+      "apps.v1.RollingUpdateDaemonSet": ["maxSurge": .intOrCappedPercent, "maxUnavailable": .intOrCappedPercent],
       "apps.v1.DaemonSetSpec": [
         "minReadySeconds": .nonNegative, "revisionHistoryLimit": .nonNegative,
       ],
@@ -70,9 +70,9 @@ extension RuleChecker {
     case "OnDelete": break
     case "RollingUpdate":
       let update = strategy["rollingUpdate"]
-      let surge = !Self.isNothing(update?["maxSurge"])
+      let surge = !Self.isZeroOrUnset(update?["maxSurge"])
       let field = "updateStrategy.rollingUpdate"
-      switch (surge, !Self.isNothing(update?["maxUnavailable"])) {
+      switch (surge, !Self.isZeroOrUnset(update?["maxUnavailable"])) {
       case (true, true):
         invalid(
           "\(field).maxSurge", update?["maxSurge"], "may not be set when maxUnavailable is non-zero"

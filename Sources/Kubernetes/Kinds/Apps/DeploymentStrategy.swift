@@ -32,7 +32,7 @@ struct DeploymentStrategy: ResourceStrategy {
   var computedDefaults: DefaultFunctions {
     [
       "apps.v1.DeploymentStrategy": { strategy, _ in
-        fillRollingUpdate(&strategy, ["maxSurge": "25%", "maxUnavailable": "25%"])
+        defaultRollingUpdate(&strategy, ["maxSurge": "25%", "maxUnavailable": "25%"])
       }
     ]
   }
@@ -46,7 +46,7 @@ struct DeploymentStrategy: ResourceStrategy {
       "apps.v1.DeploymentStrategy apps.v1.StatefulSetUpdateStrategy apps.v1.DaemonSetUpdateStrategy":
         ["type": .custom],
       "apps.v1.RollingUpdateDeployment": [
-        "maxSurge": .countOrShare, "maxUnavailable": .countOrPart,
+        "maxSurge": .intOrPercent, "maxUnavailable": .intOrCappedPercent,
       ],
     ]
   }
@@ -75,15 +75,15 @@ extension RuleChecker {
           "strategy.rollingUpdate", "may not be specified when strategy `type` is 'Recreate'")
       }
     case "RollingUpdate":
-      if Self.isNothing(update?["maxSurge"]), Self.isNothing(update?["maxUnavailable"]) {
+      if Self.isZeroOrUnset(update?["maxSurge"]), Self.isZeroOrUnset(update?["maxUnavailable"]) {
         invalid(
           "strategy.rollingUpdate.maxUnavailable", update?["maxUnavailable"],
           "may not be 0 when `maxSurge` is 0")
       }
     default:
       unsupported(
-        "strategy", shown: InternalForm.text(strategy, as: .deploymentStrategy),
-        ["Recreate", "RollingUpdate"], culprit: strategy["type"])
+        "strategy", shown: GoStruct.text(strategy, as: .deploymentStrategy),
+        ["Recreate", "RollingUpdate"], badValue: strategy["type"])
     }
   }
 }
@@ -92,7 +92,7 @@ extension Cells {
   fileprivate static let deploymentCells: [String: Cell] = joined(
     template,
     [
-      "Ready": { object, _ in readyOfWanted(object) },
+      "Ready": { object, _ in readyOfDesired(object) },
       "Up-to-date": { object, _ in String(object.number("status", "updatedReplicas")) },
       "Available": { object, _ in String(object.number("status", "availableReplicas")) },
     ])

@@ -53,7 +53,7 @@ struct StatefulSetStrategy: ResourceStrategy {
     [
       "apps.v1.RollingUpdateStatefulSetStrategy": { update, _ in update["maxUnavailable"] = nil },
       "apps.v1.StatefulSetUpdateStrategy": { strategy, _ in
-        fillRollingUpdate(&strategy, ["partition": 0])
+        defaultRollingUpdate(&strategy, ["partition": 0])
       },
       "apps.v1.StatefulSetSpec": { set, _ in setClaimTemplateKinds(&set) },
     ]
@@ -115,5 +115,5 @@ extension RuleChecker {
 
 extension Cells {
   fileprivate static let statefulSetCells: [String: Cell] = joined(
-    template, ["Ready": { object, _ in readyOfWanted(object) }])
+    template, ["Ready": { object, _ in readyOfDesired(object) }])
 }

@@ -8,45 +8,45 @@ enum HPAConversion {
   private static let prefix = "autoscaling.alpha.kubernetes.io/"
 
   /// What an annotation of an `autoscaling/v1` object says.
-  private static func note(_ name: String, of scaler: Value.Object) -> Value? {
-    scaler["metadata"]?["annotations"]?[prefix + name]?.text
+  private static func roundTripValue(_ name: String, of hpa: Value.Object) -> Value? {
+    hpa["metadata"]?["annotations"]?[prefix + name]?.text
       .flatMap { try? Value(json: Array($0.utf8)) }
   }
 
   /// Has an `autoscaling/v1` object go by the use of processors if it says nothing else to go by.
-  static func fillTarget(_ scaler: inout Value.Object) {
-    guard case .object(var spec)? = scaler["spec"], spec["targetCPUUtilizationPercentage"] == nil,
-      (note("metrics", of: scaler)?.elements ?? []).isEmpty
+  static func defaultTarget(_ hpa: inout Value.Object) {
+    guard case .object(var spec)? = hpa["spec"], spec["targetCPUUtilizationPercentage"] == nil,
+      (roundTripValue("metrics", of: hpa)?.elements ?? []).isEmpty
     else { return }
     spec["targetCPUUtilizationPercentage"] = 80
-    scaler["spec"] = .object(spec)
+    hpa["spec"] = .object(spec)
   }
 
   /// An `autoscaling/v1` object as `autoscaling/v2`.
-  static func newer(_ scaler: Value) -> Value {
-    guard case .object(var object) = scaler else { return scaler }
-    let notes = object
-    func note(_ name: String) -> Value? { self.note(name, of: notes) }
+  static func newer(_ hpa: Value) -> Value {
+    guard case .object(var object) = hpa else { return hpa }
+    let roundTrip = object
+    func roundTripValue(_ name: String) -> Value? { self.roundTripValue(name, of: roundTrip) }
     var spec = object["spec"]?.object ?? Value.Object()
-    var metrics = (note("metrics")?.elements ?? []).map { renamed($0, "target", toNewer: true) }
+    var metrics = (roundTripValue("metrics")?.elements ?? []).map { renamed($0, "target", toNewer: true) }
     if let percentage = spec["targetCPUUtilizationPercentage"] {
       metrics.append(
-        processors("target", ["type": "Utilization", "averageUtilization": percentage]))
+        cpuMetric("target", ["type": "Utilization", "averageUtilization": percentage]))
     }
     spec["targetCPUUtilizationPercentage"] = nil
     if !metrics.isEmpty { spec["metrics"] = .array(metrics) }
-    if let behavior = note("behavior") { spec["behavior"] = behavior }
+    if let behavior = roundTripValue("behavior") { spec["behavior"] = behavior }
     object["spec"] = .object(spec)
     if case .object(var status)? = object["status"] {
-      if let current = note("current-metrics")?.elements {
+      if let current = roundTripValue("current-metrics")?.elements {
         status["currentMetrics"] = .array(current.map { renamed($0, "current", toNewer: true) })
       } else if let percentage = status["currentCPUUtilizationPercentage"] {
         status["currentMetrics"] = .array([
-          processors("current", ["averageUtilization": percentage])
+          cpuMetric("current", ["averageUtilization": percentage])
         ])
       }
       status["currentCPUUtilizationPercentage"] = nil
-      if let conditions = note("conditions") { status["conditions"] = conditions }
+      if let conditions = roundTripValue("conditions") { status["conditions"] = conditions }
       object["status"] = .object(status)
     }
     object["apiVersion"] = "autoscaling/v2"
@@ -54,9 +54,9 @@ enum HPAConversion {
   }
 
   /// An `autoscaling/v2` object as `autoscaling/v1`.
-  static func older(_ scaler: Value) -> Value {
-    guard case .object(var object) = scaler else { return scaler }
-    var notes: [String: Value] = [:]
+  static func older(_ hpa: Value) -> Value {
+    guard case .object(var object) = hpa else { return hpa }
+    var roundTrip: [String: Value] = [:]
     var spec = object["spec"]?.object ?? Value.Object()
     var others: [Value] = []
     for metric in spec["metrics"]?.elements ?? [] {
@@ -66,8 +66,8 @@ enum HPAConversion {
         others.append(renamed(metric, "target", toNewer: false))
       }
     }
-    if !others.isEmpty { notes["metrics"] = .array(others) }
-    notes["behavior"] = spec["behavior"]
+    if !others.isEmpty { roundTrip["metrics"] = .array(others) }
+    roundTrip["behavior"] = spec["behavior"]
     spec["metrics"] = nil
     spec["behavior"] = nil
     object["spec"] = .object(spec)
@@ -77,21 +77,21 @@ enum HPAConversion {
         status["currentCPUUtilizationPercentage"] = percentage
       }
       if !current.isEmpty {
-        notes["current-metrics"] = .array(current.map { renamed($0, "current", toNewer: false) })
+        roundTrip["current-metrics"] = .array(current.map { renamed($0, "current", toNewer: false) })
       }
       if status["conditions"]?.elements?.isEmpty == false {
-        notes["conditions"] = status["conditions"]
+        roundTrip["conditions"] = status["conditions"]
       }
       status["currentMetrics"] = nil
       status["conditions"] = nil
       object["status"] = .object(status)
     }
     object["apiVersion"] = "autoscaling/v1"
-    return annotated(object, notes)
+    return annotated(object, roundTrip)
   }
 
   /// The object with these notes instead of those that it has.
-  private static func annotated(_ object: Value.Object, _ notes: [String: Value]) -> Value {
+  private static func annotated(_ object: Value.Object, _ roundTrip: [String: Value]) -> Value {
     guard case .object(var metadata)? = object["metadata"] else { return .object(object) }
     var object = object
     let kept = (metadata["annotations"]?.object?.members ?? []).filter { member in
@@ -100,7 +100,7 @@ enum HPAConversion {
       }
     }
     var annotations = Value.Object(unordered: kept) ?? Value.Object()
-    for (name, value) in notes {
+    for (name, value) in roundTrip {
       annotations[prefix + name] = .string(value.jsonText)
     }
     metadata["annotations"] = annotations.isEmpty ? nil : .object(annotations)
@@ -108,26 +108,26 @@ enum HPAConversion {
     return .object(object)
   }
 
-  private static func processors(_ part: String, _ amount: Value.Object) -> Value {
+  private static func cpuMetric(_ key: String, _ quantity: Value.Object) -> Value {
     .object([
-      "type": "Resource", "resource": .object(["name": "cpu", part: .object(amount)]),
+      "type": "Resource", "resource": .object(["name": "cpu", key: .object(quantity)]),
     ])
   }
 
   /// The use of processors in percent, if a metric is about that.
-  private static func percentage(_ metric: Value, _ part: String) -> Value? {
+  private static func percentage(_ metric: Value, _ key: String) -> Value? {
     guard metric["type"] == "Resource", metric["resource"]?["name"] == "cpu" else { return nil }
-    return metric["resource"]?[part]?["averageUtilization"]
+    return metric["resource"]?[key]?["averageUtilization"]
   }
 
   /// A metric in the words of the other version.
-  /// - Parameter part: `target` in a spec, `current` in a status.
-  private static func renamed(_ metric: Value, _ part: String, toNewer: Bool) -> Value {
+  /// - Parameter key: `target` in a spec, `current` in a status.
+  private static func renamed(_ metric: Value, _ key: String, toNewer: Bool) -> Value {
     guard let type = metric["type"]?.text, let first = type.first,
       let source = metric[first.lowercased() + type.dropFirst()]
     else { return metric }
     var result = Value.Object()
-    for (older, newer) in names(type, part) {
+    for (older, newer) in names(type, key) {
       if toNewer {
         guard let value = source[older] else { continue }
         guard newer.count == 2 else {
@@ -151,28 +151,28 @@ enum HPAConversion {
   }
 
   /// The names of a metric's fields in both versions.
-  private static func names(_ type: String, _ part: String) -> [(String, [String])] {
+  private static func names(_ type: String, _ key: String) -> [(String, [String])] {
     let metric = [("metricName", ["metric", "name"])]
     switch type {
     case "Resource", "ContainerResource":
       return [
         ("name", ["name"]), ("container", ["container"]),
-        (part + "AverageUtilization", [part, "averageUtilization"]),
-        (part + "AverageValue", [part, "averageValue"]),
+        (key + "AverageUtilization", [key, "averageUtilization"]),
+        (key + "AverageValue", [key, "averageValue"]),
       ]
     case "Pods":
       return metric + [
-        ("selector", ["metric", "selector"]), (part + "AverageValue", [part, "averageValue"]),
+        ("selector", ["metric", "selector"]), (key + "AverageValue", [key, "averageValue"]),
       ]
     case "Object":
       return metric + [
         ("target", ["describedObject"]), ("selector", ["metric", "selector"]),
-        (part + "Value", [part, "value"]), ("averageValue", [part, "averageValue"]),
+        (key + "Value", [key, "value"]), ("averageValue", [key, "averageValue"]),
       ]
     default:
       return metric + [
-        ("metricSelector", ["metric", "selector"]), (part + "Value", [part, "value"]),
-        (part + "AverageValue", [part, "averageValue"]),
+        ("metricSelector", ["metric", "selector"]), (key + "Value", [key, "value"]),
+        (key + "AverageValue", [key, "averageValue"]),
       ]
     }
   }

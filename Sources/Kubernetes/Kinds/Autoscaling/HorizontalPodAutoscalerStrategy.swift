@@ -15,8 +15,8 @@ struct HorizontalPodAutoscalerStrategy: ResourceStrategy {
 
   var computedDefaults: DefaultFunctions {
     [
-      "autoscaling.v1.HorizontalPodAutoscaler": { scaler, _ in HPAConversion.fillTarget(&scaler) },
-      "autoscaling.v2.HorizontalPodAutoscalerSpec": { spec, _ in fillMetricsAndBehavior(&spec) },
+      "autoscaling.v1.HorizontalPodAutoscaler": { hpa, _ in HPAConversion.defaultTarget(&hpa) },
+      "autoscaling.v2.HorizontalPodAutoscalerSpec": { spec, _ in defaultMetricsAndBehavior(&spec) },
     ]
   }
 
@@ -30,14 +30,14 @@ struct HorizontalPodAutoscalerStrategy: ResourceStrategy {
   var typeRules: TypeChecks {
     [
       "autoscaling.v1.HorizontalPodAutoscalerSpec autoscaling.v2.HorizontalPodAutoscalerSpec": {
-        $0.checkScaler($1)
+        $0.checkHPA($1)
       },
       "autoscaling.v2.HPAScalingRules": { $0.checkScalingRules($1) },
       "autoscaling.v2.MetricSpec": { $0.checkMetric($1) },
     ]
   }
 
-  private func fillMetricsAndBehavior(_ spec: inout Value.Object) {
+  private func defaultMetricsAndBehavior(_ spec: inout Value.Object) {
     if spec["metrics"] == nil {
       spec["metrics"] = .array([
         .object([
@@ -73,7 +73,7 @@ struct HorizontalPodAutoscalerStrategy: ResourceStrategy {
 }
 
 extension RuleChecker {
-  mutating func checkScaler(_ spec: Value) {
+  mutating func checkHPA(_ spec: Value) {
     let low = spec["minReplicas"]?.integerValue ?? 1
     let high = spec["maxReplicas"]?.integerValue ?? 0
     if low < 1 {
@@ -114,8 +114,8 @@ extension RuleChecker {
       return required(source, "must populate information for the given metric source")
     }
     let target = contents["target"] ?? .emptyObject
-    let amounts = ["averageUtilization", "averageValue", "value"].filter { target[$0] != nil }
-    if amounts.isEmpty {
+    let quantities = ["averageUtilization", "averageValue", "value"].filter { target[$0] != nil }
+    if quantities.isEmpty {
       required("\(source).target", "must set an amount")
     }
     if let share = target["averageUtilization"]?.integerValue, share < 1 {

@@ -42,8 +42,8 @@ enum CronSchedule {
       if ends.count > 2 { return "too many hyphens: \(text)" }
       for (index, end) in ends.enumerated() {
         let number: Int
-        if let place = names.firstIndex(of: end.lowercased()) {
-          number = low + place
+        if let position = names.firstIndex(of: end.lowercased()) {
+          number = low + position
         } else if let parsed = Int(end), end.first != "+", end.first != "-" {
           number = parsed
         } else {

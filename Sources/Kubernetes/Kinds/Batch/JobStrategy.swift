@@ -59,7 +59,7 @@ struct JobStrategy: ResourceStrategy {
 
   var computedDefaults: DefaultFunctions {
     [
-      "batch.v1.JobSpec": { job, root in if root == .job { fillJob(&job) } }
+      "batch.v1.JobSpec": { job, root in if root == .job { defaultJob(&job) } }
     ]
   }
 
@@ -79,7 +79,7 @@ struct JobStrategy: ResourceStrategy {
     ]
   }
 
-  private func fillJob(_ job: inout Value.Object) {
+  private func defaultJob(_ job: inout Value.Object) {
     if job["completions"] == nil, job["parallelism"] == nil { job["completions"] = 1 }
     let defaults: Value.Object = [
       "parallelism": 1, "backoffLimit": job["backoffLimitPerIndex"] == nil ? 6 : 2_147_483_647,
@@ -135,24 +135,24 @@ extension RuleChecker {
 
   private mutating func checkFailurePolicy(_ spec: Value) {
     for (index, rule) in (spec[path: "podFailurePolicy", "rules"]?.elements ?? []).enumerated() {
-      let place = "podFailurePolicy.rules[\(index)]"
+      let base = "podFailurePolicy.rules[\(index)]"
       let codes = rule["onExitCodes"]
       let conditions = rule["onPodConditions"]
       switch (codes, conditions) {
       case (nil, nil):
-        invalid(place, rule, "specifying one of onExitCodes and onPodConditions is required")
-      case (_?, _?): invalid(place, rule, "onExitCodes and onPodConditions exclude one another")
+        invalid(base, rule, "specifying one of onExitCodes and onPodConditions is required")
+      case (_?, _?): invalid(base, rule, "onExitCodes and onPodConditions exclude one another")
       default: break
       }
       if rule["action"] == "FailIndex", spec["backoffLimitPerIndex"] == nil {
-        invalid("\(place).action", rule["action"], "requires the backoffLimitPerIndex to be set")
+        invalid("\(base).action", rule["action"], "requires the backoffLimitPerIndex to be set")
       }
       let values = codes?["values"]?.elements ?? []
       if codes != nil, values.isEmpty {
-        invalid("\(place).onExitCodes.values", .array([]), "at least one value is required")
+        invalid("\(base).onExitCodes.values", .array([]), "at least one value is required")
       }
       for (number, value) in values.enumerated() where value == 0 && codes?["operator"] == "In" {
-        invalid("\(place).onExitCodes.values[\(number)]", 0, "must not be 0 for the In operator")
+        invalid("\(base).onExitCodes.values[\(number)]", 0, "must not be 0 for the In operator")
       }
     }
   }

@@ -38,8 +38,8 @@ public enum BuiltInSigner: String, Sendable {
     aboutUser request: CertificateRequest, _ usages: [String]
   ) -> String? {
     let needed = "client auth"
-    let known = keyUsages.map(\.key) + [needed]
-    if let other = usages.first(where: { !known.contains($0) }) {
+    let supported = keyUsages.map(\.key) + [needed]
+    if let other = usages.first(where: { !supported.contains($0) }) {
       return "invalid usage for client certificate: \(other)"
     }
     if !usages.contains(needed) {

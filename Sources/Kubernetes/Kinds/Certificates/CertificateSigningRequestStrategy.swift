@@ -23,7 +23,7 @@ struct CertificateSigningRequestStrategy: ResourceStrategy {
     switch subresource {
     case "status": SigningRequestRules.changed(proposed, from: old, now)
     case "approval":
-      SigningRequestRules.dated(
+      SigningRequestRules.withTimestamps(
         proposed.resetting(resetFields(for: subresource) ?? [], to: old), from: old, now)
     default: nil
     }
@@ -31,7 +31,7 @@ struct CertificateSigningRequestStrategy: ResourceStrategy {
 
   func validateContent(of new: Value, replacing old: Value?, subresource: String?) -> [FieldError] {
     guard let old else { return SigningRequestRules.errors(in: new) }
-    return SigningRequestRules.errors(from: old, to: new, part: subresource)
+    return SigningRequestRules.errors(from: old, to: new, subresource: subresource)
   }
 
   func selectableFields(in apiVersion: String) -> [String: SelectableField]? {

@@ -9,7 +9,7 @@ public import Primitives
 public struct SigningRequest {
   public let object: Value
 
-  public static let type = ResourceType.known("certificatesigningrequests")
+  public static let type = ResourceType.builtIn("certificatesigningrequests")
 
   public init(_ object: Value) { self.object = object }
 
@@ -28,7 +28,7 @@ public struct SigningRequest {
   }
 
   /// Whether somebody has approved it, and nothing has come of that.
-  public var isToBeSigned: Bool {
+  public var needsSigning: Bool {
     has("Approved") && !has("Denied") && !has("Failed") && certificate.isEmpty
   }
 

@@ -26,29 +26,29 @@ enum SigningRequestRules {
     var conditions = proposed.list("status", "conditions")
     for type in decisions {
       let before = old.list("status", "conditions").filter { $0.text("type") == type }
-      let places = conditions.indices.filter { conditions[$0].text("type") == type }
+      let indices = conditions.indices.filter { conditions[$0].text("type") == type }
       // Whoever adds one, or takes one away, is refused for that.
-      guard before.count == places.count else { continue }
-      for (place, condition) in zip(places, before) { conditions[place] = condition }
+      guard before.count == indices.count else { continue }
+      for (index, condition) in zip(indices, before) { conditions[index] = condition }
     }
     let status = (proposed["status"] ?? .emptyObject)
       .with("conditions", conditions.isEmpty ? nil : .array(conditions))
-    return dated(proposed.with("spec", old["spec"]).with("status", status), from: old, now)
+    return withTimestamps(proposed.with("spec", old["spec"]).with("status", status), from: old, now)
   }
 
   /// The request with the times that its conditions lack.
-  static func dated(_ request: Value, from old: Value, _ now: Value) -> Value {
+  static func withTimestamps(_ request: Value, from old: Value, _ now: Value) -> Value {
     let before = old.list("status", "conditions")
     let conditions = request.list("status", "conditions").map { condition -> Value in
-      var dated = condition
-      if Value.isMissing(condition["lastUpdateTime"]) { dated = dated.with("lastUpdateTime", now) }
+      var withTimestamps = condition
+      if Value.isMissing(condition["lastUpdateTime"]) { withTimestamps = withTimestamps.with("lastUpdateTime", now) }
       if Value.isMissing(condition["lastTransitionTime"]) {
         let same = before.first {
           $0["type"] == condition["type"] && $0["status"] == condition["status"]
         }
-        dated = dated.with("lastTransitionTime", same?["lastTransitionTime"] ?? now)
+        withTimestamps = withTimestamps.with("lastTransitionTime", same?["lastTransitionTime"] ?? now)
       }
-      return dated
+      return withTimestamps
     }
     let status = (request["status"] ?? .emptyObject)
       .with("conditions", conditions.isEmpty ? nil : .array(conditions))
@@ -56,9 +56,9 @@ enum SigningRequestRules {
   }
 
   /// What is wrong with a change of what was decided.
-  /// - Parameter part: the part of the object that is written.
+  /// - Parameter subresource: the part of the object that is written.
   static func errors(
-    from old: Value, to new: Value, part: String?
+    from old: Value, to new: Value, subresource: String?
   ) -> [FieldError] {
     guard old["status"] != new["status"] else { return [] }
     let (before, after) = (SigningRequest(old), SigningRequest(new))
@@ -72,7 +72,7 @@ enum SigningRequestRules {
         .forbidden(field, "updates may not remove a condition of type \(GoText.quoted(type))"))
     }
     for type in decisions
-    where part != "approval" && count(type, in: after) > count(type, in: before) {
+    where subresource != "approval" && count(type, in: after) > count(type, in: before) {
       errors.append(
         .forbidden(field, "updates may not add a condition of type \(GoText.quoted(type))"))
     }
@@ -106,12 +106,12 @@ enum SigningRequestRules {
     for (index, condition) in conditions.enumerated() {
       let field = "status.conditions[\(index)]"
       let (type, status) = (condition.text("type"), condition.text("status"))
-      let known = final.contains(type) ? ["True"] : ["False", "True", "Unknown"]
+      let supported = final.contains(type) ? ["True"] : ["False", "True", "Unknown"]
       if type.isEmpty { errors.append(.required("\(field).type")) }
       if status.isEmpty {
         errors.append(.required("\(field).status"))
-      } else if !known.contains(status) {
-        errors.append(.unsupported("\(field).status", .string(status), known))
+      } else if !supported.contains(status) {
+        errors.append(.unsupported("\(field).status", .string(status), supported))
       }
       if decisions.contains(type), seen.contains(type == "Denied" ? "Approved" : "Denied") {
         errors.append(

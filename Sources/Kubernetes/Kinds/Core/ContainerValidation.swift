@@ -46,17 +46,17 @@ extension RuleChecker {
     let mounts = container["volumeMounts"]?.elements ?? []
     var paths: Set<String> = []
     for (index, mount) in mounts.enumerated() {
-      var place: String { "volumeMounts[\(index)]" }
+      var base: String { "volumeMounts[\(index)]" }
       if let name = mount["name"]?.text, !name.isEmpty, !pod.volumes.contains(name) {
         let near = EditDistance.nearest(name, among: pod.volumes.sorted())
         report(
-          .notFound, "\(place).name", "Not found: \"\(name)\"",
+          .notFound, "\(base).name", "Not found: \"\(name)\"",
           hint: near.isEmpty ? "" : "; did you mean \(near[0])?")
       }
       if mounts.count > 1, let path = mount["mountPath"]?.text, !path.isEmpty,
         !paths.insert(path).inserted
       {
-        invalid("\(place).mountPath", .string(path), "must be unique")
+        invalid("\(base).mountPath", .string(path), "must be unique")
       }
       // The API names these two without the mount's number.
       for field in ["subPath", "subPathExpr"] {
@@ -68,7 +68,7 @@ extension RuleChecker {
     }
   }
 
-  mutating func checkVariable(_ variable: Value) {
+  mutating func checkEnvVar(_ variable: Value) {
     guard let source = variable["valueFrom"] else { return }
     let count = Self.sources.count { source[$0] != nil }
     if count == 0 {
@@ -87,7 +87,7 @@ extension RuleChecker {
     }
   }
 
-  mutating func checkVariableSource(_ source: Value) {
+  mutating func checkEnvFrom(_ source: Value) {
     switch (source["configMapRef"], source["secretRef"]) {
     case (nil, nil): invalid("", "", "must specify one of configMapRef or secretRef")
     case (_?, _?): invalid("", "", "may not have more than one field specified at a time")
@@ -126,11 +126,11 @@ extension RuleChecker {
   mutating func checkResourceReference(_ reference: Value, at field: String) {
     let resource = reference["resource"]?.text ?? ""
     if resource.isEmpty { return required("\(field).resource") }
-    let known = ["limits", "requests"].flatMap { list in Self.resourceFields.map { "\(list).\($0)" }
+    let supported = ["limits", "requests"].flatMap { list in Self.resourceFields.map { "\(list).\($0)" }
     }
-    let isLarge = ["limits.hugepages-", "requests.hugepages-"].contains(where: resource.hasPrefix)
-    if !known.contains(resource), !isLarge {
-      unsupported("\(field).resource", .string(resource), known)
+    let isHugePages = ["limits.hugepages-", "requests.hugepages-"].contains(where: resource.hasPrefix)
+    if !supported.contains(resource), !isHugePages {
+      unsupported("\(field).resource", .string(resource), supported)
     }
   }
 
@@ -158,12 +158,12 @@ extension RuleChecker {
     guard context["allowPrivilegeEscalation"] == .bool(false) else { return }
     if context["privileged"] == .bool(true) {
       invalid(
-        "", shown: InternalForm.text(context, as: .securityContext),
+        "", shown: GoStruct.text(context, as: .securityContext),
         "cannot set `allowPrivilegeEscalation` to false and `privileged` to true")
     }
     if context[path: "capabilities", "add"]?.elements?.contains("CAP_SYS_ADMIN") == true {
       invalid(
-        "", shown: InternalForm.text(context, as: .securityContext),
+        "", shown: GoStruct.text(context, as: .securityContext),
         "cannot set `allowPrivilegeEscalation` to false and `capabilities.Add` CAP_SYS_ADMIN")
     }
   }

@@ -51,11 +51,11 @@ extension RuleChecker {
       && !name.hasPrefix("requests.")
   }
 
-  static func isLargePages(_ name: String) -> Bool { name.hasPrefix("hugepages-") }
+  static func isHugePages(_ name: String) -> Bool { name.hasPrefix("hugepages-") }
 
   /// Whether quotas know a resource by a name of its own, and not as one that others add or as the number of a kind's objects.
-  static func isOfQuotas(_ name: String) -> Bool {
-    standardResources.contains(name) && name != "storage" || isLargePages(name)
+  static func isStandardQuotaResource(_ name: String) -> Bool {
+    standardResources.contains(name) && name != "storage" || isHugePages(name)
       || name.hasPrefix("requests.hugepages-")
   }
 
@@ -66,29 +66,29 @@ extension RuleChecker {
     let field = field()
     invalid(field, name, NameRules.errorMessages(qualifiedName: name))
     if name.contains("/") { return }
-    let isStandard = Self.standardResources.contains(name) || Self.isLargePages(name)
+    let isStandard = Self.standardResources.contains(name) || Self.isHugePages(name)
     let isUsable =
       switch use {
-      case .container: Self.containerResources.contains(name) || Self.isLargePages(name)
+      case .container: Self.containerResources.contains(name) || Self.isHugePages(name)
       case .quota: isStandard || name.hasPrefix("requests.hugepages-") || name.hasPrefix("count/")
       }
     if !isStandard, !isUsable {
       invalid(field, .string(name), "must be a standard resource type or fully qualified")
     }
     if !isUsable {
-      let place = use == .container ? "containers" : "quota"
-      invalid(field, .string(name), "must be a standard resource for \(place)")
+      let usage = use == .container ? "containers" : "quota"
+      invalid(field, .string(name), "must be a standard resource for \(usage)")
     }
   }
 
-  mutating func checkAmount(
+  mutating func checkQuantity(
     _ value: Value, of name: String, at field: @autoclosure () -> String
   ) {
-    guard let amount = Quantity(value.text ?? "") else { return }
-    if amount.billionths < 0 {
+    guard let quantity = Quantity(value.text ?? "") else { return }
+    if quantity.billionths < 0 {
       invalid(field(), value, "must be greater than or equal to 0")
     }
-    if amount.billionths % 1_000_000_000 != 0, Self.isExtended(name) || Self.counted.contains(name)
+    if quantity.billionths % 1_000_000_000 != 0, Self.isExtended(name) || Self.counted.contains(name)
     {
       invalid(field(), value, "must be an integer")
     }
@@ -97,36 +97,36 @@ extension RuleChecker {
   mutating func checkResources(_ resources: Value) {
     let limits = resources["limits"]?.object ?? Value.Object()
     let requests = resources["requests"]?.object ?? Value.Object()
-    for (list, amounts) in [("limits", limits), ("requests", requests)] {
-      for member in amounts.members {
+    for (list, quantities) in [("limits", limits), ("requests", requests)] {
+      for member in quantities.members {
         checkResourceName(member.name, .container, at: "\(list)[\(member.name)]")
-        checkAmount(member.value, of: member.name, at: "\(list)[\(member.name)]")
+        checkQuantity(member.value, of: member.name, at: "\(list)[\(member.name)]")
       }
     }
     for request in requests.members {
-      var cannotExceed: Bool { Self.isExtended(request.name) || Self.isLargePages(request.name) }
+      var cannotExceed: Bool { Self.isExtended(request.name) || Self.isHugePages(request.name) }
       guard let limit = limits[request.name] else {
         if cannotExceed {
           required("limits", "Limit must be set for non overcommitable resources")
         }
         continue
       }
-      guard let most = Quantity(limit.text ?? ""), let amount = Quantity(request.value.text ?? "")
+      guard let most = Quantity(limit.text ?? ""), let quantity = Quantity(request.value.text ?? "")
       else { continue }
-      if amount.billionths != most.billionths, cannotExceed {
+      if quantity.billionths != most.billionths, cannotExceed {
         invalid(
           "requests", request.value, "must be equal to \(request.name) limit of \(most.canonical)")
-      } else if amount.billionths > most.billionths {
+      } else if quantity.billionths > most.billionths {
         invalid(
           "requests", request.value,
           "must be less than or equal to \(request.name) limit of \(most.canonical)")
       }
     }
     func isNamed(_ name: String) -> Bool { limits[name] != nil || requests[name] != nil }
-    let hasLargePages =
-      limits.members.contains { Self.isLargePages($0.name) }
-      || requests.members.contains { Self.isLargePages($0.name) }
-    if hasLargePages, !isNamed("cpu"), !isNamed("memory") {
+    let hasHugePages =
+      limits.members.contains { Self.isHugePages($0.name) }
+      || requests.members.contains { Self.isHugePages($0.name) }
+    if hasHugePages, !isNamed("cpu"), !isNamed("memory") {
       forbidden("", "HugePages require cpu or memory")
     }
   }
@@ -188,7 +188,7 @@ extension RuleChecker {
   ) {
     guard let limitable = Self.limitable[scope] else { return }
     for member in spec["hard"]?.object?.members ?? []
-    where Self.isOfQuotas(member.name) && !limitable.contains(member.name) {
+    where Self.isStandardQuotaResource(member.name) && !limitable.contains(member.name) {
       invalid(field, shown: text, "unsupported scope applied to resource")
     }
   }

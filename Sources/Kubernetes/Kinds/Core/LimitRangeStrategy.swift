@@ -7,7 +7,7 @@ struct LimitRangeStrategy: ResourceStrategy {
 
   var computedDefaults: DefaultFunctions {
     [
-      "core.v1.LimitRangeItem": { item, _ in fillLimits(&item) }
+      "core.v1.LimitRangeItem": { item, _ in defaultLimits(&item) }
     ]
   }
 
@@ -24,15 +24,15 @@ struct LimitRangeStrategy: ResourceStrategy {
   }
 
   /// For containers, what is not said follows from what is.
-  private func fillLimits(_ item: inout Value.Object) {
+  private func defaultLimits(_ item: inout Value.Object) {
     guard item["type"] == "Container" else { return }
     func fill(_ field: String, from other: String) {
       guard let source = item[other]?.object else { return }
-      var amounts = item[field]?.object ?? Value.Object()
-      for member in source.members where amounts[member.name] == nil {
-        amounts[member.name] = member.value
+      var quantities = item[field]?.object ?? Value.Object()
+      for member in source.members where quantities[member.name] == nil {
+        quantities[member.name] = member.value
       }
-      if !amounts.isEmpty { item[field] = .object(amounts) }
+      if !quantities.isEmpty { item[field] = .object(quantities) }
     }
     fill("default", from: "max")
     fill("defaultRequest", from: "default")
@@ -55,7 +55,7 @@ extension RuleChecker {
 
   private mutating func checkLimits(_ item: Value, _ type: String) {
     let lists = ["max", "min", "default", "defaultRequest", "maxLimitRequestRatio"]
-    var amounts: [String: [String: Quantity]] = [:]
+    var quantities: [String: [String: Quantity]] = [:]
     var names: Set<String> = []
     for list in lists {
       for member in item[list]?.object?.members ?? [] {
@@ -64,7 +64,7 @@ extension RuleChecker {
           break
         }
         names.insert(member.name)
-        amounts[list, default: [:]][member.name] = Quantity(member.value.text ?? "")
+        quantities[list, default: [:]][member.name] = Quantity(member.value.text ?? "")
         if type != "PersistentVolumeClaim" {
           // Types that others add, such as `openshift.io/Image`, limit more than containers use.
           let use: ResourceUse = type == "Pod" || type == "Container" ? .container : .quota
@@ -72,8 +72,8 @@ extension RuleChecker {
         }
       }
     }
-    if type == "PersistentVolumeClaim", amounts["min"]?["storage"] == nil,
-      amounts["max"]?["storage"] == nil
+    if type == "PersistentVolumeClaim", quantities["min"]?["storage"] == nil,
+      quantities["max"]?["storage"] == nil
     {
       required(
         "limits",
@@ -92,7 +92,7 @@ extension RuleChecker {
     ]
     for name in names.sorted() {
       for (low, high, blamed, shown) in order {
-        guard let less = amounts[low]?[name], let more = amounts[high]?[name],
+        guard let less = quantities[low]?[name], let more = quantities[high]?[name],
           less.billionths > more.billionths
         else { continue }
         invalid(

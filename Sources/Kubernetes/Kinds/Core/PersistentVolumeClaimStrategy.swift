@@ -79,7 +79,7 @@ extension RuleChecker {
     if size == nil {
       // The API names it so, without the requests between.
       required("resources[storage]")
-    } else if let size, let amount = Quantity(size.text ?? ""), amount.billionths <= 0 {
+    } else if let size, let quantity = Quantity(size.text ?? ""), quantity.billionths <= 0 {
       invalid("resources[storage]", size, "must be greater than zero")
     }
     check(spec["storageClassName"], .subdomain, at: "storageClassName")

@@ -46,8 +46,8 @@ struct PersistentVolumeStrategy: ResourceStrategy {
 
   var fieldRules: FieldRules {
     [
-      "core.v1.HostPathVolumeSource": ["path": .plainPath],
-      "core.v1.LocalVolumeSource": ["path": .plainPath],
+      "core.v1.HostPathVolumeSource": ["path": .noBacksteps],
+      "core.v1.LocalVolumeSource": ["path": .noBacksteps],
       "core.v1.NFSVolumeSource": ["path": .absolutePath],
       "core.v1.AzureDiskVolumeSource": ["diskURI": .custom],
     ]
@@ -82,7 +82,7 @@ extension RuleChecker {
       unsupported("capacity", spec["capacity"], ["storage"])
     }
     for member in capacity.members {
-      if let amount = Quantity(member.value.text ?? ""), amount.billionths <= 0 {
+      if let quantity = Quantity(member.value.text ?? ""), quantity.billionths <= 0 {
         invalid("capacity[\(member.name)]", member.value, "must be greater than zero")
       }
     }

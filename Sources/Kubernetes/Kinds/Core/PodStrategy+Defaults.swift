@@ -53,7 +53,7 @@ extension PodStrategy {
       "core.v1.ResourceRequirements": { resources, root in
         if root == .pod { defaultRequestsToLimits(&resources) }
       },
-      "core.v1.PodSpec": { pod, root in fillPod(&pod, isPod: root == .pod) },
+      "core.v1.PodSpec": { pod, root in defaultPod(&pod, isPod: root == .pod) },
       "core.v1.Volume": { volume, _ in
         if volume.count == (volume["name"] == nil ? 0 : 1) { volume["emptyDir"] = .emptyObject }
       },
@@ -106,7 +106,7 @@ extension PodStrategy {
     container["lifecycle"] = lifecycle.isEmpty ? nil : .object(lifecycle)
   }
 
-  private func fillPod(_ pod: inout Value.Object, isPod: Bool) {
+  private func defaultPod(_ pod: inout Value.Object, isPod: Bool) {
     // The old name of the field is kept equal to the new one.
     if let account = pod["serviceAccountName"] ?? pod["serviceAccount"] {
       for name in ["serviceAccountName", "serviceAccount"]

@@ -8,7 +8,7 @@ extension PodStrategy {
         "nodeSelector": .labels, "activeDeadlineSeconds": .within(1, 2_147_483_647),
         "terminationGracePeriodSeconds": .nonNegative, "hostname": .label, "subdomain": .label,
         "serviceAccountName": .subdomain, "nodeName": .subdomain, "priorityClassName": .subdomain,
-        "runtimeClassName": .subdomain, "containers": .filledList, "overhead": .amounts,
+        "runtimeClassName": .subdomain, "containers": .nonEmptyList, "overhead": .quantities,
         "restartPolicy": .oneOf(["Always", "OnFailure", "Never"]),
         "dnsPolicy": .oneOf(["ClusterFirstWithHostNet", "ClusterFirst", "Default", "None"]),
       ],
@@ -29,7 +29,7 @@ extension PodStrategy {
       "core.v1.ResourceFieldSelector": [
         "resource": .custom
       ],
-      "core.v1.ExecAction": ["command": .filledList],
+      "core.v1.ExecAction": ["command": .nonEmptyList],
       "core.v1.HTTPGetAction core.v1.TCPSocketAction": ["port": .portOrName],
       "core.v1.GRPCAction": ["port": .port],
       "core.v1.HTTPHeader core.v1.Sysctl": ["value": .custom],
@@ -68,8 +68,8 @@ extension PodStrategy {
       "core.v1.Toleration": { $0.checkToleration($1) },
       "core.v1.PodSpec": { $0.checkPod($1) },
       "core.v1.Container": { $0.checkContainer($1) },
-      "core.v1.EnvVar": { $0.checkVariable($1) },
-      "core.v1.EnvFromSource": { $0.checkVariableSource($1) },
+      "core.v1.EnvVar": { $0.checkEnvVar($1) },
+      "core.v1.EnvFromSource": { $0.checkEnvFrom($1) },
       "core.v1.ObjectFieldSelector": { $0.checkFieldReference($1) },
       "core.v1.Probe": { $0.checkProbe($1) },
       "core.v1.LifecycleHandler": {

@@ -95,7 +95,7 @@ struct PodStrategy: ResourceStrategy {
   }
 
   func validate(_ subresource: String, from old: Value, to new: Value) -> [FieldError] {
-    subresource == "ephemeralcontainers" ? lostContainers(from: old, to: new) : []
+    subresource == "ephemeralcontainers" ? validateEphemeralContainers(from: old, to: new) : []
   }
 
   func selectableFields(in apiVersion: String) -> [String: SelectableField]? {
@@ -122,27 +122,27 @@ struct PodStrategy: ResourceStrategy {
 
   /// A pod as to be stopped within its time; nil if that is so already, and the request asks for no less.
   private func terminating(_ pod: Value, _ context: DeletionContext) -> Value? {
-    let asked = context.gracePeriodSeconds.map { $0 < 0 ? 1 : $0 }
+    let requested = context.gracePeriodSeconds.map { $0 < 0 ? 1 : $0 }
     if let end = pod[path: "metadata", "deletionTimestamp"]?.text {
       let granted = pod.number("metadata", "deletionGracePeriodSeconds")
       if granted == 0 { return pod }
-      guard let asked, asked < granted, let seconds = Timestamp.seconds(end) else { return nil }
+      guard let requested, requested < granted, let seconds = Timestamp.seconds(end) else { return nil }
       let times = Timestamp.range
       // An end that is the last moment there is says nothing of the beginning.
       let isKnown = times.lowerBound..<times.upperBound ~= seconds
       return pod.withMetadata {
         $0["deletionTimestamp"] =
           isKnown
-          ? .string(Timestamp.text(seconds - min(granted - asked, seconds - times.lowerBound)))
-          : context.time(after: asked)
-        $0["deletionGracePeriodSeconds"] = .integer(asked)
+          ? .string(Timestamp.text(seconds - min(granted - requested, seconds - times.lowerBound)))
+          : context.time(after: requested)
+        $0["deletionGracePeriodSeconds"] = .integer(requested)
       }
     }
     let isRunning =
       !pod.text("spec", "nodeName").isEmpty
       && !["Succeeded", "Failed"].contains(pod.text("status", "phase"))
     let own = pod.number("spec", "terminationGracePeriodSeconds")
-    let grace = isRunning ? asked ?? (own < 0 ? 1 : own) : 0
+    let grace = isRunning ? requested ?? (own < 0 ? 1 : own) : 0
     return pod.withMetadata { metadata in
       metadata["deletionTimestamp"] = context.time(after: grace)
       metadata["deletionGracePeriodSeconds"] = .integer(grace)
@@ -153,7 +153,7 @@ struct PodStrategy: ResourceStrategy {
   }
 
   /// Complains of containers for a look into a pod that go away, or are others than they were.
-  private func lostContainers(from old: Value, to new: Value) -> [FieldError] {
+  private func validateEphemeralContainers(from old: Value, to new: Value) -> [FieldError] {
     let containers = byName(new.list("spec", "ephemeralContainers"))
     return old.list("spec", "ephemeralContainers").compactMap { container in
       let name = container.text("name")
@@ -234,16 +234,16 @@ struct PodStrategy: ResourceStrategy {
     var parts = (spec?["containers"]?.elements ?? []) + (spec?["initContainers"]?.elements ?? [])
     if let own = spec?["resources"], own != .emptyObject { parts = [.object(["resources": own])] }
     var isGuaranteed = true
-    var asksForAny = false
+    var hasResources = false
     for part in parts {
       for name in ["cpu", "memory"] {
         let request = part[path: "resources", "requests", name]?.text
         let limit = part[path: "resources", "limits", name]?.text
-        if request != nil || limit != nil { asksForAny = true }
+        if request != nil || limit != nil { hasResources = true }
         if limit == nil || limit != request { isGuaranteed = false }
       }
     }
-    return asksForAny ? (isGuaranteed ? "Guaranteed" : "Burstable") : "BestEffort"
+    return hasResources ? (isGuaranteed ? "Guaranteed" : "Burstable") : "BestEffort"
   }
 
   /// Whose pod it is never changes.

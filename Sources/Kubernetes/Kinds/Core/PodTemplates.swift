@@ -7,7 +7,7 @@ public enum PodTemplates {
   public static let mirrorAnnotation = "kubernetes.io/config.mirror"
 
   /// A pod, or what an object makes pods of, and where its spec stands; nil for other objects.
-  public static func pod(in object: Value) -> (pod: Value, place: String)? {
+  public static func pod(in object: Value) -> (pod: Value, path: String)? {
     if object["kind"] == "Pod" { return (object, "spec") }
     guard let spec = object["spec"] else { return nil }
     if let pod = spec["template"], pod["spec"] != nil { return (pod, "spec.template.spec") }
@@ -19,10 +19,10 @@ public enum PodTemplates {
 
   /// What an API server warns of in objects of its own kinds.
   static func duplicateWarnings(in object: Value) -> [FieldError] {
-    guard let (owner, place) = pod(in: object), let pod = owner["spec"] else { return [] }
+    guard let (owner, path) = pod(in: object), let pod = owner["spec"] else { return [] }
     var warnings: [FieldError] = []
     func warn(_ field: String, _ message: String) {
-      warnings.append(FieldError(reason: .duplicate, field: "\(place).\(field)", message: message))
+      warnings.append(FieldError(reason: .duplicate, field: "\(path).\(field)", message: message))
     }
     for list in ["initContainers", "containers"] {
       for (number, container) in (pod[list]?.elements ?? []).enumerated() {
@@ -36,7 +36,7 @@ public enum PodTemplates {
         for (index, first) in repeated(container["ports"], ["containerPort", "protocol"]) {
           warn(
             "\(field).ports[\(index)]",
-            "duplicate port definition with \(place).\(field).ports[\(first)]")
+            "duplicate port definition with \(path).\(field).ports[\(first)]")
         }
       }
     }
@@ -64,7 +64,7 @@ public enum PodTemplates {
   }
 
   /// Kinds of volumes that no kubelet mounts any more, and since when.
-  private static let formerVolumes: KeyValuePairs<String, String> = [
+  private static let removedVolumePlugins: KeyValuePairs<String, String> = [
     "cephfs": "deprecated in v1.28, non-functional in v1.31+",
     "flocker": "deprecated in v1.22, non-functional in v1.25+",
     "glusterfs": "deprecated in v1.25, non-functional in v1.26+",
@@ -76,27 +76,27 @@ public enum PodTemplates {
   ]
 
   static func warnings(
-    forVolume volume: Value, _ place: @autoclosure () -> String
+    forVolume volume: Value, _ path: @autoclosure () -> String
   ) -> [String] {
     // One has a name and a source.
     if volume.object?.count ?? 0 <= 2, volume["projected"] != nil || volume["configMap"] != nil {
       return []
     }
-    let place = place()
-    return formerVolumes.filter { volume[$0.key] != nil }.map { name, reason in
+    let path = path()
+    return removedVolumePlugins.filter { volume[$0.key] != nil }.map { name, reason in
       // The API names this one otherwise than manifests do.
-      "\(place).\(name == "storageos" ? "storageOS" : name): \(reason)"
+      "\(path).\(name == "storageos" ? "storageOS" : name): \(reason)"
     }
   }
 
-  static func warnings(forSpec pod: Value, _ place: String, _ object: Value) -> [String] {
+  static func warnings(forSpec pod: Value, _ path: String, _ object: Value) -> [String] {
     var warnings: [String] = []
     for (index, volume) in pod.list("volumes").enumerated() {
-      warnings += self.warnings(forVolume: volume, "\(place).volumes[\(index)]")
+      warnings += self.warnings(forVolume: volume, "\(path).volumes[\(index)]")
     }
     for list in ["initContainers", "containers"] {
       for (index, container) in pod.list(list).enumerated() where container["resources"] != nil {
-        warnings += amounts(container, "\(place).\(list)[\(index)]")
+        warnings += quantities(container, "\(path).\(list)[\(index)]")
       }
     }
     guard object["kind"] == "Pod" else { return warnings }
@@ -117,18 +117,18 @@ public enum PodTemplates {
   }
 
   /// Nobody can have a part of a byte.
-  private static func amounts(
-    _ container: Value, _ place: @autoclosure () -> String
+  private static func quantities(
+    _ container: Value, _ path: @autoclosure () -> String
   ) -> [String] {
     var warnings: [String] = []
     for list in ["requests", "limits"] {
-      guard let amounts = container[path: "resources", list] else { continue }
+      guard let quantities = container[path: "resources", list] else { continue }
       for name in ["ephemeral-storage", "memory"] {
-        let text = amounts.text(name)
-        guard !text.isEmpty, let amount = Quantity(text), amount.billionths % 1_000_000_000 != 0
+        let text = quantities.text(name)
+        guard !text.isEmpty, let quantity = Quantity(text), quantity.billionths % 1_000_000_000 != 0
         else { continue }
         warnings.append(
-          "\(place()).resources.\(list)[\(name)]: fractional byte value \"\(text)\" is invalid, "
+          "\(path()).resources.\(list)[\(name)]: fractional byte value \"\(text)\" is invalid, "
             + "must be an integer")
       }
     }

@@ -88,9 +88,9 @@ extension RuleChecker {
     for (index, server) in servers.enumerated() {
       check(server, .address, at: "dnsConfig.nameservers[\(index)]")
     }
-    for (place, alias) in (spec["hostAliases"]?.elements ?? []).enumerated() {
+    for (number, alias) in (spec["hostAliases"]?.elements ?? []).enumerated() {
       for (index, name) in (alias["hostnames"]?.elements ?? []).enumerated() {
-        check(name, .alwaysSubdomain, at: "hostAliases[\(place)].hostnames[\(index)]")
+        check(name, .alwaysSubdomain, at: "hostAliases[\(number)].hostnames[\(index)]")
       }
     }
   }
@@ -140,7 +140,7 @@ extension RuleChecker {
         if values.isEmpty {
           checker.required("values", "must be specified when `operator` is 'In' or 'NotIn'")
         }
-      case "Exists", "DoesNotExist": checker.refuseValues(values)
+      case "Exists", "DoesNotExist": checker.forbidValues(values)
       case "Gt", "Lt":
         if values.count != 1 {
           checker.required(

@@ -25,7 +25,7 @@ struct ReplicationControllerStrategy: ResourceStrategy {
 
   var computedDefaults: DefaultFunctions {
     [
-      "core.v1.ReplicationController": { controller, _ in fillController(&controller) }
+      "core.v1.ReplicationController": { controller, _ in defaultController(&controller) }
     ]
   }
 
@@ -35,7 +35,7 @@ struct ReplicationControllerStrategy: ResourceStrategy {
     ]
   }
 
-  private func fillController(_ controller: inout Value.Object) {
+  private func defaultController(_ controller: inout Value.Object) {
     guard case .object(var spec)? = controller["spec"],
       let labels = spec["template"]?[path: "metadata", "labels"]
     else { return }
@@ -59,7 +59,7 @@ extension RuleChecker {
       invalid(
         "template.metadata.labels", labels, "`selector` does not match template `labels`")
     }
-    checkLastingPods(template)
+    checkLongRunningPods(template)
   }
 }
 

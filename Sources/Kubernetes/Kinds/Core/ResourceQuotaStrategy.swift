@@ -27,7 +27,7 @@ extension RuleChecker {
     for member in hard {
       let field = "hard[\(member.name)]"
       checkResourceName(member.name, .quota, at: field)
-      checkAmount(member.value, of: member.name, at: field)
+      checkQuantity(member.value, of: member.name, at: field)
     }
     checkScopes(ofQuota: spec)
   }
@@ -48,7 +48,7 @@ extension RuleChecker {
 
     let field = "scopeSelector.matchExpressions"
     let expressions = spec["scopeSelector"]?["matchExpressions"]?.elements ?? []
-    let texts = expressions.map { InternalForm.text($0, as: .scopeRequirement) }
+    let texts = expressions.map { GoStruct.text($0, as: .scopeRequirement) }
     // It stands in each message.
     let selector = FieldError.shortened(
       "{\"MatchExpressions\":[\(texts.joined(separator: ","))]}".utf8)
@@ -102,8 +102,8 @@ extension Cells {
     "Limit": { object, _ in quota(object) { $0.hasPrefix("limits") } },
   ]
 
-  private static func quota(_ object: Value, _ isMeant: (String) -> Bool) -> String {
-    (object[path: "status", "hard"]?.object?.members ?? []).filter { isMeant($0.name) }
+  private static func quota(_ object: Value, _ isIncluded: (String) -> Bool) -> String {
+    (object[path: "status", "hard"]?.object?.members ?? []).filter { isIncluded($0.name) }
       .map {
         "\($0.name): \(object.text("status", "used", $0.name, or: "0"))/\(GoText.text($0.value))"
       }

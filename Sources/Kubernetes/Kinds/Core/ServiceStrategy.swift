@@ -72,7 +72,7 @@ struct ServiceStrategy: ResourceStrategy {
       "core.v1.LoadBalancerIngress": { ingress, _ in
         if ingress["ip"] != nil, ingress["ipMode"] == nil { ingress["ipMode"] = "VIP" }
       },
-      "core.v1.ServiceSpec": { service, _ in fillService(&service) },
+      "core.v1.ServiceSpec": { service, _ in defaultService(&service) },
     ]
   }
 
@@ -121,8 +121,8 @@ struct ServiceStrategy: ResourceStrategy {
 
   /// Takes away what a service needed while it was reached from outside, and nobody changed since.
   private func dropExternalAccessFields(_ spec: inout Value.Object, from old: Value) {
-    let isReached = spec["type"] == "NodePort" || spec["type"] == "LoadBalancer"
-    if !isReached {
+    let isReachable = spec["type"] == "NodePort" || spec["type"] == "LoadBalancer"
+    if !isReachable {
       let given = Set((old["ports"]?.elements ?? []).compactMap { $0["nodePort"] })
       if let ports = spec["ports"]?.elements {
         spec["ports"] = .array(
@@ -136,7 +136,7 @@ struct ServiceStrategy: ResourceStrategy {
       }
     }
     var fields: [String] = []
-    if !isReached, (spec["externalIPs"]?.elements ?? []).isEmpty {
+    if !isReachable, (spec["externalIPs"]?.elements ?? []).isEmpty {
       fields = ["externalTrafficPolicy"]
     }
     if spec["type"] != "LoadBalancer" {
@@ -181,7 +181,7 @@ struct ServiceStrategy: ResourceStrategy {
     service["spec"] = .object(spec)
   }
 
-  private func fillService(_ service: inout Value.Object) {
+  private func defaultService(_ service: inout Value.Object) {
     let kind = service["type"]
     if kind == "ExternalName" {
       service["internalTrafficPolicy"] = nil

@@ -8,7 +8,7 @@ extension RuleChecker {
     if type == "ExternalName" {
       checkExternalName(spec)
     } else {
-      checkClusterAddresses(spec, type)
+      checkClusterIPs(spec, type)
       if (spec["ports"]?.elements ?? []).isEmpty, !isHeadless { required("ports") }
     }
     checkServicePorts(spec["ports"]?.elements ?? [], type)
@@ -51,7 +51,7 @@ extension RuleChecker {
     }
   }
 
-  private mutating func checkClusterAddresses(_ spec: Value, _ type: String) {
+  private mutating func checkClusterIPs(_ spec: Value, _ type: String) {
     var families: Set<Value> = []
     for (index, family) in (spec["ipFamilies"]?.elements ?? []).enumerated() {
       if family != "IPv4", family != "IPv6" {
@@ -72,11 +72,11 @@ extension RuleChecker {
         check(address, .address, at: "clusterIPs[\(index)]")
       }
     }
-    checkTogether(listed)
+    checkDualStack(listed)
   }
 
   /// A service has one address of each family at most, and a headless one has none.
-  private mutating func checkTogether(_ addresses: [Value]) {
+  private mutating func checkDualStack(_ addresses: [Value]) {
     if addresses.count < 2 { return }
     let list = Value.array(addresses)
     if addresses[0] == "None" {
@@ -105,7 +105,7 @@ extension RuleChecker {
         let key = Value.object(["protocol": port["protocol"] ?? "", "port": port["port"] ?? 0])
         report(
           .duplicate, "ports[\(index)]",
-          "Duplicate value: \(InternalForm.text(key, as: .servicePort))")
+          "Duplicate value: \(GoStruct.text(key, as: .servicePort))")
       }
       if type == "ClusterIP", port["nodePort"] != nil {
         forbidden("ports[\(index)].nodePort", "may not be used when `type` is 'ClusterIP'")

@@ -17,7 +17,7 @@ struct IngressStrategy: ResourceStrategy {
 
   var fieldRules: FieldRules {
     [
-      "networking.v1.HTTPIngressRuleValue": ["paths": .filledList],
+      "networking.v1.HTTPIngressRuleValue": ["paths": .nonEmptyList],
       "networking.v1.IngressServiceBackend": ["name": .label],
     ]
   }
@@ -40,8 +40,8 @@ extension RuleChecker {
       checkHost(rule["host"]?.text ?? "", at: "rules[\(index)].host")
     }
     for (index, security) in (spec["tls"]?.elements ?? []).enumerated() {
-      for (place, host) in (security["hosts"]?.elements ?? []).enumerated() {
-        checkHost(host.text ?? "", at: "tls[\(index)].hosts[\(place)]", isRoute: false)
+      for (number, host) in (security["hosts"]?.elements ?? []).enumerated() {
+        checkHost(host.text ?? "", at: "tls[\(index)].hosts[\(number)]", isRoute: false)
       }
     }
     let annotation = "kubernetes.io/ingress.class"

@@ -7,13 +7,13 @@ struct ServiceCIDRStrategy: ResourceStrategy {
 
   var typeRules: TypeChecks {
     [
-      "networking.v1.ServiceCIDRSpec": { $0.checkServiceRanges($1) }
+      "networking.v1.ServiceCIDRSpec": { $0.checkServiceCIDRs($1) }
     ]
   }
 }
 
 extension RuleChecker {
-  mutating func checkServiceRanges(_ spec: Value) {
+  mutating func checkServiceCIDRs(_ spec: Value) {
     let texts = spec["cidrs"]?.elements ?? []
     if texts.isEmpty { return required("cidrs", "at least one CIDR required") }
     var versions: [Bool] = []

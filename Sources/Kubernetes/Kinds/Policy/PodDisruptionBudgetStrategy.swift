@@ -10,7 +10,7 @@ struct PodDisruptionBudgetStrategy: ResourceStrategy {
   var fieldRules: FieldRules {
     [
       "policy.v1.PodDisruptionBudgetSpec": [
-        "minAvailable": .countOrPart, "maxUnavailable": .countOrPart,
+        "minAvailable": .intOrCappedPercent, "maxUnavailable": .intOrCappedPercent,
       ]
     ]
   }
@@ -26,7 +26,7 @@ extension RuleChecker {
   mutating func checkBudget(_ spec: Value) {
     if spec["minAvailable"] != nil, spec["maxUnavailable"] != nil {
       invalid(
-        "", shown: InternalForm.text(spec, as: .disruptionBudget),
+        "", shown: GoStruct.text(spec, as: .disruptionBudget),
         "minAvailable and maxUnavailable cannot be both set")
     }
   }

@@ -11,7 +11,7 @@ struct RoleBindingStrategy: ResourceStrategy {
 
   func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
     if old["roleRef"] == new["roleRef"] { return [] }
-    let role = InternalForm.text(new["roleRef"] ?? .emptyObject, as: .roleReference)
+    let role = GoStruct.text(new["roleRef"] ?? .emptyObject, as: .roleReference)
     return [
       FieldError(
         reason: .invalid, field: "roleRef", message: "Invalid value: \(role): cannot change roleRef"

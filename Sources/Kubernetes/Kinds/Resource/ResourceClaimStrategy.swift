@@ -15,8 +15,8 @@ struct ResourceClaimStrategy: ResourceStrategy {
 
   var computedDefaults: DefaultFunctions {
     [
-      "resource.v1.ExactDeviceRequest": { request, _ in fillDeviceCount(&request) },
-      "resource.v1.DeviceSubRequest": { request, _ in fillDeviceCount(&request) },
+      "resource.v1.ExactDeviceRequest": { request, _ in defaultDeviceCount(&request) },
+      "resource.v1.DeviceSubRequest": { request, _ in defaultDeviceCount(&request) },
     ]
   }
 
@@ -26,7 +26,7 @@ struct ResourceClaimStrategy: ResourceStrategy {
     ]
   }
 
-  private func fillDeviceCount(_ request: inout Value.Object) {
+  private func defaultDeviceCount(_ request: inout Value.Object) {
     if request["allocationMode"] == nil { request["allocationMode"] = "ExactCount" }
     if request["allocationMode"] == "ExactCount", request["count"] == nil { request["count"] = 1 }
   }

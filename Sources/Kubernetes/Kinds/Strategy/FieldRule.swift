@@ -16,7 +16,7 @@ public indirect enum FieldRule: Hashable, Sendable {
   /// The same, naming the element.
   case eachOf([String])
   /// A list with something in it.
-  case filledList
+  case nonEmptyList
   /// A number that is at least zero.
   case nonNegative
   /// A number that is more than zero.
@@ -54,20 +54,20 @@ public indirect enum FieldRule: Hashable, Sendable {
   /// A relative path that does not climb.
   case relativePath
   /// A path without "..".
-  case plainPath
+  case noBacksteps
   /// The permissions of a file.
   case fileMode
   /// An IPv4 or IPv6 address; no text is a wrong one.
   case address
   /// A number that is at least zero, or a share such as `25%`.
-  case countOrShare
+  case intOrPercent
   /// The same, and no more than `100%`.
-  case countOrPart
+  case intOrCappedPercent
   /// Amounts that are at least zero.
-  case amounts
+  case quantities
 
   /// Whether it says itself what is wrong where there is no text.
-  var isAboutAbsence: Bool {
+  var checksEmptyString: Bool {
     switch self {
     case .custom, .alwaysOneOf, .alwaysSubdomain, .qualifiedName, .address, .topologyKey: true
     default: false
@@ -77,10 +77,10 @@ public indirect enum FieldRule: Hashable, Sendable {
 
 extension FieldRule {
   /// Whether there is something wrong where there is no value.
-  var mindsAbsence: Bool {
+  var rejectsAbsence: Bool {
     switch self {
-    case .present, .filledList, .port, .presentPort, .portOrName, .positive, .weight: true
-    default: isAboutAbsence
+    case .present, .nonEmptyList, .port, .presentPort, .portOrName, .positive, .weight: true
+    default: checksEmptyString
     }
   }
 }
@@ -92,27 +92,27 @@ extension RuleChecker {
     case .custom: break
     case .present:
       if Value.isMissing(value) { required(field) }
-    case .oneOf(let known):
-      if let text = value?.text, !text.isEmpty, !known.contains(text) {
-        unsupported(field, value, known)
+    case .oneOf(let supported):
+      if let text = value?.text, !text.isEmpty, !supported.contains(text) {
+        unsupported(field, value, supported)
       }
-    case .alwaysOneOf(let known):
-      if !known.contains(value?.text ?? "") { unsupported(field, value ?? "", known) }
-    case .listOf(let known):
-      for element in value?.elements ?? [] where !known.contains(element.text ?? "") {
-        unsupported(field, element, known)
+    case .alwaysOneOf(let supported):
+      if !supported.contains(value?.text ?? "") { unsupported(field, value ?? "", supported) }
+    case .listOf(let supported):
+      for element in value?.elements ?? [] where !supported.contains(element.text ?? "") {
+        unsupported(field, element, supported)
       }
-    case .eachOf(let known):
+    case .eachOf(let supported):
       for (index, element) in (value?.elements ?? []).enumerated()
-      where !known.contains(element.text ?? "") {
-        unsupported("\(field)[\(index)]", element, known)
+      where !supported.contains(element.text ?? "") {
+        unsupported("\(field)[\(index)]", element, supported)
       }
-    case .filledList:
+    case .nonEmptyList:
       if (value?.elements ?? []).isEmpty { required(field) }
     case .labels: checkLabels(value, at: field)
-    case .amounts:
+    case .quantities:
       for member in value?.object?.members ?? [] {
-        if let amount = Quantity(member.value.text ?? ""), amount.billionths < 0 {
+        if let quantity = Quantity(member.value.text ?? ""), quantity.billionths < 0 {
           invalid("\(field)[\(member.name)]", member.value, "must be greater than or equal to 0")
         }
       }
@@ -120,7 +120,7 @@ extension RuleChecker {
       if Value.isMissing(value) { required(field, "can not be empty") }
       check(value, .qualifiedName, at: field)
     case .presentPort, .portOrName, .port, .nonNegative, .positive, .within, .weight, .fileMode,
-      .countOrShare, .countOrPart:
+      .intOrPercent, .intOrCappedPercent:
       checkNumber(value, rule, at: field)
     default: checkText(value?.text ?? "", rule, at: field)
     }
@@ -130,7 +130,7 @@ extension RuleChecker {
     if let text = value?.text {
       switch rule {
       case .portOrName: invalid(field, text, NameRules.errorMessages(portName: text))
-      case .countOrShare, .countOrPart: checkShare(text, isPart: rule == .countOrPart, at: field)
+      case .intOrPercent, .intOrCappedPercent: checkPercent(text, isCapped: rule == .intOrCappedPercent, at: field)
       default: break
       }
       return
@@ -142,7 +142,7 @@ extension RuleChecker {
       if !(1...65_535).contains(number ?? 0) {
         invalid(field, .integer(number ?? 0), "must be between 1 and 65535, inclusive")
       }
-    case .nonNegative, .countOrShare, .countOrPart:
+    case .nonNegative, .intOrPercent, .intOrCappedPercent:
       if let number, number < 0 {
         invalid(field, value, "must be greater than or equal to 0")
       }
@@ -166,7 +166,7 @@ extension RuleChecker {
     }
   }
 
-  private mutating func checkShare(_ text: String, isPart: Bool, at field: String) {
+  private mutating func checkPercent(_ text: String, isCapped: Bool, at field: String) {
     guard text.utf8.last == UInt8(ascii: "%"), text.utf8.count > 1,
       text.utf8.dropLast().allSatisfy({ (0x30...0x39).contains($0) })
     else {
@@ -175,13 +175,13 @@ extension RuleChecker {
         "a valid percent string must be a numeric string followed by an ending '%' (e.g. '1%',  or "
           + "'93%', regex used for validation is '[0-9]+%')")
     }
-    if isPart, Int(text.dropLast()) ?? .max > 100 {
+    if isCapped, Int(text.dropLast()) ?? .max > 100 {
       invalid(field, .string(text), "must not be greater than 100%")
     }
   }
 
   private mutating func checkText(_ text: String, _ rule: FieldRule, at field: String) {
-    if text.isEmpty, !rule.isAboutAbsence { return }
+    if text.isEmpty, !rule.checksEmptyString { return }
     switch rule {
     case .portName: invalid(field, text, NameRules.errorMessages(portName: text))
     case .label: invalid(field, text, NameRules.errorMessages(label: text))
@@ -200,8 +200,8 @@ extension RuleChecker {
       if !text.hasPrefix("/") { invalid(field, .string(text), "must be an absolute path") }
     case .relativePath:
       if text.hasPrefix("/") { invalid(field, .string(text), "must be a relative path") }
-      checkText(text, .plainPath, at: field)
-    case .plainPath:
+      checkText(text, .noBacksteps, at: field)
+    case .noBacksteps:
       if Self.hasDots(text), text.split(separator: "/").contains("..") {
         invalid(field, .string(text), "must not contain '..'")
       }

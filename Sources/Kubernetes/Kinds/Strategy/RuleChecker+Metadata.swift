@@ -76,7 +76,7 @@ extension RuleChecker {
         if values.isEmpty {
           checker.required("values", "must be specified when `operator` is 'In' or 'NotIn'")
         }
-      case "Exists", "DoesNotExist": checker.refuseValues(values)
+      case "Exists", "DoesNotExist": checker.forbidValues(values)
       default:
         checker.invalid("operator", requirement["operator"] ?? "", "not a valid selector operator")
       }
@@ -89,7 +89,7 @@ extension RuleChecker {
     }
   }
 
-  mutating func refuseValues(_ values: [Value]) {
+  mutating func forbidValues(_ values: [Value]) {
     if values.isEmpty { return }
     forbidden("values", "may not be specified when `operator` is 'Exists' or 'DoesNotExist'")
   }

@@ -26,7 +26,7 @@ extension RuleChecker {
   }
 
   /// Pods that somebody keeps running start again whenever they end.
-  mutating func checkLastingPods(_ template: Value?) {
+  mutating func checkLongRunningPods(_ template: Value?) {
     let spec = template?["spec"]
     if let policy = spec?["restartPolicy"], policy != "Always" {
       unsupported("template.spec.restartPolicy", policy, ["Always"])
@@ -39,7 +39,7 @@ extension RuleChecker {
   }
 
   /// Where something outside of the API server is called.
-  mutating func checkClient(_ client: Value, at field: String) {
+  mutating func checkClientConfig(_ client: Value, at field: String) {
     let address = client["url"]?.text
     if (address == nil) == (client["service"] == nil) {
       return required(field, "exactly one of url or service is required")

@@ -32,10 +32,10 @@ public struct RuleChecker {
 
   /// Names fields from the object itself, wherever the checker stands.
   mutating func outside(_ body: (inout RuleChecker) -> Void) {
-    let place = path
+    let base = path
     path = FieldPath()
     body(&self)
-    path = place
+    path = base
   }
 
   /// Looks at each element of a list.
@@ -52,15 +52,15 @@ public struct RuleChecker {
   /// - Parameter field: from where the checker stands; empty for that itself.
   mutating func report(
     _ reason: FieldError.Reason, _ field: String, _ message: String, hint: String = "",
-    culprit: Value? = nil
+    badValue: Value? = nil
   ) {
     if errors.count == FieldError.countMax { return }
-    let place = path.text
-    let isJoined = place.isEmpty || field.isEmpty || field.hasPrefix("[")
+    let base = path.text
+    let isJoined = base.isEmpty || field.isEmpty || field.hasPrefix("[")
     errors.append(
       FieldError(
-        reason: reason, field: isJoined ? place + field : "\(place).\(field)", message: message,
-        hint: hint, culprit: culprit?.text))
+        reason: reason, field: isJoined ? base + field : "\(base).\(field)", message: message,
+        hint: hint, badValue: badValue?.text))
   }
 
   mutating func required(_ field: String, _ detail: String = "") {
@@ -70,7 +70,7 @@ public struct RuleChecker {
   mutating func invalid(_ field: String, _ value: Value?, _ detail: String, hint: String = "") {
     report(
       .invalid, field, "Invalid value: \(FieldError.text(value)): \(detail)", hint: hint,
-      culprit: value)
+      badValue: value)
   }
 
   /// - Parameter text: the value as the API shows it.
@@ -94,23 +94,23 @@ public struct RuleChecker {
     report(.tooLong, field, "Too long: may not be more than \(bytesMax) bytes")
   }
 
-  mutating func unsupported(_ field: String, _ value: Value?, _ known: [String]) {
-    unsupported(field, shown: FieldError.text(value), known, culprit: value)
+  mutating func unsupported(_ field: String, _ value: Value?, _ supported: [String]) {
+    unsupported(field, shown: FieldError.text(value), supported, badValue: value)
   }
 
   /// - Parameter text: the value as the API shows it.
   mutating func unsupported(
-    _ field: String, shown text: String, _ known: [String], culprit: Value? = nil
+    _ field: String, shown text: String, _ supported: [String], badValue: Value? = nil
   ) {
-    let texts = known.map { FieldError.text(.string($0)) }.joined(separator: ", ")
+    let texts = supported.map { FieldError.text(.string($0)) }.joined(separator: ", ")
     report(
       .notSupported, field, "Unsupported value: \(text): supported values: \(texts)",
-      culprit: culprit)
+      badValue: badValue)
   }
 
   /// Reports a text that is none of those that are known.
-  mutating func check(_ field: String, of value: Value, isOneOf known: [String]) {
-    guard let text = value[field]?.text, !text.isEmpty, !known.contains(text) else { return }
-    unsupported(field, .string(text), known)
+  mutating func check(_ field: String, of value: Value, isOneOf supported: [String]) {
+    guard let text = value[field]?.text, !text.isEmpty, !supported.contains(text) else { return }
+    unsupported(field, .string(text), supported)
   }
 }

@@ -14,8 +14,8 @@ public struct StatusConditions {
   /// Says what is the case; a condition that is new comes last.
   public mutating func set(_ type: String, _ isTrue: Bool, _ reason: String, _ message: String) {
     let status: Value = isTrue ? "True" : "False"
-    let place = conditions.firstIndex { $0["type"]?.text == type }
-    let old = place.map { conditions[$0] } ?? .emptyObject
+    let index = conditions.firstIndex { $0["type"]?.text == type }
+    let old = index.map { conditions[$0] } ?? .emptyObject
     var condition = old.object ?? Value.Object()
     condition["type"] = .string(type)
     condition["status"] = status
@@ -24,8 +24,8 @@ public struct StatusConditions {
     if old["status"] != status || Value.isMissing(old["lastTransitionTime"]) {
       condition["lastTransitionTime"] = time
     }
-    if let place {
-      conditions[place] = .object(condition)
+    if let index {
+      conditions[index] = .object(condition)
     } else {
       conditions.append(.object(condition))
     }

@@ -10,7 +10,7 @@ struct ObjectChecker {
   private let apiVersion: String
   private let root: Node
   private let rules: ManifestChecker
-  private var findings: [Finding] = []
+  private var findings: [Diagnostic] = []
 
   /// What every object has.
   private static let metadataType: SchemaType = {
@@ -37,7 +37,7 @@ struct ObjectChecker {
     guard let metadata = root["metadata"], !metadata.isNull else {
       let message = "the object has no metadata"
       findings.append(
-        Finding(
+        Diagnostic(
           position: root.position, message: message,
           cause: FieldError(reason: .required, field: "metadata.name", message: message)))
       return outcome(nil)
@@ -57,11 +57,11 @@ struct ObjectChecker {
       fields.check(metadata, as: Self.metadataType, at: "metadata")
     }
     // What was said about the name above is more precise.
-    findings += fields.findings.filter { finding in
+    findings += fields.diagnostics.filter { finding in
       !findings.contains { $0.position == finding.position }
     }
     guard let name else { return outcome(nil) }
-    guard findings.allSatisfy(\.isTolerable) else {
+    guard findings.allSatisfy(\.isStrictOnly) else {
       // Names are told with the rest, though the rules for a sound object are not looked at.
       for text in NameRules.errorMessages(name: name, rule: type.strategy.nameRule) {
         report(metadata["name"]?.position ?? root.position, "metadata.name \"\(name)\": \(text)")
@@ -91,7 +91,7 @@ struct ObjectChecker {
   }
 
   private mutating func report(_ position: Position, _ message: String) {
-    findings.append(Finding(position: position, message: message))
+    findings.append(Diagnostic(position: position, message: message))
   }
 
   private mutating func checkedName(_ metadata: Node) -> String? {
@@ -101,7 +101,7 @@ struct ObjectChecker {
         ? "metadata has no name"
         : "metadata has no name, and generateName gives a new one with every import: use name"
       findings.append(
-        Finding(
+        Diagnostic(
           position: metadata.position, message: message,
           cause: FieldError(reason: .required, field: "metadata.name", message: message)))
       return nil
@@ -142,7 +142,7 @@ struct ObjectChecker {
   /// last, if that is more.
   private func storable(namespace: String?) -> (Value, applied: Value?) {
     var value = root.value
-    if !findings.isEmpty, let schema { value = value.keepingKnownFields(of: .structure(schema)) }
+    if !findings.isEmpty, let schema { value = value.pruningUnknownFields(of: .structure(schema)) }
     guard case .object(var object) = value, case .object(var metadata)? = object["metadata"]
     else { fatalError("a checked object has no metadata") }
     object["apiVersion"] = .string(apiVersion)

@@ -25,7 +25,7 @@ public struct FieldReader {
   /// The first value of a wrong type; the rest is read nevertheless, as another mistake may weigh more.
   private var firstMismatch: String?
   /// Whether 1.0 is no whole number. An API server reads objects of stored definitions without types at first, where it is one.
-  private var mindsFractions = true
+  private var rejectsFractions = true
   private var steps: [Step] = []
 
   private enum Step {
@@ -36,7 +36,7 @@ public struct FieldReader {
   }
 
   /// More complaints than anybody reads are not collected.
-  private static let complaintsMax = 100
+  private static let strictErrorsMax = 100
 
   public init(_ wording: Wording = .json) { self.wording = wording }
 
@@ -58,9 +58,9 @@ public struct FieldReader {
       }
     case .object(let members):
       let repeated = Self.repeated(members)
-      for (place, member) in members.enumerated() {
+      for (position, member) in members.enumerated() {
         steps.append(.other(member.name))
-        if repeated.contains(place) { complain("duplicate") }
+        if repeated.contains(position) { reportStrict("duplicate") }
         findRepeated(in: member.value)
         steps.removeLast()
       }
@@ -72,7 +72,7 @@ public struct FieldReader {
   public mutating func read(
     _ written: OrderedValue, as type: SchemaType
   ) throws(Failure) -> Value {
-    mindsFractions = !type.isCustom
+    rejectsFractions = !type.isCustom
     let value = try readStructure(written, type)
     if let firstMismatch { throw Failure(message: firstMismatch) }
     return value
@@ -89,19 +89,19 @@ public struct FieldReader {
     var result: [Value.Object.Member] = []
     result.reserveCapacity(members.count)
     let repeated = Self.repeated(members)
-    for (place, member) in members.enumerated() {
-      let isRepeated = repeated.contains(place)
+    for (position, member) in members.enumerated() {
+      let isRepeated = repeated.contains(position)
       guard let fieldType = type.type(ofField: member.name) else {
         if type.keepsUnknownFields {
-          if isRepeated { complain("duplicate", .other(member.name)) }
+          if isRepeated { reportStrict("duplicate", .other(member.name)) }
           result.append(.init(member.name, member.value.value))
         } else {
-          complain("unknown", .other(member.name))
+          reportStrict("unknown", .other(member.name))
         }
         continue
       }
       steps.append(.field(member.name, of: type))
-      if isRepeated { complain("duplicate") }
+      if isRepeated { reportStrict("duplicate") }
       if case .scalar(.null) = member.value {
         if !isBuiltIn { result.append(.init(member.name, .null)) }
       } else {
@@ -122,9 +122,9 @@ public struct FieldReader {
     var result: [Value.Object.Member] = []
     result.reserveCapacity(members.count)
     let repeated = Self.repeated(members)
-    for (place, member) in members.enumerated() {
+    for (position, member) in members.enumerated() {
       steps.append(.other(member.name))
-      if repeated.contains(place) { complain("duplicate") }
+      if repeated.contains(position) { reportStrict("duplicate") }
       result.append(
         .init(member.name, try readElement(member.value, element, isBuiltIn: isBuiltIn)))
       steps.removeLast()
@@ -135,13 +135,13 @@ public struct FieldReader {
   /// The places of members whose names occurred before. Most maps are so small that comparing is faster than hashing.
   private static func repeated(_ members: [OrderedValue.Member]) -> Set<Int> {
     if members.count <= 16 {
-      var places: Set<Int> = []
+      var duplicates: Set<Int> = []
       for later in members.indices.dropFirst() {
         for earlier in 0..<later where isSame(members[earlier].name, members[later].name) {
-          places.insert(later)
+          duplicates.insert(later)
         }
       }
-      return places
+      return duplicates
     }
     var names = Set<[UInt8]>(minimumCapacity: members.count)
     return Set(
@@ -188,7 +188,7 @@ public struct FieldReader {
   ) throws(Failure) -> Value {
     let value: Value
     if case .scalar(let scalar) = written {
-      value = mindsFractions ? scalar : written.value
+      value = rejectsFractions ? scalar : written.value
     } else {
       value = .emptyObject
     }
@@ -254,7 +254,7 @@ public struct FieldReader {
       firstMismatch = Self.conversionFailure(written, type)
     } else if firstMismatch == nil {
       let isNumeric = [.int32, .int64].contains(type)
-      let name = GoTypeName.text(of: type, in: place?.field, of: place?.owner)
+      let name = GoTypeName.text(of: type, in: currentField?.field, of: currentField?.owner)
       firstMismatch =
         "json: cannot unmarshal \(Self.name(of: written, isNumeric: isNumeric)) into Go "
         + (goPath.map { "struct field \($0)" } ?? "value") + " of type \(name)"
@@ -263,7 +263,7 @@ public struct FieldReader {
   }
 
   /// The field that is being read, or whose list or map is.
-  private var place: (field: SchemaField, owner: SchemaType)? {
+  private var currentField: (field: SchemaField, owner: SchemaType)? {
     for step in steps.reversed() {
       if case .field(let name, let owner) = step {
         return owner.field(named: name).map { ($0, owner) }
@@ -274,7 +274,7 @@ public struct FieldReader {
 
   /// Go names the structure that has the field, then all fields on the way there.
   private var goPath: String? {
-    guard let owner = place?.owner else { return nil }
+    guard let owner = currentField?.owner else { return nil }
     var names: [String] = []
     for step in steps {
       guard case .field(let name, let type) = step else { continue }
@@ -324,8 +324,8 @@ public struct FieldReader {
     }
   }
 
-  private mutating func complain(_ what: String, _ last: Step? = nil) {
-    guard strictMessages.count < Self.complaintsMax else { return }
+  private mutating func reportStrict(_ what: String, _ last: Step? = nil) {
+    guard strictMessages.count < Self.strictErrorsMax else { return }
     var path = ""
     for step in steps + (last.map { [$0] } ?? []) {
       switch step {

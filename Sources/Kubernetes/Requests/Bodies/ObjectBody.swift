@@ -41,13 +41,13 @@ public struct ObjectBody: Hashable, Sendable {
     if let plain {
       object = plain
     } else {
-      self = try ObjectBody(carefully: bytes, encoding, as: kind, kinds: kinds, validation)
+      self = try ObjectBody(validating: bytes, encoding, as: kind, kinds: kinds, validation)
     }
   }
 
   /// Reads a body of which there may be something to say.
   init(
-    carefully bytes: Bytes, _ encoding: ObjectEncoding, as kind: GroupVersionKind,
+    validating bytes: Bytes, _ encoding: ObjectEncoding, as kind: GroupVersionKind,
     kinds: ResourceTable, _ validation: ValidationMode
   ) throws(APIError) {
     let written = try Self.written(bytes, encoding, as: kind)

@@ -23,7 +23,7 @@ public struct WriteOptions: Sendable {
   /// What becomes of fields that the kind does not have.
   public var fieldValidation = ValidationMode.warn
   /// The same in the words of the request; empty if it says nothing.
-  public private(set) var writtenValidation = ""
+  public private(set) var rawFieldValidation = ""
   /// Whether fields are taken from other managers; nil if nothing is said.
   public var isForced: Bool?
   /// The identity that the object must have.
@@ -85,8 +85,8 @@ public struct WriteOptions: Sendable {
 
   private init(_ fields: Value, kind: String) throws(APIError) {
     var errors: [FieldError] = []
-    func refuse(_ field: String, _ known: [String]) {
-      errors.append(.unsupported(field, fields[field], known))
+    func reject(_ field: String, _ supported: [String]) {
+      errors.append(.unsupported(field, fields[field], supported))
     }
     orphansDependents = fields["orphanDependents"]?.boolValue
     if let text = fields["propagationPolicy"]?.text {
@@ -98,12 +98,12 @@ public struct WriteOptions: Sendable {
             "orphanDependents and deletionPropagation cannot be both set"))
       }
       if propagationPolicy == nil {
-        refuse("propagationPolicy", ["Foreground", "Background", "Orphan", "nil"])
+        reject("propagationPolicy", ["Foreground", "Background", "Orphan", "nil"])
       }
     }
     let runs = fields["dryRun"]?.elements ?? []
     isDryRun = !runs.isEmpty
-    if runs.contains(where: { $0 != "All" }) { refuse("dryRun", ["All"]) }
+    if runs.contains(where: { $0 != "All" }) { reject("dryRun", ["All"]) }
     fieldManager = fields["fieldManager"]?.text ?? ""
     if fieldManager.utf8.count > Self.managerBytesMax {
       errors.append(
@@ -113,9 +113,9 @@ public struct WriteOptions: Sendable {
     let validation = fields["fieldValidation"]?.text ?? ""
     if let mode = Self.validationModes[validation] {
       fieldValidation = mode
-      writtenValidation = validation
+      rawFieldValidation = validation
     } else if !validation.isEmpty {
-      refuse("fieldValidation", ["", "Ignore", "Strict", "Warn"])
+      reject("fieldValidation", ["", "Ignore", "Strict", "Warn"])
     }
     isForced = fields["force"]?.boolValue
     gracePeriodSeconds = fields["gracePeriodSeconds"]?.integerValue

@@ -21,7 +21,7 @@ public struct ContinueToken: Hashable, Sendable {
   /// Goes on behind the last object of a part.
   /// - Parameter key: its key.
   /// - Parameter prefix: what all keys of the list begin with.
-  public init(behind key: Bytes, prefix: Bytes, revision: Revision) {
+  public init(after key: Bytes, prefix: Bytes, revision: Revision) {
     invariant(key.starts(with: prefix), "a key lies outside of the list")
     self.revision = revision
     start = String(decoding: key[prefix.count...], as: UTF8.self) + "\0"
@@ -82,7 +82,7 @@ public struct ContinueToken: Hashable, Sendable {
   }
 
   /// The same place in the newest state: for clients that would rather go on than begin anew when the revision is gone.
-  public var inNewestState: ContinueToken { ContinueToken(revision: nil, start: start) }
+  public var atLatestRevision: ContinueToken { ContinueToken(revision: nil, start: start) }
 
   /// The token as clients carry it.
   public var text: String {

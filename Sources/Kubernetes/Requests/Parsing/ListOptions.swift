@@ -8,7 +8,7 @@ public import Primitives
 /// https://kubernetes.io/docs/reference/using-api/api-concepts for what versions mean.
 public struct ListOptions: Hashable, Sendable {
   /// Which state of the store is meant.
-  public enum State: Hashable, Sendable {
+  public enum Consistency: Hashable, Sendable {
     /// The newest one, with all that was written before the request came.
     case newest
     /// Any that is not older than a revision; zero: any at all.
@@ -24,7 +24,7 @@ public struct ListOptions: Hashable, Sendable {
   /// Where an earlier answer ended; nil for the beginning.
   public var start: ContinueToken?
   /// Which state is listed, or which one a watch begins behind.
-  public var state = State.newest
+  public var consistency = Consistency.newest
   /// Whether changes are wanted instead of a list.
   public var isWatch = false
   /// Whether a watch wants to be told from time to time how far it is.
@@ -67,10 +67,10 @@ public struct ListOptions: Hashable, Sendable {
       }
     }
     selector = try ObjectSelector(labels: labels, fields: fields, type, version: version)
-    try readState(query)
+    try readResourceVersion(query)
   }
 
-  private mutating func readState(_ query: QueryParameters) throws(APIError) {
+  private mutating func readResourceVersion(_ query: QueryParameters) throws(APIError) {
     let version = query["resourceVersion"] ?? ""
     if !isWatch, let token = query["continue"], !token.isEmpty {
       let start = try ContinueToken(token)
@@ -78,7 +78,7 @@ public struct ListOptions: Hashable, Sendable {
         throw .badRequest("specifying resource version is not allowed when using continue")
       }
       self.start = start
-      state = start.revision.map(State.exactly) ?? .newest
+      consistency = start.revision.map(Consistency.exactly) ?? .newest
       return
     }
     let revision = try Self.revision(version)
@@ -86,7 +86,7 @@ public struct ListOptions: Hashable, Sendable {
       // Without a version, or from any, a watch begins with what there is.
       sendsInitialEvents = query.flag("sendInitialEvents") ?? ((revision ?? .zero) == .zero)
       marksInitialEvents = sendsInitialEvents && allowsBookmarks
-      state = revision.map(State.notOlderThan) ?? .newest
+      consistency = revision.map(Consistency.notOlderThan) ?? .newest
       return
     }
     guard let revision else { return }
@@ -96,7 +96,7 @@ public struct ListOptions: Hashable, Sendable {
       query["resourceVersionMatch"] == "Exact"
       // A part of a list at a version is a part of the list at just that version.
       || ((query["resourceVersionMatch"] ?? "").isEmpty && limit > 0 && revision > .zero)
-    state = isExact ? .exactly(revision) : .notOlderThan(revision)
+    consistency = isExact ? .exactly(revision) : .notOlderThan(revision)
   }
 
   /// A version as a revision of the store; nil for an empty text.
@@ -119,9 +119,9 @@ public struct ListOptions: Hashable, Sendable {
     func forbid(_ field: String, _ message: String) {
       errors.append(.forbidden(field, message))
     }
-    func refuseUnknown(_ known: [String]) {
-      if known.contains(match) { return }
-      errors.append(.unsupported("resourceVersionMatch", .string(match), known))
+    func rejectUnsupported(_ supported: [String]) {
+      if supported.contains(match) { return }
+      errors.append(.unsupported("resourceVersionMatch", .string(match), supported))
     }
     let hasStart = query["continue"].map { !$0.isEmpty } ?? false
     let field = "resourceVersionMatch"
@@ -131,7 +131,7 @@ public struct ListOptions: Hashable, Sendable {
           forbid(field, "resourceVersionMatch is forbidden unless resourceVersion is provided")
         }
         if hasStart { forbid(field, "resourceVersionMatch is forbidden when continue is provided") }
-        refuseUnknown(["Exact", "NotOlderThan", ""])
+        rejectUnsupported(["Exact", "NotOlderThan", ""])
         if match == "Exact", query["resourceVersion"] == "0" {
           forbid(field, "resourceVersionMatch \"exact\" is forbidden for resourceVersion \"0\"")
         }
@@ -149,7 +149,7 @@ public struct ListOptions: Hashable, Sendable {
         forbid(
           field, "resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided")
       }
-      refuseUnknown(["NotOlderThan"])
+      rejectUnsupported(["NotOlderThan"])
       if hasStart { forbid(field, "resourceVersionMatch is forbidden when continue is provided") }
     }
     return errors

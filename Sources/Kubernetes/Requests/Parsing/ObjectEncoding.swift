@@ -38,14 +38,14 @@ public enum ObjectEncoding: Hashable, Sendable {
   /// The one that a request's `Content-Type` names; nothing means JSON.
   /// - Parameter isCustom: whether a stored definition makes the kind.
   public init(contentType: String, isCustom: Bool = false) throws(APIError) {
-    let known = Self.all(isCustom: isCustom)
-    if let encoding = known.first(where: { $0.mediaType == contentType }) {
+    let supported = Self.all(isCustom: isCustom)
+    if let encoding = supported.first(where: { $0.mediaType == contentType }) {
       self = encoding
       return
     }
     let name = MediaRange.name(ofContent: contentType)
-    guard let encoding = name.isEmpty ? .json : known.first(where: { $0.mediaType == name }) else {
-      throw .unsupportedMediaType(accepted: known.map(\.mediaType))
+    guard let encoding = name.isEmpty ? .json : supported.first(where: { $0.mediaType == name }) else {
+      throw .unsupportedMediaType(accepted: supported.map(\.mediaType))
     }
     self = encoding
   }

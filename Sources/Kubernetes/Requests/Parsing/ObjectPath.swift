@@ -10,7 +10,7 @@ public struct ObjectPath: Hashable, Sendable {
   /// The object; nil for all of them.
   public var name: String?
   /// The part of the object, such as `status`.
-  public var part: String?
+  public var subresource: String?
   /// What follows `proxy`, as it stands in the request.
   public var proxiedPath = ""
   /// Whether it is an old path, which means a watch by itself.
@@ -22,7 +22,7 @@ public struct ObjectPath: Hashable, Sendable {
     _ table: ResourceTable
   ) throws(APIError) {
     // Put together at the end, so that it is not copied.
-    var (namespace, name, part) = (nil as String?, nil as String?, nil as String?)
+    var (namespace, name, subresource) = (nil as String?, nil as String?, nil as String?)
     var (plural, proxiedPath) = (first, "")
     if first == "namespaces", let named = try parts.next() {
       // `namespaces/NAME` and its own parts are about the namespace, all else about what lies in it.
@@ -34,29 +34,29 @@ public struct ObjectPath: Hashable, Sendable {
       } else {
         guard group.isEmpty else { throw .unknownResource }
         name = named
-        part = next
+        subresource = next
       }
     } else {
       name = try parts.next()
     }
-    if name != nil, part == nil { part = try parts.next() }
+    if name != nil, subresource == nil { subresource = try parts.next() }
     guard
-      var resource = table.served(group: group, version: version, resource: plural, part: part)
+      var resource = table.served(group: group, version: version, resource: plural, subresource: subresource)
     else { throw .unknownResource }
-    if part == "proxy" { proxiedPath = parts.takeRest() }
+    if subresource == "proxy" { proxiedPath = parts.takeRest() }
     // An older path for the same: there the body names the pod.
     if name == nil, resource.name == "bindings",
-      let binding = table.served(group: "", version: version, resource: "pods", part: "binding")
+      let binding = table.served(group: "", version: version, resource: "pods", subresource: "binding")
     {
       resource = binding
-      part = "binding"
+      subresource = "binding"
     }
     // One object of a namespaced kind lies in a namespace, and nothing else does.
     guard parts.isAtEnd, resource.isNamespaced || namespace == nil,
       !resource.isNamespaced || namespace != nil || name == nil
     else { throw .unknownResource }
     (self.resource, self.namespace, self.name) = (resource, namespace, name)
-    (self.part, self.proxiedPath) = (part, proxiedPath)
+    (self.subresource, self.proxiedPath) = (subresource, proxiedPath)
   }
 
   /// What a method does there.
@@ -74,11 +74,11 @@ public struct ObjectPath: Hashable, Sendable {
   /// What a method would do there; nil if it makes no sense.
   private func meaning(of method: String, _ isWatch: Bool) -> Verb? {
     if self.isWatch { return method == "GET" ? .watch : nil }
-    let isOne = part != nil || name != nil
+    let isOne = subresource != nil || name != nil
     let isEverywhere = resource.isNamespaced && namespace == nil
     return switch method {
     case "GET": isOne ? .get : isWatch ? .watch : .list
-    case "POST": part != nil || !isOne && !isEverywhere ? .create : nil
+    case "POST": subresource != nil || !isOne && !isEverywhere ? .create : nil
     case "PUT": isOne ? .update : nil
     case "PATCH": isOne ? .patch : nil
     case "DELETE": isOne ? .delete : isEverywhere ? nil : .deleteCollection

@@ -35,10 +35,10 @@ public struct ObjectSelector: Hashable, Sendable {
   }
 
   /// Whether every object is meant.
-  public var isEverything: Bool { labels.requirements.isEmpty && fields.isEmpty }
+  public var selectsAll: Bool { labels.requirements.isEmpty && fields.isEmpty }
 
   /// The only name that an object can have that is meant; nil if there may be several.
-  public var onlyName: String? {
+  public var singleName: String? {
     fields.first { $0.term.isEqual && $0.field.paths == [["metadata", "name"]] }?.term.value
   }
 
@@ -47,7 +47,7 @@ public struct ObjectSelector: Hashable, Sendable {
   public func matches(_ object: Value) -> Bool {
     labels.matches(object)
       && fields.allSatisfy { requirement in
-        requirement.isFulfilled { place in Self.text(object, requirement.field.paths[place]) }
+        requirement.isFulfilled { index in Self.text(object, requirement.field.paths[index]) }
       }
   }
 
@@ -55,7 +55,7 @@ public struct ObjectSelector: Hashable, Sendable {
   ///
   /// What cannot be read is meant, so that whoever answers it says why it cannot.
   public func matches(_ record: StoredRecord) -> Bool {
-    if isEverything { return true }
+    if selectsAll { return true }
     if fields.allSatisfy({ $0.lookups != nil }),
       let message = stored.flatMap({ StoredMessage(record.value, $0) })
     {
@@ -64,7 +64,7 @@ public struct ObjectSelector: Hashable, Sendable {
         if !labels.matches(labels: found) { return false }
       }
       return fields.allSatisfy { requirement in
-        requirement.isFulfilled { place in requirement.lookups?[place].text(in: message) ?? "" }
+        requirement.isFulfilled { index in requirement.lookups?[index].text(in: message) ?? "" }
       }
     }
     return StoredValue(record.value).object.map(matches) ?? true

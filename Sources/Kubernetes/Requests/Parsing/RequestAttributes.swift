@@ -19,9 +19,9 @@ public struct RequestAttributes: Hashable, Sendable {
   public private(set) var resource = ""
   public private(set) var name = ""
   /// The part of the object, such as `status`.
-  public private(set) var part = ""
+  public private(set) var subresource = ""
   /// Whether it is a call of the etcd API. Its path is the method, also where it is about objects.
-  public private(set) var isCall = false
+  public private(set) var isEtcdCall = false
 
   private static let verbs = [
     "DELETE": "delete", "GET": "get", "HEAD": "get", "PATCH": "patch", "POST": "create",
@@ -39,7 +39,7 @@ public struct RequestAttributes: Hashable, Sendable {
     call method: String, verb: String, group: String = "", resource: String = "",
     namespace: String = "", name: String = ""
   ) {
-    isCall = true
+    isEtcdCall = true
     path = method
     self.verb = verb
     (self.group, self.resource) = (group, resource)
@@ -76,7 +76,7 @@ public struct RequestAttributes: Hashable, Sendable {
     }
     resource = parts.first ?? ""
     name = parts.dropFirst().first ?? ""
-    if verb != "proxy" { part = parts.dropFirst(2).first ?? "" }
+    if verb != "proxy" { subresource = parts.dropFirst(2).first ?? "" }
     if !name.isEmpty { return }
     if verb == "get" {
       verb = query.flag("watch") == true ? "watch" : "list"

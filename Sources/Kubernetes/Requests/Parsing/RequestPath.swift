@@ -68,7 +68,7 @@ public enum RequestPath: Hashable, Sendable {
       }
       guard let name = try parts.next() else { throw APIError.unknownResource }
       var path = try ObjectPath(group: group, version: version, first: name, &parts, table)
-      guard path.part == nil, path.resource.verbs.contains("watch") else {
+      guard path.subresource == nil, path.resource.verbs.contains("watch") else {
         throw APIError.unknownResource
       }
       path.isWatch = true
@@ -107,7 +107,7 @@ public enum APIDocument: Hashable, Sendable {
 struct PathParts {
   private let bytes: [UInt8]
   /// Where the next part begins, and where the last one ends.
-  private var place: Int
+  private var offset: Int
   private let end: Int
   private(set) var isAtEnd: Bool
 
@@ -116,21 +116,21 @@ struct PathParts {
   /// A slash at the end says nothing.
   init(_ path: String) {
     bytes = Array(path.utf8)
-    place = bytes.first == Self.slash ? 1 : 0
-    end = bytes.count > place && bytes.last == Self.slash ? bytes.count - 1 : bytes.count
-    isAtEnd = place == end
+    offset = bytes.first == Self.slash ? 1 : 0
+    end = bytes.count > offset && bytes.last == Self.slash ? bytes.count - 1 : bytes.count
+    isAtEnd = offset == end
   }
 
   /// What is left, as it stands in the request.
   mutating func takeRest() -> String {
     defer { isAtEnd = true }
-    return isAtEnd ? "" : String(decoding: bytes[place...], as: UTF8.self)
+    return isAtEnd ? "" : String(decoding: bytes[offset...], as: UTF8.self)
   }
 
   /// The next part; nil at the end.
   mutating func next() throws(APIError) -> String? {
     if isAtEnd { return nil }
-    var stop = place
+    var stop = offset
     var isEscaped = false
     var text = unsafe bytes.withUnsafeBufferPointer { bytes in
       // `end` is at most their number.
@@ -139,9 +139,9 @@ struct PathParts {
         stop += 1
       }
       return unsafe String(
-        decoding: UnsafeBufferPointer(rebasing: bytes[place..<stop]), as: UTF8.self)
+        decoding: UnsafeBufferPointer(rebasing: bytes[offset..<stop]), as: UTF8.self)
     }
-    if stop < end { place = stop + 1 } else { isAtEnd = true }
+    if stop < end { offset = stop + 1 } else { isAtEnd = true }
     if isEscaped { text = try Self.decoded(text) }
     // No object can be called so, and in a path it would mean another place.
     guard !text.isEmpty, text.utf8.count > 2 || text != "." && text != "..",
@@ -165,7 +165,7 @@ struct PathParts {
 extension ResourceTable {
   /// Whether stored definitions alone make a group.
   fileprivate func isCustom(group: String) -> Bool {
-    !ServedResource.questions.contains { $0.group == group }
+    !ServedResource.virtualResources.contains { $0.group == group }
       && types.allSatisfy { $0.group != group || $0.isCustom }
   }
 }

@@ -5,7 +5,7 @@ extension ResourceTable {
   /// those that stored definitions make.
   public var servedGroups: [(name: String, versions: [String])] {
     var versions: [String: Set<String>] = [:]
-    for resource in ServedResource.questions where !resource.group.isEmpty {
+    for resource in ServedResource.virtualResources where !resource.group.isEmpty {
       versions[resource.group, default: []].insert(resource.version)
     }
     for type in types where !type.group.isEmpty {

@@ -52,11 +52,11 @@ public final class ServedResource: Sendable {
   }
 
   /// A part of a resource.
-  init(_ type: ResourceType, _ version: String, part: String) {
-    let special = Self.parts["\(type.plural)/\(part)"]
+  init(_ type: ResourceType, _ version: String, subresource: String) {
+    let special = Self.parts["\(type.plural)/\(subresource)"]
     group = type.group
     self.version = version
-    name = "\(type.plural)/\(part)"
+    name = "\(type.plural)/\(subresource)"
     singular = ""
     shortNames = []
     categories = []
@@ -65,7 +65,7 @@ public final class ServedResource: Sendable {
     verbSet = VerbSet(verbs)
     kind =
       special?.kind
-      ?? (part == "scale"
+      ?? (subresource == "scale"
         ? GroupVersionKind(apiVersion: "autoscaling/v1", kind: "Scale")
         : GroupVersionKind(apiVersion: type.apiVersion(version), kind: type.kind))
     self.type = type
@@ -131,12 +131,12 @@ public final class ServedResource: Sendable {
 
   /// Each of Kubernetes' own types in its served versions, in the order of the table of them. Made once: a request needs
   /// one of them, and no definition changes them.
-  fileprivate static let ofKubernetes: [[ServedResource]] = ResourceTable.kubernetes.types.map {
+  fileprivate static let builtIn: [[ServedResource]] = ResourceTable.kubernetes.types.map {
     type in type.versions.filter(type.isServed).map { ServedResource(type, $0) }
   }
 
   /// What is asked and never stored.
-  static let questions: [ServedResource] = [
+  static let virtualResources: [ServedResource] = [
     .init("v1", "bindings", "Binding", isNamespaced: true),
     .init(
       "v1", "componentstatuses", "ComponentStatus", verbs: ["get", "list"], shortNames: ["cs"]),
@@ -168,31 +168,31 @@ extension ServedResource: Hashable {
 extension ResourceTable {
   /// What a path means that names a resource, or a part of one; nil if nothing of the kind is served.
   public func served(
-    group: String, version: String, resource: String, part: String? = nil
+    group: String, version: String, resource: String, subresource: String? = nil
   ) -> ServedResource? {
-    let place = place(group: group, plural: resource)
-    if let place, place < ServedResource.ofKubernetes.count, part == nil {
-      return ServedResource.ofKubernetes[place].first { isSame($0.version, version) }
+    let index = index(group: group, plural: resource)
+    if let index, index < ServedResource.builtIn.count, subresource == nil {
+      return ServedResource.builtIn[index].first { isSame($0.version, version) }
     }
-    guard let type = place.map({ types[$0] }) else {
-      guard part == nil else { return nil }
-      return ServedResource.questions.first {
+    guard let type = index.map({ types[$0] }) else {
+      guard subresource == nil else { return nil }
+      return ServedResource.virtualResources.first {
         $0.group == group && $0.version == version && $0.name == resource
       }
     }
     guard type.isServed(version) else { return nil }
-    guard let part else { return ServedResource(type, version) }
-    return type.subresources(in: version).contains(part)
-      ? ServedResource(type, version, part: part) : nil
+    guard let subresource else { return ServedResource(type, version) }
+    return type.subresources(in: version).contains(subresource)
+      ? ServedResource(type, version, subresource: subresource) : nil
   }
 
   /// All resources of a version with their parts, in the order of their names; empty if the version is not served.
   public func served(group: String, version: String) -> [ServedResource] {
-    var resources = ServedResource.questions.filter { $0.group == group && $0.version == version }
+    var resources = ServedResource.virtualResources.filter { $0.group == group && $0.version == version }
     for type in types where type.group == group && type.isServed(version) {
       resources.append(ServedResource(type, version))
       resources += type.subresources(in: version).map {
-        ServedResource(type, version, part: $0)
+        ServedResource(type, version, subresource: $0)
       }
     }
     return resources.sorted { $0.name < $1.name }
@@ -200,7 +200,7 @@ extension ResourceTable {
 
   /// Whether anything is served in a group.
   public func serves(group: String) -> Bool {
-    ServedResource.questions.contains { $0.group == group }
+    ServedResource.virtualResources.contains { $0.group == group }
       || types.contains { type in
         type.group == group && type.versions.contains { type.isServed($0) }
       }

@@ -15,13 +15,13 @@ public struct VerbSet: OptionSet, Hashable, Sendable {
 
   /// The bit of a verb; none if it is not a usual one.
   public init(_ verb: String) {
-    let place = Self.names.firstIndex { isSame($0, verb) }
-    rawValue = place.map { 1 << UInt16($0) } ?? 0
+    let index = Self.names.firstIndex { isSame($0, verb) }
+    rawValue = index.map { 1 << UInt16($0) } ?? 0
   }
 
   /// The bit of what a request does.
   public init(_ verb: Verb) {
-    let place: UInt16 =
+    let index: UInt16 =
       switch verb {
       case .get: 0
       case .list: 1
@@ -32,7 +32,7 @@ public struct VerbSet: OptionSet, Hashable, Sendable {
       case .delete: 6
       case .deleteCollection: 7
       }
-    self.init(rawValue: 1 << place)
+    self.init(rawValue: 1 << index)
   }
 
   /// Those of a rule.

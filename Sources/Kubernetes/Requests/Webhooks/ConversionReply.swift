@@ -34,10 +34,10 @@ public struct ConversionReply: Sendable {
   public let failure: Failure?
 
   /// Reads an answer. Cost: O(its length).
-  public init(_ answer: WebhookResponse, to call: ConversionCall) {
+  public init(_ reply: WebhookResponse, to call: ConversionCall) {
     self.call = call
     do throws(Problem) {
-      objects = .success(try Self.objects(in: answer, to: call))
+      objects = .success(try Self.objects(in: reply, to: call))
       failure = nil
     } catch {
       let kind = "\(call.objects[0].text("apiVersion")), Kind=\(call.objects[0].text("kind"))"
@@ -49,10 +49,10 @@ public struct ConversionReply: Sendable {
   // MARK: The answer
 
   private static func objects(
-    in answer: WebhookResponse, to call: ConversionCall
+    in reply: WebhookResponse, to call: ConversionCall
   ) throws(Problem) -> [Value] {
     let review: Value
-    do throws(WebhookFailure) { review = try answer.document(orFailing: "") } catch {
+    do throws(WebhookFailure) { review = try reply.document(orFailing: "") } catch {
       throw Problem(.call, "failed: \(error.message)")
     }
     if let errorMessage = errorMessage(about: review, to: call) {

@@ -9,16 +9,16 @@ public import Serialization
 /// Used by one thread, for one plan.
 public final class PlannedConversions: @unchecked Sendable {
   /// What has been converted for the request.
-  private let known: [ConversionReply]
+  private let replies: [ConversionReply]
   private let stamp: RequestStamp
   private let schema: Schema
   /// What has to be converted before the plan can be made.
-  public private(set) var openCall: ConversionCall?
+  public private(set) var pendingCall: ConversionCall?
   /// What is answered because something could not be converted.
-  public private(set) var refusal: APIError?
+  public private(set) var failure: APIError?
 
-  public init(_ known: [ConversionReply], _ stamp: RequestStamp, _ schema: Schema) {
-    self.known = known
+  public init(_ replies: [ConversionReply], _ stamp: RequestStamp, _ schema: Schema) {
+    self.replies = replies
     self.stamp = stamp
     self.schema = schema
   }
@@ -32,14 +32,14 @@ public final class PlannedConversions: @unchecked Sendable {
     do throws(APIError) {
       // Numbers from here on belong to nothing else that the request makes up.
       let call = try ConversionCall(
-        objects, type, to: apiVersion, schema, at: stamp.numbered(1 << 33 + known.count))
-      if let reply = known.last(where: { $0.call.isSame(as: call) }) {
+        objects, type, to: apiVersion, schema, at: stamp.numbered(1 << 33 + replies.count))
+      if let reply = replies.last(where: { $0.call.isSame(as: call) }) {
         return try reply.objects.get()
       }
       // One at a time: what is asked for next may have come of this one.
-      openCall = openCall ?? call
+      pendingCall = pendingCall ?? call
     } catch {
-      if isNeeded { refusal = refusal ?? error }
+      if isNeeded { failure = failure ?? error }
       throw error
     }
     throw .internalError("a webhook has to convert objects first")
@@ -78,7 +78,7 @@ extension StoredRecord {
     if type.conversion == nil { return try object(type, in: apiVersion, readAs: stored) }
     let stored = stored ?? StoredValue(value)
     let own = stored.object?["apiVersion"]?.text ?? apiVersion
-    let object = type.filled(try object(type, in: own, readAs: stored))
+    let object = type.defaulted(try object(type, in: own, readAs: stored))
     return try type.converted(object, to: apiVersion, by: conversions)
   }
 }

@@ -16,12 +16,12 @@ public struct RecordConversion: Sendable {
     /// What it has to be asked; nil: nothing.
     public fileprivate(set) var call: ConversionCall?
     /// Which values the call is about.
-    fileprivate var places: [Int] = []
+    fileprivate var indices: [Int] = []
 
     /// The same with what came of the call.
     public func replacements(with reply: ConversionReply) throws(APIError) -> [Bytes?] {
       var all = replacements
-      for (place, object) in zip(places, try reply.objects.get()) { all[place] = object.json }
+      for (index, object) in zip(indices, try reply.objects.get()) { all[index] = object.json }
       return all
     }
   }
@@ -50,25 +50,25 @@ public struct RecordConversion: Sendable {
 
   /// Whether a value is another one afterwards.
   public func changes(_ value: Bytes) -> Bool {
-    type.filledForms[apiVersion] != nil || !isWanted(value)
+    type.defaultingSchemas[apiVersion] != nil || !isInTargetVersion(value)
   }
 
   /// Whether a webhook has to be asked about a value.
-  public func needsWebhook(_ value: Bytes) -> Bool { !isWanted(value) }
+  public func needsWebhook(_ value: Bytes) -> Bool { !isInTargetVersion(value) }
 
   /// Begins with some values. Cost: for those that change O(their length).
   /// - Parameter stamp: has random bits that are others for each call.
   public func batch(_ values: [Bytes], at stamp: RequestStamp) throws(APIError) -> Batch {
     var batch = Batch(replacements: Array(repeating: nil, count: values.count))
     var objects: [Value] = []
-    for (place, value) in values.enumerated() where changes(value) {
+    for (index, value) in values.enumerated() where changes(value) {
       // What cannot be read is for those to tell who write the answer.
-      guard let object = StoredValue(value).object.map(type.filled) else { continue }
+      guard let object = StoredValue(value).object.map(type.defaulted) else { continue }
       if object["apiVersion"]?.text == apiVersion {
-        batch.replacements[place] = object.json
+        batch.replacements[index] = object.json
       } else {
         objects.append(object)
-        batch.places.append(place)
+        batch.indices.append(index)
       }
     }
     if !objects.isEmpty {
@@ -78,24 +78,24 @@ public struct RecordConversion: Sendable {
   }
 
   /// Whether an object is in the version already, as far as that is seen without reading it.
-  private func isWanted(_ value: Bytes) -> Bool {
+  private func isInTargetVersion(_ value: Bytes) -> Bool {
     var scanner = JSONScanner(value, in: value.indices)
-    var isWanted = false
+    var isInTargetVersion = false
     _ = scanner.skipMembers { scanner, member in
       let start = scanner.place
       guard scanner.skipValue() else { return false }
       // It comes first as a rule.
       guard value[member].elementsEqual("apiVersion".utf8) else { return true }
-      isWanted = value[start..<scanner.place] == name[...]
+      isInTargetVersion = value[start..<scanner.place] == name[...]
       return false
     }
-    return isWanted
+    return isInTargetVersion
   }
 }
 
 extension ResourceType {
   /// An object of a definition whose versions differ, with what its version has by default.
-  func filled(_ object: Value) -> Value {
-    filledForms[object.text("apiVersion")].map { ObjectDefaults.filled(object, $0) } ?? object
+  func defaulted(_ object: Value) -> Value {
+    defaultingSchemas[object.text("apiVersion")].map { ObjectDefaults.defaulted(object, $0) } ?? object
   }
 }

@@ -13,19 +13,19 @@ public struct WebhookAddress: Hashable, Sendable {
   /// The host, and the port if one is named: what requests are addressed to.
   public let authority: String
   /// The certificates of the authorities by which it is known, in PEM; empty: those that the system trusts.
-  public let authorities: Bytes
+  public let caBundle: Bytes
   /// The service behind which it is; nil: the host leads to it.
   private let service: Service?
   private let host: String
   private let port: Int
   private let path: String
 
-  private static let services = ResourceType.known("services")
-  private static let slices = ResourceType.known("endpointslices")
+  private static let services = ResourceType.builtIn("services")
+  private static let slices = ResourceType.builtIn("endpointslices")
 
   /// Reads a `clientConfig`.
   public init(_ client: Value) {
-    authorities = Base64.decoded(client.text("caBundle")) ?? []
+    caBundle = Base64.decoded(client.text("caBundle")) ?? []
     if let reference = client["service"] {
       let service = Service(
         namespace: reference.text("namespace"), name: reference.text("name"))
@@ -50,7 +50,7 @@ public struct WebhookAddress: Hashable, Sendable {
   // MARK: Services
 
   /// Keys of the records that tell where it is; one that ends with a slash stands for all behind it.
-  public var needs: [Bytes] {
+  public var requiredKeys: [Bytes] {
     guard let service else { return [] }
     return [
       Self.services.key(namespace: service.namespace, name: service.name),
@@ -61,9 +61,9 @@ public struct WebhookAddress: Hashable, Sendable {
   /// Where to connect to.
   ///
   /// A service's endpoints are asked themselves: its own address leads somewhere only where a kube-proxy is.
-  /// - Parameter records: those of `needs`.
+  /// - Parameter records: those of `requiredKeys`.
   /// - Parameter random: chooses one of several endpoints.
-  public func place(
+  public func resolve(
     _ records: [StoredRecord], random: UInt64
   ) throws(WebhookFailure) -> (host: String, port: Int) {
     guard let service else { return (host, port) }
@@ -77,18 +77,18 @@ public struct WebhookAddress: Hashable, Sendable {
     guard let entry = spec.list("ports").first(where: { $0["port"]?.integerValue == number }) else {
       throw WebhookFailure("no service port \(port) found for service \(title)")
     }
-    var places: [(host: String, port: Int)] = []
+    var endpoints: [(host: String, port: Int)] = []
     for slice in records.lazy.filter({ $0.key != key }).compactMap(\.read)
     where slice[path: "metadata", "labels", "kubernetes.io/service-name"]?.text == service.name {
       let ports = slice.list("ports").filter { $0.text("name") == entry.text("name") }
       guard let port = ports.first?["port"]?.integerValue else { continue }
       for endpoint in slice.list("endpoints") where endpoint["conditions"]?["ready"] != false {
-        places += endpoint.list("addresses").prefix(1).compactMap(\.text)
+        endpoints += endpoint.list("addresses").prefix(1).compactMap(\.text)
           .map { ($0, HTTPSAddress.port(port)) }
       }
     }
-    if places.isEmpty { throw WebhookFailure("no endpoints available for service \(title)") }
-    return places[Int(random % UInt64(places.count))]
+    if endpoints.isEmpty { throw WebhookFailure("no endpoints available for service \(title)") }
+    return endpoints[Int(random % UInt64(endpoints.count))]
   }
 }
 

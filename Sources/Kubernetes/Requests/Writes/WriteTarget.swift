@@ -119,7 +119,7 @@ public struct WriteTarget: Sendable {
     guard object["apiVersion"]?.text == apiVersion else {
       throw .internalError("the stored object has no form in the version \(apiVersion)")
     }
-    return schema.map { ObjectDefaults.filled(object, $0) } ?? object
+    return schema.map { ObjectDefaults.defaulted(object, $0) } ?? object
   }
 
   /// An object as it is to lie in the store.
@@ -160,20 +160,20 @@ public struct WriteTarget: Sendable {
   /// Whether an object says what another one says, which has its defaults.
   public func isSame(_ object: Value, _ other: Value) -> Bool {
     if object.isIdentical(to: other) { return true }
-    return schema.map { ObjectDefaults.filled(object, $0).isIdentical(to: other) } ?? false
+    return schema.map { ObjectDefaults.defaulted(object, $0).isIdentical(to: other) } ?? false
   }
 
   // MARK: Ownership
 
   /// What a request's path shows of an object.
   /// - Parameter subresource: the part that it names; nil for the object as a whole.
-  public func part(_ subresource: String?, of object: Value) -> Value {
+  public func view(_ subresource: String?, of object: Value) -> Value {
     let paths = subresource == "scale" ? type.scalePaths(in: version) : nil
-    return paths.map { Scale.of(object, $0) } ?? answered(object)
+    return paths.map { Scale.of(object, $0) } ?? inResponseForm(object)
   }
 
   /// An object as it is answered: with the fields that an answer always has.
-  public func answered(_ object: Value) -> Value {
+  public func inResponseForm(_ object: Value) -> Value {
     responseSchema.map { ResponseForm.completed(object, $0) } ?? object
   }
 

@@ -23,7 +23,7 @@ struct MessageEncoder: ~Copyable {
   /// Whether parts are known whose messages need not be written anew.
   private let knowsParts: Bool
   private let types = KubernetesSchema.shared.types
-  private let forms = FieldForms.kubernetes
+  private let forms = FlatFieldTypes.kubernetes
   private let order = MessageOrder.kubernetes
 
   init(creatorFields: Bytes? = nil, knowsParts: Bool = true) {
@@ -105,7 +105,7 @@ struct MessageEncoder: ~Copyable {
     var found: UInt64 = 0
     var next = 0
     for index in members.indices {
-      guard let place = contents.place(of: members, at: index, from: &next) else {
+      guard let place = contents.fieldIndex(of: members, at: index, from: &next) else {
         note(index, "the type \(contents.shortName) has no such field")
         continue
       }
@@ -157,7 +157,7 @@ struct MessageEncoder: ~Copyable {
 
   /// A list in a message of its own.
   private mutating func writeWrapped(
-    _ number: UInt32, _ value: Value, _ form: FieldForm
+    _ number: UInt32, _ value: Value, _ form: FlatFieldType
   ) throws(CodecError) {
     let end = writer.count
     try writeField(1, value, form)
@@ -167,7 +167,7 @@ struct MessageEncoder: ~Copyable {
   // MARK: Fields
 
   private mutating func writeField(
-    _ number: UInt32, _ value: Value, _ form: FieldForm
+    _ number: UInt32, _ value: Value, _ form: FlatFieldType
   ) throws(CodecError) {
     switch form.kind {
     case .string:
@@ -204,7 +204,7 @@ struct MessageEncoder: ~Copyable {
   }
 
   private mutating func writeEntries(
-    _ number: UInt32, _ value: Value, _ element: FieldForm
+    _ number: UInt32, _ value: Value, _ element: FlatFieldType
   ) throws(CodecError) {
     guard case .object(let object) = value else { throw mismatch(value, "a map") }
     let members = object.members
@@ -222,7 +222,7 @@ struct MessageEncoder: ~Copyable {
     }
   }
 
-  private func whole(_ value: Value, _ kind: FieldForm.Kind) throws(CodecError) -> Int64 {
+  private func whole(_ value: Value, _ kind: FlatFieldType.Kind) throws(CodecError) -> Int64 {
     guard case .integer(let number) = value else { throw mismatch(value, "a whole number") }
     guard kind == .int64 || Int32(exactly: number) != nil else {
       throw failure("must lie between -2147483648 and 2147483647, not \(number)")
@@ -231,11 +231,11 @@ struct MessageEncoder: ~Copyable {
   }
 
   /// What stands behind a tag and a length.
-  private mutating func writeContent(_ value: Value, _ form: FieldForm) throws(CodecError) {
+  private mutating func writeContent(_ value: Value, _ form: FlatFieldType) throws(CodecError) {
     switch form.kind {
     case .structure:
       if knowsParts, case .object(let object) = value,
-        let part = FixedPart.find(object, Int(form.inner))
+        let part = InjectedValue.find(object, Int(form.inner))
       {
         writer.prepend(part.message)
       } else {
@@ -299,7 +299,7 @@ struct MessageEncoder: ~Copyable {
 
   /// The parts of JSON schemas that are a schema or something simpler.
   private mutating func writeEither(
-    _ value: Value, _ first: FieldForm, _ second: FieldForm
+    _ value: Value, _ first: FlatFieldType, _ second: FlatFieldType
   ) throws(CodecError) {
     switch (value, second.kind) {
     case (.object, .boolean):

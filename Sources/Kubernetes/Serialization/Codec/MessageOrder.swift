@@ -7,7 +7,7 @@ struct MessageOrder: Sendable {
     let number: UInt32
     /// Whether the list in the field lies in a message of its own.
     let isWrapped: Bool
-    let form: FieldForm
+    let form: FlatFieldType
     /// The message that the field lies in: its place in `groups`.
     let group: Int
   }
@@ -23,9 +23,9 @@ struct MessageOrder: Sendable {
   /// Those of Kubernetes' types, made when the first message is written. Cost: about 1 ms.
   static let kubernetes = MessageOrder()
 
-  /// When each field is written, in the order of `FieldForms.all`; `none` for those that no message has.
+  /// When each field is written, in the order of `FlatFieldTypes.all`; `none` for those that no message has.
   private(set) var ranks: [UInt8] = []
-  /// By those ranks, where the fields of the type begin in `FieldForms.all`.
+  /// By those ranks, where the fields of the type begin in `FlatFieldTypes.all`.
   private(set) var steps: [Step] = []
   /// The first one stands for the type's own message.
   private(set) var groups = [Group(number: 0, parent: 0, depth: 0)]
@@ -35,7 +35,7 @@ struct MessageOrder: Sendable {
   static let depthMax = 4
 
   private init() {
-    let forms = FieldForms.kubernetes
+    let forms = FlatFieldTypes.kubernetes
     for (place, type) in KubernetesSchema.shared.types.enumerated() {
       let start = Int(forms.starts[place])
       let count = type.fields.count
@@ -60,7 +60,7 @@ struct MessageOrder: Sendable {
         ranks[start + place] = rank
         steps[start + Int(rank)] = Step(
           number: entry.number, isWrapped: type.isWrapped(place),
-          form: FieldForms.kubernetes.all[start + place], group: group)
+          form: FlatFieldTypes.kubernetes.all[start + place], group: group)
         rank += 1
       case .embedded(let inner):
         let depth = groups[group].depth + 1

@@ -30,7 +30,7 @@ struct PlainMessageReader {
   private let bytes: Bytes
   private var depth = 0
   private let types = KubernetesSchema.shared.types
-  private let forms = FieldForms.kubernetes
+  private let forms = FlatFieldTypes.kubernetes
   private let numbers = MessageNumbers.kubernetes
 
   /// Messages inside one another; others may be deeper.
@@ -66,7 +66,7 @@ struct PlainMessageReader {
   private mutating func readMessage(
     _ type: Int, in range: Range<Int>
   ) throws(Peculiarity) -> Value.Object {
-    if let part = FixedPart.find(range, in: bytes.span, type) { return part }
+    if let part = InjectedValue.find(range, in: bytes.span, type) { return part }
     let fields = types[type]
     // Objects inside others say their kind, which the message does not.
     guard fields.hasMessage, fields.fields.count <= 64, depth == 0 || fields.kind == nil,
@@ -112,7 +112,7 @@ struct PlainMessageReader {
 
   /// What stands behind a tag, and behind the same tags that follow; nil for what says that there is nothing.
   private mutating func readField(
-    _ form: FieldForm, _ tag: UInt64, _ place: inout Int, until end: Int
+    _ form: FlatFieldType, _ tag: UInt64, _ place: inout Int, until end: Int
   ) throws(Peculiarity) -> Value? {
     switch form.kind {
     case .list:
@@ -151,7 +151,7 @@ struct PlainMessageReader {
 
   /// An entry of a map: its key, and then its value.
   private mutating func readEntry(
-    _ element: FieldForm, in range: Range<Int>
+    _ element: FlatFieldType, in range: Range<Int>
   ) throws(Peculiarity) -> Value.Object.Member {
     var place = range.lowerBound
     guard try readVarint(&place, until: range.upperBound) == 1 << 3 | 2 else {
@@ -169,7 +169,7 @@ struct PlainMessageReader {
   // MARK: Values
 
   private mutating func readValue(
-    _ form: FieldForm, _ wireType: UInt64, _ place: inout Int, until end: Int
+    _ form: FlatFieldType, _ wireType: UInt64, _ place: inout Int, until end: Int
   ) throws(Peculiarity) -> Value? {
     switch form.kind {
     case .boolean: return .bool(try readNumber(wireType, &place, until: end) != 0)
@@ -187,7 +187,7 @@ struct PlainMessageReader {
 
   /// A value whose form is bytes behind a length.
   private mutating func readContent(
-    _ form: FieldForm, in range: Range<Int>
+    _ form: FlatFieldType, in range: Range<Int>
   ) throws(Peculiarity) -> Value? {
     switch form.kind {
     case .string: return .string(try text(in: range))

@@ -30,7 +30,7 @@ private struct PlainObjectReader {
   private var place = 0
   private var depth = 0
   private let types = KubernetesSchema.shared.types
-  private let forms = FieldForms.kubernetes
+  private let forms = FlatFieldTypes.kubernetes
 
   /// Maps and lists inside one another; others may be deeper.
   private static let depthMax = 64
@@ -49,7 +49,7 @@ private struct PlainObjectReader {
   /// The one value that the text holds, whatever it is.
   mutating func readOnlyValue() throws(Peculiarity) -> Value {
     skipSpace()
-    let value = try readValue(FieldForm(kind: .any, inner: 0))
+    let value = try readValue(FlatFieldType(kind: .any, inner: 0))
     skipSpace()
     guard place == bytes.count else { throw Peculiarity() }
     return value
@@ -122,7 +122,7 @@ private struct PlainObjectReader {
     var present: UInt64 = 0
     repeat {
       let name = try readPlainName()
-      guard let field = fields.place(of: name, in: bytes.span) else { throw Peculiarity() }
+      guard let field = fields.fieldIndex(of: name, in: bytes.span) else { throw Peculiarity() }
       let bit: UInt64 = 1 &<< UInt64(field)
       guard named & bit == 0 else { throw Peculiarity() }
       named |= bit
@@ -162,7 +162,7 @@ private struct PlainObjectReader {
   }
 
   /// - Parameter form: that of the values.
-  private mutating func readMap(_ form: FieldForm) throws(Peculiarity) -> Value {
+  private mutating func readMap(_ form: FlatFieldType) throws(Peculiarity) -> Value {
     guard try begin(UInt8(ascii: "{"), UInt8(ascii: "}")) else { return .emptyObject }
     var members: [Value.Object.Member] = []
     repeat {
@@ -176,7 +176,7 @@ private struct PlainObjectReader {
 
   // MARK: Values
 
-  private mutating func readValue(_ form: FieldForm) throws(Peculiarity) -> Value {
+  private mutating func readValue(_ form: FlatFieldType) throws(Peculiarity) -> Value {
     switch form.kind {
     case .string: return .string(try readText())
     case .boolean: return try readTruth()
@@ -207,7 +207,7 @@ private struct PlainObjectReader {
     }
   }
 
-  private mutating func readAnything(_ form: FieldForm) throws(Peculiarity) -> Value {
+  private mutating func readAnything(_ form: FlatFieldType) throws(Peculiarity) -> Value {
     switch next {
     case UInt8(ascii: "{"): return try readMap(form)
     case UInt8(ascii: "["): return try readList(form)
@@ -220,7 +220,7 @@ private struct PlainObjectReader {
     }
   }
 
-  private mutating func readList(_ form: FieldForm) throws(Peculiarity) -> Value {
+  private mutating func readList(_ form: FlatFieldType) throws(Peculiarity) -> Value {
     guard try begin(UInt8(ascii: "["), UInt8(ascii: "]")) else { return .array([]) }
     var elements: [Value] = []
     repeat { elements.append(try readValue(form)) } while try goesOn(until: UInt8(ascii: "]"))

@@ -20,7 +20,7 @@ private struct PlainValues {
   struct Peculiarity: Error {}
 
   private let types = KubernetesSchema.shared.types
-  private let forms = FieldForms.kubernetes
+  private let forms = FlatFieldTypes.kubernetes
 
   /// The object without its nulls; nil if it has none.
   /// - Parameter type: the place of its type in the schema.
@@ -30,7 +30,7 @@ private struct PlainValues {
     var members = ChangedMembers(of: object)
     var next = 0
     for index in object.members.indices {
-      guard let place = fields.place(of: object.members, at: index, from: &next) else {
+      guard let place = fields.fieldIndex(of: object.members, at: index, from: &next) else {
         throw Peculiarity()
       }
       if object.members[index].value.isNull {
@@ -44,7 +44,7 @@ private struct PlainValues {
     return members.take()
   }
 
-  private func changed(_ value: Value, _ form: FieldForm) throws(Peculiarity) -> Value? {
+  private func changed(_ value: Value, _ form: FlatFieldType) throws(Peculiarity) -> Value? {
     switch (form.kind, value) {
     case (.any, _), (.string, .string), (.boolean, .bool), (.int64, .integer),
       (.double, .integer), (.double, .number), (.intOrString, .string), (.quantity, .integer),
@@ -70,7 +70,7 @@ private struct PlainValues {
   }
 
   private func changed(
-    _ elements: [Value], _ element: FieldForm
+    _ elements: [Value], _ element: FlatFieldType
   ) throws(Peculiarity) -> Value? {
     var result: [Value]?
     for index in elements.indices {
@@ -82,7 +82,7 @@ private struct PlainValues {
   }
 
   private func changed(
-    map object: Value.Object, _ element: FieldForm
+    map object: Value.Object, _ element: FlatFieldType
   ) throws(Peculiarity) -> Value? {
     var members = ChangedMembers(of: object)
     for index in object.members.indices {

@@ -14,7 +14,7 @@ public enum ResponseForm {
       guard let place = type.builtInIndex, reaches[place] else { return value }
       let contents = type.contents
       for index in object.members.indices {
-        guard let field = contents.place(of: object.members[index].name),
+        guard let field = contents.fieldIndex(of: object.members[index].name),
           reachingFields[place][field]
         else { continue }
         object.setValue(
@@ -43,7 +43,7 @@ public enum ResponseForm {
   }
 
   /// Whether a type or anything in it has such fields.
-  private static let reaches = KubernetesSchema.holding(nullFields.map { !$0.isEmpty }) { _ in true
+  private static let reaches = KubernetesSchema.containing(nullFields.map { !$0.isEmpty }) { _ in true
   }
 
   /// Whether there are such fields in a field, for each field of each type.

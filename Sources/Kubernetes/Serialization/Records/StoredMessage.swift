@@ -12,7 +12,7 @@ public struct StoredForm: Hashable, Sendable {
 
   /// Nil if the kind has no message, or not in the version that it is stored in.
   public init?(_ type: ResourceType) {
-    guard let schema = type.storedForm, schema.hasMessage, let place = schema.builtInIndex,
+    guard let schema = type.storageSchema, schema.hasMessage, let place = schema.builtInIndex,
       let head = Self.heads[place]
     else { return nil }
     self.place = place

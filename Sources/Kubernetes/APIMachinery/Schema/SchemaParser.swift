@@ -4,13 +4,13 @@ internal import Primitives
 /// Reads the text of `KubernetesSchema`: lines of words, in the form that docs/adr/0006-schema.md describes.
 ///
 /// The text is part of the program, so whatever is wrong with it is an error of the program.
-struct SchemaText {
+struct SchemaParser {
   private(set) var release = ""
   private(set) var types: [SchemaFields] = []
   private(set) var resources: [ResourceLine] = []
 
   private let bytes: Bytes
-  private var place = 0
+  private var offset = 0
   /// The lines of types, with their package, in the order of their places.
   private var lines: [(range: Range<Int>, package: Int)] = []
   private var packages: [(name: String, version: String, types: [String: Int])] = []
@@ -28,7 +28,7 @@ struct SchemaText {
     var start = 0
     while start < bytes.count {
       let end = bytes[start...].firstIndex(of: UInt8(ascii: "\n")) ?? bytes.count
-      place = start
+      offset = start
       let first = word(in: end)
       switch first {
       case "schema":
@@ -48,10 +48,10 @@ struct SchemaText {
 
   /// The next word of the line, and the space behind it; empty at the end.
   private mutating func word(in end: Int) -> String {
-    let start = place
-    while place < end, bytes[place] != UInt8(ascii: " ") { place += 1 }
-    defer { place += 1 }
-    return text(start..<place)
+    let start = offset
+    while offset < end, bytes[offset] != UInt8(ascii: " ") { offset += 1 }
+    defer { offset += 1 }
+    return text(start..<offset)
   }
 
   private func text(_ range: Range<Int>) -> String {
@@ -65,7 +65,7 @@ struct SchemaText {
       words.append(next == "-" ? "" : next)
     }
     func list(_ word: String) -> [String] { word.split(separator: ",").map(String.init) }
-    let columns = place < end ? text(place..<end).split(separator: "|").map(Self.column) : []
+    let columns = offset < end ? text(offset..<end).split(separator: "|").map(Self.column) : []
     return ResourceLine(
       group: words[0], version: words[1], kind: words[2], plural: words[3], singular: words[4],
       isNamespaced: words[5] == "namespaced", storagePath: words[6], storedAs: words[7],
@@ -91,41 +91,41 @@ struct SchemaText {
   }
 
   private mutating func type(_ range: Range<Int>, package: Int) -> SchemaFields {
-    place = range.lowerBound
+    offset = range.lowerBound
     let first = word(in: range.upperBound)
     let isKind = first.contains("!")
     let name = String(first.prefix { $0 != "!" && $0 != "-" })
     var written: [SchemaField] =
       isKind ? [.init("kind", .string), .init("apiVersion", .string)] : []
-    while place < range.upperBound { written.append(field(package, range.upperBound)) }
-    let places = written.indices.sorted {
+    while offset < range.upperBound { written.append(field(package, range.upperBound)) }
+    let order = written.indices.sorted {
       isOrdered(written[$0].name, before: written[$1].name)
     }
-    var writtenOrder = [Int](repeating: 0, count: places.count)
-    for (place, index) in places.enumerated() { writtenOrder[index] = place }
+    var writtenOrder = [Int](repeating: 0, count: order.count)
+    for (offset, index) in order.enumerated() { writtenOrder[index] = offset }
     return SchemaFields(
-      name: packages[package].name + "." + name, fields: places.map { written[$0] },
+      name: packages[package].name + "." + name, fields: order.map { written[$0] },
       writtenOrder: writtenOrder,
       kind: isKind ? GroupVersionKind(apiVersion: packages[package].version, kind: name) : nil,
       hasMessage: !first.contains("-"))
   }
 
-  private var next: UInt8 { bytes[place] }
+  private var next: UInt8 { bytes[offset] }
 
   private func isAtMark(_ end: Int) -> Bool {
-    place >= end || " !*@%+#|".utf8.contains(next)
+    offset >= end || " !*@%+#|".utf8.contains(next)
   }
 
   private mutating func field(_ package: Int, _ end: Int) -> SchemaField {
-    let start = place
-    while next != UInt8(ascii: "=") && next != UInt8(ascii: ":") { place += 1 }
-    let name = text(start..<place)
+    let start = offset
+    while next != UInt8(ascii: "=") && next != UInt8(ascii: ":") { offset += 1 }
+    let name = text(start..<offset)
     let wire = next == UInt8(ascii: "=") ? wireField() : nil
-    place += 1
+    offset += 1
     var field = SchemaField(name, fieldType(package))
     field.wire = wire
-    while place < end, next != UInt8(ascii: " ") { attribute(of: &field, end) }
-    place += 1
+    while offset < end, next != UInt8(ascii: " ") { attribute(of: &field, end) }
+    offset += 1
     return field
   }
 
@@ -140,7 +140,7 @@ struct SchemaText {
         let last = wire.path.count - 1
         wire.path[last] = wire.path[last] * 10 + UInt32(next - UInt8(ascii: "0"))
       }
-      place += 1
+      offset += 1
     }
     return wire
   }
@@ -154,12 +154,12 @@ struct SchemaText {
       var number = 0
       while next != UInt8(ascii: ".") {
         number = number * 10 + Int(next - UInt8(ascii: "0"))
-        place += 1
+        offset += 1
       }
-      place += 1
+      offset += 1
       return .structure(reference(number))
     }
-    place += 1
+    offset += 1
     switch code {
     case UInt8(ascii: "s"): return .string
     case UInt8(ascii: "y"): return .bytes
@@ -176,16 +176,16 @@ struct SchemaText {
     case UInt8(ascii: "{"): return .map(fieldType(package))
     case UInt8(ascii: "/"):
       let first = fieldType(package)
-      place += 1
+      offset += 1
       return .either(first, fieldType(package))
-    default: fatalError("the schema's text has an unknown type at byte \(place - 1)")
+    default: fatalError("the schema's text has an unknown type at byte \(offset - 1)")
     }
   }
 
   private mutating func reference(_ package: Int) -> SchemaType {
-    let start = place
-    while place < bytes.count, isNameByte(next) { place += 1 }
-    let name = text(start..<place)
+    let start = offset
+    while offset < bytes.count, isNameByte(next) { offset += 1 }
+    let name = text(start..<offset)
     guard let type = packages[package].types[name] else {
       fatalError("the schema's text has no type \(name) in \(packages[package].name)")
     }
@@ -198,22 +198,22 @@ struct SchemaText {
 
   private mutating func attribute(of field: inout SchemaField, _ end: Int) {
     let mark = next
-    place += 1
-    let start = place
+    offset += 1
+    let start = offset
     if mark == UInt8(ascii: "|") {
-      while place < end, next != UInt8(ascii: " ") { place += 1 }
-      field.enumeration = text(start..<place).split(
+      while offset < end, next != UInt8(ascii: " ") { offset += 1 }
+      field.enumeration = text(start..<offset).split(
         separator: "|", omittingEmptySubsequences: false
       ).map(String.init)
       return
     }
     if mark == UInt8(ascii: "#") {
-      while place < end, next != UInt8(ascii: " "), next != UInt8(ascii: "|") { place += 1 }
-      field.defaultValue = defaultValue(start..<place)
+      while offset < end, next != UInt8(ascii: " "), next != UInt8(ascii: "|") { offset += 1 }
+      field.defaultValue = defaultValue(start..<offset)
       return
     }
-    while !isAtMark(end) { place += 1 }
-    let word = text(start..<place)
+    while !isAtMark(end) { offset += 1 }
+    let word = text(start..<offset)
     switch mark {
     case UInt8(ascii: "!"): field.isRequired = true
     case UInt8(ascii: "*"): field.keepsZero = true

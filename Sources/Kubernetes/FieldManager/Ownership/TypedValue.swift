@@ -1,7 +1,7 @@
 public import Documents
 
 /// Values as a tree of parts that different managers may own.
-public enum OwnedValue {
+public enum TypedValue {
   /// The fields that a configuration sets: its leaves, and the elements of its lists.
   static func fields(of value: Value, _ schema: ValueSchema) -> FieldSet {
     switch (schema.parts(of: value), value) {
@@ -17,7 +17,7 @@ public enum OwnedValue {
     case (.elements(let keys), .array(let elements)):
       let inner = schema.element
       return FieldSet(
-        Keyed(elements, schema, keys).groups.map { group in
+        KeyedElements(elements, schema, keys).groups.map { group in
           FieldSet.Branch(
             element: group.element, isMember: true,
             inside: group.values.count > 1 ? FieldSet() : fields(of: group.values[0], inner))
@@ -65,15 +65,15 @@ public enum OwnedValue {
     let mine = own.map { schema.step(to: $0, keys: keys) }
     let theirs = stored.map { schema.step(to: $0, keys: keys) }
     let ownSteps = Set(mine)
-    let counterparts = Keyed(stored, schema, keys)
+    let counterparts = KeyedElements(stored, schema, keys)
     var result: [Value] = []
     result.reserveCapacity(own.count + stored.count)
-    var place = 0
+    var position = 0
     /// Puts in what only the object has, up to an element that both have.
     func advance(to step: PathElement?) {
-      while place < stored.count, step == nil || theirs[place] != step {
-        if !ownSteps.contains(theirs[place]) { result.append(stored[place]) }
-        place += 1
+      while position < stored.count, step == nil || theirs[position] != step {
+        if !ownSteps.contains(theirs[position]) { result.append(stored[position]) }
+        position += 1
       }
     }
     // The next element that both have, for each place in the configuration.
@@ -90,7 +90,7 @@ public enum OwnedValue {
       }
       // Of elements that occur more than once none can be told to be meant.
       result.append(known.count > 1 ? value : merged(value, into: known[0], schema.element))
-      if place < stored.count { place += 1 }
+      if position < stored.count { position += 1 }
     }
     advance(to: nil)
     return result
@@ -123,11 +123,11 @@ public enum OwnedValue {
 }
 
 /// The elements of a list by the steps to them.
-struct Keyed {
+struct KeyedElements {
   /// In the order in which the steps occur first.
   private(set) var groups: [(element: PathElement, values: [Value])] = []
   /// Where each step is among them; nil as long as they are so few that comparing is faster than hashing.
-  private var places: [PathElement: Int]?
+  private var indexByKey: [PathElement: Int]?
 
   private static let comparedMax = 8
 
@@ -136,23 +136,23 @@ struct Keyed {
     groups.reserveCapacity(elements.count)
     for value in elements {
       guard let element = schema.step(to: value, keys: keys) else { continue }
-      if let place = place(of: element) {
-        groups[place].values.append(value)
+      if let position = position(of: element) {
+        groups[position].values.append(value)
         continue
       }
-      places?[element] = groups.count
+      indexByKey?[element] = groups.count
       groups.append((element, [value]))
-      if places == nil, groups.count > Self.comparedMax {
-        places = Dictionary(
+      if indexByKey == nil, groups.count > Self.comparedMax {
+        indexByKey = Dictionary(
           uniqueKeysWithValues: groups.enumerated().map { ($0.element.element, $0.offset) })
       }
     }
   }
 
-  private func place(of element: PathElement) -> Int? {
-    places.map { $0[element] } ?? groups.firstIndex { $0.element == element }
+  private func position(of element: PathElement) -> Int? {
+    indexByKey.map { $0[element] } ?? groups.firstIndex { $0.element == element }
   }
 
   /// The elements with a step; nil if there are none.
-  subscript(element: PathElement) -> [Value]? { place(of: element).map { groups[$0].values } }
+  subscript(element: PathElement) -> [Value]? { position(of: element).map { groups[$0].values } }
 }

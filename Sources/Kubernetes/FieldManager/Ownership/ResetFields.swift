@@ -3,7 +3,7 @@ public import Documents
 internal import Kinds
 
 /// Fields that a request leaves as they are, whatever it says, so that nobody owns them by it.
-public enum UnwrittenFields {
+public enum ResetFields {
   /// What requests for an object of a kind, or for a part of it, do not write.
   /// - Parameter subresource: the part; empty for the object itself.
   static func paths(_ schema: SchemaType?, _ subresource: String) -> [[String]] {

@@ -3,7 +3,7 @@ public import Documents
 internal import Synchronization
 
 /// The rules (`x-kubernetes-validations`) that a stored definition has for its objects, compiled when they are needed.
-public final class CustomRules: Hashable, Sendable {
+public final class CELValidator: Hashable, Sendable {
   private let schema: Value
   private let compiled = Mutex<SchemaRules?>(nil)
 
@@ -55,15 +55,15 @@ public final class CustomRules: Hashable, Sendable {
         case .duplicate: "Duplicate value"
         default: "Invalid value"
         }
-      let culprit = Self.culprit(violation.path, in: object)
+      let badValue = Self.badValue(violation.path, in: object)
       return FieldError(
         reason: reason, field: violation.path.text,
-        message: "\(title): \(reason == .invalid ? culprit : "")\(violation.message)")
+        message: "\(title): \(reason == .invalid ? badValue : "")\(violation.message)")
     }
   }
 
   /// The value that breaks a rule, as messages show it; nothing for maps and lists, which would be long.
-  private static func culprit(_ path: RulePath, in object: Value) -> String {
+  private static func badValue(_ path: RulePath, in object: Value) -> String {
     var value: Value? = object
     for part in path.parts {
       switch part {
@@ -79,7 +79,7 @@ public final class CustomRules: Hashable, Sendable {
     }
   }
 
-  public static func == (left: CustomRules, right: CustomRules) -> Bool {
+  public static func == (left: CELValidator, right: CELValidator) -> Bool {
     left.schema == right.schema
   }
 
@@ -87,7 +87,7 @@ public final class CustomRules: Hashable, Sendable {
 }
 
 /// The patterns that definitions have for texts.
-public enum TextPattern {
+public enum PatternCache {
   /// Compiled patterns that are kept. Beyond: all are compiled anew.
   private static let patternsMax = 1_000
   private static let compiled = Mutex<[String: RegularExpression]>([:])
@@ -95,9 +95,9 @@ public enum TextPattern {
   /// Whether a part of a text matches; true for a pattern that nobody can read, which an API server would not have
   /// stored.
   public static func matches(_ pattern: String, _ text: String) -> Bool {
-    let known = compiled.withLock { $0[pattern] }
-    guard let expression = known ?? (try? RegularExpression(pattern)) else { return true }
-    if known == nil {
+    let cached = compiled.withLock { $0[pattern] }
+    guard let expression = cached ?? (try? RegularExpression(pattern)) else { return true }
+    if cached == nil {
       compiled.withLock { compiled in
         if compiled.count >= patternsMax { compiled.removeAll() }
         compiled[pattern] = expression

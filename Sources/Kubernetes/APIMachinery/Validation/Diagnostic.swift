@@ -11,20 +11,20 @@ public enum ValidationMode: String, Hashable, Sendable, CaseIterable {
 }
 
 /// Something that is wrong with an object, and where.
-public struct Finding: Hashable, Sendable {
+public struct Diagnostic: Hashable, Sendable {
   public var position: Position
   public var message: String
   /// Whether the object can be stored without what was found: only strict validation refuses it.
-  public var isTolerable = false
+  public var isStrictOnly = false
   /// The same in the terms of the API; nil for what it refuses before it looks at single fields.
   public var cause: FieldError?
 
   public init(
-    position: Position, message: String, isTolerable: Bool = false, cause: FieldError? = nil
+    position: Position, message: String, isStrictOnly: Bool = false, cause: FieldError? = nil
   ) {
     self.position = position
     self.message = message
-    self.isTolerable = isTolerable
+    self.isStrictOnly = isStrictOnly
     self.cause = cause
   }
 }

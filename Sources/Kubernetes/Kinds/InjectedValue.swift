@@ -4,7 +4,7 @@ internal import Primitives
 
 /// A part that a server puts into all pods as it is: what they tolerate, and the volume with their token. That it keeps the rules,
 /// and how it is written, is found out once, and not for each pod.
-public struct FixedPart: Sendable {
+public struct InjectedValue: Sendable {
   /// The place of its type in the schema.
   public let type: Int
   /// The part. Its copies are known by where they lie in memory: nothing else ever lies there.
@@ -16,16 +16,16 @@ public struct FixedPart: Sendable {
 
   private init(_ index: Int, _ type: String, _ object: Value.Object) {
     self.index = index
-    self.type = KubernetesSchema.place(of: type)
+    self.type = KubernetesSchema.typeIndex(of: type)
     let schema = SchemaType(kubernetes: self.type)
     // That notes where its fields are found.
-    let value = ObjectDefaults.shaped(.object(object), schema)
+    let value = ObjectDefaults.normalized(.object(object), schema)
     self.object = value.object ?? object
   }
 
   /// A pod stays for some minutes on a node that does not answer.
   public static let tolerations = ["not-ready", "unreachable"].enumerated().map { index, taint in
-    FixedPart(
+    InjectedValue(
       index, "core.v1.Toleration",
       [
         "effect": "NoExecute", "key": .string("node.kubernetes.io/\(taint)"), "operator": "Exists",
@@ -34,7 +34,7 @@ public struct FixedPart: Sendable {
   }
 
   /// A token that is renewed each hour, the certificate of the API, and the namespace.
-  public static let token = FixedPart(
+  public static let token = InjectedValue(
     tolerations.count, "core.v1.ProjectedVolumeSource",
     [
       "defaultMode": 420,
@@ -74,7 +74,7 @@ public struct FixedPart: Sendable {
   public static func exist(of type: Int) -> Bool { types[type] }
 
   /// The part that an object is; nil: it is none.
-  public static func find(_ object: Value.Object, _ type: Int) -> FixedPart? {
+  public static func find(_ object: Value.Object, _ type: Int) -> InjectedValue? {
     types[type] ? all.first { $0.type == type && $0.object.isCopy(of: object) } : nil
   }
 

@@ -1,7 +1,7 @@
 public import Documents
 
 /// Values as the API shows them where it speaks of its own structures: with Go's names, and with all that is not set.
-public enum InternalForm {
+public enum GoStruct {
   /// The fields of a structure in their order, each with what it has when it is not set.
   public struct Structure: Sendable {
     fileprivate let fields: [(name: String, absent: String)]
@@ -31,7 +31,7 @@ public enum InternalForm {
   }
 }
 
-extension InternalForm.Structure {
+extension GoStruct.Structure {
   public static let deploymentStrategy = Self("Type=\"\" RollingUpdate")
   public static let servicePort = Self(
     "Name=\"\" Protocol=\"\" AppProtocol Port=0 TargetPort=0 NodePort=0")
@@ -40,7 +40,7 @@ extension InternalForm.Structure {
   public static let securityContext = Self(
     "Capabilities Privileged SELinuxOptions WindowsOptions RunAsUser RunAsGroup RunAsNonRoot "
       + "ReadOnlyRootFilesystem AllowPrivilegeEscalation ProcMount SeccompProfile AppArmorProfile")
-  public static let definitionVersion = Self(
+  public static let crdVersion = Self(
     "Name=\"\" Served=false Storage=false Deprecated=false DeprecationWarning Schema Subresources "
       + "AdditionalPrinterColumns SelectableFields")
   public static let validationRule = Self(

@@ -3,7 +3,7 @@ internal import Documents
 public import Kinds
 public import Primitives
 
-extension FixedPart {
+extension InjectedValue {
   /// The part as a protobuf message.
   public var message: Bytes { Self.messages[index] }
 

@@ -7,16 +7,16 @@ import Testing
 @testable import Serialization
 
 @Suite("Parts that a server puts into all pods")
-struct FixedPartTests {
+struct InjectedValueTests {
   @Test("keep the rules, have all defaults, and are read and written as any others")
   func parts() throws {
-    #expect(FixedPart.all.count == 3)
-    for part in FixedPart.all {
+    #expect(InjectedValue.all.count == 3)
+    for part in InjectedValue.all {
       let type = SchemaType(kubernetes: part.type)
       // Lies elsewhere, and is not known again.
       let copy = try Value(json: part.value.json)
       let object = try #require(copy.object)
-      #expect(FixedPart.find(object, part.type) == nil)
+      #expect(InjectedValue.find(object, part.type) == nil)
       var checker = RuleChecker(root: copy, kind: "/Pod", isNew: true)
       checker.check(copy, .structure(type))
       #expect(checker.errors == [])
@@ -25,7 +25,7 @@ struct FixedPartTests {
       var decoder = MessageDecoder(part.message)
       let read = try decoder.object(type, in: part.message.indices)
       #expect(Value.object(read).isIdentical(to: part.value))
-      #expect(ObjectDefaults.filled(copy, type).isIdentical(to: part.value))
+      #expect(ObjectDefaults.defaulted(copy, type).isIdentical(to: part.value))
     }
   }
 }
