@@ -1,6 +1,5 @@
 internal import APIMachinery
 public import Documents
-internal import Primitives
 
 /// A part that a server puts into all pods as it is: what they tolerate, and the volume with their token. That it keeps the rules,
 /// and how it is written, is found out once, and not for each pod.
@@ -77,5 +76,4 @@ public struct InjectedValue: Sendable {
   public static func find(_ object: Value.Object, _ type: Int) -> InjectedValue? {
     types[type] ? all.first { $0.type == type && $0.object.isCopy(of: object) } : nil
   }
-
 }

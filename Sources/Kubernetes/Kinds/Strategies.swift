@@ -74,11 +74,7 @@ private struct DefaultStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks {
-    [
-      "meta.v1.LabelSelector": { $0.checkLabelSelector($1) }
-    ]
-  }
+  var typeRules: TypeChecks { ["meta.v1.LabelSelector": { $0.checkLabelSelector($1) }] }
 }
 
 /// Applies to all custom resources. Their defaults, validation, selectors and columns come from their CRD.

@@ -46,7 +46,9 @@ final class TypeRules: Sendable {
     var crossField: [String: Check] = [:]
     for (names, rule) in crossFieldTable {
       let check = Check(body: rule)
-      for name in names.split(separator: " ") { crossField[KubernetesSchema.fullName(name)] = check }
+      for name in names.split(separator: " ") {
+        crossField[KubernetesSchema.fullName(name)] = check
+      }
     }
     let fields = types.map { own($0, tables[$0.name] ?? [:]) }
     let isReachable = KubernetesSchema.containing(
@@ -98,11 +100,11 @@ final class TypeRules: Sendable {
     }
     return rules.map {
       Field(
-        name: $0.name, rule: $0.rule, bit: type.bit(of: $0.name), rejectsAbsence: $0.rule.rejectsAbsence
+        name: $0.name, rule: $0.rule, bit: type.bit(of: $0.name),
+        rejectsAbsence: $0.rule.rejectsAbsence
       )
     }
   }
-
 }
 
 extension SchemaFields {

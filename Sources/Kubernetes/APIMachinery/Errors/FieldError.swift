@@ -92,7 +92,8 @@ extension FieldError {
     switch node.content {
     case .object(let members):
       if let member = members.first(where: { $0.name == badValue }) { return member.position }
-      return members.first { badValue != nil && $0.node.text == badValue }?.node.position ?? position
+      return members.first { badValue != nil && $0.node.text == badValue }?.node.position
+        ?? position
     case .array(let elements):
       return elements.first { badValue != nil && $0.text == badValue }?.position ?? position
     case .scalar: return position
@@ -117,9 +118,7 @@ extension FieldError {
     }
     return step.isEmpty ? steps : steps + [step]
   }
-}
 
-extension FieldError {
   /// There is no value, and there must be one.
   public static func required(_ field: String, _ rule: String = "") -> FieldError {
     FieldError(.required, field, rule.isEmpty ? "Required value" : "Required value: \(rule)")

@@ -48,9 +48,7 @@ extension RequestStamp {
     bits = (bits ^ bits >> 59) &* 0xbf58_476d_1ce4_e5b9_2545_f491_4f6c_dd1d
     return RequestStamp(seconds: seconds, random: bits ^ bits >> 64)
   }
-}
 
-extension RequestStamp {
   /// The identifier (RFC 9562, version 4) that random bits make.
   public static func uniqueIdentifier(_ high: UInt64, _ low: UInt64) -> String {
     let high = high & ~0xf000 | 0x4000

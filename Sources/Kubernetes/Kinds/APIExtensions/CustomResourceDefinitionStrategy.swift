@@ -63,11 +63,7 @@ struct CustomResourceDefinitionStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks {
-    [
-      "apiextensions.v1.CustomResourceDefinition": { $0.checkCRD($1) }
-    ]
-  }
+  var typeRules: TypeChecks { ["apiextensions.v1.CustomResourceDefinition": { $0.checkCRD($1) }] }
 
   /// Once an object was stored in a version, there may be objects in it.
   private func keepStoredVersions(_ crd: inout Value.Object) {

@@ -212,4 +212,18 @@ extension RuleChecker {
     if found == type || found == "integer" && type == "number" { return nil }
     return found == "null" && schema["nullable"] == true ? nil : found
   }
+
+  /// The rule that a complaint is about.
+  private static func rule(at field: String, in schema: Value) -> Value {
+    var value = schema
+    for step in FieldError.steps(of: field).dropLast() {
+      if let elements = value.elements {
+        guard let index = Int(step), elements.indices.contains(index) else { return .emptyObject }
+        value = elements[index]
+      } else {
+        value = value[step] ?? .emptyObject
+      }
+    }
+    return value
+  }
 }

@@ -6,11 +6,7 @@ struct APIServiceStrategy: ResourceStrategy {
   var allowsUnconditionalUpdate: Bool { false }
   var cells: [String: Cell] { Cells.apiServiceCells }
 
-  var typeRules: TypeChecks {
-    [
-      "apiregistration.v1.APIServiceSpec": { $0.checkAPIService($1) }
-    ]
-  }
+  var typeRules: TypeChecks { ["apiregistration.v1.APIServiceSpec": { $0.checkAPIService($1) }] }
 }
 
 extension RuleChecker {

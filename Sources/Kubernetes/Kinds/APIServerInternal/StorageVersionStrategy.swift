@@ -1,8 +1,6 @@
 internal import APIMachinery
-internal import Documents
 
 struct StorageVersionStrategy: ResourceStrategy {
   var kinds: [String] { ["internal.apiserver.k8s.io/StorageVersion"] }
   var nameRule: NameRules.Rule { .pathSegment }
-
 }

@@ -1,4 +1,3 @@
-internal import APIMachinery
 internal import Documents
 
 struct AdmissionPolicyBindingStrategy: ResourceStrategy {

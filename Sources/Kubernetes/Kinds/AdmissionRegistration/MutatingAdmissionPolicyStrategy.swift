@@ -1,4 +1,3 @@
-internal import APIMachinery
 internal import Documents
 
 struct MutatingAdmissionPolicyStrategy: ResourceStrategy {
@@ -17,9 +16,7 @@ struct MutatingAdmissionPolicyStrategy: ResourceStrategy {
   }
 
   var typeRules: TypeChecks {
-    [
-      "admissionregistration.v1.MutatingAdmissionPolicySpec": { $0.checkMutatingPolicy($1) }
-    ]
+    ["admissionregistration.v1.MutatingAdmissionPolicySpec": { $0.checkMutatingPolicy($1) }]
   }
 }
 

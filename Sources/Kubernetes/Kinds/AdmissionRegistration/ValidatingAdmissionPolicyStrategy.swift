@@ -1,4 +1,3 @@
-internal import APIMachinery
 internal import Documents
 
 struct ValidatingAdmissionPolicyStrategy: ResourceStrategy {
@@ -15,9 +14,7 @@ struct ValidatingAdmissionPolicyStrategy: ResourceStrategy {
   }
 
   var typeRules: TypeChecks {
-    [
-      "admissionregistration.v1.ValidatingAdmissionPolicySpec": { $0.checkValidatingPolicy($1) }
-    ]
+    ["admissionregistration.v1.ValidatingAdmissionPolicySpec": { $0.checkValidatingPolicy($1) }]
   }
 }
 
@@ -37,4 +34,9 @@ extension Cells {
     "Validations": { object, _ in String(object.list("spec", "validations").count) },
     "ParamKind": { object, _ in parameterKind(object) },
   ]
+
+  static func parameterKind(_ object: Value) -> String {
+    guard let kind = object[path: "spec", "paramKind"] else { return unset }
+    return kind.text("apiVersion") + "/" + kind.text("kind")
+  }
 }

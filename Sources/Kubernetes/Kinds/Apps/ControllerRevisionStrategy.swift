@@ -6,11 +6,7 @@ struct ControllerRevisionStrategy: ResourceStrategy {
   var cells: [String: Cell] { Cells.controllerRevisionCells }
   var immutableFields: [ImmutableField] { [.init("data")] }
 
-  var fieldRules: FieldRules {
-    [
-      "apps.v1.ControllerRevision": ["revision": .nonNegative]
-    ]
-  }
+  var fieldRules: FieldRules { ["apps.v1.ControllerRevision": ["revision": .nonNegative]] }
 
   var typeRules: TypeChecks {
     [

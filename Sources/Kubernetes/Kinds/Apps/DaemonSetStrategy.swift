@@ -35,18 +35,16 @@ struct DaemonSetStrategy: ResourceStrategy {
 
   var fieldRules: FieldRules {
     [
-      "apps.v1.RollingUpdateDaemonSet": ["maxSurge": .intOrCappedPercent, "maxUnavailable": .intOrCappedPercent],
+      "apps.v1.RollingUpdateDaemonSet": [
+        "maxSurge": .intOrCappedPercent, "maxUnavailable": .intOrCappedPercent,
+      ],
       "apps.v1.DaemonSetSpec": [
         "minReadySeconds": .nonNegative, "revisionHistoryLimit": .nonNegative,
       ],
     ]
   }
 
-  var typeRules: TypeChecks {
-    [
-      "apps.v1.DaemonSetSpec": { $0.checkDaemonSet($1) }
-    ]
-  }
+  var typeRules: TypeChecks { ["apps.v1.DaemonSetSpec": { $0.checkDaemonSet($1) }] }
 
   private static let templateCount = "deprecated.daemonset.template.generation"
 

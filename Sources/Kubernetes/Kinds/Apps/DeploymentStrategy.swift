@@ -51,11 +51,7 @@ struct DeploymentStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks {
-    [
-      "apps.v1.DeploymentSpec": { $0.checkDeployment($1) }
-    ]
-  }
+  var typeRules: TypeChecks { ["apps.v1.DeploymentSpec": { $0.checkDeployment($1) }] }
 }
 
 extension RuleChecker {

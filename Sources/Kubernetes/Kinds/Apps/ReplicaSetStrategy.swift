@@ -14,11 +14,7 @@ struct ReplicaSetStrategy: ResourceStrategy {
       of: object, ["replicas", "fullyLabeledReplicas", "readyReplicas", "availableReplicas"])
   }
 
-  var defaults: DefaultValues {
-    [
-      "apps.v1.ReplicaSetSpec": ["replicas": 1]
-    ]
-  }
+  var defaults: DefaultValues { ["apps.v1.ReplicaSetSpec": ["replicas": 1]] }
 
   var fieldRules: FieldRules {
     [
@@ -28,11 +24,7 @@ struct ReplicaSetStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks {
-    [
-      "apps.v1.ReplicaSetSpec": { $0.checkWorkload($1, isStrict: true) }
-    ]
-  }
+  var typeRules: TypeChecks { ["apps.v1.ReplicaSetSpec": { $0.checkWorkload($1, isStrict: true) }] }
 }
 
 extension Cells {

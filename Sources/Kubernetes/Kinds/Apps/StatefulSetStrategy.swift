@@ -72,11 +72,7 @@ struct StatefulSetStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks {
-    [
-      "apps.v1.StatefulSetSpec": { $0.checkStatefulSet($1) }
-    ]
-  }
+  var typeRules: TypeChecks { ["apps.v1.StatefulSetSpec": { $0.checkStatefulSet($1) }] }
 
   /// Claims say their kind, which the API server tells inside of a stateful set as well.
   private func setClaimTemplateKinds(_ set: inout Value.Object) {

@@ -161,4 +161,27 @@ extension Cells {
     let text = texts.prefix(2).joined(separator: ", ")
     return texts.count > 2 ? "\(text) + \(texts.count - 2) more..." : text
   }
+
+  private static func target(_ metric: Value, _ status: Value?) -> String {
+    let type = metric.text("type")
+    guard ["External", "Pods", "Object", "Resource", "ContainerResource"].contains(type) else {
+      return "<unknown type>"
+    }
+    // The member is called as the type, with a small letter in front.
+    let member = (type.first.map { String($0).lowercased() } ?? "") + type.dropFirst()
+    let wanted = metric[path: member, "target"]
+    let current = status?[path: member, "current"]
+    let prefix = type.hasSuffix("Resource") ? metric.text(member, "name") + ": " : ""
+    if type.hasSuffix("Resource"), wanted?["averageValue"] == nil {
+      func percent(_ value: Value?, _ missing: String) -> String {
+        value?["averageUtilization"]?.integerValue.map { "\($0)%" } ?? missing
+      }
+      return "\(prefix)\(percent(current, unknown))/\(percent(wanted, "<auto>"))"
+    }
+    let isAverage = wanted?["averageValue"] != nil || type == "Pods"
+    let field = isAverage ? "averageValue" : "value"
+    let suffix = isAverage && (type == "External" || type == "Object") ? " (avg)" : ""
+    return
+      "\(prefix)\(current?.text(field, or: unknown) ?? unknown)/\(wanted?.text(field) ?? "")\(suffix)"
+  }
 }

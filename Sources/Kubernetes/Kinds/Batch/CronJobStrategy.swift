@@ -26,11 +26,7 @@ struct CronJobStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks {
-    [
-      "batch.v1.CronJobSpec": { $0.checkCronJob($1) }
-    ]
-  }
+  var typeRules: TypeChecks { ["batch.v1.CronJobSpec": { $0.checkCronJob($1) }] }
 }
 
 extension RuleChecker {

@@ -52,15 +52,11 @@ struct JobStrategy: ResourceStrategy {
   }
 
   var defaults: DefaultValues {
-    [
-      "batch.v1.PodFailurePolicyOnPodConditionsPattern": ["status": "True"]
-    ]
+    ["batch.v1.PodFailurePolicyOnPodConditionsPattern": ["status": "True"]]
   }
 
   var computedDefaults: DefaultFunctions {
-    [
-      "batch.v1.JobSpec": { job, root in if root == .job { defaultJob(&job) } }
-    ]
+    ["batch.v1.JobSpec": { job, root in if root == .job { defaultJob(&job) } }]
   }
 
   var fieldRules: FieldRules {
@@ -73,11 +69,7 @@ struct JobStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks {
-    [
-      "batch.v1.JobSpec": { $0.checkJob($1) }
-    ]
-  }
+  var typeRules: TypeChecks { ["batch.v1.JobSpec": { $0.checkJob($1) }] }
 
   private func defaultJob(_ job: inout Value.Object) {
     if job["completions"] == nil, job["parallelism"] == nil { job["completions"] = 1 }
@@ -94,7 +86,7 @@ extension RuleChecker {
   mutating func checkJob(_ spec: Value) {
     let isTemplate = kind != "batch/Job"
     checkJobPods(spec)
-    checkIndexes(spec, isTemplate: isTemplate)
+    checkIndexes(spec)
     checkFailurePolicy(spec)
     if isTemplate {
       if spec["manualSelector"] == .bool(true) {
@@ -119,7 +111,7 @@ extension RuleChecker {
     }
   }
 
-  private mutating func checkIndexes(_ spec: Value, isTemplate: Bool) {
+  private mutating func checkIndexes(_ spec: Value) {
     let isIndexed = spec["completionMode"] == "Indexed"
     if isIndexed, spec["completions"] == nil {
       required("completions", "when completion mode is Indexed")
@@ -217,32 +209,31 @@ enum JobSelector {
   }
 }
 extension Cells {
-  fileprivate static let jobCells: [String: Cell] = joined(jobs, template)
-
-  private static let jobs: [String: Cell] = [
-    "Status": { object, _ in
-      for condition in ["Complete", "Failed"] where isTrue(condition, in: object) {
-        return condition
-      }
-      if isDeleted(object) { return "Terminating" }
-      for (condition, status) in [
-        ("Suspended", "Suspended"), ("FailureTarget", "FailureTarget"),
-        ("SuccessCriteriaMet", "SuccessCriteriaMet"),
-      ] where isTrue(condition, in: object) { return status }
-      return "Running"
-    },
-    "Completions": { object, _ in
-      let succeeded = object.number("status", "succeeded")
-      if let wanted = object[path: "spec", "completions"]?.integerValue {
-        return "\(succeeded)/\(wanted)"
-      }
-      let parallelism = object.number("spec", "parallelism")
-      return parallelism > 1 ? "\(succeeded)/1 of \(parallelism)" : "\(succeeded)/1"
-    },
-    "Duration": { object, context in
-      guard let start = Timestamp.seconds(object.text("status", "startTime")) else { return "" }
-      let end = Timestamp.seconds(object.text("status", "completionTime")) ?? context.now
-      return Age.text(end - start)
-    },
-  ]
+  fileprivate static let jobCells: [String: Cell] = joined(
+    [
+      "Status": { object, _ in
+        for condition in ["Complete", "Failed"] where isTrue(condition, in: object) {
+          return condition
+        }
+        if isDeleted(object) { return "Terminating" }
+        for (condition, status) in [
+          ("Suspended", "Suspended"), ("FailureTarget", "FailureTarget"),
+          ("SuccessCriteriaMet", "SuccessCriteriaMet"),
+        ] where isTrue(condition, in: object) { return status }
+        return "Running"
+      },
+      "Completions": { object, _ in
+        let succeeded = object.number("status", "succeeded")
+        if let wanted = object[path: "spec", "completions"]?.integerValue {
+          return "\(succeeded)/\(wanted)"
+        }
+        let parallelism = object.number("spec", "parallelism")
+        return parallelism > 1 ? "\(succeeded)/1 of \(parallelism)" : "\(succeeded)/1"
+      },
+      "Duration": { object, context in
+        guard let start = Timestamp.seconds(object.text("status", "startTime")) else { return "" }
+        let end = Timestamp.seconds(object.text("status", "completionTime")) ?? context.now
+        return Age.text(end - start)
+      },
+    ], template)
 }

@@ -1,6 +1,6 @@
-internal import Primitives
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct CertificateSigningRequestStrategy: ResourceStrategy {
   var kinds: [String] { ["certificates.k8s.io/CertificateSigningRequest"] }
@@ -39,9 +39,7 @@ struct CertificateSigningRequestStrategy: ResourceStrategy {
   }
 
   var typeRules: TypeChecks {
-    [
-      "certificates.v1.CertificateSigningRequestSpec": { $0.checkSigningRequest($1) }
-    ]
+    ["certificates.v1.CertificateSigningRequestSpec": { $0.checkSigningRequest($1) }]
   }
 }
 

@@ -1,9 +1,5 @@
-internal import APIMachinery
-internal import Documents
-
 struct LeaseCandidateStrategy: ResourceStrategy {
   var kinds: [String] { ["coordination.k8s.io/LeaseCandidate"] }
   var allowsCreateOnUpdate: Bool { true }
   var allowsUnconditionalUpdate: Bool { false }
-
 }

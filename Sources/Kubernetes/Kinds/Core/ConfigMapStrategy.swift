@@ -1,6 +1,6 @@
-internal import Primitives
 internal import APIMachinery
 internal import Documents
+internal import Primitives
 
 struct ConfigMapStrategy: ResourceStrategy {
   var kinds: [String] { ["/ConfigMap"] }
@@ -10,11 +10,7 @@ struct ConfigMapStrategy: ResourceStrategy {
     validateImmutableData(old, new)
   }
 
-  var typeRules: TypeChecks {
-    [
-      "core.v1.ConfigMap": { $0.checkConfigMap($1) }
-    ]
-  }
+  var typeRules: TypeChecks { ["core.v1.ConfigMap": { $0.checkConfigMap($1) }] }
 }
 
 extension RuleChecker {
@@ -35,6 +31,14 @@ extension RuleChecker {
       + binaries.reduce(0) { $0 + Base64.byteCount($1.value.text ?? "") }
     // The API has no name for the object as a whole.
     if bytes > Self.dataBytesMax { tooLong("[]", bytesMax: Self.dataBytesMax) }
+  }
+
+  /// What the contents of a ConfigMap or a Secret may have together.
+  static let dataBytesMax = 1024 * 1024
+
+  mutating func checkDataKey(_ name: String, in field: String) {
+    let errorMessages = NameRules.errorMessages(dataKey: name)
+    if !errorMessages.isEmpty { invalid("\(field)[\(name)]", name, errorMessages) }
   }
 }
 

@@ -126,9 +126,11 @@ extension RuleChecker {
   mutating func checkResourceReference(_ reference: Value, at field: String) {
     let resource = reference["resource"]?.text ?? ""
     if resource.isEmpty { return required("\(field).resource") }
-    let supported = ["limits", "requests"].flatMap { list in Self.resourceFields.map { "\(list).\($0)" }
+    let supported = ["limits", "requests"].flatMap { list in
+      Self.resourceFields.map { "\(list).\($0)" }
     }
-    let isHugePages = ["limits.hugepages-", "requests.hugepages-"].contains(where: resource.hasPrefix)
+    let isHugePages = ["limits.hugepages-", "requests.hugepages-"].contains(
+      where: resource.hasPrefix)
     if !supported.contains(resource), !isHugePages {
       unsupported("\(field).resource", .string(resource), supported)
     }
@@ -167,4 +169,8 @@ extension RuleChecker {
         "cannot set `allowPrivilegeEscalation` to false and `capabilities.Add` CAP_SYS_ADMIN")
     }
   }
+
+  private static let sources = [
+    "fieldRef", "resourceFieldRef", "configMapKeyRef", "secretKeyRef", "fileKeyRef",
+  ]
 }

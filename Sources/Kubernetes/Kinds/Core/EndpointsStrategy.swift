@@ -1,4 +1,3 @@
-internal import APIMachinery
 internal import Documents
 
 struct EndpointsStrategy: ResourceStrategy {
@@ -11,11 +10,7 @@ struct EndpointsStrategy: ResourceStrategy {
     ["v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice"]
   }
 
-  var defaults: DefaultValues {
-    [
-      "core.v1.EndpointPort": ["protocol": "TCP"]
-    ]
-  }
+  var defaults: DefaultValues { ["core.v1.EndpointPort": ["protocol": "TCP"]] }
 
   var fieldRules: FieldRules {
     [
@@ -24,11 +19,7 @@ struct EndpointsStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks {
-    [
-      "core.v1.EndpointSubset": { $0.checkSubset($1) }
-    ]
-  }
+  var typeRules: TypeChecks { ["core.v1.EndpointSubset": { $0.checkSubset($1) }] }
 }
 
 extension RuleChecker {

@@ -6,22 +6,11 @@ struct LimitRangeStrategy: ResourceStrategy {
   var allowsCreateOnUpdate: Bool { true }
 
   var computedDefaults: DefaultFunctions {
-    [
-      "core.v1.LimitRangeItem": { item, _ in defaultLimits(&item) }
-    ]
+    ["core.v1.LimitRangeItem": { item, _ in defaultLimits(&item) }]
   }
 
-  var fieldRules: FieldRules {
-    [
-      "core.v1.LimitRangeItem": ["type": .custom]
-    ]
-  }
-
-  var typeRules: TypeChecks {
-    [
-      "core.v1.LimitRangeSpec": { $0.checkLimitRange($1) }
-    ]
-  }
+  var fieldRules: FieldRules { ["core.v1.LimitRangeItem": ["type": .custom]] }
+  var typeRules: TypeChecks { ["core.v1.LimitRangeSpec": { $0.checkLimitRange($1) }] }
 
   /// For containers, what is not said follows from what is.
   private func defaultLimits(_ item: inout Value.Object) {

@@ -62,11 +62,7 @@ struct NamespaceStrategy: ResourceStrategy {
       })
   }
 
-  var defaults: DefaultValues {
-    [
-      "core.v1.NamespaceStatus": ["phase": "Active"]
-    ]
-  }
+  var defaults: DefaultValues { ["core.v1.NamespaceStatus": ["phase": "Active"]] }
 }
 
 extension Cells {

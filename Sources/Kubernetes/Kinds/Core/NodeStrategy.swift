@@ -37,16 +37,9 @@ struct NodeStrategy: ResourceStrategy {
   }
 
   var fieldRules: FieldRules {
-    [
-      "core.v1.Taint": ["key": .qualifiedName, "effect": .taintEffects]
-    ]
+    ["core.v1.Taint": ["key": .qualifiedName, "effect": .taintEffects]]
   }
-
-  var typeRules: TypeChecks {
-    [
-      "core.v1.NodeSpec": { $0.checkNode($1) }
-    ]
-  }
+  var typeRules: TypeChecks { ["core.v1.NodeSpec": { $0.checkNode($1) }] }
 
   private func addSpecElement(
     _ element: Value.Object, to object: inout Value.Object, _ field: String

@@ -45,11 +45,7 @@ struct PersistentVolumeClaimStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks {
-    [
-      "core.v1.PersistentVolumeClaimSpec": { $0.checkClaim($1) }
-    ]
-  }
+  var typeRules: TypeChecks { ["core.v1.PersistentVolumeClaimSpec": { $0.checkClaim($1) }] }
 
   /// A claim's source is kept in an old and in a new field, and only some kinds fit the old one.
   private func syncDataSource(_ object: inout Value.Object) {

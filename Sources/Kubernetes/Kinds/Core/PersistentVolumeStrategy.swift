@@ -75,7 +75,7 @@ extension RuleChecker {
 
   mutating func checkVolume(_ spec: Value) {
     checkAccessModes(spec, "")
-    checkVolumeSource(spec, isPersistent: true)
+    checkVolumeSource(spec)
     let capacity = spec["capacity"]?.object ?? Value.Object()
     if capacity.isEmpty { required("capacity") }
     if !capacity.isEmpty, capacity.members.map(\.name) != ["storage"] {
@@ -119,4 +119,24 @@ extension Cells {
     "Reason": { object, _ in object.text("status", "reason") },
     "VolumeMode": { object, _ in object.text("spec", "volumeMode", or: unset) },
   ]
+
+  static func phase(_ object: Value) -> String {
+    isDeleted(object) ? "Terminating" : object.text("status", "phase", or: "Pending")
+  }
+
+  /// An annotation says it where the field did not exist yet.
+  static func storageClass(_ object: Value) -> String {
+    object.text(
+      "metadata", "annotations", "volume.beta.kubernetes.io/storage-class",
+      or: object.text("spec", "storageClassName"))
+  }
+
+  /// The modes' short names, each once, in the order of the API server.
+  static func modes(_ modes: [Value]) -> String {
+    let given = modes.compactMap(\.text)
+    return [
+      ("ReadWriteOnce", "RWO"), ("ReadOnlyMany", "ROX"), ("ReadWriteMany", "RWX"),
+      ("ReadWriteOncePod", "RWOP"),
+    ].filter { given.contains($0.0) }.map(\.1).joined(separator: ",")
+  }
 }

@@ -79,7 +79,7 @@ extension PodStrategy {
       "core.v1.SeccompProfile": { $0.checkProfile($1, "seccomp") },
       "core.v1.AppArmorProfile": { $0.checkProfile($1, "AppArmor") },
       "core.v1.ResourceRequirements": { $0.checkResources($1) },
-      "core.v1.Volume": { $0.checkVolumeSource($1, isPersistent: false) },
+      "core.v1.Volume": { $0.checkVolumeSource($1) },
       "core.v1.DownwardAPIVolumeFile": { $0.checkDownwardFile($1) },
       "core.v1.VolumeProjection": { $0.checkProjection($1) },
     ]

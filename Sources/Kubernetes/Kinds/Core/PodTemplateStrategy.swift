@@ -1,4 +1,3 @@
-internal import APIMachinery
 internal import Documents
 
 struct PodTemplateStrategy: ResourceStrategy {
@@ -8,11 +7,7 @@ struct PodTemplateStrategy: ResourceStrategy {
   var generation: GenerationPolicy { .countsChanges }
   var cells: [String: Cell] { Cells.podTemplateCells }
 
-  var typeRules: TypeChecks {
-    [
-      "core.v1.PodTemplateSpec": { $0.checkTemplateMetadata($1) }
-    ]
-  }
+  var typeRules: TypeChecks { ["core.v1.PodTemplateSpec": { $0.checkTemplateMetadata($1) }] }
 }
 
 extension RuleChecker {

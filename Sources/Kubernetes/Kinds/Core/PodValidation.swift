@@ -196,4 +196,17 @@ extension RuleChecker {
     default: unsupported("operator", toleration["operator"], ["Equal", "Exists"])
     }
   }
+
+  /// Pods that somebody keeps running start again whenever they end.
+  mutating func checkLongRunningPods(_ template: Value?) {
+    let spec = template?["spec"]
+    if let policy = spec?["restartPolicy"], policy != "Always" {
+      unsupported("template.spec.restartPolicy", policy, ["Always"])
+    }
+    if spec?["activeDeadlineSeconds"] != nil {
+      forbidden(
+        "template.spec.activeDeadlineSeconds",
+        "activeDeadlineSeconds in ReplicaSet is not Supported")
+    }
+  }
 }

@@ -17,23 +17,13 @@ struct ReplicationControllerStrategy: ResourceStrategy {
     ["status.replicas": SelectableField(paths: [["status", "replicas"]], missing: "0")]
   }
 
-  var defaults: DefaultValues {
-    [
-      "core.v1.ReplicationControllerSpec": ["replicas": 1]
-    ]
-  }
+  var defaults: DefaultValues { ["core.v1.ReplicationControllerSpec": ["replicas": 1]] }
 
   var computedDefaults: DefaultFunctions {
-    [
-      "core.v1.ReplicationController": { controller, _ in defaultController(&controller) }
-    ]
+    ["core.v1.ReplicationController": { controller, _ in defaultController(&controller) }]
   }
 
-  var typeRules: TypeChecks {
-    [
-      "core.v1.ReplicationControllerSpec": { $0.checkController($1) }
-    ]
-  }
+  var typeRules: TypeChecks { ["core.v1.ReplicationControllerSpec": { $0.checkController($1) }] }
 
   private func defaultController(_ controller: inout Value.Object) {
     guard case .object(var spec)? = controller["spec"],

@@ -14,11 +14,7 @@ struct ResourceQuotaStrategy: ResourceStrategy {
     return [ImmutableField("spec.scopes").error(new[path: "spec", "scopes"])]
   }
 
-  var typeRules: TypeChecks {
-    [
-      "core.v1.ResourceQuotaSpec": { $0.checkQuota($1) }
-    ]
-  }
+  var typeRules: TypeChecks { ["core.v1.ResourceQuotaSpec": { $0.checkQuota($1) }] }
 }
 
 extension RuleChecker {
@@ -93,6 +89,35 @@ extension RuleChecker {
     where scopes.contains(.string(scope)) && scopes.contains(.string(opposite)) {
       invalid(field, value, "conflicting scopes")
     }
+  }
+
+  /// Resources of its own that can be limited for the objects in a scope.
+  private static let limitable: [String: Set<String>] = {
+    let ofPods: Set<String> = [
+      "cpu", "limits.cpu", "limits.memory", "memory", "pods", "requests.cpu", "requests.memory",
+    ]
+    return [
+      "BestEffort": ["pods"], "CrossNamespacePodAffinity": ofPods, "NotBestEffort": ofPods,
+      "NotTerminating": ofPods, "PriorityClass": ofPods, "Terminating": ofPods,
+      "VolumeAttributesClass": ["persistentvolumeclaims", "requests.storage"],
+    ]
+  }()
+
+  /// Of the objects in a scope only some resources can be limited.
+  private mutating func checkResources(
+    in scope: String, of spec: Value, _ field: String, shown text: String
+  ) {
+    guard let limitable = Self.limitable[scope] else { return }
+    for member in spec["hard"]?.object?.members ?? []
+    where Self.isStandardQuotaResource(member.name) && !limitable.contains(member.name) {
+      invalid(field, shown: text, "unsupported scope applied to resource")
+    }
+  }
+
+  /// Whether quotas know a resource by a name of its own, and not as one that others add or as the number of a kind's objects.
+  private static func isStandardQuotaResource(_ name: String) -> Bool {
+    standardResources.contains(name) && name != "storage" || isHugePages(name)
+      || name.hasPrefix("requests.hugepages-")
   }
 }
 

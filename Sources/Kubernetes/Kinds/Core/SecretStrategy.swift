@@ -1,7 +1,7 @@
-internal import Primitives
 internal import APIMachinery
 internal import Certificates
 internal import Documents
+internal import Primitives
 
 struct SecretStrategy: ResourceStrategy {
   var kinds: [String] { ["/Secret"] }
@@ -37,17 +37,8 @@ struct SecretStrategy: ResourceStrategy {
     selectable("type")
   }
 
-  var defaults: DefaultValues {
-    [
-      "core.v1.Secret": ["type": "Opaque"]
-    ]
-  }
-
-  var typeRules: TypeChecks {
-    [
-      "core.v1.Secret": { $0.checkSecret($1) }
-    ]
-  }
+  var defaults: DefaultValues { ["core.v1.Secret": ["type": "Opaque"]] }
+  var typeRules: TypeChecks { ["core.v1.Secret": { $0.checkSecret($1) }] }
 }
 
 extension RuleChecker {

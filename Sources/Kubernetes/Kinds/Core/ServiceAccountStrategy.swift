@@ -1,8 +1,4 @@
-internal import APIMachinery
-internal import Documents
-
 struct ServiceAccountStrategy: ResourceStrategy {
   var kinds: [String] { ["/ServiceAccount"] }
   var returnsDeletedObject: Bool { true }
-
 }

@@ -87,11 +87,7 @@ struct ServiceStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks {
-    [
-      "core.v1.ServiceSpec": { $0.checkService($1) }
-    ]
-  }
+  var typeRules: TypeChecks { ["core.v1.ServiceSpec": { $0.checkService($1) }] }
 
   /// Fills in what follows from the addresses that a service names. One that names none is one of IPv4, as on a server with
   /// one range of IPv4; which address it gets is for an API server to say.
@@ -239,4 +235,15 @@ extension Cells {
     },
     "Selector": { object, _ in labels(object[path: "spec", "selector"]) },
   ]
+
+  /// The addresses of load balancers, cut off where there is no room.
+  static func balancers(_ object: Value, _ context: CellContext) -> String {
+    let addresses = Set(
+      object.list("status", "loadBalancer", "ingress").map {
+        $0.text("ip", or: $0.text("hostname"))
+      }
+      .filter { !$0.isEmpty })
+    let text = addresses.sorted().joined(separator: ",")
+    return !context.isWide && text.count > 16 ? text.prefix(13) + "..." : text
+  }
 }

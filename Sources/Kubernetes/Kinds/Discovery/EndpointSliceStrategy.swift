@@ -13,23 +13,13 @@ struct EndpointSliceStrategy: ResourceStrategy {
     return ["spec.addressType: FQDN endpoints are deprecated"]
   }
 
-  var defaults: DefaultValues {
-    [
-      "discovery.v1.EndpointPort": ["protocol": "TCP", "name": ""]
-    ]
-  }
+  var defaults: DefaultValues { ["discovery.v1.EndpointPort": ["protocol": "TCP", "name": ""]] }
 
   var fieldRules: FieldRules {
-    [
-      "discovery.v1.EndpointPort": ["port": .within(1, 65_535), "name": .custom]
-    ]
+    ["discovery.v1.EndpointPort": ["port": .within(1, 65_535), "name": .custom]]
   }
 
-  var typeRules: TypeChecks {
-    [
-      "discovery.v1.EndpointSlice": { $0.checkEndpointSlice($1) }
-    ]
-  }
+  var typeRules: TypeChecks { ["discovery.v1.EndpointSlice": { $0.checkEndpointSlice($1) }] }
 }
 
 extension RuleChecker {

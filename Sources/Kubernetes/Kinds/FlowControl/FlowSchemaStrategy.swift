@@ -1,4 +1,3 @@
-internal import APIMachinery
 internal import Documents
 
 struct FlowSchemaStrategy: ResourceStrategy {
@@ -6,17 +5,8 @@ struct FlowSchemaStrategy: ResourceStrategy {
   var generation: GenerationPolicy { .countsChanges }
   var cells: [String: Cell] { Cells.flowSchemaCells }
 
-  var defaults: DefaultValues {
-    [
-      "flowcontrol.v1.FlowSchemaSpec": ["matchingPrecedence": 1000]
-    ]
-  }
-
-  var typeRules: TypeChecks {
-    [
-      "flowcontrol.v1.FlowSchemaSpec": { $0.checkFlowSchema($1) }
-    ]
-  }
+  var defaults: DefaultValues { ["flowcontrol.v1.FlowSchemaSpec": ["matchingPrecedence": 1000]] }
+  var typeRules: TypeChecks { ["flowcontrol.v1.FlowSchemaSpec": { $0.checkFlowSchema($1) }] }
 }
 
 extension RuleChecker {

@@ -1,4 +1,3 @@
-internal import APIMachinery
 internal import Documents
 
 struct PriorityLevelConfigurationStrategy: ResourceStrategy {
@@ -30,9 +29,7 @@ struct PriorityLevelConfigurationStrategy: ResourceStrategy {
   }
 
   var typeRules: TypeChecks {
-    [
-      "flowcontrol.v1.PriorityLevelConfigurationSpec": { $0.checkPriorityLevel($1) }
-    ]
+    ["flowcontrol.v1.PriorityLevelConfigurationSpec": { $0.checkPriorityLevel($1) }]
   }
 }
 

@@ -8,9 +8,7 @@ struct IngressClassStrategy: ResourceStrategy {
   var immutableFields: [ImmutableField] { [.init("spec.controller")] }
 
   var defaults: DefaultValues {
-    [
-      "networking.v1.IngressClassParametersReference": ["scope": "Cluster"]
-    ]
+    ["networking.v1.IngressClassParametersReference": ["scope": "Cluster"]]
   }
 
   var fieldRules: FieldRules {
@@ -21,9 +19,7 @@ struct IngressClassStrategy: ResourceStrategy {
   }
 
   var typeRules: TypeChecks {
-    [
-      "networking.v1.IngressClassParametersReference": { $0.checkClassParameters($1) }
-    ]
+    ["networking.v1.IngressClassParametersReference": { $0.checkClassParameters($1) }]
   }
 }
 

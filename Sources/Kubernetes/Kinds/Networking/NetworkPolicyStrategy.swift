@@ -1,4 +1,3 @@
-internal import APIMachinery
 internal import Documents
 
 struct NetworkPolicyStrategy: ResourceStrategy {
@@ -6,11 +5,7 @@ struct NetworkPolicyStrategy: ResourceStrategy {
   var generation: GenerationPolicy { .countsChanges }
   var cells: [String: Cell] { Cells.networkPolicyCells }
 
-  var defaults: DefaultValues {
-    [
-      "networking.v1.NetworkPolicyPort": ["protocol": "TCP"]
-    ]
-  }
+  var defaults: DefaultValues { ["networking.v1.NetworkPolicyPort": ["protocol": "TCP"]] }
 
   var computedDefaults: DefaultFunctions {
     [
@@ -23,9 +18,7 @@ struct NetworkPolicyStrategy: ResourceStrategy {
   }
 
   var fieldRules: FieldRules {
-    [
-      "networking.v1.NetworkPolicySpec": ["policyTypes": .eachOf(["Ingress", "Egress"])]
-    ]
+    ["networking.v1.NetworkPolicySpec": ["policyTypes": .eachOf(["Ingress", "Egress"])]]
   }
 
   var typeRules: TypeChecks {

@@ -1,15 +1,10 @@
-internal import APIMachinery
 internal import Documents
 
 struct ServiceCIDRStrategy: ResourceStrategy {
   var kinds: [String] { ["networking.k8s.io/ServiceCIDR"] }
   var cells: [String: Cell] { Cells.serviceCIDRCells }
 
-  var typeRules: TypeChecks {
-    [
-      "networking.v1.ServiceCIDRSpec": { $0.checkServiceCIDRs($1) }
-    ]
-  }
+  var typeRules: TypeChecks { ["networking.v1.ServiceCIDRSpec": { $0.checkServiceCIDRs($1) }] }
 }
 
 extension RuleChecker {

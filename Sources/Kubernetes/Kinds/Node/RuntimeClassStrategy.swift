@@ -8,11 +8,7 @@ struct RuntimeClassStrategy: ResourceStrategy {
   var cells: [String: Cell] { Cells.runtimeClassCells }
   var immutableFields: [ImmutableField] { [.init("handler")] }
 
-  var fieldRules: FieldRules {
-    [
-      "node.v1.RuntimeClass": ["handler": .label]
-    ]
-  }
+  var fieldRules: FieldRules { ["node.v1.RuntimeClass": ["handler": .label]] }
 }
 
 extension Cells {

@@ -15,11 +15,7 @@ struct PodDisruptionBudgetStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks {
-    [
-      "policy.v1.PodDisruptionBudgetSpec": { $0.checkBudget($1) }
-    ]
-  }
+  var typeRules: TypeChecks { ["policy.v1.PodDisruptionBudgetSpec": { $0.checkBudget($1) }] }
 }
 
 extension RuleChecker {

@@ -19,11 +19,7 @@ struct RoleBindingStrategy: ResourceStrategy {
     ]
   }
 
-  var defaults: DefaultValues {
-    [
-      "rbac.v1.RoleRef": ["apiGroup": "rbac.authorization.k8s.io"]
-    ]
-  }
+  var defaults: DefaultValues { ["rbac.v1.RoleRef": ["apiGroup": "rbac.authorization.k8s.io"]] }
 
   var computedDefaults: DefaultFunctions {
     [
@@ -43,9 +39,7 @@ struct RoleBindingStrategy: ResourceStrategy {
   }
 
   var typeRules: TypeChecks {
-    [
-      "rbac.v1.RoleBinding rbac.v1.ClusterRoleBinding": { $0.checkBinding($1) }
-    ]
+    ["rbac.v1.RoleBinding rbac.v1.ClusterRoleBinding": { $0.checkBinding($1) }]
   }
 }
 

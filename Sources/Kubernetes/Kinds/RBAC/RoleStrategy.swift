@@ -8,11 +8,7 @@ struct RoleStrategy: ResourceStrategy {
   var nameRule: NameRules.Rule { .pathSegment }
   var allowsCreateOnUpdate: Bool { true }
 
-  var typeRules: TypeChecks {
-    [
-      "rbac.v1.Role rbac.v1.ClusterRole": { $0.checkRole($1) }
-    ]
-  }
+  var typeRules: TypeChecks { ["rbac.v1.Role rbac.v1.ClusterRole": { $0.checkRole($1) }] }
 }
 
 extension RuleChecker {

@@ -7,11 +7,7 @@ struct ResourceClaimStrategy: ResourceStrategy {
   var cells: [String: Cell] { Cells.resourceClaimCells }
   var immutableFields: [ImmutableField] { [.init("spec")] }
 
-  var defaults: DefaultValues {
-    [
-      "resource.v1.DeviceToleration": ["operator": "Equal"]
-    ]
-  }
+  var defaults: DefaultValues { ["resource.v1.DeviceToleration": ["operator": "Equal"]] }
 
   var computedDefaults: DefaultFunctions {
     [
@@ -20,11 +16,7 @@ struct ResourceClaimStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks {
-    [
-      "resource.v1.DeviceRequest": { $0.checkDeviceRequest($1) }
-    ]
-  }
+  var typeRules: TypeChecks { ["resource.v1.DeviceRequest": { $0.checkDeviceRequest($1) }] }
 
   private func defaultDeviceCount(_ request: inout Value.Object) {
     if request["allocationMode"] == nil { request["allocationMode"] = "ExactCount" }

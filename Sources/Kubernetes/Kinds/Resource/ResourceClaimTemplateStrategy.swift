@@ -1,5 +1,4 @@
 internal import APIMachinery
-internal import Documents
 
 struct ResourceClaimTemplateStrategy: ResourceStrategy {
   var kinds: [String] { ["resource.k8s.io/ResourceClaimTemplate"] }

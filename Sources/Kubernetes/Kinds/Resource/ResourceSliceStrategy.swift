@@ -19,16 +19,10 @@ struct ResourceSliceStrategy: ResourceStrategy {
   }
 
   var fieldRules: FieldRules {
-    [
-      "resource.v1.ResourcePool": ["resourceSliceCount": .positive, "generation": .nonNegative]
-    ]
+    ["resource.v1.ResourcePool": ["resourceSliceCount": .positive, "generation": .nonNegative]]
   }
 
-  var typeRules: TypeChecks {
-    [
-      "resource.v1.ResourceSliceSpec": { $0.checkResourceSlice($1) }
-    ]
-  }
+  var typeRules: TypeChecks { ["resource.v1.ResourceSliceSpec": { $0.checkResourceSlice($1) }] }
 }
 
 extension RuleChecker {

@@ -10,9 +10,7 @@ struct PriorityClassStrategy: ResourceStrategy {
   }
 
   var defaults: DefaultValues {
-    [
-      "scheduling.v1.PriorityClass": ["preemptionPolicy": "PreemptLowerPriority"]
-    ]
+    ["scheduling.v1.PriorityClass": ["preemptionPolicy": "PreemptLowerPriority"]]
   }
 
   var fieldRules: FieldRules {
@@ -23,11 +21,7 @@ struct PriorityClassStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks {
-    [
-      "scheduling.v1.PriorityClass": { $0.checkPriority($1) }
-    ]
-  }
+  var typeRules: TypeChecks { ["scheduling.v1.PriorityClass": { $0.checkPriority($1) }] }
 }
 
 extension RuleChecker {

@@ -27,11 +27,7 @@ struct CSIDriverStrategy: ResourceStrategy {
     ]
   }
 
-  var fieldRules: FieldRules {
-    [
-      "storage.v1.TokenRequest": ["audience": .custom]
-    ]
-  }
+  var fieldRules: FieldRules { ["storage.v1.TokenRequest": ["audience": .custom]] }
 
   var typeRules: TypeChecks {
     [

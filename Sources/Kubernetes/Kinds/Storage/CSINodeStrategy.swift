@@ -1,4 +1,3 @@
-internal import APIMachinery
 internal import Documents
 
 struct CSINodeStrategy: ResourceStrategy {
@@ -6,7 +5,6 @@ struct CSINodeStrategy: ResourceStrategy {
   var allowsUnconditionalUpdate: Bool { false }
   var returnsDeletedObject: Bool { true }
   var cells: [String: Cell] { Cells.csiNodeCells }
-
 }
 
 extension Cells {

@@ -10,15 +10,11 @@ struct StorageClassStrategy: ResourceStrategy {
   }
 
   var defaults: DefaultValues {
-    [
-      "storage.v1.StorageClass": ["reclaimPolicy": "Delete", "volumeBindingMode": "Immediate"]
-    ]
+    ["storage.v1.StorageClass": ["reclaimPolicy": "Delete", "volumeBindingMode": "Immediate"]]
   }
 
   var fieldRules: FieldRules {
-    [
-      "storage.v1.StorageClass": ["reclaimPolicy": .oneOf(["Delete", "Retain"])]
-    ]
+    ["storage.v1.StorageClass": ["reclaimPolicy": .oneOf(["Delete", "Retain"])]]
   }
 }
 
@@ -30,4 +26,12 @@ extension Cells {
     "VolumeBindingMode": { object, _ in object.text("volumeBindingMode", or: "Immediate") },
     "AllowVolumeExpansion": { object, _ in boolValue(object["allowVolumeExpansion"], or: false) },
   ]
+
+  static func withDefault(_ object: Value, _ kind: String) -> String {
+    let isDefault = ["", "beta."].contains { stage in
+      object.text("metadata", "annotations", "\(kind).\(stage)kubernetes.io/is-default-class")
+        == "true"
+    }
+    return object.text("metadata", "name") + (isDefault ? " (default)" : "")
+  }
 }

@@ -107,10 +107,11 @@ public struct RuleChecker {
       .notSupported, field, "Unsupported value: \(text): supported values: \(texts)",
       badValue: badValue)
   }
+}
 
-  /// Reports a text that is none of those that are known.
-  mutating func check(_ field: String, of value: Value, isOneOf supported: [String]) {
-    guard let text = value[field]?.text, !text.isEmpty, !supported.contains(text) else { return }
-    unsupported(field, .string(text), supported)
-  }
+/// What rules of a pod's parts need to know of the pod.
+struct PodScope {
+  /// The names of its volumes.
+  var volumes: Set<String> = []
+  var graceSeconds: Int64 = 30
 }

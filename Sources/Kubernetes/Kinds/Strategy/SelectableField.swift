@@ -1,6 +1,3 @@
-internal import APIMachinery
-internal import Documents
-
 /// A field that selectors may name.
 ///
 /// An API server compares a few fields of each kind, no others. Source: the field selectors of each kind in
@@ -12,4 +9,12 @@ public struct SelectableField: Hashable, Sendable {
   public var missing = ""
 
   static func path(_ name: String) -> [String] { name.split(separator: ".").map(String.init) }
+}
+
+extension ResourceStrategy {
+  /// Fields that are compared under their own names.
+  func selectable(_ names: String...) -> [String: SelectableField] {
+    Dictionary(
+      uniqueKeysWithValues: names.map { ($0, SelectableField(paths: [SelectableField.path($0)])) })
+  }
 }

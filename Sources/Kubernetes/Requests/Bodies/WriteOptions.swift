@@ -137,5 +137,4 @@ public struct WriteOptions: Sendable {
     }
     return manager
   }
-
 }

@@ -1,12 +1,6 @@
 internal import APIMachinery
 internal import Documents
 
-extension Cells {
-  static func readyOfDesired(_ object: Value) -> String {
-    "\(object.number("status", "readyReplicas"))/\(object.number("spec", "replicas", or: 1))"
-  }
-}
-
 extension RuleChecker {
   /// Checks a selector against the labels of the pods that are made.
   /// - Parameter isStrict: whether a selector that takes all objects is refused.
@@ -53,14 +47,5 @@ extension RuleChecker {
   /// Whether a selector asks for nothing, which would take all objects.
   static func isEmptySelector(_ selector: Value) -> Bool {
     selector["matchLabels"] == nil && selector["matchExpressions"] == nil
-  }
-}
-
-extension ResourceStrategy {
-  func defaultRollingUpdate(_ strategy: inout Value.Object, _ fields: Value.Object) {
-    guard strategy["type"] == "RollingUpdate" else { return }
-    var update = strategy["rollingUpdate"]?.object ?? Value.Object()
-    for field in fields.members where update[field.name] == nil { update[field.name] = field.value }
-    strategy["rollingUpdate"] = .object(update)
   }
 }

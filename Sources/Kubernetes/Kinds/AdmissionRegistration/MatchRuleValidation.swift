@@ -1,12 +1,4 @@
-internal import APIMachinery
 internal import Documents
-
-extension Cells {
-  static func parameterKind(_ object: Value) -> String {
-    guard let kind = object[path: "spec", "paramKind"] else { return unset }
-    return kind.text("apiVersion") + "/" + kind.text("kind")
-  }
-}
 
 extension RuleChecker {
   mutating func checkAdmissionRule(_ rule: Value, at field: String) {

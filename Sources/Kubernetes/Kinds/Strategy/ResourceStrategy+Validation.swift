@@ -2,12 +2,6 @@ internal import APIMachinery
 internal import Documents
 
 extension ResourceStrategy {
-  func setStatus(_ object: inout Value.Object, _ field: String, _ value: Value) {
-    var status = object["status"]?.object ?? Value.Object()
-    status[field] = value
-    object["status"] = .object(status)
-  }
-
   func forbiddenUpdate(
     _ field: String, _ detail: String, changed: [String] = []
   ) -> [FieldError] {
@@ -26,12 +20,6 @@ extension ResourceStrategy {
     return names.subtracting(changeable).filter { old?[$0] != new?[$0] }.sorted()
   }
 
-  /// Fields that are compared under their own names.
-  func selectable(_ names: String...) -> [String: SelectableField] {
-    Dictionary(
-      uniqueKeysWithValues: names.map { ($0, SelectableField(paths: [SelectableField.path($0)])) })
-  }
-
   /// Validates the status of a workload.
   /// - Parameter fields: its replica counts, none of which may exceed the first.
   func validateReplicaCounts(of object: Value, _ fields: [String]) -> [FieldError] {
@@ -46,6 +34,18 @@ extension ResourceStrategy {
     }
     if fields.contains("availableReplicas"), count("availableReplicas") > count("readyReplicas") {
       errors.append(error("availableReplicas", "cannot be greater than readyReplicas"))
+    }
+    return errors
+  }
+
+  func validateImmutableData(_ old: Value, _ new: Value) -> [FieldError] {
+    guard old["immutable"] == true else { return [] }
+    var errors: [FieldError] = []
+    if new["immutable"] != true {
+      errors += forbiddenUpdate("immutable", "field is immutable when `immutable` is set")
+    }
+    for field in ["data", "binaryData"] where old[field] != new[field] {
+      errors += forbiddenUpdate(field, "field is immutable when `immutable` is set")
     }
     return errors
   }

@@ -1,0 +1,37 @@
+internal import Documents
+
+extension ResourceStrategy {
+  func setStatus(_ object: inout Value.Object, _ field: String, _ value: Value) {
+    var status = object["status"]?.object ?? Value.Object()
+    status[field] = value
+    object["status"] = .object(status)
+  }
+
+  func addFinalizer(_ object: inout Value.Object, _ finalizer: Value) {
+    var metadata = object["metadata"]?.object ?? Value.Object()
+    let finalizers = metadata["finalizers"]?.elements ?? []
+    if finalizers.contains(finalizer) { return }
+    metadata["finalizers"] = .array(finalizers + [finalizer])
+    object["metadata"] = .object(metadata)
+  }
+
+  /// Keeps elements of a list that a manifest does not name.
+  func keepSpecElements(
+    _ object: inout Value.Object, _ field: String, of old: Value, where isKept: (Value) -> Bool
+  ) {
+    guard case .object(var spec)? = object["spec"] else { return }
+    let elements = spec[field]?.elements ?? []
+    let keys = Set(elements.map { $0["key"] })
+    let kept = old.list("spec", field).filter { isKept($0) && !keys.contains($0["key"]) }
+    if kept.isEmpty { return }
+    spec[field] = .array(elements + kept)
+    object["spec"] = .object(spec)
+  }
+
+  func defaultRollingUpdate(_ strategy: inout Value.Object, _ fields: Value.Object) {
+    guard strategy["type"] == "RollingUpdate" else { return }
+    var update = strategy["rollingUpdate"]?.object ?? Value.Object()
+    for field in fields.members where update[field.name] == nil { update[field.name] = field.value }
+    strategy["rollingUpdate"] = .object(update)
+  }
+}
