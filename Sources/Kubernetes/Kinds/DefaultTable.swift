@@ -42,19 +42,24 @@ enum DefaultTable {
         }
         entries.append(
           Entry(
-            field: field, fieldIndex: fieldIndex, value: value, keepsZero: type.fields[fieldIndex].keepsZero,
+            field: field, fieldIndex: fieldIndex, value: value,
+            keepsZero: type.fields[fieldIndex].keepsZero,
             isForPodsOnly: isForPodsOnly))
       }
       for (fieldIndex, field) in type.fields.enumerated() {
-        guard let value = field.defaultValue, !entries.contains(where: { $0.fieldIndex == fieldIndex })
+        guard let value = field.defaultValue,
+          !entries.contains(where: { $0.fieldIndex == fieldIndex })
         else { continue }
         entries.append(
           Entry(
-            field: field.name, fieldIndex: fieldIndex, value: value, keepsZero: field.keepsZero, isZeroValue: true
+            field: field.name, fieldIndex: fieldIndex, value: value, keepsZero: field.keepsZero,
+            isZeroValue: true
           ))
       }
       for index in entries.indices where entries[index].value == .emptyObject {
-        guard case .structure(let inner) = type.fields[entries[index].fieldIndex].type else { continue }
+        guard case .structure(let inner) = type.fields[entries[index].fieldIndex].type else {
+          continue
+        }
         entries[index].structure = inner.builtInIndex
       }
       entries.sort { $0.fieldIndex < $1.fieldIndex }

@@ -1,6 +1,6 @@
-internal import Primitives
 public import APIMachinery
 public import Documents
+internal import Primitives
 
 /// Puts an object into the form in which an API server would store it: with defaults, without nulls and without zero
 /// values that say nothing, amounts and times written in their one way.
@@ -203,7 +203,9 @@ public struct ObjectDefaults {
     case (.list(let element), .array(let elements)):
       return element.needsDefaulting ? .array(elements.map { defaulted($0, element) }) : value
     case (.map(let element), .object(let object)):
-      if !element.needsDefaulting, !object.members.contains(where: { $0.value.isNull }) { return value }
+      if !element.needsDefaulting, !object.members.contains(where: { $0.value.isNull }) {
+        return value
+      }
       return .object(
         Value.Object(
           inOrder: object.members.map {

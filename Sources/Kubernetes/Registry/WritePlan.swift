@@ -130,7 +130,8 @@ extension AdmissionChain {
   ) throws(APIError) -> WritePlan {
     if !needsSlowAdmission(operation, subresource: subresource) { return plan }
     var plan = plan
-    let old = try current.map { record throws(APIError) in target.inResponseForm(try target.read(record))
+    let old = try current.map { record throws(APIError) in
+      target.inResponseForm(try target.read(record))
     }
     plan.warnings += try validateDynamically(
       operation, object, replacing: old, subresource: subresource)

@@ -39,7 +39,8 @@ extension WriteTarget {
       type.isStoredAsProtobuf, apiVersion == type.storageVersion,
       object["apiVersion"]?.text == apiVersion, let schema, schema.kind?.apiVersion == apiVersion,
       schema.hasMessage, let index = schema.builtInIndex, ResetFields.areUsual(schema),
-      let fields = CreatorFields.text(of: object, index, besides: FieldOwnership.emptyObject(schema))
+      let fields = CreatorFields.text(
+        of: object, index, besides: FieldOwnership.emptyObject(schema))
     else { return nil }
     let entry = ManagedFields.Entry(
       manager: .init(options.manager, applies: false, apiVersion: apiVersion, subresource: ""),

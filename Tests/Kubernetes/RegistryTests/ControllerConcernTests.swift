@@ -21,7 +21,8 @@ struct ControllerConcernTests {
     var cluster = try ControlledCluster()
     let definition = try cluster.store.carryOut(
       WriteRequest(
-        .create, type: .builtIn("customresourcedefinitions"), version: "v1", namespace: nil, name: "",
+        .create, type: .builtIn("customresourcedefinitions"), version: "v1", namespace: nil,
+        name: "",
         body: Samples.definition, kinds: .kubernetes, at: cluster.stamp))
     try cluster.settle()
     let pod = try cluster.create(Self.pod)

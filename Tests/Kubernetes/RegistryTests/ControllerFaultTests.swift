@@ -203,7 +203,8 @@ struct ControllerFaultTests {
         let object = json(
           #"{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "m\#(number)", "#
             + #""namespace": "\#(folder)", "uid": "\#(folder)\#(number)"\#(metadata)}}"#)
-        cluster.store.put(key, try ObjectCodec.encodeForStorage(object, .builtIn("configmaps")).bytes)
+        cluster.store.put(
+          key, try ObjectCodec.encodeForStorage(object, .builtIn("configmaps")).bytes)
       }
     }
     try cluster.settle()

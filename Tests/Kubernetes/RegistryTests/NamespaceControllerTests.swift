@@ -52,7 +52,8 @@ struct NamespaceControllerTests {
     try cluster.settle()
     _ = try cluster.store.carryOut(
       WriteRequest(
-        .create, type: .builtIn("customresourcedefinitions"), version: "v1", namespace: nil, name: "",
+        .create, type: .builtIn("customresourcedefinitions"), version: "v1", namespace: nil,
+        name: "",
         body: Samples.definition, kinds: .kubernetes, at: cluster.stamp))
     try cluster.create(Self.map("m"))
     try cluster.create(

@@ -144,14 +144,16 @@ struct ObjectServer {
     default:
       body = try ObjectBody(
         request.body, ObjectEncoding(contentType: request.contentType, isCustom: type.isCustom),
-        as: ObjectBody.bodyKind(of: type, version: version, subresource: path.subresource), kinds: kinds,
+        as: ObjectBody.bodyKind(of: type, version: version, subresource: path.subresource),
+        kinds: kinds,
         validation: options.fieldValidation)
     }
     options.requester = requester
     options.userAgent = request.userAgent
     let write = try WriteRequest(
       verb, type: type, version: version, namespace: path.namespace, name: path.name ?? "",
-      subresource: path.subresource, body: body?.object, patch: patch, options: options, kinds: kinds,
+      subresource: path.subresource, body: body?.object, patch: patch, options: options,
+      kinds: kinds,
       at: RequestStamp(seconds: time, random: numbers.next()))
     var outcome = try carryOut(
       write, ResponseEncoder(type, version: version, form: ResponseFormat(.json), now: 0))

@@ -45,7 +45,8 @@ struct ReviewTests {
   func formerReview() throws {
     let resource = try #require(
       ResourceTable.kubernetes.served(
-        group: "authorization.k8s.io", version: "v1", resource: "subjectaccessreviews", subresource: nil))
+        group: "authorization.k8s.io", version: "v1", resource: "subjectaccessreviews",
+        subresource: nil))
     let old =
       #"{"apiVersion":"authorization.k8s.io/v1beta1","spec":{"user":"ann","group":["devs"]}}"#
     let review = try #require(LegacyReview(Bytes(old.utf8), for: resource))

@@ -111,7 +111,8 @@ final class WatchHandler: @unchecked Sendable {
   private func list() {
     let store = call.context.member.store
     do throws(APIError) {
-      if case .notOlderThan(let requested) = options.consistency, requested > store.currentRevision {
+      if case .notOlderThan(let requested) = options.consistency, requested > store.currentRevision
+      {
         throw .tooLargeRevision(requested, current: store.currentRevision)
       }
       let cursor: RangeCursor

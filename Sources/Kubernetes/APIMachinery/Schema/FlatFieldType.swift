@@ -56,7 +56,9 @@ public struct FlatFieldTypes: Sendable {
     }
   }
 
-  private mutating func collection(_ kind: FlatFieldType.Kind, of element: FieldType) -> FlatFieldType {
+  private mutating func collection(_ kind: FlatFieldType.Kind, of element: FieldType)
+    -> FlatFieldType
+  {
     let inner = flattened(of: element)
     all.append(inner)
     return FlatFieldType(kind: kind, inner: Int32(all.count - 1))

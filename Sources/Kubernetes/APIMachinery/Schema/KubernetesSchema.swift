@@ -50,7 +50,8 @@ public final class KubernetesSchema: Sendable {
     guard type.name.hasPrefix(core) else { return type }
     var fields = type.fields
     var hasChanged = false
-    for (field, names) in omittedWhenEmpty where names.contains(String(type.name.dropFirst(core.count))) {
+    for (field, names) in omittedWhenEmpty
+    where names.contains(String(type.name.dropFirst(core.count))) {
       guard let index = type.fieldIndex(of: field) else { continue }
       fields[index].defaultValue = nil
       hasChanged = true
@@ -64,7 +65,9 @@ public final class KubernetesSchema: Sendable {
   /// Marks the types that hold a marked one, at whatever depth.
   /// - Parameter marks: in the order of the types.
   /// - Parameter isFollowed: whether a field counts.
-  public static func containing(_ marks: [Bool], through isFollowed: (SchemaField) -> Bool) -> [Bool] {
+  public static func containing(_ marks: [Bool], through isFollowed: (SchemaField) -> Bool)
+    -> [Bool]
+  {
     var marks = marks
     var isSettled = false
     while !isSettled {

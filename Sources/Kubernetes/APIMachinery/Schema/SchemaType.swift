@@ -192,7 +192,9 @@ public final class SchemaFields: Sendable {
   public func isWrapped(_ fieldIndex: Int) -> Bool { flags[fieldIndex].contains(.isWrapped) }
 
   /// Whether a zero in a field says no more than its absence.
-  public func leavesZeroOut(_ fieldIndex: Int) -> Bool { flags[fieldIndex].contains(.leavesZeroOut) }
+  public func leavesZeroOut(_ fieldIndex: Int) -> Bool {
+    flags[fieldIndex].contains(.leavesZeroOut)
+  }
 
   /// Whether null is a value of its own in a field.
   public func isNullable(_ fieldIndex: Int) -> Bool { flags[fieldIndex].contains(.isNullable) }
@@ -241,7 +243,9 @@ public final class SchemaFields: Sendable {
     var bits: UInt64 = 0
     var next = 0
     for index in members.indices {
-      if let fieldIndex = fieldIndex(of: members, at: index, from: &next) { bits |= 1 &<< UInt64(fieldIndex) }
+      if let fieldIndex = fieldIndex(of: members, at: index, from: &next) {
+        bits |= 1 &<< UInt64(fieldIndex)
+      }
     }
     return bits
   }

@@ -1,4 +1,3 @@
-internal import Primitives
 public import Documents
 internal import Primitives
 
@@ -57,7 +56,9 @@ public struct SchemaChecker {
       path.push(.field(member.name))
       let before = diagnostics.count
       check(member.node, contents.fields[fieldIndex].type)
-      if isCustom, diagnostics.count == before { checkFurther(member.node, contents.fields[fieldIndex]) }
+      if isCustom, diagnostics.count == before {
+        checkFurther(member.node, contents.fields[fieldIndex])
+      }
       path.pop()
     }
     guard isCustom, !path.isInStatus else { return }

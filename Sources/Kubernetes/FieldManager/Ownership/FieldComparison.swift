@@ -85,7 +85,9 @@ public struct FieldComparison {
       inside.added = fields(in: after, schema)
       return (.modified, inside)
     }
-    if parts == .none || isEmptyOrNull(before) && isEmptyOrNull(after) { return (.modified, inside) }
+    if parts == .none || isEmptyOrNull(before) && isEmptyOrNull(after) {
+      return (.modified, inside)
+    }
     var results = Parts()
     switch parts {
     case .members:
@@ -95,7 +97,8 @@ public struct FieldComparison {
       }
     case .elements(let keys):
       results = elements(
-        KeyedElements(before.elements ?? [], schema, keys), KeyedElements(after.elements ?? [], schema, keys),
+        KeyedElements(before.elements ?? [], schema, keys),
+        KeyedElements(after.elements ?? [], schema, keys),
         schema.element)
     case .none: break
     }

@@ -30,7 +30,8 @@ public enum FieldOwnership {
     // Most requests hand in what they have found. It does not count as a part of the object.
     let isUnchanged = Value.areIdentical(stored, after["metadata"]?["managedFields"])
     func normalize(_ object: Value) -> Value {
-      normalized(isUnchanged ? object : object.withManagedFields(nil), schema, isDefaulted: areDefaulted)
+      normalized(
+        isUnchanged ? object : object.withManagedFields(nil), schema, isDefaulted: areDefaulted)
     }
     let changes = FieldComparison(
       before.map(normalize) ?? emptyObject(schema), normalize(after), ValueSchema(schema)
@@ -47,7 +48,8 @@ public enum FieldOwnership {
     guard var managed = managedFields(after, replacing: before, subresource) else {
       return after.withManagedFields(nil)
     }
-    managed.record(changes, otherVersions: otherVersions, by: manager, apiVersion: apiVersion, time: time)
+    managed.record(
+      changes, otherVersions: otherVersions, by: manager, apiVersion: apiVersion, time: time)
     return after.withManagedFields(managed.value)
   }
 

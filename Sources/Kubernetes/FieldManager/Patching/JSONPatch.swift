@@ -58,7 +58,8 @@ public struct JSONPatch: Sendable {
 
   private static func unreadable(_ value: Value, _ target: String) -> APIError {
     .badRequest(
-      "error decoding patch: json: cannot unmarshal \(GoText.jsonKind(of: value)) into Go \(target)")
+      "error decoding patch: json: cannot unmarshal \(GoText.jsonKind(of: value)) into Go \(target)"
+    )
   }
 
   /// The maps and lists on the way to the places that the steps name, as maps of one another.

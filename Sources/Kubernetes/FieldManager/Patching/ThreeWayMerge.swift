@@ -81,7 +81,9 @@ struct ThreeWayMerge {
     switch type {
     case .structure(let type)?:
       let contents = type.contents
-      return contents.fieldIndex(of: name).map { .field(FieldReference(contents: contents, index: $0)) }
+      return contents.fieldIndex(of: name).map {
+        .field(FieldReference(contents: contents, index: $0))
+      }
     case .map(let value)?: return .value(value)
     case .either(let first, _)?: return field(name, of: first)
     default: return nil

@@ -28,7 +28,9 @@ enum HPAConversion {
     let roundTrip = object
     func roundTripValue(_ name: String) -> Value? { self.roundTripValue(name, of: roundTrip) }
     var spec = object["spec"]?.object ?? Value.Object()
-    var metrics = (roundTripValue("metrics")?.elements ?? []).map { renamed($0, "target", toNewer: true) }
+    var metrics = (roundTripValue("metrics")?.elements ?? []).map {
+      renamed($0, "target", toNewer: true)
+    }
     if let percentage = spec["targetCPUUtilizationPercentage"] {
       metrics.append(
         cpuMetric("target", ["type": "Utilization", "averageUtilization": percentage]))
@@ -77,7 +79,8 @@ enum HPAConversion {
         status["currentCPUUtilizationPercentage"] = percentage
       }
       if !current.isEmpty {
-        roundTrip["current-metrics"] = .array(current.map { renamed($0, "current", toNewer: false) })
+        roundTrip["current-metrics"] = .array(
+          current.map { renamed($0, "current", toNewer: false) })
       }
       if status["conditions"]?.elements?.isEmpty == false {
         roundTrip["conditions"] = status["conditions"]

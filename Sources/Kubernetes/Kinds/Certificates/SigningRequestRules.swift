@@ -41,12 +41,15 @@ enum SigningRequestRules {
     let before = old.list("status", "conditions")
     let conditions = request.list("status", "conditions").map { condition -> Value in
       var withTimestamps = condition
-      if Value.isMissing(condition["lastUpdateTime"]) { withTimestamps = withTimestamps.with("lastUpdateTime", now) }
+      if Value.isMissing(condition["lastUpdateTime"]) {
+        withTimestamps = withTimestamps.with("lastUpdateTime", now)
+      }
       if Value.isMissing(condition["lastTransitionTime"]) {
         let same = before.first {
           $0["type"] == condition["type"] && $0["status"] == condition["status"]
         }
-        withTimestamps = withTimestamps.with("lastTransitionTime", same?["lastTransitionTime"] ?? now)
+        withTimestamps = withTimestamps.with(
+          "lastTransitionTime", same?["lastTransitionTime"] ?? now)
       }
       return withTimestamps
     }

@@ -126,7 +126,9 @@ struct PodStrategy: ResourceStrategy {
     if let end = pod[path: "metadata", "deletionTimestamp"]?.text {
       let granted = pod.number("metadata", "deletionGracePeriodSeconds")
       if granted == 0 { return pod }
-      guard let requested, requested < granted, let seconds = Timestamp.seconds(end) else { return nil }
+      guard let requested, requested < granted, let seconds = Timestamp.seconds(end) else {
+        return nil
+      }
       let times = Timestamp.range
       // An end that is the last moment there is says nothing of the beginning.
       let isKnown = times.lowerBound..<times.upperBound ~= seconds

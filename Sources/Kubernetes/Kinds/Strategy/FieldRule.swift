@@ -130,7 +130,8 @@ extension RuleChecker {
     if let text = value?.text {
       switch rule {
       case .portOrName: invalid(field, text, NameRules.errorMessages(portName: text))
-      case .intOrPercent, .intOrCappedPercent: checkPercent(text, isCapped: rule == .intOrCappedPercent, at: field)
+      case .intOrPercent, .intOrCappedPercent:
+        checkPercent(text, isCapped: rule == .intOrCappedPercent, at: field)
       default: break
       }
       return

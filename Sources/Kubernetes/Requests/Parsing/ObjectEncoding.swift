@@ -44,7 +44,8 @@ public enum ObjectEncoding: Hashable, Sendable {
       return
     }
     let name = MediaRange.name(ofContent: contentType)
-    guard let encoding = name.isEmpty ? .json : supported.first(where: { $0.mediaType == name }) else {
+    guard let encoding = name.isEmpty ? .json : supported.first(where: { $0.mediaType == name })
+    else {
       throw .unsupportedMediaType(accepted: supported.map(\.mediaType))
     }
     self = encoding

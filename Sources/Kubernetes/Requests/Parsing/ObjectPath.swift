@@ -41,12 +41,14 @@ public struct ObjectPath: Hashable, Sendable {
     }
     if name != nil, subresource == nil { subresource = try parts.next() }
     guard
-      var resource = table.served(group: group, version: version, resource: plural, subresource: subresource)
+      var resource = table.served(
+        group: group, version: version, resource: plural, subresource: subresource)
     else { throw .unknownResource }
     if subresource == "proxy" { proxiedPath = parts.takeRest() }
     // An older path for the same: there the body names the pod.
     if name == nil, resource.name == "bindings",
-      let binding = table.served(group: "", version: version, resource: "pods", subresource: "binding")
+      let binding = table.served(
+        group: "", version: version, resource: "pods", subresource: "binding")
     {
       resource = binding
       subresource = "binding"

@@ -188,7 +188,9 @@ extension ResourceTable {
 
   /// All resources of a version with their parts, in the order of their names; empty if the version is not served.
   public func served(group: String, version: String) -> [ServedResource] {
-    var resources = ServedResource.virtualResources.filter { $0.group == group && $0.version == version }
+    var resources = ServedResource.virtualResources.filter {
+      $0.group == group && $0.version == version
+    }
     for type in types where type.group == group && type.isServed(version) {
       resources.append(ServedResource(type, version))
       resources += type.subresources(in: version).map {

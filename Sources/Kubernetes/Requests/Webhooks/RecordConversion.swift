@@ -96,6 +96,7 @@ public struct RecordConversion: Sendable {
 extension ResourceType {
   /// An object of a definition whose versions differ, with what its version has by default.
   func defaulted(_ object: Value) -> Value {
-    defaultingSchemas[object.text("apiVersion")].map { ObjectDefaults.defaulted(object, $0) } ?? object
+    defaultingSchemas[object.text("apiVersion")].map { ObjectDefaults.defaulted(object, $0) }
+      ?? object
   }
 }

@@ -43,7 +43,8 @@ public enum ResponseForm {
   }
 
   /// Whether a type or anything in it has such fields.
-  private static let reaches = KubernetesSchema.containing(nullFields.map { !$0.isEmpty }) { _ in true
+  private static let reaches = KubernetesSchema.containing(nullFields.map { !$0.isEmpty }) { _ in
+    true
   }
 
   /// Whether there are such fields in a field, for each field of each type.
