@@ -4,7 +4,7 @@ internal import Kinds
 internal import Primitives
 internal import Serialization
 
-/// Gives definitions the names that they ask for, and removes the objects of those that are to be deleted.
+/// Accepts the names of CRDs and establishes them, and deletes the custom resources of terminating CRDs.
 struct CRDController: ObjectController {
   static let names = ["customresourcedefinitions"]
   static let isPartOfAPIServer = true
@@ -12,9 +12,9 @@ struct CRDController: ObjectController {
   private static let type = ResourceType.builtIn("customresourcedefinitions")
 
   private var givenNames = CRDNames()
-  /// Definitions that did not get all their names, by their groups.
+  /// The CRDs with name conflicts, by API group.
   private var conflicting: [String: Set<Bytes>] = [:]
-  /// How far the objects of deleted definitions have been removed.
+  /// The deletion progress of each terminating CRD.
   private var removals: [Bytes: ContentDeleter] = [:]
 
   func watches(_ type: ResourceType) -> Bool {
@@ -63,11 +63,11 @@ struct CRDController: ObjectController {
   mutating func reconcile(
     _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
   ) throws(StoreFailure) {
-    // Before all definitions have been heard of, a name may look free that is not.
+    // A name can look free until the initial scan has seen all CRDs.
     guard pass.scan.hasSeen(Self.type) else { return pass.requeue(after: 0) }
     guard let record = try view.record(key),
       let crd = try? record.object(Self.type, in: Self.type.apiVersion("v1")),
-      // Otherwise the writes below would be refused, or go to another CRD.
+      // Otherwise the writes below would be rejected, or go to another CRD.
       StoredCRDs.isAtOwnKey(crd, key)
     else {
       removals[key] = nil
@@ -80,9 +80,7 @@ struct CRDController: ObjectController {
     if accepted["status"] != crd["status"] { pass.replace("status", Self.type, accepted) }
   }
 
-  // MARK: Names
-
-  /// A definition that says which of its names it has, and whether its objects are served.
+  /// Returns the CRD with its `acceptedNames` and conditions updated.
   private mutating func accepted(_ crd: Value, _ key: Bytes, _ time: Value) -> Value {
     if let problem = StoredCRDs.problem(with: crd, at: key) {
       var conditions = StatusConditions(of: crd, time: time)
@@ -96,7 +94,7 @@ struct CRDController: ObjectController {
     var names = Value.Object()
     names["categories"] = wanted["categories"]
     var conflict: (reason: String, message: String)?
-    // An older definition may have a name that this one was given as well; then it was never its own.
+    // Set if an older CRD holds a name that this one was also granted, which revokes the grant.
     var isContested = false
     for (field, reason) in [
       ("plural", "PluralConflict"), ("singular", "SingularConflict"),
@@ -143,8 +141,6 @@ struct CRDController: ObjectController {
       .with(path: ["status", "acceptedNames"], .object(names))
   }
 
-  // MARK: The end
-
   private mutating func remove(
     _ crd: Value, _ record: StoredRecord, in view: some StoreView,
     _ pass: inout ControllerPass
@@ -178,10 +174,10 @@ struct CRDController: ObjectController {
     if described != crd { pass.replace("status", Self.type, described) }
   }
 
-  /// The type whose objects go with a definition: none if its keys may be those of another resource.
+  /// Returns the type whose objects are deleted with a CRD; none if its keys could belong to another resource.
   private static func types(of crd: Value, at key: Bytes) -> [ResourceType] {
     guard StoredCRDs.problem(with: crd, at: key) == nil else { return [] }
-    // Objects are there even if no version is served any more.
+    // Objects can exist even if no version is served.
     let versions = crd.list("spec", "versions").map { $0.with("served", true) }
     let served = crd.with(path: ["spec", "versions"], .array(versions))
     return ResourceType(crd: served).map { [$0] } ?? []

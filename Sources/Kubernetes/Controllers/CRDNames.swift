@@ -1,21 +1,19 @@
 internal import Primitives
 
-/// Which definitions have which names: in each group a resource and a kind are called so once.
+/// Tracks the accepted names of CRDs. Resource names and kind names must each be unique within an API group.
 struct CRDNames: Sendable {
-  /// A name that a definition has or wants.
   struct Name: Hashable, Sendable {
     var group: String
     var text: String
-    /// Whether it is one of a kind and its lists, and not one of a resource.
+    /// True for `kind` and `listKind`, false for resource names.
     var isKind: Bool
   }
 
-  /// By the keys of the definitions: the names that they were given, and their age.
+  /// The accepted names and the creation timestamp, by CRD key.
   private var crds: [Bytes: (names: [Name], creation: String)] = [:]
   private var holders: [Name: [Bytes]] = [:]
 
-  /// Notes which names a definition was given.
-  /// - Returns: whether it has lost some, which others may now have.
+  /// Records a CRD's accepted names. Returns whether it released any.
   mutating func set(_ names: [Name], since creation: String, of key: Bytes) -> Bool {
     let old = crds[key]?.names ?? []
     for name in old {
@@ -27,7 +25,7 @@ struct CRDNames: Sendable {
     return !Set(old).subtracting(names).isEmpty
   }
 
-  /// Whether a definition cannot have a name. If two were given the same one, the older one keeps it.
+  /// Whether another CRD holds the name. If two were granted the same name, the older one keeps it.
   func isTaken(_ name: Name, for key: Bytes) -> Bool {
     let others = (holders[name] ?? []).filter { $0 != key }
     guard let own = crds[key], own.names.contains(name) else { return !others.isEmpty }

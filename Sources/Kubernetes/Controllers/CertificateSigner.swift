@@ -7,19 +7,16 @@ internal import Primitives
 internal import Requests
 internal import Serialization
 
-/// Signs the certificates of users and kubelets whose requests somebody has approved.
-///
-/// Nothing is approved here: who may approve has read whom the certificate makes of its bearer.
+/// Signs approved CertificateSigningRequests for users and kubelets. It never approves a request itself.
 struct CertificateSigner: ObjectController {
   static let names = ["csrsigning", "certificatesigningrequest-signing-controller"]
 
-  /// Who signs; nil: nobody does.
+  /// Nil disables signing.
   private let ca: CertifiedKey?
 
-  /// What a certificate lasts that says nothing, and at most.
+  /// The default and maximum validity.
   private static let defaultSeconds: Int64 = 365 * 86_400
   private static let secondsMin: Int64 = 600
-  /// Until it is tried again after the authority could not sign.
   private static let retrySeconds: Int64 = 600
 
   init(_ cluster: ClusterDescription) {
@@ -65,7 +62,7 @@ struct CertificateSigner: ObjectController {
       StoredRevocations($0.value)
     }
     do throws(CertificateError) {
-      // Those that the user had before may have been revoked.
+      // The new certificate must start after any revocation of the user's earlier ones.
       let begin = revocations?.minNotBefore(of: request.commonName ?? "") ?? 0
       let seconds = object.number("spec", "expirationSeconds", or: Self.defaultSeconds)
       let certificate = try CertificateIssuer.issue(
@@ -83,7 +80,7 @@ struct CertificateSigner: ObjectController {
   }
 }
 
-/// Deletes requests for certificates that are done, or that nobody has looked at for a day.
+/// Deletes CertificateSigningRequests that are finished or expired, or have been pending for a day.
 struct SigningRequestExpiry: ExpiryController {
   static let names = ["csrcleaner", "certificatesigningrequest-cleaner-controller"]
   static let type = SigningRequest.type

@@ -2,39 +2,37 @@ internal import APIMachinery
 internal import Primitives
 internal import Serialization
 
-/// Deletes all objects of some kinds, in steps: it goes through them again and again until none is left.
+/// Deletes all objects of some types in bounded steps, sweeping repeatedly until none is left.
 struct ContentDeleter: Sendable {
-  /// The types that are left on this way, the next one last.
+  /// The types left in this sweep, with the next one last.
   private var types: [ResourceType] = []
-  /// Where the next page of the last type begins; nil at its beginning.
+  /// The key at which the next page of the current type starts; nil for its first page.
   private var position: Bytes?
-  /// Objects of this way that are still there.
+  /// The number of objects seen in this sweep that still exist.
   private var pendingObjects = 0
-  /// How many ways there were on which objects were asked to go.
+  /// The number of sweeps that issued deletions, for backoff.
   private var attempts: Int64 = 0
 
-  /// How many objects were asked to go on this way.
+  /// The number of deletions issued in this sweep.
   private(set) var deletions = 0
-  /// How many objects wait for others before they go, by their resources.
+  /// The number of objects that are terminating or failed to delete, by resource.
   private(set) var remaining: [String: Int] = [:]
-  /// How many objects each finalizer holds back.
+  /// The number of remaining objects with each finalizer.
   private(set) var finalizers: [String: Int] = [:]
-  /// Why objects cannot be deleted.
   private(set) var failures: [String] = []
 
-  /// Finalizers and failures that are told apart. Beyond: nobody hears of them before others are gone.
+  /// The most finalizer names and failures that are reported.
   private static let namesMax = 100
-  /// After how many seconds those are looked at again who wait for others.
+  /// The delay before terminating objects are checked again.
   private static let pauseSeconds: Int64 = 10
 
-  /// Whether nothing was found on this way.
+  /// Whether this sweep found no objects.
   var isEmpty: Bool { deletions == 0 && remaining.isEmpty }
 
-  /// Goes on as far as the pass allows, and comes back until nothing is left.
-  /// - Parameter all: the types. Pods, if they are among them, have to be gone before anything else is touched, for what
-  ///   protects them must outlast them.
-  /// - Parameter namespace: nil: all of them.
-  /// - Returns: whether the way is at its end.
+  /// Continues the sweep within the pass's budget, and requeues until nothing is left. Returns true at the end of a
+  /// sweep.
+  ///
+  /// Pods are deleted first, because the objects that protect them must outlive them. A nil `namespace` means all.
   mutating func advance(
     _ all: [ResourceType], in namespace: String?, of view: some StoreView,
     _ pass: inout ControllerPass
@@ -59,7 +57,7 @@ struct ContentDeleter: Sendable {
       if type.isA(.pods), !isEmpty { types = [] }
     }
     if deletions > 0 {
-      // It takes less if all of them go, and longer and longer if that does not work.
+      // Back off exponentially. `objectWasDeleted` ends the wait early once all objects are gone.
       pass.requeue(after: pendingObjects <= 0 ? 0 : 1 << min(attempts, 6))
       attempts += 1
     } else if !isEmpty {
@@ -75,8 +73,7 @@ struct ContentDeleter: Sendable {
     types = distinct.filter { !$0.isA(.pods) }.reversed() + distinct.filter { $0.isA(.pods) }
   }
 
-  /// Hears that an object is gone.
-  /// - Returns: whether it was the last one that is known, so that there is no reason to wait any longer.
+  /// Returns true if the deleted object was the last pending one, so that the next sweep can start at once.
   mutating func objectWasDeleted() -> Bool {
     pendingObjects -= 1
     return types.isEmpty && pendingObjects == 0

@@ -3,16 +3,15 @@ internal import Documents
 internal import Primitives
 public import Serialization
 
-/// Follows the leases by which Kubernetes' own programs tell that they look after the objects of a store.
+/// Detects a kube-apiserver or kube-controller-manager on the same store by its Lease.
 ///
-/// A lease says when it was renewed by the clock of its holder, which may be wrong by more than the lease lasts. So that
-/// time counts only when a lease is seen for the first time; from then on it is held as long as somebody renews it.
+/// The holder's clock may be off by more than the lease duration, so `renewTime` is trusted only on first sight. After
+/// that, a lease counts as held while `renewTime` keeps changing.
 public struct ControlPlaneLeases: Sendable {
-  /// How a lease was when it was last seen.
   private struct Renewal {
-    /// The time that it says.
+    /// The last observed `renewTime`.
     var text: String
-    /// When that was, by the clock of the one who looks.
+    /// The time of that renewal by the local clock.
     var seconds: Int64
   }
 
@@ -20,14 +19,12 @@ public struct ControlPlaneLeases: Sendable {
 
   private static let type = ResourceType.builtIn("leases")
   private static let namespace = "kube-system"
-  /// API servers that are looked at: more than any cluster has.
+  /// The most API server leases that are read.
   private static let serversMax = 100
 
-  /// None has been seen.
   public init() {}
 
-  /// Looks which leases are held. To be called more often than leases end.
-  /// - Parameter seconds: the time, since 1970.
+  /// Checks which leases are held at `seconds` since 1970. Call this more often than the lease duration.
   public mutating func poll(
     in view: some StoreView, at seconds: Int64
   ) throws(StoreFailure) -> OtherControlPlane {
@@ -46,7 +43,6 @@ public struct ControlPlaneLeases: Sendable {
     return others
   }
 
-  /// Whether somebody has a lease, and renews it.
   private mutating func isHeld(
     _ record: StoredRecord, _ former: Renewal?, at seconds: Int64
   ) -> Bool {

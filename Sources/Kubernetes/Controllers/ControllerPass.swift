@@ -7,28 +7,24 @@ internal import Registry
 internal import Requests
 internal import Serialization
 
-/// What a controller decides in one call, within bounds.
+/// Collects the writes of one bounded run of a controller.
 struct ControllerPass: ReadBudget {
-  /// When it happens.
   let stamp: RequestStamp
-  /// The kinds that are known.
   let kinds: ResourceTable
-  /// The program in whose name it writes, as managed fields have it.
+  /// The field manager of the writes.
   let program: String
-  /// Which objects have been heard of, so that others do not exist.
+  /// The progress of the initial scan. Until it completes, a controller's caches may lack objects.
   let scan: StoreScan
-  /// What is to be written.
   private(set) var writes: [(type: ResourceType, write: WriteRequest)] = []
-  /// Further objects that have to be looked at.
+  /// Additional keys to enqueue.
   private(set) var others: [Bytes] = []
   private var recordsLeft = Self.recordsMax
   private var pause: Int64?
 
-  /// The program that does what a server does by itself.
+  /// The field manager of controllers that are part of the API server.
   static let server = "kube-apiserver"
-  /// Records that are read in one call, more or less.
+  /// Soft limits on the reads and writes of one pass.
   static let recordsMax = 1_000
-  /// Writes that are decided in one call, more or less.
   static let writesMax = 250
 
   init(_ stamp: RequestStamp, _ kinds: ResourceTable, _ program: String, _ scan: StoreScan) {
@@ -38,30 +34,23 @@ struct ControllerPass: ReadBudget {
     self.scan = scan
   }
 
-  /// The time, as objects write it.
   var time: Value { .string(Timestamp.text(stamp.seconds)) }
 
-  // MARK: Bounds
-
-  /// How many more records may be looked at, if something is written for each; zero ends the call.
+  /// How many more records can be processed if each causes a write. Zero ends the pass.
   var room: Int { max(0, min(recordsLeft, Self.writesMax - writes.count)) }
 
-  /// Counts records that were read.
   mutating func spend(_ records: Int) { recordsLeft -= records }
 
-  /// Has the object looked at again, though nothing may have changed; 0: as soon as the writes are done.
+  /// Reconciles the current key again after a delay. Zero means as soon as the writes finish.
   mutating func requeue(after seconds: Int64) { pause = min(pause ?? seconds, seconds) }
 
-  /// Has other objects looked at.
   mutating func enqueue(_ keys: [Bytes]) { others += keys }
 
-  /// Forgets what was said of the object that was looked at last.
   mutating func takeRequeueDelay() -> Int64? {
     defer { pause = nil }
     return pause
   }
 
-  /// Forgets which other objects have to be looked at.
   mutating func takeEnqueued() -> [Bytes] {
     defer { others = [] }
     return others
@@ -69,19 +58,17 @@ struct ControllerPass: ReadBudget {
 
   // MARK: Writes
 
-  /// Has an object created.
   mutating func create(_ type: ResourceType, in namespace: String?, _ body: Value) {
     add(.create, type, (namespace, ""), body: body)
   }
 
-  /// Has a part of an object replaced, if the object is still the same.
-  /// - Parameter object: the whole object, with its revision.
+  /// Updates a subresource, conditional on the `resourceVersion` of `object`, which is the whole object.
   mutating func replace(_ part: String, _ type: ResourceType, _ object: Value) {
     let identity = (object.text("metadata", "namespace"), object.text("metadata", "name"))
     add(.update, type, identity, part, body: object)
   }
 
-  /// Has a quota say what is used: that is counted when it is written.
+  /// Updates a quota's status. The usage is computed when the write is executed.
   mutating func count(_ quota: StoredRecord, by counter: QuotaCounter) {
     let type = ResourceType.resourceQuotas
     guard let identity = type.identity(ofKey: quota.key) else { return }
@@ -93,8 +80,7 @@ struct ControllerPass: ReadBudget {
     writes.append((type, write))
   }
 
-  /// Has an object changed, if it is still the same.
-  /// - Parameter change: the object with the new values, and null for what goes away.
+  /// Applies a JSON merge patch if the record is unchanged.
   mutating func patch(_ record: StoredRecord, _ type: ResourceType, _ change: Value) {
     guard let identity = type.identity(ofKey: record.key) else { return }
     let body = change.withMetadata {
@@ -104,8 +90,7 @@ struct ControllerPass: ReadBudget {
     add(.patch, type, identity, patch: patch)
   }
 
-  /// Has an object deleted, if it is still the same.
-  /// - Parameter policy: what becomes of what belongs to it.
+  /// Deletes an object if the record is unchanged.
   mutating func delete(
     _ record: StoredRecord, _ type: ResourceType, _ policy: WriteOptions.PropagationPolicy
   ) {
@@ -116,9 +101,7 @@ struct ControllerPass: ReadBudget {
     add(.delete, type, identity, options: options)
   }
 
-  /// Has an object deleted, whatever it has become; but not another one that took its place.
-  /// - Parameter uid: its identity.
-  /// - Throws: why that will not work, as far as it can be seen.
+  /// Deletes an object at any revision, provided that its UID matches. Throws if the deletion cannot be planned.
   mutating func remove(
     _ record: StoredRecord, _ type: ResourceType, uid: String?
   ) throws(APIError) {
@@ -138,7 +121,7 @@ struct ControllerPass: ReadBudget {
     _ part: String? = nil, body: Value? = nil, patch: ObjectPatch? = nil,
     options: WriteOptions = WriteOptions()
   ) {
-    // Only an object that calls itself otherwise than its key is refused here: nobody can ask for a change of it.
+    // This fails only for an object whose metadata contradicts its key, which no request could update.
     let write = try? write(
       verb, type, identity, part, body: body, patch: patch, options: options)
     if let write { writes.append((type, write)) }

@@ -1,20 +1,18 @@
-/// Which controllers run, as kube-controller-manager's flag `--controllers` says it.
+/// The enabled controllers, in the syntax of kube-controller-manager's `--controllers` flag.
 public struct ControllerSelection: Hashable, Sendable {
-  /// What was named, and whether it is to run.
+  /// Whether each explicitly named controller is enabled.
   private var named: [String: Bool] = [:]
   private var includesOthers = true
 
-  /// Why a selection makes no sense.
   public struct Failure: Error, Hashable, Sendable {
-    /// What a person can act on.
     public let message: String
   }
 
-  /// All of them.
+  /// Enables all controllers.
   public init() {}
 
-  /// Reads names between commas: `-garbagecollector` switches one off; `namespace` has only those run that are named, and
-  /// `*` all others as well.
+  /// Parses a comma-separated list. `-name` disables a controller, `name` enables only the named ones, and `*` enables
+  /// the rest too.
   public init(_ text: String) throws(Failure) {
     let words = text.split(separator: ",").map { $0.filter { $0 != " " } }.filter { !$0.isEmpty }
     for word in words where word != "*" {
@@ -25,13 +23,13 @@ public struct ControllerSelection: Hashable, Sendable {
         throw Failure(
           message: "\"\(name)\" is no controller that can be chosen; there are \(known)")
       }
-      // Of two that contradict each other the first one counts.
+      // If entries contradict each other, the first one wins.
       if named[names[0]] == nil { named[names[0]] = !isOff }
     }
     includesOthers = words.contains("*") || !named.values.contains(true)
   }
 
-  /// The names of each controller that can be switched off.
+  /// The names and aliases of each controller that can be disabled.
   private static let switchable: [[String]] = {
     let types: [any ObjectController.Type] = [
       NamespaceController.self, GarbageCollector.self, ServiceAccountController.self,
@@ -42,7 +40,7 @@ public struct ControllerSelection: Hashable, Sendable {
     return types.map { $0.names }
   }()
 
-  /// Whether somebody keeps count of what quotas limit.
+  /// Whether the ResourceQuota controller is enabled.
   public var countsQuotas: Bool { includes(QuotaController.self) }
 
   func includes(_ type: any ObjectController.Type) -> Bool {

@@ -5,10 +5,10 @@ internal import Primitives
 internal import Requests
 internal import Serialization
 
-/// Makes the roles and bindings that every cluster has, and gives back to them what they lack.
+/// Creates the default RBAC roles and bindings, and restores their missing permissions and subjects.
 ///
-/// As with a kube-apiserver that happens once, when a member begins to lead: what somebody takes away meanwhile stays away
-/// until then. What somebody has added stays for good, and objects with the annotation `autoupdate: "false"` are left alone.
+/// Like kube-apiserver at startup, it runs once when a member becomes the leader. It keeps additions, and skips objects
+/// annotated with `autoupdate: "false"`.
 ///
 /// Source: "Auto-reconciliation" in https://kubernetes.io/docs/reference/access-authn-authz/rbac.
 struct DefaultRoles: ObjectController {
@@ -18,7 +18,7 @@ struct DefaultRoles: ObjectController {
   private static let indices = Dictionary(
     uniqueKeysWithValues: BootstrapPolicy.items.enumerated().map { ($1.key, $0) })
 
-  /// What waits for its namespace, which a new cluster gets at the same time.
+  /// The keys of objects whose namespace a new cluster has not created yet.
   private var waiting: [Bytes] = []
 
   func watches(_ type: ResourceType) -> Bool { type.isA(.namespaces) }
@@ -39,7 +39,7 @@ struct DefaultRoles: ObjectController {
   ) throws(StoreFailure) {
     guard let item = Self.indices[key].map({ BootstrapPolicy.items[$0] }) else { return }
     guard let record = try view.record(key) else {
-      // In vain: the next attempt would be a second later, and until then programs lack their rights.
+      // Wait for the namespace: a failed create would be retried a second later, leaving components without access.
       if let namespace = item.namespace,
         try view.record(ResourceType.namespaces.key(namespace: nil, name: namespace)) == nil
       {
@@ -51,14 +51,14 @@ struct DefaultRoles: ObjectController {
       old[path: "metadata", "annotations", BootstrapPolicy.automatic] != "false"
     else { return }
     if let role = item.object["roleRef"], old["roleRef"] != role {
-      // It cannot be changed, so that the binding is made again.
+      // `roleRef` is immutable, so the binding must be recreated.
       return pass.delete(record, item.type, .background)
     }
     let change = Self.change(from: old, to: item.object)
     if !change.isEmpty { pass.patch(record, item.type, .object(change)) }
   }
 
-  /// What an object lacks, with what it has already where that is a list.
+  /// Returns a merge patch that adds what the object lacks. Lists include their existing elements.
   private static func change(from old: Value, to wanted: Value) -> Value.Object {
     var change = Value.Object()
     var metadata = Value.Object()

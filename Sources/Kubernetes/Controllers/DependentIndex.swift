@@ -1,46 +1,40 @@
 internal import Primitives
 internal import Serialization
 
-/// Which objects belong to which, so that nobody has to search for them. Memory: about 400 bytes for each object that
-/// belongs to another.
+/// The garbage collector's graph of owners and dependents. It takes about 400 bytes per dependent.
 struct DependentIndex: Sendable {
-  /// What an object says of one of its owners.
   struct Reference: Hashable, Sendable {
-    /// Where the owner lies.
+    /// The owner's storage key.
     var owner: Bytes
-    /// Which of the objects there it is.
     var uid: String
-    /// Whether the owner, if it is deleted in the foreground, waits for the object.
     var blocksOwnerDeletion: Bool
   }
 
-  /// The objects that name one owner.
+  /// The dependents of one owner UID.
   private struct Group: Sendable {
     var uid: String
-    /// What was last known of the owner; nil as long as nobody has looked.
+    /// Nil until the owner has been read.
     var state: OwnerState?
-    /// Their keys, and whether the owner waits for them.
+    /// Maps each dependent's key to its `blockOwnerDeletion`.
     var dependents: [Bytes: Bool] = [:]
-    /// How many of them the owner waits for.
+    /// The number of dependents that block the owner's deletion.
     var blocking = 0
   }
 
-  /// By the keys of the owners. Usually all objects that name an owner mean the same one.
+  /// By owner key. All references to a key usually have the same UID.
   private var groups: [Bytes: [Group]] = [:]
   private var references: [Bytes: [Reference]] = [:]
 
-  /// Whether an object belongs to another, or another to it.
+  /// Whether the key is an owner or a dependent.
   func names(_ key: Bytes) -> Bool { references[key] != nil || groups[key] != nil }
 
-  /// What an object says of its owners.
   func references(of dependent: Bytes) -> [Reference] { references[dependent] ?? [] }
 
-  /// Notes what an object says of its owners.
-  /// - Returns: the objects that have to be looked at for that: owners that nobody knows yet or that may have waited for
-  ///   it, and the object itself if an owner of it is about to go.
+  /// Replaces an object's owner references, and returns the keys to reconcile: owners that are unread or now unblocked,
+  /// and the object itself if an owner is terminating or gone.
   mutating func set(_ new: [Reference], of dependent: Bytes) -> [Bytes] {
     let old = references[dependent] ?? []
-    // Whoever names an owner twice is one dependent nevertheless.
+    // Duplicate references to one owner count once.
     var owners: Set<[Bytes]> = []
     let new = new.filter { owners.insert([$0.owner, Bytes($0.uid.utf8)]).inserted }
     if old == new { return [] }
@@ -60,7 +54,7 @@ struct DependentIndex: Sendable {
     return affected
   }
 
-  /// The same reference without memory of its own.
+  /// Returns an equal reference that shares the index's key and UID storage.
   private func shared(_ reference: Reference) -> Reference {
     guard let index = groups.index(forKey: reference.owner),
       let group = groups[index].value.first(where: { $0.uid == reference.uid })
@@ -69,7 +63,7 @@ struct DependentIndex: Sendable {
       owner: groups[index].key, uid: group.uid, blocksOwnerDeletion: reference.blocksOwnerDeletion)
   }
 
-  /// - Returns: whether the owner may have waited for that.
+  /// Returns whether the removal may unblock the owner's deletion.
   private mutating func remove(_ dependent: Bytes, from reference: Reference) -> Bool {
     guard let index = groups[reference.owner]?.firstIndex(where: { $0.uid == reference.uid }),
       let isBlocking = groups[reference.owner]?[index].dependents.removeValue(forKey: dependent)
@@ -84,7 +78,7 @@ struct DependentIndex: Sendable {
       || group.state == .orphaning && group.dependents.isEmpty
   }
 
-  /// - Returns: what is known of the owner.
+  /// Returns the owner's cached state.
   private mutating func insert(_ dependent: Bytes, into reference: Reference) -> OwnerState? {
     var index = groups[reference.owner]?.firstIndex { $0.uid == reference.uid }
     if index == nil {
@@ -97,15 +91,12 @@ struct DependentIndex: Sendable {
     return groups[reference.owner]?[index].state
   }
 
-  // MARK: Owners
-
-  /// Whether something else is known of an owner than is the case now.
+  /// Whether the cached state of an owner differs from the state that `metadata` implies.
   func hasStaleState(of owner: Bytes, _ metadata: ObjectMetadata?) -> Bool {
     groups[owner]?.contains { $0.state != OwnerState(of: $0.uid, metadata) } ?? false
   }
 
-  /// Notes what is the case with an owner.
-  /// - Returns: the objects for which that makes a difference, in the order of their keys.
+  /// Updates an owner's cached state, and returns the dependents to reconcile in key order.
   mutating func update(_ owner: Bytes, _ metadata: ObjectMetadata?) -> [Bytes] {
     var affected: [Bytes] = []
     for index in groups[owner]?.indices ?? 0..<0 {
@@ -118,16 +109,16 @@ struct DependentIndex: Sendable {
     return affected.sorted { isOrdered($0, before: $1) }
   }
 
-  /// How many objects belong to one, and for how many of them it waits if it is deleted in the foreground.
+  /// Returns the number of an owner's dependents, and how many of them block foreground deletion.
   func count(of owner: Bytes, uid: String) -> (all: Int, blocking: Int) {
     let group = groups[owner]?.first { $0.uid == uid }
     return (group?.dependents.count ?? 0, group?.blocking ?? 0)
   }
 
-  /// Owners that are followed upwards from one object. Beyond: it counts as one without a circle.
+  /// The most ancestors that the cycle search visits before it assumes that there is no cycle.
   private static let ancestorsMax = 1_000
 
-  /// Whether an object belongs to itself, perhaps by way of others, so that all of them would wait for one another.
+  /// Whether an object owns itself through blocking references, which would deadlock foreground deletion.
   func isInCycle(_ object: Bytes) -> Bool {
     var ancestors = [object]
     var seen: Set<Bytes> = []
@@ -143,19 +134,16 @@ struct DependentIndex: Sendable {
   }
 }
 
-/// What those who belong to an object have to know of it.
+/// The state of an owner as its dependents see it.
 enum OwnerState: Hashable, Sendable {
-  /// It is there, and they stay.
   case present
-  /// It is about to go, and waits for them.
+  /// The owner is terminating and waits for its dependents to be deleted.
   case foregroundDeleting
-  /// It is about to go, and leaves them behind.
+  /// The owner is terminating and its dependents are to be orphaned.
   case orphaning
-  /// It is not there.
   case gone
 
-  /// - Parameter uid: the identity that they name.
-  /// - Parameter metadata: those of the object that lies where they say; nil if there is none.
+  /// `uid` comes from the owner reference, and `metadata` from the object now at the owner's key, if any.
   init(of uid: String, _ metadata: ObjectMetadata?) {
     guard let metadata, metadata.uid == uid else {
       self = .gone

@@ -4,15 +4,13 @@ internal import Primitives
 internal import Requests
 internal import Serialization
 
-/// Deletes the objects of one kind when their time is over.
+/// Deletes the objects of one kind when they expire.
 protocol ExpiryController: ObjectController {
-  /// The kind.
   static var type: ResourceType { get }
 
-  /// What becomes of what belongs to them.
   static var policy: WriteOptions.PropagationPolicy { get }
 
-  /// When an object's time is over, in seconds since 1970; nil: not yet, or never.
+  /// Returns when an object expires, in seconds since 1970; nil if it currently has no expiry.
   static func expiry(of object: Value) -> Int64?
 }
 
@@ -31,7 +29,7 @@ extension ExpiryController {
   mutating func reconcile(
     _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
   ) throws(StoreFailure) {
-    // It may have changed since its time was set, and live longer.
+    // The object may have been updated since it was queued, and expire later.
     guard let record = try view.record(key), let object = StoredValue(record.value).object,
       object[path: "metadata", "deletionTimestamp"] == nil, let end = Self.expiry(of: object)
     else { return }
@@ -54,7 +52,7 @@ struct EventExpiry: ExpiryController {
 
   mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
     guard let record = object.record else { return }
-    // Events are many: what has just been written need not be read before its hour is over.
+    // Events are numerous, so one that was just written is not decoded until its hour has passed.
     let end =
       object.changeSeconds.map { $0 + Self.lifetimeSeconds }
       ?? StoredValue(record.value).object.flatMap(Self.expiry(of:))
@@ -67,14 +65,14 @@ struct EventExpiry: ExpiryController {
       metadata["creationTimestamp"], event["firstTimestamp"], event["lastTimestamp"],
       event["eventTime"], event[path: "series", "lastObservedTime"],
     ]
-    // Whoever changes something else is booked with the time.
+    // Other updates leave their time in `managedFields`.
     times += metadata.list("managedFields").map { $0["time"] }
     return times.compactMap { $0?.text.flatMap(Timestamp.seconds) }.max()
       .map { $0 &+ lifetimeSeconds }
   }
 }
 
-/// Deletes jobs that are done, after the time that they say themselves.
+/// Deletes finished Jobs after their `ttlSecondsAfterFinished`.
 struct FinishedJobExpiry: ExpiryController {
   static let names = ["ttl-after-finished", "ttl-after-finished-controller"]
   static let type = ResourceType.builtIn("jobs")

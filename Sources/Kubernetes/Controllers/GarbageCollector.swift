@@ -5,22 +5,20 @@ internal import Primitives
 internal import Requests
 internal import Serialization
 
-/// Deletes what belongs to objects that are gone, and lets objects go that wait for what belongs to them.
+/// Deletes dependents whose owners are gone, and processes the `orphan` and `foregroundDeletion` finalizers.
 ///
 /// Source: https://kubernetes.io/docs/concepts/architecture/garbage-collection.
 struct GarbageCollector: ObjectController {
   static let names = ["garbagecollector", "garbage-collector-controller"]
 
-  /// The finalizer of an object that leaves behind what belongs to it.
   static let orphan = "orphan"
-  /// The finalizer of an object that goes after what belongs to it.
   static let foreground = "foregroundDeletion"
 
   private var index = DependentIndex()
-  /// Objects with an owner of whom nobody can say where it lies, because its kind is not known yet.
+  /// Dependents with an owner whose key cannot be determined, usually because its kind is unknown.
   private var unresolved: Set<Bytes> = []
 
-  /// Events belong to nobody, and are too many to ask.
+  /// Events are excluded, because they are numerous and have no owners.
   func watches(_ type: ResourceType) -> Bool { type.strategy.isGarbageCollected }
 
   func isAffected(by object: ObservedObject) -> Bool {
@@ -31,7 +29,7 @@ struct GarbageCollector: ObjectController {
 
   mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
     let metadata = object.record.flatMap { ObjectMetadata($0.value) }
-    // What cannot be read is there nevertheless, and stays what it was.
+    // An object that cannot be decoded still exists, so keep its previous state.
     if object.record != nil, metadata == nil { return }
     for key in setOwners(metadata?.owners ?? [], of: object.key, object.type, object.kinds) {
       queue.add(key)
@@ -45,26 +43,25 @@ struct GarbageCollector: ObjectController {
     if isWaiting || index.hasStaleState(of: object.key, metadata) { queue.add(object.key) }
   }
 
-  /// Notes the owners of an object.
-  /// - Returns: the objects that have to be looked at for that.
+  /// Records an object's owners, and returns the keys to reconcile.
   private mutating func setOwners(
     _ owners: [ObjectMetadata.Owner], of key: Bytes, _ type: ResourceType, _ kinds: ResourceTable
   ) -> [Bytes] {
-    // Most objects belong to nobody, and never did.
+    // Fast path: most objects have never had an owner.
     if owners.isEmpty, index.references(of: key).isEmpty, !unresolved.contains(key) { return [] }
     let references = references(owners, of: key, in: type.identity(ofKey: key)?.namespace, kinds)
     if references.contains(nil) { unresolved.insert(key) } else { unresolved.remove(key) }
     return index.set(references.compactMap(\.self), of: key)
   }
 
-  /// Where the owners of an object lie; nil for those of which nobody can say it: kinds that are not known, and objects
-  /// in a namespace that own one outside.
+  /// Resolves owner references to keys. An element is nil for an unknown kind, or for a namespaced owner of a
+  /// cluster-scoped object.
   private func references(
     _ owners: [ObjectMetadata.Owner], of key: Bytes, in namespace: String?, _ kinds: ResourceTable
   ) -> [DependentIndex.Reference?] {
     owners.map { owner in
       guard let type = kinds.type(apiVersion: owner.apiVersion, kind: owner.kind) else {
-        // The definition of its kind may have gone with it.
+        // The owner's CRD may have been deleted along with it, so reuse the earlier resolution.
         return index.references(of: key).first { $0.uid == owner.uid }
       }
       if type.isNamespaced, namespace == nil { return nil }
@@ -84,7 +81,7 @@ struct GarbageCollector: ObjectController {
     guard let record, let metadata, let type = pass.kinds.type(ofKey: key) else { return }
     if metadata.isDeleted { release(record, metadata, type, &pass) }
     if metadata.owners.isEmpty { return }
-    // Its kinds may be known by now that were not when it was heard of.
+    // Owner kinds that were unknown when the object was observed may be known now.
     if unresolved.contains(key) {
       pass.enqueue(setOwners(metadata.owners, of: key, type, pass.kinds))
     }
@@ -94,7 +91,7 @@ struct GarbageCollector: ObjectController {
 
   // MARK: Owners
 
-  /// Lets an object go once nothing belongs to it any more, or at least nothing that it waits for.
+  /// Removes the `orphan` or `foregroundDeletion` finalizer once the owner has no dependents left to wait for.
   private func release(
     _ record: StoredRecord, _ metadata: ObjectMetadata, _ type: ResourceType,
     _ pass: inout ControllerPass
@@ -127,7 +124,7 @@ struct GarbageCollector: ObjectController {
     var type: ResourceType
   }
 
-  /// Deletes an object if none of its owners keeps it, or makes it forget those that no longer do.
+  /// Deletes a dependent that has no live owner, or otherwise removes its stale owner references.
   private func collect(
     _ object: Dependent, in view: some StoreView, _ pass: inout ControllerPass
   ) throws(StoreFailure) {
@@ -137,7 +134,7 @@ struct GarbageCollector: ObjectController {
       return removeOwners(object, &pass) { states[$0] == .orphaning }
     }
     if states.contains(.foregroundDeleting), index.isInCycle(key) {
-      // It has to be opened somewhere.
+      // Break the cycle by making this object's references non-blocking.
       return change(object, &pass) { $0.map { $0.with("blockOwnerDeletion", false) } }
     }
     if object.metadata.isDeleted { return }
@@ -156,7 +153,7 @@ struct GarbageCollector: ObjectController {
         ? .orphan : finalizers.contains(Self.foreground) ? .foreground : .background)
   }
 
-  /// What is the case with each of an object's owners.
+  /// Reads the current state of each owner. Unresolved and undecodable owners count as present.
   private func states(
     of object: Dependent, in view: some StoreView, _ pass: inout ControllerPass
   ) throws(StoreFailure) -> [OwnerState] {
@@ -178,8 +175,7 @@ struct GarbageCollector: ObjectController {
     return states
   }
 
-  /// Takes owners out of an object.
-  /// - Parameter isRemoved: tells which, by their places.
+  /// Removes the owner references whose index satisfies `isRemoved`.
   private func removeOwners(
     _ object: Dependent, _ pass: inout ControllerPass, where isRemoved: (Int) -> Bool
   ) {
@@ -188,7 +184,7 @@ struct GarbageCollector: ObjectController {
     }
   }
 
-  /// Changes what an object says of its owners.
+  /// Patches the object's owner references.
   private func change(
     _ object: Dependent, _ pass: inout ControllerPass, _ body: ([Value]) -> [Value]
   ) {

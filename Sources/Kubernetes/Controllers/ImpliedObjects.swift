@@ -4,12 +4,10 @@ internal import Kinds
 public import Primitives
 public import Serialization
 
-/// Objects that every cluster has, though the server that makes them may not have come to it yet, or may never run.
-///
-/// Whoever writes without a server counts on them, so that there can be pods in a store that nobody serves.
+/// The system objects that every cluster has, even if no API server has created them yet. Direct writers assume them,
+/// so that pods can be imported into a store without an API server.
 public enum ImpliedObjects {
-  /// Adds what is not there to the records that a request needs. Nobody has written it, so that its revision is zero.
-  /// - Parameter requiredKeys: as `WriteRequest.requiredKeys` has them.
+  /// Adds the missing system objects that `requiredKeys` covers, with revision zero.
   public static func add(to records: inout [Bytes: StoredRecord], for requiredKeys: [Bytes]) {
     for requiredKey in requiredKeys {
       let isPrefix = requiredKey.last == UInt8(ascii: "/")
@@ -23,7 +21,7 @@ public enum ImpliedObjects {
     }
   }
 
-  /// Namespaces and priority classes.
+  /// The system Namespaces and PriorityClasses.
   private static let systemObjects: [(key: Bytes, object: Bytes)] = SystemObjects.always.map {
     item in
     let object = item.object.with("kind", .string(item.type.kind))
@@ -33,7 +31,7 @@ public enum ImpliedObjects {
     return (item.key, Value.object(members).json)
   }
 
-  /// The account that each namespace gets, if a need is about it.
+  /// Returns a namespace's `default` ServiceAccount if the key or prefix covers it.
   private static func account(_ requiredKey: Bytes) -> (key: Bytes, object: Bytes)? {
     let accounts = ResourceType.builtIn("serviceaccounts")
     guard requiredKey.starts(with: accounts.prefix()) else { return nil }

@@ -1,31 +1,28 @@
 internal import APIMachinery
 internal import Primitives
 
-/// Which controllers hear of the objects of each kind: found by the key of an object, since every change asks for it.
+/// Maps a storage key to its kind and to the controllers that watch that kind. Every change in the store is looked up
+/// here.
 struct KindSubscribers: Sendable {
-  /// The objects of one kind.
   struct Entry: Sendable {
     let type: ResourceType
-    /// What their keys begin with.
     let prefix: Bytes
-    /// Who hears of them, by their numbers.
+    /// Controller indices.
     let subscribers: [Int]
-    /// The next larger place that this one lies in; nil for nearly all.
+    /// The index of the entry whose prefix encloses this one; nil for nearly all.
     let parent: Int?
   }
 
-  /// The kinds that are meant; nil before any were named.
+  /// Nil until the first table is set.
   let kinds: ResourceTable?
-  /// In the order of their prefixes.
+  /// Sorted by prefix.
   private let entries: [Entry]
 
-  /// Nobody hears of anything.
   init() {
     kinds = nil
     entries = []
   }
 
-  /// - Parameter subscribers: tells who hears of a kind's objects.
   init(_ kinds: ResourceTable, subscribers: (ResourceType) -> [Int]) {
     self.kinds = kinds
     var seen: Set<String> = []
@@ -43,7 +40,7 @@ struct KindSubscribers: Sendable {
     self.entries = entries
   }
 
-  /// The kind of the object that lies at a key; nil if none is known whose objects do. Cost: O(log n), without memory.
+  /// Returns the entry with the longest prefix of `key`, in O(log n) and without allocating.
   func entry(of key: Bytes) -> Entry? {
     var low = 0
     var high = entries.count

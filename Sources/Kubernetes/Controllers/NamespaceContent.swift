@@ -3,16 +3,13 @@ internal import Documents
 internal import Primitives
 internal import Serialization
 
-/// Sees to it that each namespace has an object of a certain name.
+/// A controller that ensures that every namespace has an object with a fixed name.
 protocol NamespaceContent: ObjectController {
-  /// The object's kind.
   static var type: ResourceType { get }
 
-  /// The object's name.
   static var name: String { get }
 
-  /// What is to be written for a namespace.
-  /// - Parameter record: the object as it is; nil if there is none.
+  /// Creates or repairs the object in a namespace. `record` is nil if the object does not exist.
   func complete(_ namespace: String, _ record: StoredRecord?, _ pass: inout ControllerPass)
 }
 
@@ -38,7 +35,7 @@ extension NamespaceContent {
   mutating func reconcile(
     _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
   ) throws(StoreFailure) {
-    // In a namespace that is about to go nothing can be made.
+    // Nothing can be created in a terminating namespace.
     guard let record = try view.record(key), ObjectMetadata(record.value)?.isDeleted == false,
       let name = ResourceType.namespaces.identity(ofKey: key)?.name
     else { return }
@@ -47,7 +44,7 @@ extension NamespaceContent {
   }
 }
 
-/// Gives each namespace the account that its pods act as unless they say otherwise.
+/// Creates the `default` ServiceAccount in every namespace.
 struct ServiceAccountController: NamespaceContent {
   static let names = ["serviceaccount", "serviceaccount-controller"]
   static let type = ResourceType.builtIn("serviceaccounts")
@@ -60,7 +57,7 @@ struct ServiceAccountController: NamespaceContent {
   }
 }
 
-/// Gives each namespace the certificates by which its pods know the API's servers.
+/// Publishes the API server's CA bundle as a ConfigMap in every namespace.
 struct RootCertificatePublisher: NamespaceContent {
   static let names = [
     "root-ca-certificate-publisher", "root-ca-certificate-publisher-controller",
@@ -91,7 +88,7 @@ struct RootCertificatePublisher: NamespaceContent {
     guard let map = StoredValue(record.value).object else { return }
     let isExplained = !map.text("metadata", "annotations", Self.annotation).isEmpty
     if map["data"] == data, isExplained { return }
-    // A patch leaves names alone that it does not know, and here nothing else is to stay.
+    // A merge patch keeps the keys that it does not mention, so remove the others explicitly.
     var all = Value.Object()
     for member in map["data"]?.object?.members ?? [] { all[member.name] = .null }
     all["ca.crt"] = .string(certificates)

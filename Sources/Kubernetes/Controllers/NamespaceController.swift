@@ -4,14 +4,13 @@ internal import Kinds
 internal import Primitives
 internal import Serialization
 
-/// Empties namespaces that are to be deleted, and then lets them go.
+/// Deletes the contents of terminating namespaces, and then removes their `kubernetes` finalizer.
 struct NamespaceController: ObjectController {
   static let names = ["namespace", "namespace-controller"]
 
-  /// The finalizer that every namespace has for this controller.
   private static let finalizer: Value = "kubernetes"
 
-  /// How far namespaces have been emptied, by their keys.
+  /// The deletion progress, by Namespace key.
   private var removals: [Bytes: ContentDeleter] = [:]
 
   func watches(_ type: ResourceType) -> Bool { type.isNamespaced || type.isA(.namespaces) }
@@ -49,14 +48,14 @@ struct NamespaceController: ObjectController {
     }
   }
 
-  /// Says what is left in a namespace, or lets it go if nothing is.
+  /// Reports the remaining content in the namespace's conditions, or finalizes the namespace if it is empty.
   private func finish(
     _ namespace: Value, _ removal: ContentDeleter, _ pass: inout ControllerPass
   ) {
     var conditions = StatusConditions(of: namespace, time: pass.time)
     removal.describe(in: &conditions)
     if conditions.conditions != namespace.list("status", "conditions") {
-      // Its change is heard of, and leads here again.
+      // The status update triggers another reconciliation.
       pass.replace("status", .namespaces, conditions.applied(to: namespace))
     } else if removal.isEmpty {
       let finalizers = namespace.list("spec", "finalizers").filter { $0 != Self.finalizer }
@@ -69,7 +68,7 @@ struct NamespaceController: ObjectController {
 }
 
 extension ContentDeleter {
-  /// Says in a namespace's conditions what is left in it.
+  /// Sets the namespace's deletion conditions from the last sweep.
   fileprivate func describe(in conditions: inout StatusConditions) {
     func list(_ counts: [String: Int], _ words: String) -> String {
       counts.map { "\($0.key) \(words) \($0.value) resource instances" }.sorted()

@@ -2,31 +2,29 @@ internal import APIMachinery
 internal import Primitives
 internal import Serialization
 
-/// Something that happens to objects after the answer.
+/// A background reconciler of stored objects.
 ///
-/// What a controller remembers saves time and nothing else: it decides from what is in the store now. So the next leader
-/// goes on wherever this one stopped, and whatever was decided may fail: the object is looked at again.
+/// Controllers are level-triggered: their state is only a cache, and they decide from the current store. A new leader
+/// can therefore continue at any point, and a failed write is retried by reconciling the object again.
 protocol ObjectController: Sendable {
-  /// What it is called, in kube-controller-manager's words where that has it. The first name is the one in messages.
+  /// The controller's name for messages, followed by its aliases. They match kube-controller-manager's where possible.
   static var names: [String] { get }
 
-  /// Whether it belongs to an API server itself, and cannot be switched off.
+  /// Whether the controller does kube-apiserver's own work, and so cannot be disabled.
   static var isPartOfAPIServer: Bool { get }
 
-  /// Whether it hears of the objects of a type.
   func watches(_ type: ResourceType) -> Bool
 
-  /// Says which objects it looks at before it has heard of any.
+  /// Enqueues the keys to reconcile at startup.
   func begin(_ queue: inout WorkQueue)
 
-  /// Whether a change of an object that it follows may make a difference, as far as that is seen at a glance: every change is
-  /// asked for. Where the answer is no, `observe` would do nothing.
+  /// A cheap filter that runs on every change of a watched object. It returns false only if `observe` would do nothing.
   func isAffected(by object: ObservedObject) -> Bool
 
-  /// Hears of an object that was found, has changed or is gone, and says which objects are to be looked at for that.
+  /// Handles an object that was listed, changed or deleted, and enqueues the keys to reconcile.
   mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue)
 
-  /// Looks at one of them, and decides what is to be written so that all is as it should be.
+  /// Reconciles one key, and adds the resulting writes to `pass`.
   mutating func reconcile(
     _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
   ) throws(StoreFailure)
@@ -40,19 +38,14 @@ extension ObjectController {
   func isAffected(by object: ObservedObject) -> Bool { true }
 }
 
-/// An object that a controller hears of.
 struct ObservedObject {
-  /// Its kind.
   let type: ResourceType
-  /// Where it lies.
   let key: Bytes
-  /// What lies there; nil if the object is gone.
+  /// Nil if the object was deleted.
   let record: StoredRecord?
-  /// The kinds that are known.
   let kinds: ResourceTable
-  /// When it changed, in seconds since 1970; nil if it was there before anybody listened.
+  /// When the object changed, in seconds since 1970; nil if the initial scan found it.
   var changeSeconds: Int64?
 
-  /// Its namespace; nil for objects of the cluster.
   var namespace: String? { type.identity(ofKey: key)?.namespace }
 }

@@ -3,10 +3,10 @@ public import Primitives
 public import Registry
 public import Serialization
 
-/// All that happens to objects after the answer: what a kube-controller-manager and a kube-apiserver do by themselves.
+/// Runs the built-in controllers, which do background work of kube-controller-manager and kube-apiserver.
 ///
-/// The leader of a cluster has one, made anew whenever it becomes the leader, loses changes, or cannot read the store. It
-/// goes through the store once, in bounded steps, and from then on looks at what changes.
+/// The leader creates a new instance when it is elected, misses changes, or fails to read the store. The instance scans
+/// the store once in bounded steps, and then follows changes.
 public struct ObjectControllers: Sendable {
   private struct Entry {
     var controller: any ObjectController
@@ -17,7 +17,6 @@ public struct ObjectControllers: Sendable {
       controller.begin(&queue)
     }
 
-    /// What it is called in messages.
     var name: String { type(of: controller).names[0] }
 
     mutating func observe(_ object: ObservedObject) { controller.observe(object, &queue) }
@@ -25,19 +24,15 @@ public struct ObjectControllers: Sendable {
 
   private var entries: [Entry]
   private var scan = StoreScan()
-  /// Who hears of which objects.
   private var subscribers = KindSubscribers()
-  /// The same for the kinds that were known in the last call: the end of the last objects of a kind is heard of together with
-  /// that of its definition.
+  /// The table of the previous call, because the last custom resources can be deleted in the same batch as their CRD.
   private var formerSubscribers = KindSubscribers()
 
-  /// Bytes of a record that count as much as reading it does.
+  /// Each multiple of this size costs the scan as much as one more record.
   private static let bytesPerRecord = 4_096
 
-  /// - Parameter cluster: what the controllers cannot find in the store.
-  /// - Parameter selection: which of them run.
-  /// - Parameter others: the programs that do a part of it.
-  /// - Parameter signer: signs the tokens that lie in Secrets; nil: none are made.
+  /// - Parameter others: the external components whose work is left to them.
+  /// - Parameter signer: signs legacy service account tokens; nil disables them.
   public init(
     _ cluster: ClusterDescription, _ selection: ControllerSelection = ControllerSelection(),
     alongside others: OtherControlPlane = OtherControlPlane(), signer: TokenSigner? = nil
@@ -54,21 +49,18 @@ public struct ObjectControllers: Sendable {
     }.map(Entry.init)
   }
 
-  // MARK: What changes
-
-  /// Whether there are no controllers, since others do all the work.
+  /// Whether no controller is active, because external components do all the work.
   public var isEmpty: Bool { entries.isEmpty }
 
-  /// Learns which kinds there are; to be called before `concerns` is asked for changes that may have made new ones.
+  /// Updates the known kinds. Call this before `concerns` for changes that may involve new kinds.
   public mutating func updateKinds(_ kinds: ResourceTable) {
     if subscribers.kinds != kinds {
       subscribers = KindSubscribers(kinds, subscribers: subscribers(of:))
     }
   }
 
-  /// Whether a change may make a difference to a controller. It is asked for every change of the store, of which most make
-  /// none: those need not be handed to `reconcile`.
-  /// - Parameter value: reads what the change left at the key; nil: nothing.
+  /// Whether a change may affect any controller. Most changes do not, and need not be passed to `reconcile`.
+  /// - Parameter value: returns the new value, or nil for a deletion.
   public func concerns(_ key: Bytes, _ value: () -> Bytes?) -> Bool {
     guard let found = subscription(of: key), !found.subscribers.isEmpty else { return false }
     let record = value().map { StoredRecord(key: key, value: $0, modRevision: .zero) }
@@ -81,17 +73,13 @@ public struct ObjectControllers: Sendable {
     subscribers.entry(of: key) ?? formerSubscribers.entry(of: key)
   }
 
-  /// Decides what is to be written now. Bounded: for each controller about a thousand records are read, besides those that
-  /// have changed; of them a few thousand should be handed in at once.
-  ///
-  /// - Parameter view: the store.
-  /// - Parameter changed: the keys of the objects that were created, changed or deleted since the last call, by the last
-  ///   step's writes as well; in the first call since the controllers were made. Keys of anything else are passed over, and
-  ///   those may be left out of which `concerns` says so.
-  /// - Parameter stamp: the time, and random bits that are others in each call.
-  /// - Parameter busy: the names of controllers whose last writes are not done yet: they hear of changes, and decide nothing
-  ///   before they are called without that.
-  /// - Throws: what the view throws. Afterwards new controllers have to be made.
+  /// Runs one bounded step, and returns the writes to execute. Each controller reads about a thousand records in
+  /// addition to the changed ones.
+  /// - Parameter changed: the keys changed since the last call or since initialization, including by the controllers'
+  ///   own writes. Pass at most a few thousand at once. Keys that `concerns` rejects may be omitted.
+  /// - Parameter stamp: the time, and random bits that differ in each call.
+  /// - Parameter busy: the controllers with writes still in flight. They observe changes, but do not reconcile.
+  /// - Throws: the view's errors, after which this instance must be replaced.
   public mutating func reconcile(
     _ view: some StoreView, changed: [Bytes], at stamp: RequestStamp,
     skipping busy: Set<String> = []
@@ -115,7 +103,7 @@ public struct ObjectControllers: Sendable {
     return step
   }
 
-  /// The controllers that hear of the objects of a kind, by their numbers.
+  /// Returns the indices of the controllers that watch a type.
   private func subscribers(of type: ResourceType) -> [Int] {
     entries.indices.filter { entries[$0].controller.watches(type) }
   }
@@ -124,7 +112,7 @@ public struct ObjectControllers: Sendable {
     for index in subscribers { entries[index].observe(object) }
   }
 
-  /// Looks at further objects that were there before the first call.
+  /// Advances the initial scan by one bounded step.
   private mutating func continueScan(in view: some StoreView) throws(StoreFailure) {
     var room = ControllerPass.recordsMax
     while !scan.isComplete, room > 0 {
@@ -144,7 +132,7 @@ public struct ObjectControllers: Sendable {
   private mutating func run(
     _ index: Int, _ view: some StoreView, _ stamp: RequestStamp, _ step: inout ControllerStep
   ) throws(StoreFailure) {
-    // After most changes most controllers have nothing to do.
+    // Most changes leave most controllers idle.
     if entries[index].queue.isIdle { return }
     let kind = type(of: entries[index].controller)
     var pass = ControllerPass(
@@ -158,7 +146,7 @@ public struct ObjectControllers: Sendable {
       for other in pass.takeEnqueued() { entries[index].queue.add(other) }
       finished.append((key, pass.writes.count > count, pass.takeRequeueDelay()))
     }
-    // Not before the end: what is looked at again waits for the writes.
+    // Requeue only after the loop, so that no key is reconciled again before its writes are executed.
     for item in finished {
       entries[index].queue.finish(
         item.key, isWritten: item.isWritten, pause: item.pause, at: stamp.seconds)
@@ -172,22 +160,17 @@ public struct ObjectControllers: Sendable {
   }
 }
 
-/// What controllers have decided in one call.
+/// The result of one call to `ObjectControllers.reconcile`.
 public struct ControllerStep: Sendable {
-  /// What is to be written, for each controller one after the other. Whatever fails is left: it is decided anew if it still
-  /// makes sense.
+  /// The writes in order for each controller. A failed write can be dropped, because its object is reconciled again.
   public var writes: [ControllerWrite] = []
-  /// After how many seconds controllers want to be called though nothing has changed; 0: as soon as the writes are done;
-  /// nil: only if something changes.
+  /// The delay until the next call if nothing changes. Zero means after the writes finish, and nil means no deadline.
   public var pauseSeconds: Int64?
 }
 
-/// Something that a controller wants to have written.
 public struct ControllerWrite: Sendable {
-  /// Which one, for messages.
+  /// The controller's name.
   public var controller: String
-  /// The kind of the object.
   public var type: ResourceType
-  /// What is to be written.
   public var write: WriteRequest
 }

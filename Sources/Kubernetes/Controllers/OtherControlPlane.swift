@@ -1,21 +1,19 @@
-/// Which of Kubernetes' own programs look after the objects of a store.
+/// The external Kubernetes components that are active on the same store.
 ///
-/// What they do is left to them: two that publish certificates, for example, would undo each other's work.
+/// The built-in controllers leave their work to them, because two CA publishers, for example, would undo each other's
+/// writes.
 public struct OtherControlPlane: Hashable, Sendable {
-  /// Whether a kube-controller-manager leads.
   public var hasControllerManager = false
-  /// Whether a kube-apiserver serves the same store.
   public var hasAPIServer = false
 
-  /// There is none.
   public init() {}
 
-  /// Whether something is left to do for a controller.
+  /// Whether a built-in controller should run alongside these components.
   func allows(_ controller: any ObjectController.Type) -> Bool {
     if controller.isPartOfAPIServer { return !hasAPIServer }
-    // Pods know that server by other certificates.
+    // Pods verify that kube-apiserver with a different CA.
     if hasAPIServer, controller == RootCertificatePublisher.self { return false }
-    // What a kube-controller-manager signs with is not what this API believes; what is signed here that server does not.
+    // This API does not trust kube-controller-manager's keys, and an external kube-apiserver does not trust ours.
     if controller == CertificateSigner.self || controller == StoredTokenController.self {
       return !hasAPIServer
     }

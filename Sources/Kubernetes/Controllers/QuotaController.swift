@@ -3,29 +3,27 @@ internal import Admission
 internal import Primitives
 internal import Serialization
 
-/// Says in ResourceQuotas how much the objects of their namespaces use.
+/// Recomputes the usage in the status of ResourceQuotas.
 ///
-/// Whoever creates an object through the Kubernetes API counts it with that. So this is about quotas that are new or have
-/// changed, about objects that are gone or finished, and about those that were written past the API.
+/// Admission charges objects that are created through the Kubernetes API. This controller handles new and changed
+/// quotas, deleted and finished objects, and objects written through the etcd API.
 struct QuotaController: ObjectController {
   static let names = ["resourcequota", "resourcequota-controller"]
 
-  /// A namespace that has quotas.
+  /// The state of a namespace that has quotas.
   private struct Namespace: Sendable {
-    /// Their keys.
     var quotas: [Bytes] = []
     let counter = QuotaCounter()
-    /// Whether they will be looked at soon in any case.
+    /// Whether a recount is already scheduled.
     var isPending = false
   }
 
   private static let type = ResourceType.resourceQuotas
-  /// From a change that is probably counted until somebody counts again.
+  /// The delay before a recount for a change that admission has probably charged already.
   private static let delaySeconds: Int64 = 5
-  /// From one count to the next if nothing changes: the last one may have failed.
+  /// The resync interval, which also retries a failed recount.
   private static let pauseSeconds: Int64 = 60
-  /// Objects of a namespace for each of which so many the next count waits a second longer, so that much is left of the
-  /// thread's time.
+  /// A recount is delayed by one second per this many objects, so that recounts do not monopolize the thread.
   private static let objectsPerSecond = 20_000
 
   private var namespaces: [String: Namespace] = [:]
@@ -41,7 +39,7 @@ struct QuotaController: ObjectController {
 
   mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
     if object.type.storagePath == Self.type.storagePath { return observe(quota: object, &queue) }
-    // What was there before is counted when its quota is heard of.
+    // Objects from the initial scan are counted when their quota is observed.
     guard !namespaces.isEmpty, let now = object.changeSeconds, let name = object.namespace,
       let namespace = namespaces[name]
     else { return }
@@ -52,8 +50,7 @@ struct QuotaController: ObjectController {
     namespaces[name]?.isPending = true
   }
 
-  /// After how many seconds a change is counted.
-  /// - Parameter size: objects that are counted with it.
+  /// Returns the seconds until a recount. `size` is the number of objects to count.
   static func delay(releasesQuota: Bool, size: Int) -> Int64 {
     max(releasesQuota ? 0 : delaySeconds, Int64(size / objectsPerSecond))
   }
@@ -73,7 +70,7 @@ struct QuotaController: ObjectController {
   private static let storedPod = StoredForm(.builtIn("pods"))
   private static let phase = MessageLookup(["status", "phase"], of: .builtIn("pods"))
 
-  /// Whether an object uses nothing any more, as far as that is seen at a glance.
+  /// A cheap check for a deleted object or a finished pod.
   private static func releasesQuota(_ object: ObservedObject) -> Bool {
     guard let record = object.record else { return true }
     guard object.type.isA(.pods), let phase,
@@ -88,11 +85,11 @@ struct QuotaController: ObjectController {
     guard let record = try view.record(key), let quota = Quota(record),
       let name = Self.type.identity(ofKey: key)?.namespace, let counter = namespaces[name]?.counter
     else { return }
-    // Nothing is created in the namespace while somebody counts. So that must not take long, however much is in there.
+    // A recount blocks creation in the namespace, so fill the cache first to keep it short.
     guard try counter.prepare(for: quota, in: name, of: view, &pass) else {
       return pass.requeue(after: 0)
     }
-    // It is counted later: what changes from here on is heard of.
+    // The recount runs later, and any change from now on schedules another.
     namespaces[name]?.isPending = false
     pass.count(record, by: counter)
     pass.requeue(after: Self.pauseSeconds)

@@ -5,7 +5,7 @@ internal import Kinds
 internal import Primitives
 internal import Serialization
 
-/// Gives ClusterRoles that take up others their rules.
+/// Fills in the rules of aggregated ClusterRoles.
 ///
 /// Source: "Aggregated ClusterRoles" in https://kubernetes.io/docs/reference/access-authn-authz/rbac.
 struct RoleAggregation: ObjectController {
@@ -13,9 +13,9 @@ struct RoleAggregation: ObjectController {
 
   private static let type = ResourceType.builtIn("clusterroles")
 
-  /// The labels of those that have any.
+  /// The labels of ClusterRoles, by key.
   private var labels: [Bytes: Value] = [:]
-  /// Those that take up others.
+  /// The keys of the ClusterRoles that have an `aggregationRule`.
   private var aggregated: Set<Bytes> = []
 
   func watches(_ type: ResourceType) -> Bool { type.storagePath == Self.type.storagePath }
@@ -40,7 +40,7 @@ struct RoleAggregation: ObjectController {
     guard let record = try view.record(key), let role = StoredValue(record.value).object,
       role["aggregationRule"] != nil
     else { return }
-    // Else rules would go away, and come back a moment later.
+    // Aggregating before the scan has seen all ClusterRoles would briefly remove rules.
     guard pass.scan.hasSeen(Self.type) else { return pass.requeue(after: 0) }
     var rules: [PolicyRule] = []
     for selector in role.list("aggregationRule", "clusterRoleSelectors") {

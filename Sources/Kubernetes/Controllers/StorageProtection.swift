@@ -3,7 +3,7 @@ internal import Documents
 internal import Primitives
 internal import Serialization
 
-/// Lets claims to volumes go that are to be deleted, once no pod on a node has them.
+/// Removes the protection finalizer from a terminating PVC once no scheduled pod uses it.
 ///
 /// Source: https://kubernetes.io/docs/concepts/storage/persistent-volumes, "Storage Object in Use Protection".
 struct PVCProtection: ObjectController {
@@ -13,9 +13,9 @@ struct PVCProtection: ObjectController {
   private static let pods = ResourceType.builtIn("pods")
   private static let claims = ResourceType.builtIn("persistentvolumeclaims")
 
-  /// The claims of each pod that has some.
+  /// The PVC keys, by pod key.
   private var used: [Bytes: [Bytes]] = [:]
-  /// How many pods each claim has.
+  /// The number of pods that use each PVC.
   private var users: [Bytes: Int] = [:]
 
   func watches(_ type: ResourceType) -> Bool {
@@ -46,14 +46,13 @@ struct PVCProtection: ObjectController {
     }
   }
 
-  /// Where stored pods say their node, and where volumes that may have claims.
   private static let storedPod = StoredForm(pods)
   private static let node = MessageLookup(["spec", "nodeName"], of: pods)
   private static let volumes = ["persistentVolumeClaim", "ephemeral"].map {
     MessageLookup.numbers(["spec", "volumes", $0], of: pods)
   }
 
-  /// Whether a stored pod may keep claims. Most have none, and every change of each of them is heard of: those are not read.
+  /// A cheap filter that avoids decoding pods without PVCs, since every pod change is observed.
   private static func mayHaveClaims(_ record: StoredRecord) -> Bool {
     guard let node, let pod = storedPod.flatMap({ StoredMessage(record.value, $0) }) else {
       return true
@@ -66,11 +65,11 @@ struct PVCProtection: ObjectController {
     return StoredValue(record.value).object.map(claims(of:)) ?? []
   }
 
-  /// The keys of the claims that keep a pod's data; none for a pod without a node, which will not start any more with a
-  /// claim that is to go.
+  /// Returns the keys of the PVCs that a pod uses. An unscheduled pod uses none, because it cannot start with a
+  /// terminating PVC.
   private static func claims(of pod: Value) -> [Bytes] {
     if pod.text("spec", "nodeName").isEmpty { return [] }
-    // A pod may wait for the claims that were made for it alone.
+    // A stopped pod may be waiting for the deletion of its ephemeral PVCs, so it must not block them.
     let isStopped =
       pod[path: "metadata", "deletionTimestamp"] != nil
       && pod[path: "metadata", "deletionGracePeriodSeconds"]?.integerValue == 0
@@ -95,7 +94,7 @@ struct PVCProtection: ObjectController {
   }
 }
 
-/// Lets volumes go that are to be deleted, once no claim has them.
+/// Removes the protection finalizer from a terminating PV once it is no longer bound.
 struct PVProtection: ObjectController {
   static let names = ["pv-protection", "persistentvolume-protection-controller"]
 
@@ -120,7 +119,7 @@ struct PVProtection: ObjectController {
 }
 
 extension ControllerPass {
-  /// Takes a finalizer from an object that is to be deleted, if it has it.
+  /// Removes a finalizer from a terminating object, if present.
   fileprivate mutating func release(
     _ record: StoredRecord, _ type: ResourceType, from finalizer: String
   ) {

@@ -2,26 +2,22 @@ internal import APIMachinery
 internal import Primitives
 internal import Serialization
 
-/// Goes once through all objects in the store, a page at a time.
+/// The initial scan of all watched objects, one page at a time.
 struct StoreScan: Sendable {
-  /// The types that are left, the next one last; nil before the first page.
+  /// The remaining types, with the next one last; nil before the first page.
   private var types: [ResourceType]?
-  /// Where the next page of the last type begins; nil at its beginning.
+  /// The key at which the next page of the current type starts; nil for its first page.
   private var position: Bytes?
 
-  /// Records that are read at once.
   private static let pageRecords = 100
 
-  /// Whether all objects have been seen.
   var isComplete: Bool { types?.isEmpty ?? false }
 
-  /// Whether all objects of a type have been seen.
   func hasSeen(_ type: ResourceType) -> Bool {
     types.map { !$0.contains { $0.storagePath == type.storagePath } } ?? false
   }
 
-  /// The next objects, all of one type.
-  /// - Parameter isWatched: whether objects of a type are wanted.
+  /// Returns the next page of objects, which all have the same type.
   mutating func next(
     in view: some StoreView, where isWatched: (ResourceType) -> Bool
   ) throws(StoreFailure) -> [ObservedObject] {
@@ -42,7 +38,7 @@ struct StoreScan: Sendable {
     }
   }
 
-  /// Namespaces and definitions come first, for others wait for them; events, which are many, come last.
+  /// Namespaces and CRDs come first, because controllers wait for them. Events are numerous and come last.
   private static func ordered(_ types: [ResourceType]) -> [ResourceType] {
     func rank(_ type: ResourceType) -> Int {
       if type.isA(.namespaces) { return 3 }

@@ -5,22 +5,22 @@ public import Primitives
 internal import Requests
 internal import Serialization
 
-/// Signs what tokens say; nil if that is not possible yet.
+/// Signs JSON claims. Returns nil if no signing key is available yet.
 public typealias TokenSigner = @Sendable (_ claims: Bytes) -> String?
 
-/// Puts tokens into the Secrets that ask for one, and deletes those Secrets with their accounts.
+/// Populates service account token Secrets, and deletes them when their ServiceAccount is deleted.
 ///
 /// Source: "Manually create a long-lived API token for a ServiceAccount" in
 /// https://kubernetes.io/docs/tasks/configure-pod-container/configure-service-account.
 struct StoredTokenController: ObjectController {
   static let names = ["serviceaccount-token", "serviceaccount-token-controller"]
 
-  /// Nil: nobody signs.
+  /// Nil disables the controller.
   private let signer: TokenSigner?
   private let certificates: String
-  /// The Secrets of each account, by its key.
+  /// The Secret keys, by ServiceAccount key.
   private var secrets: [Bytes: Set<Bytes>] = [:]
-  /// The accounts of Secrets, by their keys.
+  /// The ServiceAccount key, by Secret key.
   private var accounts: [Bytes: Bytes] = [:]
 
   private static let pauseSeconds: Int64 = 1
@@ -65,10 +65,10 @@ struct StoredTokenController: ObjectController {
     pass.spend(1)
     let account = try view.record(wanted.accountKey)
     let uid = account.flatMap { ObjectMetadata($0.value) }?.uid
-    // What cannot be read is there nevertheless.
+    // A ServiceAccount that cannot be decoded still exists.
     if account != nil, uid == nil { return }
     guard let uid, wanted.accountUID.isEmpty || wanted.accountUID == uid else {
-      // Nobody else may get it who makes an account of that name.
+      // A recreated ServiceAccount of the same name must not inherit the Secret.
       return pass.delete(record, StoredToken.type, .background)
     }
     var data = Value.Object()

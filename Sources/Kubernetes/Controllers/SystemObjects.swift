@@ -3,7 +3,7 @@ internal import Documents
 internal import Primitives
 internal import Serialization
 
-/// Makes the objects that every cluster has, and makes them again when somebody deletes them.
+/// Creates the objects that every cluster has, and recreates them if they are deleted.
 struct SystemObjects: ObjectController {
   static let names = ["system-objects"]
   static let isPartOfAPIServer = true
@@ -11,15 +11,14 @@ struct SystemObjects: ObjectController {
   struct Item: Sendable {
     var type: ResourceType
     var namespace: String?
-    /// The object as it is made.
     var object: Value
-    /// The parts of it that are put right if somebody changes them; nil: all is left to those who do.
+    /// The fields that are restored if a client changes them.
     var enforced: Value?
 
     var key: Bytes { type.key(namespace: namespace, name: object.text("metadata", "name")) }
   }
 
-  /// In the order in which they need one another.
+  /// In dependency order.
   private let items: [Item]
   private let keys: Set<Bytes>
 
@@ -56,7 +55,7 @@ struct SystemObjects: ObjectController {
     pass.patch(record, item.type, enforced)
   }
 
-  /// Whether an object says all that it should; it may say more. The depth is that of what it should say.
+  /// Whether `value` contains all of `wanted`. The recursion depth is bounded by `wanted`.
   private static func holds(_ value: Value?, _ wanted: Value) -> Bool {
     switch (value, wanted) {
     case (.object(let object)?, .object(let wanted)):
@@ -67,9 +66,7 @@ struct SystemObjects: ObjectController {
     }
   }
 
-  // MARK: The objects
-
-  /// Those that are the same in every cluster.
+  /// The objects that do not depend on the cluster's settings.
   static var always: [Item] { namespaces + priorityClasses }
 
   private static var namespaces: [Item] {
@@ -97,7 +94,7 @@ struct SystemObjects: ObjectController {
     ]
   }
 
-  /// The service at which pods reach the API, and what it leads to, in the old form and in the new one.
+  /// Returns the `kubernetes` Service with its Endpoints and EndpointSlice.
   private static func service(_ cluster: ClusterDescription) -> [Item] {
     func item(_ name: String, labels: Value.Object, _ enforced: Value, _ made: Value.Object) -> Item
     {
@@ -147,8 +144,8 @@ struct SystemObjects: ObjectController {
     ]
   }
 
-  /// By what programs with a port of their own, such as a kube-scheduler, know the certificates of those who ask them for
-  /// something. Whoever puts a server before them may add how that one tells its users.
+  /// Returns the ConfigMap from which components such as kube-scheduler read the client CA. Users may add front-proxy
+  /// settings to it.
   private static func clientCA(_ cluster: ClusterDescription) -> [Item] {
     if cluster.rootCertificates.isEmpty { return [] }
     let enforced: Value.Object = ["client-ca-file": .string(cluster.rootCertificates)]

@@ -2,33 +2,30 @@ internal import DequeModule
 internal import HeapModule
 internal import Primitives
 
-/// Which objects a controller has to look at, each once, and when.
+/// A deduplicating queue of keys to reconcile, with delays and exponential backoff.
 struct WorkQueue: Sendable {
   private var ready = Deque<Bytes>()
   private var isReady: Set<Bytes> = []
-  /// When objects are looked at though nothing has changed.
+  /// The due time of each delayed key.
   private var times: [Bytes: Int64] = [:]
-  /// The same in order, with times that no longer count.
+  /// The due times in order, including stale entries that `times` no longer has.
   private var timers = Heap<Timer>()
-  /// How often something was written for an object in vain.
+  /// The number of consecutive reconciliations of each key that produced a write.
   private var attempts: [Bytes: Int] = [:]
 
-  /// The longest pause between two attempts.
   private static let pauseSecondsMax: Int64 = 256
 
-  /// Whether there is something to look at now.
+  /// Whether no key is ready now.
   var isEmpty: Bool { ready.isEmpty }
 
-  /// Whether there is nothing to look at, now or later.
+  /// Whether no key is ready or delayed.
   var isIdle: Bool { isEmpty && timers.isEmpty }
 
-  /// Has an object looked at as soon as possible.
   mutating func add(_ key: Bytes) {
     if isReady.insert(key).inserted { ready.append(key) }
   }
 
-  /// Has an object looked at when its time comes, unless an earlier one is set.
-  /// - Parameter seconds: since 1970.
+  /// Schedules a key for `seconds` since 1970, unless it is due earlier.
   mutating func add(_ key: Bytes, at seconds: Int64) {
     if let time = times[key], time <= seconds { return }
     times[key] = seconds
@@ -38,7 +35,6 @@ struct WorkQueue: Sendable {
     }
   }
 
-  /// Takes out the next object.
   mutating func next(at now: Int64) -> Bytes? {
     while let timer = timers.min, timer.seconds <= now {
       timers.removeMin()
@@ -50,7 +46,7 @@ struct WorkQueue: Sendable {
     return key
   }
 
-  /// When the next object's time comes; nil if none has one.
+  /// The earliest due time, if any.
   var nextSeconds: Int64? {
     mutating get {
       while let timer = timers.min, times[timer.key] != timer.seconds { timers.removeMin() }
@@ -58,10 +54,8 @@ struct WorkQueue: Sendable {
     }
   }
 
-  /// Says what became of an object that was taken out.
-  /// - Parameter isWritten: whether something is to be written for it. As long as that is so, it is looked at again, after
-  ///   longer and longer pauses, for the write may fail.
-  /// - Parameter pause: after how many seconds it is looked at in any case; nil if nothing is said.
+  /// Finishes a dequeued key. It is requeued after `pause` seconds if given, or else with backoff if it produced a
+  /// write, because the write may fail.
   mutating func finish(_ key: Bytes, isWritten: Bool, pause: Int64?, at now: Int64) {
     if let pause {
       add(key, at: now + pause)

@@ -1,14 +1,12 @@
 internal import Primitives
 
-/// Which places of a range are taken, as a kube-apiserver records it: a number with a bit for each.
+/// The allocated offsets of a range. kube-apiserver stores them in a RangeAllocation as a big-endian integer.
 struct AllocationBitmap: Sendable {
-  /// The number, its lowest byte in front.
+  /// The integer in little-endian order.
   private var bytes: Bytes = []
 
-  /// None.
   init() {}
 
-  /// Those that a number names, its highest byte in front.
   init(_ number: Bytes) { bytes = number.reversed() }
 
   mutating func insert(_ offset: Int) {
@@ -21,14 +19,14 @@ struct AllocationBitmap: Sendable {
     if offset / 8 < bytes.count { bytes[offset / 8] &= ~(1 << UInt8(offset % 8)) }
   }
 
-  /// Whether all places are taken that a number names, its highest byte in front.
+  /// Whether every bit that is set in the big-endian `number` is also set here.
   func contains(_ number: Bytes) -> Bool {
     number.reversed().enumerated().allSatisfy { offset, byte in
       byte & ~(offset < bytes.count ? bytes[offset] : 0) == 0
     }
   }
 
-  /// The number with some places and without others, its highest byte in front.
+  /// Returns the bitmap as a big-endian integer, with `others` cleared and then `offsets` set.
   func number(with offsets: [Int] = [], without others: [Int] = []) -> Bytes {
     var all = self
     for offset in others { all.remove(offset) }

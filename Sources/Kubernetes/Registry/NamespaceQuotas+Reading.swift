@@ -4,28 +4,26 @@ internal import Documents
 public import Serialization
 
 extension NamespaceQuotas {
-  /// Objects that are read at most to count for one request. In a larger namespace a new quota holds once the controller has
-  /// counted, as it always does with a kube-apiserver.
+  /// The most objects that one request decodes for a recount. In a larger namespace, a new quota takes effect once the
+  /// controller has counted, as with kube-apiserver.
   private static let countedMax = 10_000
 
-  /// Takes what a write needs from the quotas' records; nil if something has to be counted first.
-  /// - Parameter records: of all quotas in the namespace, in the order of their keys.
-  /// - Parameter hasController: as below.
+  /// Uses the stored status of the namespace's quotas, given in key order. Returns nil if a recount is needed first.
   public init?(_ records: [StoredRecord], for write: WriteRequest, hasController: Bool) {
     if write.quotaCounter != nil { return nil }
     let type = write.type
     let quotas = records.compactMap(Quota.init)
-    // Those are left out that were about the object, and are to be so no more.
+    // Skip quotas whose status still limits this type although their spec no longer does.
     self.init(quotas.filter { !hasController || $0.isCounted(for: type) || $0.tracks(type) })
     if hasController, !self.quotas.allSatisfy({ $0.isCounted(for: type) }) { return nil }
   }
 
-  /// Reads what a write needs. It may take long.
+  /// Reads the quotas for a write, recounting where needed, which can be slow.
   ///
-  /// To be called after the record of the write's own object has been read: what is counted then holds as long as that is
-  /// the same, for whatever takes something changes it.
-  /// - Parameter hasController: whether a controller keeps count of what is used. A quota that it has not come to yet then holds
-  ///   nevertheless: what is used is counted here. Without one, quotas hold as far as somebody has counted.
+  /// Call this after reading the write's own record. A recount stays valid while the quota's record is unchanged,
+  /// because every charge updates that record.
+  /// - Parameter hasController: whether the quota controller runs. If so, a quota that it has not processed yet is
+  ///   counted here. Otherwise the stored status is used as it is.
   public init(
     for write: WriteRequest, in view: some StoreView, hasController: Bool, at stamp: RequestStamp
   ) throws(StoreFailure) {
@@ -37,7 +35,7 @@ extension NamespaceQuotas {
         return
       }
       let used = try counter.used(by: quota, in: namespace, of: view, at: stamp)
-      // Amounts may be written in several ways.
+      // Keep the stored status if it is equal by value, because its quantities may be formatted differently.
       if !quota.isCounted || used != quota.used { quota.setUsed(used) }
       self.init([], counted: quota.objectWithStatus.withMetadata { $0["resourceVersion"] = nil })
       return

@@ -6,7 +6,7 @@ internal import Primitives
 internal import Requests
 internal import Serialization
 
-/// Makes an object that is not there yet.
+/// Plans the creation of an object.
 struct ObjectCreation: Sendable {
   var target: WriteTarget
   var admission: AdmissionChain
@@ -14,7 +14,7 @@ struct ObjectCreation: Sendable {
 
   private var strategy: any ResourceStrategy { target.type.strategy }
 
-  /// - Parameter current: a record that is in its way.
+  /// - Parameter current: the existing record at the object's key, which makes the creation fail.
   func plan(
     _ proposed: ProposedObject, _ current: StoredRecord?
   ) throws(APIError) -> WritePlan {
@@ -58,7 +58,7 @@ struct ObjectCreation: Sendable {
       warnings: warnings)
     plan.creatorFields = fields
     if target.conversions != nil { plan.stored = bytes }
-    // Nothing may come into a namespace once its controller has begun to empty it.
+    // The Namespace is a precondition, so that nothing is created after its controller starts to empty it.
     plan.related =
       admission.namespaceRecord
       + (allocator?.related(to: object, replacing: nil, at: target.stamp) ?? [])
@@ -66,7 +66,7 @@ struct ObjectCreation: Sendable {
     return plan
   }
 
-  /// The object with all that a server gives it, and the fields of its creator if it does not name them.
+  /// Returns the defaulted and mutated object, and the creator's field set as JSON if `managedFields` omits it.
   private func completed(
     _ proposed: ProposedObject
   ) throws(APIError) -> (object: Value, fields: Bytes?) {
@@ -97,14 +97,13 @@ struct ObjectCreation: Sendable {
     return (.object(members), fields)
   }
 
-  /// What only the server says of an object.
+  /// The metadata fields that only the server sets.
   private static let ownFields = [
     "creationTimestamp", "deletionGracePeriodSeconds", "deletionTimestamp", "generation",
     "resourceVersion", "selfLink", "uid",
   ]
 
-  /// The object as policies and webhooks make it, who do not see what only the server says.
-  /// - Parameter isNamed: whether the request names it.
+  /// Runs mutating policies and webhooks, hiding the server-set metadata and a generated name from them.
   private func mutated(_ object: Value, isNamed: Bool) throws(APIError) -> Value {
     if !admission.needsSlowAdmission(.create) { return object }
     let metadata = object["metadata"]

@@ -4,11 +4,10 @@ internal import Kinds
 internal import Requests
 internal import Serialization
 
-/// Deletes an object, or marks it as to be deleted if somebody has to finish something first.
+/// Plans the deletion of an object, or marks it as terminating if it has finalizers or a grace period.
 struct ObjectRemoval: Sendable {
   var target: WriteTarget
 
-  /// - Parameter current: the object's record.
   func plan(_ current: StoredRecord?) throws(APIError) -> WritePlan {
     let strategy = target.type.strategy
     if let denial = strategy.deletionDenial(name: target.name) {
@@ -29,7 +28,7 @@ struct ObjectRemoval: Sendable {
 
   private func checkPreconditions(_ object: Value) throws(APIError) {
     func conflict(_ message: String) -> APIError {
-      // The API names the kind here where it names the resource elsewhere.
+      // kube-apiserver names the kind here, but the resource in other conflicts.
       let group = target.type.group
       let title = target.type.kind + (group.isEmpty ? "" : ".\(group)")
       var error = APIError.conflict(target.type, target.name, message)
@@ -51,9 +50,6 @@ struct ObjectRemoval: Sendable {
     }
   }
 
-  // MARK: Answers
-
-  /// The object stays, marked.
   private func terminatingPlan(_ object: Value, _ current: StoredRecord) throws(APIError)
     -> WritePlan
   {
@@ -62,7 +58,7 @@ struct ObjectRemoval: Sendable {
     return WritePlan(isChanged ? .write(bytes) : .none, response: target.inResponseForm(object))
   }
 
-  /// The object is gone, or nobody has to be told again that it goes.
+  /// Plans a deletion that removes the object now, or that leaves a terminating object unchanged.
   private func removed(_ object: Value, _ change: WritePlan.Change) -> WritePlan {
     let effective = target.options.isDryRun ? .none : change
     var plan: WritePlan
@@ -77,9 +73,7 @@ struct ObjectRemoval: Sendable {
     return plan
   }
 
-  // MARK: What is waited for
-
-  /// The finalizers of an object with those that the request's policy asks for, and without its opposite.
+  /// Returns the object's finalizers, adjusted to the request's propagation policy.
   private func finalizers(of object: Value) -> [Value] {
     let present = object.list("metadata", "finalizers")
     if !target.type.strategy.isGarbageCollected { return present }

@@ -7,25 +7,21 @@ internal import Primitives
 internal import Requests
 internal import Serialization
 
-/// Changes an object that is there, or a part of it.
+/// Plans an update of an object or one of its subresources.
 struct ObjectUpdate: Sendable {
   var target: WriteTarget
-  /// The part that the request's path names; nil for the object as a whole.
   var subresource: String?
   var admission: AdmissionChain
   var allocator: ServiceAllocator?
-  /// Whether an object stays as it is stored if it would say the same as before, in whatever form it lies there.
+  /// Whether to skip the write if the object is unchanged, even if its stored encoding would differ.
   var skipsNoOpWrite = false
 
   private var strategy: any ResourceStrategy { target.type.strategy }
 
-  /// What the request's path shows of an object.
+  /// Returns the object as the subresource presents it.
   func part(of object: Value) -> Value { target.view(subresource, of: object) }
 
-  /// - Parameter old: the object as it is.
-  /// - Parameter proposed: what the request wants in its place, or in that of the part.
-  /// - Parameter current: the record that the object was read from.
-  /// - Parameter issues: what could not be read of it.
+  /// `old` is the decoded `current` record, and `issues` lists the fields that were lost in decoding it.
   func plan(
     from old: Value, to proposed: ProposedObject, _ current: StoredRecord,
     losing issues: [FieldIssue]
@@ -67,7 +63,7 @@ struct ObjectUpdate: Sendable {
       warnings += try admission.validate(new)
     }
     let needsSlowAdmission = admission.needsSlowAdmission(.update, subresource: subresource)
-    // Most answers are made of what is written.
+    // Most responses are encoded from the stored bytes, so build the response form only when it is needed.
     let response = needsSlowAdmission || subresource == "scale" ? part(of: new) : new
     if needsSlowAdmission {
       warnings += try admission.validateDynamically(
@@ -80,7 +76,7 @@ struct ObjectUpdate: Sendable {
         : WritePlan(change, unfinished: response, target, warnings: warnings)
     }
     let isDryRun = target.options.isDryRun
-    // Whether a webhook can convert an object, and what is left of it then, only the webhook can tell.
+    // A dry run must still call the conversion webhook, which can reject or change the object.
     if isDryRun && target.type.conversion == nil || skipsNoOpWrite && new.isIdentical(to: old) {
       return plan(.none)
     }
@@ -97,7 +93,7 @@ struct ObjectUpdate: Sendable {
     return written
   }
 
-  /// The object as policies and webhooks make it, of whose changes those count that the request could make as well.
+  /// Runs mutating policies and webhooks, keeping only the changes that the request itself could have made.
   private func mutated(_ new: Value, _ old: Value) throws(APIError) -> Value {
     if !admission.needsSlowAdmission(.update, subresource: subresource) { return new }
     let managers = new[path: "metadata", "managedFields"]
@@ -135,9 +131,7 @@ struct ObjectUpdate: Sendable {
       ?? ServiceAllocator.related(toRemovalOf: object, admission.records, at: target.stamp)
   }
 
-  // MARK: What the request knows of the object
-
-  /// An object that replaces another must not name a third one.
+  /// Checks that a UID in the proposed object matches the stored one.
   func checkIdentity(_ proposed: Value, _ old: Value) throws(APIError) {
     try target.check("UID", proposed.text("metadata", "uid"), old.text("metadata", "uid"))
   }
@@ -165,8 +159,6 @@ struct ObjectUpdate: Sendable {
     }
   }
 
-  // MARK: What the server keeps
-
   private func completed(_ proposed: Value, _ old: Value) -> Value {
     var new = strategy.normalize(proposed)
     let before = old["metadata"]
@@ -187,7 +179,7 @@ struct ObjectUpdate: Sendable {
     return target.schema.map { ObjectDefaults.defaulted(new, $0) } ?? new
   }
 
-  /// Books a change that controllers have to react to.
+  /// Increments `metadata.generation` if the desired state has changed.
   private func withGeneration(_ new: Value, _ old: Value) -> Value {
     guard strategy.generation != .unset, strategy.generation != .constant, subresource != "status",
       !hasSameDesiredState(new, old)
@@ -206,14 +198,12 @@ struct ObjectUpdate: Sendable {
     return ServerFields.counted(new).isIdentical(to: ServerFields.counted(old))
   }
 
-  // MARK: Rules
-
   private func errors(from before: Value, to new: Value) -> [FieldError] {
     guard let schema = target.schema else { return [] }
     let metadata = MetadataRules.errors(from: before, to: new)
     var old = before
     if let subresource {
-      // What may not change otherwise is what this part is for.
+      // Exempt the otherwise immutable fields that this subresource exists to change.
       for field in strategy.specFields(writtenBy: subresource) {
         old = old.with("spec", old["spec"]?.with(field, new[path: "spec", field]))
       }
@@ -223,17 +213,17 @@ struct ObjectUpdate: Sendable {
       ? CustomObjectRules.errors(in: new, replacing: old, target.type, schema)
       : ObjectRules.errors(in: new, replacing: old, target.type, schema, isDefaulted: true)
     if subresource == "status", !target.type.isCustom {
-      // Whoever writes the status cannot help what is wrong with the rest.
+      // A status update must not fail because of errors in the spec.
       errors = errors.filter { $0.field.hasPrefix("metadata.") }
       return metadata + metadata + errors + strategy.validateStatus(of: new)
     }
     if let subresource { errors = strategy.validate(subresource, from: before, to: new) + errors }
-    // The API looks at changes of metadata twice, and names each mistake as often.
+    // kube-apiserver validates metadata updates twice, and reports each error twice.
     let finalizers = errors.filter { $0.field == "metadata.finalizers" && $0.reason == .forbidden }
     return metadata + finalizers + metadata + errors
   }
 
-  /// Whether nobody holds an object back any more that was to be deleted.
+  /// Whether the update leaves a terminating object without finalizers or a grace period, so that it can be removed.
   private func isFinished(_ new: Value, _ old: Value) -> Bool {
     old[path: "metadata", "deletionTimestamp"] != nil
       && old.number("metadata", "deletionGracePeriodSeconds") == 0

@@ -3,13 +3,11 @@ internal import Documents
 internal import Requests
 internal import Serialization
 
-/// Gives a pod its node.
+/// Plans the `binding` subresource, which assigns a pod to a node.
 struct PodBinding: Sendable {
   var target: WriteTarget
-  /// Names the node.
   var binding: Value
 
-  /// - Parameter current: the pod's record.
   func plan(_ current: StoredRecord?) throws(APIError) -> WritePlan {
     let written = binding.text("metadata", "name")
     if !written.isEmpty, written != target.name {
@@ -24,7 +22,7 @@ struct PodBinding: Sendable {
     let node = binding.text("target", "name")
     if node.isEmpty { throw .unknown("target.name: Required value") }
     let pod = try target.read(current)
-    // Another pod may have the name by now.
+    // The pod may have been recreated or modified since the scheduler read it.
     for (name, field) in [("UID", "uid"), ("ResourceVersion", "resourceVersion")] {
       try target.check(name, binding.text("metadata", field), pod.text("metadata", field))
     }
@@ -39,7 +37,7 @@ struct PodBinding: Sendable {
     return WritePlan(target.options.isDryRun ? .none : .write(bytes), done: nil, status: 201)
   }
 
-  /// Why a pod cannot get a node.
+  /// Returns why the pod cannot be bound, or nil if it can.
   private func conflictReason(_ pod: Value) -> String? {
     if pod[path: "metadata", "deletionTimestamp"] != nil {
       return "pod \(target.name) is being deleted, cannot be assigned to a host"

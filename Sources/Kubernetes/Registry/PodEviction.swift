@@ -5,17 +5,16 @@ internal import Primitives
 internal import Requests
 internal import Serialization
 
-/// Deletes a pod, unless its disruption budget keeps it.
+/// Plans the `eviction` subresource, which deletes a pod if its PodDisruptionBudget allows it.
 ///
 /// Source: https://kubernetes.io/docs/concepts/scheduling-eviction/api-eviction.
 struct PodEviction: Sendable {
   var target: WriteTarget
-  /// What the request says: the pod's name, and how to delete it.
   var eviction: Value
-  /// The budgets of the pod's namespace, by their keys, and perhaps other records.
+  /// The namespace's PodDisruptionBudgets by key. Other records are ignored.
   var budgets: [Bytes: StoredRecord]
 
-  /// Pods of one budget that were evicted, and that its controller has not seen go yet.
+  /// The most evictions per budget that the disruption controller has not yet confirmed.
   private static let unconfirmedMax = 2_000
   private static let message =
     "Cannot evict pod as it would violate the pod's disruption budget."
@@ -26,12 +25,10 @@ struct PodEviction: Sendable {
     return type
   }()
 
-  /// What the keys of all budgets begin with that may be about a pod.
   static func requiredKeys(of target: WriteTarget) -> [Bytes] {
     [budgetType.prefix(namespace: target.namespace)]
   }
 
-  /// - Parameter current: the pod's record.
   func plan(_ current: StoredRecord?) throws(APIError) -> WritePlan {
     if eviction.text("metadata", "name") != target.name {
       throw .badRequest("name in URL does not match name in Eviction object")
@@ -51,13 +48,13 @@ struct PodEviction: Sendable {
     return plan
   }
 
-  /// Whether anybody misses a pod that goes.
+  /// Whether evicting the pod counts as a disruption.
   private static func isGuarded(_ pod: Value) -> Bool {
     pod[path: "metadata", "deletionTimestamp"] == nil
       && !["Succeeded", "Failed", "Pending"].contains(pod.text("status", "phase"))
   }
 
-  /// The pod's budget with one disruption less; nil if none is used up.
+  /// Returns the write that charges one disruption to the pod's budget, or nil if no budget is charged.
   private func budget(of pod: Value) throws(APIError) -> RelatedRecord? {
     let labels = pod[path: "metadata", "labels"]
     let prefix = Self.budgetType.prefix(namespace: target.namespace)
@@ -85,7 +82,7 @@ struct PodEviction: Sendable {
       value: try budgetTarget.stored(decremented, replacing: record))
   }
 
-  /// Whether a pod that does not work may go without counting.
+  /// Whether a pod that is not ready can be evicted without charging the budget.
   private func allowsUnhealthyEviction(_ budget: Value) -> Bool {
     if budget.text("spec", "unhealthyPodEvictionPolicy") == "AlwaysAllow" { return true }
     let wanted = budget.number("status", "desiredHealthy")
@@ -121,7 +118,7 @@ struct PodEviction: Sendable {
     return budget.with("status", status)
   }
 
-  /// The status of a budget that allows nothing more.
+  /// Sets the `DisruptionAllowed` condition to false.
   private func exhausted(_ status: Value) -> Value {
     let type: Value = "DisruptionAllowed"
     let condition: Value = .object([

@@ -6,22 +6,19 @@ internal import Kinds
 internal import Requests
 internal import Serialization
 
-/// What a request wants in place of an object, or of the part that its path names.
+/// The object or subresource that a request proposes, after any patch has been applied.
 struct ProposedObject: Sendable {
-  /// The object, or the part of it.
   var object: Value
-  /// The whole object with its new owners, if the request applies a configuration.
+  /// For server-side apply, the whole object with its new managed fields.
   var applied: Value?
-  /// What was tolerated, for `Warning` headers.
   var warnings: [String] = []
 
-  /// What the request's body says.
   init(_ body: Value) {
     object = body
     deduplicateOwners()
   }
 
-  /// Has each owner named once, by the first of its references.
+  /// Keeps the first owner reference for each UID, and warns about the others.
   private mutating func deduplicateOwners(after event: String = "") {
     let owners = object.list("metadata", "ownerReferences")
     if owners.count < 2 { return }
@@ -37,11 +34,7 @@ struct ProposedObject: Sendable {
         + "duplicate UID(s) observed: \(repeated.map { $0?.text ?? "" }.joined(separator: ", "))")
   }
 
-  // MARK: Patches
-
-  /// An object after a patch.
-  /// - Parameter old: the object, or the part of it, as an answer shows it.
-  /// - Parameter kind: the kind of that.
+  /// Applies a patch to `old`, which is the object or subresource in its response form and has the given `kind`.
   init(
     _ patch: ObjectPatch, of old: Value, _ kind: GroupVersionKind, _ target: WriteTarget
   ) throws(APIError) {
@@ -67,7 +60,7 @@ struct ProposedObject: Sendable {
       object = plain
     } else {
       var reader = FieldReader(patch.kind == .strategic ? .maps : .json)
-      // Who owns what is long, and seldom changed by a patch: then it need not be read again.
+      // Managed fields are large and rarely patched, so they are not decoded again if unchanged.
       let owners = old[path: "metadata", "managedFields"]
       let isOwnedAsBefore =
         owners.map { patched[path: "metadata", "managedFields"]?.isIdentical(to: $0) == true }
@@ -93,8 +86,8 @@ struct ProposedObject: Sendable {
     deduplicateOwners(after: " after mutating admission happens")
   }
 
-  /// What could not be read, as kube-apiserver has it: after a strategic patch that is the patch itself, and else the
-  /// object, where the maps that the patch goes into come in the order of their names.
+  /// Returns the value that kube-apiserver quotes in a decoding error: a strategic merge patch itself, or else the
+  /// patched object with the keys of the patched maps sorted.
   private static func text(
     of patched: Value, after patch: ObjectPatch, _ schema: SchemaType
   ) -> String {
@@ -104,10 +97,7 @@ struct ProposedObject: Sendable {
     return String(decoding: json.bytes, as: UTF8.self)
   }
 
-  // MARK: Configurations
-
-  /// An object after a configuration was applied.
-  /// - Parameter old: the object as it is stored; nil if there is none yet.
+  /// Performs a server-side apply. `old` is nil if the object does not exist.
   init(
     applying patch: ObjectPatch, to old: Value?, _ subresource: String?, _ target: WriteTarget
   ) throws(APIError) {
@@ -115,7 +105,7 @@ struct ProposedObject: Sendable {
     let paths = subresource == "scale" ? target.type.scalePaths(in: target.version) : nil
     var configuration = patch.body
     if let paths {
-      // Fields are booked as those of the object, though the part has names of its own for them.
+      // Ownership is tracked by the parent object's field paths, not by those of the Scale.
       configuration = Value.object([
         "apiVersion": .string(target.apiVersion), "kind": .string(target.type.kind),
         "metadata": patch.body["metadata"] ?? .emptyObject,

@@ -1,14 +1,14 @@
 public import Primitives
 public import Serialization
 
-/// What carries a plan out in the store: all of it happens at one revision, or nothing does.
+/// The store transaction for a write plan. It applies atomically, at one revision.
 public struct RecordTransaction: Sendable {
-  /// The records that must still be as they were. The object's own record comes first.
+  /// The preconditions. The one for the object's own record comes first.
   public var conditions: [(key: Bytes, state: RecordState)]
-  /// What is put under which keys; nil: the record goes away.
+  /// A nil value deletes the key.
   public var writes: [(key: Bytes, value: Bytes?)]
 
-  /// Changes or deletes one record if it is still the same.
+  /// Writes or deletes one record if its modification revision still equals `revision`.
   public init(_ key: Bytes, changedAt revision: Revision, value: Bytes?) {
     conditions = [(key, .changed(at: revision))]
     writes = [(key, value)]
@@ -16,9 +16,7 @@ public struct RecordTransaction: Sendable {
 }
 
 extension WritePlan {
-  /// What the store has to do; nil if nothing changes.
-  /// - Parameter key: that of the object.
-  /// - Parameter current: the record that the plan was made for.
+  /// Returns the transaction, or nil if nothing changes. `current` is the record that the plan was made for.
   public func transaction(_ key: Bytes, replacing current: StoredRecord?) -> RecordTransaction? {
     let value: Bytes?
     switch change {

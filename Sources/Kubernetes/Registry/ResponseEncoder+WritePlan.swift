@@ -4,10 +4,9 @@ public import Primitives
 internal import Serialization
 
 extension ResponseEncoder {
-  /// The answer to a write that has been carried out.
-  /// - Parameter revision: that of the change; without meaning if nothing has changed.
+  /// Encodes the response to a committed write. `revision` is ignored if nothing changed.
   public func answer(_ plan: WritePlan, at revision: Revision) throws(APIError) -> Bytes {
-    // Where the object has just been written in the version that was asked for, its bytes lead to the answer sooner.
+    // If the object was stored in the requested version, encoding from the stored bytes is faster.
     if let stored, stored.place == place, let bytes = plan.writtenObject(type) {
       return try answer(StoredRecord(key: [], value: bytes, modRevision: revision))
     }

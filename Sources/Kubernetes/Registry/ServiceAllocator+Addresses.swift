@@ -4,27 +4,23 @@ public import Primitives
 internal import Requests
 public import Serialization
 
-/// The IPAddress objects, by which a kube-apiserver gives out addresses: whoever creates that of an address has it.
-///
-/// So a service here is written together with those of its addresses.
+/// kube-apiserver allocates a ClusterIP by creating an IPAddress object, so a Service is written together with the
+/// IPAddress objects of its ClusterIPs.
 extension ServiceAllocator {
-  /// What an IPAddress object says.
   struct IPAddressEntry: Sendable {
-    /// When it was changed.
     var revision: Revision
-    /// The service that it is for, as `NAMESPACE/NAME`; nil: the address is somebody else's.
+    /// The parent Service as `NAMESPACE/NAME`; nil if the parent is not a Service.
     var service: String?
-    /// Until when the service may yet come, in seconds since 1970.
+    /// Until when the parent Service may still be created, in seconds since 1970.
     var end: Int64
   }
 
   public static let type = ResourceType.builtIn("ipaddresses")
-  /// What the keys of the objects begin with.
   public static let addressPrefix = type.prefix()
-  /// How long a kube-apiserver takes at most from the object to the service, in seconds. Later the service is gone.
+  /// The longest that kube-apiserver takes from creating an IPAddress to creating its Service.
   private static let orphanSeconds: Int64 = 60
 
-  /// Learns of such an object.
+  /// Records a created or updated IPAddress object.
   public mutating func update(address record: StoredRecord) {
     guard let name = Self.type.identity(ofKey: record.key)?.name else { return }
     let object = StoredValue(record.value).object
@@ -37,22 +33,20 @@ extension ServiceAllocator {
       end: time + Self.orphanSeconds)
   }
 
-  /// How many such objects are known.
   public var ipAddressCount: Int { ipAddresses.count }
 
-  /// Learns that such an object is gone.
   public mutating func remove(addressAt key: Bytes) {
     if let name = Self.type.identity(ofKey: key)?.name { ipAddresses[name] = nil }
   }
 
-  /// Forgets all of them but those with these keys.
+  /// Drops all IPAddress entries except those with these keys.
   public mutating func retainAddresses(at keys: Set<Bytes>) {
     ipAddresses = ipAddresses.filter { keys.contains(Self.key(of: $0.key)) }
   }
 
   private static func key(of address: String) -> Bytes { type.key(namespace: nil, name: address) }
 
-  /// Whether a service cannot have an address.
+  /// Whether an address is allocated, or reserved by an IPAddress object for something other than the target Service.
   func isTaken(_ address: String, for target: WriteTarget) -> Bool {
     if allocatedAddresses.contains(address) { return true }
     guard let entry = ipAddresses[address] else { return false }
@@ -61,7 +55,7 @@ extension ServiceAllocator {
       && target.stamp.seconds < entry.end
   }
 
-  /// The objects of addresses that a service takes.
+  /// Returns the writes that create the IPAddress objects for a Service's new ClusterIPs.
   func creations(
     of addresses: Set<String>, for service: Value, at stamp: RequestStamp
   ) -> [RelatedRecord] {
@@ -92,7 +86,7 @@ extension ServiceAllocator {
     }
   }
 
-  /// Has the objects of addresses go away that a service gives back.
+  /// Returns the writes that delete the IPAddress objects of released ClusterIPs.
   static func removals(of addresses: Set<String>) -> [RelatedRecord] {
     addresses.sorted().map { RelatedRecord(removing: key(of: $0)) }
   }

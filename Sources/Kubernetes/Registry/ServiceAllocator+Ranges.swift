@@ -3,35 +3,29 @@ public import Documents
 public import Primitives
 public import Serialization
 
-/// What a service has for itself: its addresses, and ports of all nodes.
+/// The ClusterIPs and NodePorts of a Service.
 public struct ServiceAllocations: Hashable, Sendable {
-  /// The addresses, each written in its one way.
+  /// In canonical form.
   public var addresses: Set<String> = []
-  /// The ports.
   public var ports: Set<Int64> = []
 
-  /// Nothing.
   public init() {}
 
-  /// Whether it is nothing.
   public var isEmpty: Bool { addresses.isEmpty && ports.isEmpty }
 
-  /// Adds what another one has.
   public mutating func formUnion(_ other: ServiceAllocations) {
     addresses.formUnion(other.addresses)
     ports.formUnion(other.ports)
   }
 
-  /// Takes away what another one has.
   public mutating func subtract(_ other: ServiceAllocations) {
     for address in other.addresses { addresses.remove(address) }
     for port in other.ports { ports.remove(port) }
   }
 
-  /// Reads a service.
   public init(_ service: Value) {
     let spec = service["spec"]
-    // One without an address has none, whatever else it lists.
+    // A headless Service has no addresses, whatever `clusterIPs` lists.
     let isHeadless = spec?["clusterIP"] == "None"
     for address in isHeadless ? [] : [spec?["clusterIP"]] + (spec?.list("clusterIPs") ?? []) {
       guard let text = address?.text, !text.isEmpty, text != "None" else { continue }
@@ -44,24 +38,22 @@ public struct ServiceAllocations: Hashable, Sendable {
   }
 }
 
-/// The records in which a kube-apiserver keeps what is taken.
+/// kube-apiserver's RangeAllocation records.
 ///
-/// Here the services themselves say that. The records are kept up to date so that such a server can take over, and because
-/// they change whenever a service takes something: who finds them as they were knows of every service that has.
+/// Here the Services are the source of truth. The records are maintained so that a kube-apiserver can take over, and
+/// because every allocation changes them: if they are unchanged, no Service has allocated anything since.
 extension ServiceAllocator {
-  /// The keys of all records that there may be, those of addresses first.
+  /// The keys of all records that can describe the ranges, with the ClusterIP ranges first.
   public static let recordKeys = addressKeys + [portsKey, rangesKey]
   static let addressKeys = ["serviceips", "secondaryserviceips"].map {
     Bytes("/registry/ranges/\($0)".utf8)
   }
   static let portsKey = Bytes("/registry/ranges/servicenodeports".utf8)
-  /// What the ranges of addresses are, where a kube-apiserver from 1.34 on keeps no records of them.
+  /// The default ServiceCIDR, which holds the ranges where kube-apiserver 1.34 or later keeps no RangeAllocation.
   static let rangesKey = ResourceType.builtIn("servicecidrs")
     .key(namespace: nil, name: "kubernetes")
 
-  /// The network that the records of a store describe, in which nothing is taken yet; nil if no server gives out addresses
-  /// there.
-  /// - Parameter records: those of `recordKeys` that there are.
+  /// Creates an empty allocator from the records at `recordKeys`. Returns nil if they define no ClusterIP range.
   public init?(_ records: [Bytes: StoredRecord]) {
     func object(_ key: Bytes) -> Value? { records[key].flatMap { StoredValue($0.value).object } }
     var ranges = Self.addressKeys.compactMap { object($0)?["range"]?.text }
@@ -79,15 +71,14 @@ extension ServiceAllocator {
     }
   }
 
-  /// The ports that a record is about.
   private static func ports(in record: Value) -> ClosedRange<Int64>? {
     let ends = record.text("range").split(separator: "-").compactMap { Int64($0) }
     return ends.count == 2 && ends[0] <= ends[1] ? ends[0]...ends[1] : nil
   }
 
-  /// Learns from a plan what is taken once it is carried out. The next plan may be made before that: its own transaction
-  /// then holds only if this one has.
-  /// - Returns: what the service has; nil if the plan takes nothing that was free.
+  /// Reserves a plan's ClusterIPs and NodePorts before it commits, so that the next Service can be planned at once. The
+  /// next transaction then succeeds only if this one did.
+  /// - Returns: the Service's allocations, or nil if the plan changes no RangeAllocation.
   @discardableResult
   public mutating func reserve(_ plan: WritePlan) -> ServiceAllocations? {
     var takesSomething = false
@@ -102,8 +93,8 @@ extension ServiceAllocator {
     return claims
   }
 
-  /// Goes on from the records as they are now.
-  /// - Returns: false if something is taken there that is not known of: then the services have to be read.
+  /// Resets the preconditions to the current records. Returns false if they hold allocations that this allocator does
+  /// not know, in which case the caller must reload the Services.
   public mutating func resume(from records: [Bytes: StoredRecord]) -> Bool {
     var states: [Bytes: RecordState] = [:]
     for (key, taken) in ranges.map({ ($0.key, $0.taken) }) + [(Self.portsKey, recordedPorts)] {
@@ -116,12 +107,11 @@ extension ServiceAllocator {
     return true
   }
 
-  /// The keys of the records.
+  /// The keys of the RangeAllocation records.
   public var rangeKeys: [Bytes] { ranges.map(\.key) + [Self.portsKey] }
 
-  /// The records that change when a service takes what nobody had, or gives something back.
-  /// - Parameter old: the service as it was; nil if it is new.
-  /// - Parameter stamp: has random bits that no other request has.
+  /// Returns the writes for the ClusterIPs and NodePorts that a Service allocates or releases. `old` is nil on create,
+  /// and `stamp` must be unique to the request.
   func related(to service: Value, replacing old: Value?, at stamp: RequestStamp) -> [RelatedRecord]
   {
     let claims = ServiceAllocations(service)
@@ -153,9 +143,8 @@ extension ServiceAllocator {
     return related
   }
 
-  /// The records that change when a service goes away. The record of addresses stays as it is until the next service takes
-  /// one: else each deletion would be in the way of all others.
-  /// - Parameter records: has that of `portsKey`, if there is one.
+  /// Returns the writes for a deleted Service. The ClusterIP bitmap is left for the next allocation to correct, so that
+  /// concurrent deletions do not conflict. `records` holds the record at `portsKey` if it exists.
   static func related(
     toRemovalOf service: Value, _ records: [Bytes: StoredRecord], at stamp: RequestStamp
   ) -> [RelatedRecord] {
@@ -185,7 +174,7 @@ extension ServiceAllocator {
     to related: inout [RelatedRecord]
   ) {
     guard let state = rangeStates[key] else { return }
-    // No two are alike: who finds what a certain plan writes knows that nobody has taken anything since.
+    // The UID makes every written value unique, so a matching value proves that nothing was allocated since.
     let record: Value = .object([
       "apiVersion": "v1", "kind": "RangeAllocation",
       "metadata": .object(["uid": .string(stamp.uniqueIdentifier)]),
@@ -199,10 +188,10 @@ extension ServiceAllocator {
 }
 
 extension ServiceAllocator.AddressRange {
-  /// Places of a range that a record has room for: 128 KiB of bits, all of a `/12`.
+  /// The most offsets in a bitmap: 128 KiB, which covers an IPv4 `/12`.
   private static let recordedMax: UInt128 = 1 << 20
 
-  /// The place of an address in the record; nil if it has none there.
+  /// Returns the address's offset in the bitmap, or nil if it is outside.
   func offset(of address: IPAddress) -> Int? {
     let first = range.address.bits + 1
     guard ServiceAllocator.contains(range, address), address.bits >= first,

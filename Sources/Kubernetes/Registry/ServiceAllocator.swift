@@ -5,36 +5,33 @@ public import Primitives
 internal import Requests
 public import Serialization
 
-/// The addresses and ports that services of a cluster may have, and those that are taken.
+/// Allocates ClusterIPs and NodePorts for Services.
 ///
-/// Whoever holds the store keeps it, and lets one service at a time take something: a plan only picks what is free.
+/// Planning only picks free values. The caller owns the allocator, serializes allocations and records their results.
 public struct ServiceAllocator: Sendable {
-  /// Addresses that services may have.
   struct AddressRange: Sendable {
     /// In CIDR notation.
     let text: String
     let range: IPRange
-    /// Where a kube-apiserver records what is taken.
+    /// The key of the range's RangeAllocation record.
     let key: Bytes
     var taken = AllocationBitmap()
   }
 
-  /// One range of IPv4 or IPv6, or one of each. The first is the usual one.
+  /// One IPv4 or IPv6 range, or one of each. The first is the primary range.
   private(set) var ranges: [AddressRange] = []
-  /// The ports of nodes that lead to services.
+  /// The NodePort range.
   public let ports: ClosedRange<Int64>
   private(set) var recordedPorts = AllocationBitmap()
-  /// The addresses of all services, each written in its one way.
+  /// The ClusterIPs of all Services, in canonical form.
   private(set) var allocatedAddresses: Set<String> = []
-  /// The ports of nodes that all services have.
   private(set) var allocatedPorts: Set<Int64> = []
-  /// What IPAddress objects say of addresses.
+  /// The known IPAddress objects, by address.
   var ipAddresses: [String: IPAddressEntry] = [:]
-  /// What the records that `rangeKeys` names must still be like when a service takes something.
+  /// The preconditions on the records at `rangeKeys` for the next allocation.
   public var rangeStates: [Bytes: RecordState] = [:]
 
-  /// A network in which nothing is taken yet.
-  /// - Parameter ranges: one of IPv4 or IPv6, or one of each, in CIDR notation.
+  /// Creates an empty allocator. `ranges` holds one IPv4 or IPv6 CIDR, or one of each.
   public init(ranges: [String], ports: ClosedRange<Int64> = 30_000...32_767) {
     self.ports = ports
     for (key, text) in zip(Self.addressKeys, ranges) {
@@ -43,7 +40,6 @@ public struct ServiceAllocator: Sendable {
     }
   }
 
-  /// Counts what a service has as taken.
   public mutating func markAllocated(_ claims: ServiceAllocations) {
     for text in claims.addresses where allocatedAddresses.insert(text).inserted {
       guard let address = IPAddress(text) else { continue }
@@ -56,7 +52,6 @@ public struct ServiceAllocator: Sendable {
     }
   }
 
-  /// Counts as free again what no service has any more.
   public mutating func release(_ claims: ServiceAllocations) {
     for text in claims.addresses where allocatedAddresses.remove(text) != nil {
       guard let address = IPAddress(text) else { continue }
@@ -69,16 +64,13 @@ public struct ServiceAllocator: Sendable {
     }
   }
 
-  /// Addresses from which one is given out, as long as most of them are free: no cluster has many more services, and the
-  /// records stay short.
+  /// Addresses are picked from at least this many at the start of a range. The window grows with the number of
+  /// Services, which keeps the bitmaps short.
   private static let addressesMin = 1 << 12
 
-  // MARK: Services
-
-  /// Gives a service what it needs and does not name.
-  /// - Parameter old: the service that it replaces; nil if it is new.
-  /// - Returns: what it names and cannot have.
-  /// - Throws: if nothing is left to give, or the port for its health check is not to be had.
+  /// Assigns the ClusterIPs and NodePorts that a Service does not specify. `old` is nil on create.
+  /// - Returns: errors for requested values that are unavailable.
+  /// - Throws: if a range is full, or the requested health check NodePort is unavailable.
   func complete(
     _ object: inout Value, replacing old: Value?, _ target: WriteTarget
   ) throws(APIError) -> [FieldError] {
@@ -102,10 +94,10 @@ public struct ServiceAllocator: Sendable {
     let known = ranges.map(\.range)
     var families = (spec["ipFamilies"]?.elements ?? []).compactMap(\.text)
     var addresses = (spec["clusterIPs"]?.elements ?? []).filter { $0 != "" }
-    // The rules refuse such a service, and a list may be long: others wait for their addresses meanwhile.
+    // Validation rejects such a Service. Return early, because a long list would delay other allocations.
     if families.count > 2 || addresses.count > 2 { return [] }
     let policy = spec["ipFamilyPolicy"]
-    // What is stored already stays as it is.
+    // An unchanged IP family configuration stays valid.
     let isSettled = old?["ipFamilies"] == spec["ipFamilies"] && old?["ipFamilyPolicy"] == policy
     if known.count == 1, policy == "RequireDualStack", !isSettled {
       return [
@@ -158,11 +150,11 @@ public struct ServiceAllocator: Sendable {
     let wanted = spec["ports"]?.elements ?? []
     let pairs = wanted.compactMap { port in named(port["nodePort"]).map { (port.port, $0) } }
     let present = Set((old?.list("ports") ?? []).compactMap { named($0["nodePort"]) })
-    // TCP and UDP of one port of a new service are reached at one port of the nodes.
+    // In a new Service, entries with the same port, such as TCP and UDP, share one NodePort.
     var shared = old == nil ? Dictionary(pairs) { first, _ in first } : [:]
     var reserved = Set(pairs.map(\.1))
     if let port = named(spec["healthCheckNodePort"]) { reserved.insert(port) }
-    /// What the service takes, and for which of its ports.
+    /// Maps each NodePort assigned so far to its Service port.
     var taken: [Int64: Int64] = [:]
     func errorMessage(about port: Int64) -> String? {
       if !ports.contains(port) {
@@ -209,7 +201,7 @@ public struct ServiceAllocator: Sendable {
     return []
   }
 
-  // MARK: What is free
+  // MARK: Free addresses and ports
 
   private static func family(_ range: IPRange) -> String {
     range.address.isVersion6 ? "IPv6" : "IPv4"
@@ -221,8 +213,7 @@ public struct ServiceAllocator: Sendable {
       && (rest == 128 || range.address.bits >> rest == address.bits >> rest)
   }
 
-  /// Whether a service may have an address of a range: its first one is the range's own, and the last one of IPv4 speaks to
-  /// all.
+  /// Whether an address is in the range and is neither its network address nor its IPv4 broadcast address.
   private static func isAllocatable(_ address: IPAddress, in range: IPRange) -> Bool {
     guard contains(range, address) else { return false }
     let mask = (UInt128(1) << (range.address.bitCount - range.length)) &- 1
@@ -230,8 +221,8 @@ public struct ServiceAllocator: Sendable {
     return offset != 0 && (address.isVersion6 || offset != mask)
   }
 
-  /// The first free address behind a random one, so that an address is not soon another service's. The range's own address
-  /// and its last one belong to nobody.
+  /// Returns the first free address after a random one, so that addresses are not reused soon. It skips the first and
+  /// last address of the window.
   private func freeAddress(in range: IPRange, _ target: WriteTarget) -> String? {
     let rest = range.address.bitCount - range.length
     let wanted = max(Self.addressesMin, 4 * allocatedAddresses.count)
@@ -245,7 +236,7 @@ public struct ServiceAllocator: Sendable {
         return isFree(text) ? text : nil
       }
     }
-    // Where the service of an address is gone, a kube-apiserver may be about to delete the address's object.
+    // Prefer addresses without an IPAddress object, because a kube-apiserver may be about to delete an orphaned one.
     return free { ipAddresses[$0] == nil && !allocatedAddresses.contains($0) }
       ?? free { !isTaken($0, for: target) }
   }
@@ -257,10 +248,8 @@ public struct ServiceAllocator: Sendable {
     }
   }
 
-  /// What is at a free place: at one of the first places only if all others are taken, since people choose from those
-  /// themselves (https://kubernetes.io/docs/concepts/services-networking/cluster-ip-allocation).
-  /// - Parameter share: one in so many places is left to people.
-  /// - Parameter find: nil if the place is taken.
+  /// Returns the first free value that `find` yields. The lowest offsets, one in `share`, are reserved for static
+  /// assignment and used last (https://kubernetes.io/docs/concepts/services-networking/cluster-ip-allocation).
   private static func free<Found>(
     of count: Int, reserving share: Int, atMost most: Int, _ stamp: RequestStamp,
     _ find: (Int) -> Found?
@@ -276,6 +265,5 @@ public struct ServiceAllocator: Sendable {
 }
 
 extension Value {
-  /// The number of a service's port.
   fileprivate var port: Int64 { self["port"]?.integerValue ?? 0 }
 }

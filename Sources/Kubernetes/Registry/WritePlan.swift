@@ -5,43 +5,37 @@ public import Primitives
 public import Requests
 public import Serialization
 
-/// What becomes of a request: what is to be written, and the answer.
+/// The outcome of planning a write: the change to the store, and the response.
 public struct WritePlan: Sendable {
-  /// What happens to the object's record.
   public enum Change: Hashable, Sendable {
-    /// It is put there, or replaces what is there.
     case write(Bytes)
-    /// It goes away.
     case delete
-    /// It stays as it is, so that nobody hears of a change.
+    /// Nothing is written, so watchers see no event.
     case none
   }
 
-  /// What happens to the object's record, if it is still the one that the plan was made for.
+  /// Applies only if the object's record is still the one that the plan was made for.
   public var change: Change
-  /// The HTTP status of the answer, once that is done.
+  /// The HTTP status code of the response.
   public var status = 200
-  /// The texts of `Warning` headers.
   public var warnings: [String] = []
-  /// Whether the object goes away, or would if this were no dry run.
+  /// Whether the object is removed, or would be without dry run.
   public var removesObject = false
-  /// Records of others that the plan goes by. The change may only happen while they are the same, and changes some of
-  /// them with the object.
+  /// Other records that the plan depends on, as preconditions or as writes in the same transaction.
   public var related: [RelatedRecord] = []
-  /// Webhooks that have to be asked before there is a plan. Their answers go to `WriteRequest.note`, and then the plan is to
-  /// be made again.
+  /// Admission webhook calls to make first. Pass the replies to `WriteRequest.addReplies`, and plan again.
   public private(set) var calls: [WebhookCall] = []
-  /// Objects that have to be converted before there is a plan. What comes of it goes to `WriteRequest.note`, too.
+  /// A conversion webhook call to make first. Pass the reply to `WriteRequest.addReply`, and plan again.
   public private(set) var conversion: ConversionCall?
-  /// How the object lies in the store then, or would if this were no dry run, where a webhook converts it on its way there.
+  /// The encoded object, also in a dry run. It is set only if webhook conversions are possible.
   var stored: Bytes?
-  /// What is answered, in the version that was asked for.
+  /// The response in the requested version.
   private var object: Value
-  /// What the object is of, if it lacks fields that an answer always has: as a rule the answer is made of what is written.
+  /// The schema with which to complete `object` on demand. Most responses are encoded from the stored bytes instead.
   private var completionSchema: SchemaType?
-  /// The fields that the creator of the object owns, in JSON, if the object's own entry does not name them.
+  /// The creator's field set as JSON, if the object's `managedFields` entry omits it.
   var creatorFields: Bytes?
-  /// Whether the answer is an object that the change makes, and not a `Status`.
+  /// False if the response is a `Status`.
   private var isObject = true
 
   init(_ change: Change, response object: Value, status: Int = 200, warnings: [String] = []) {
@@ -51,7 +45,7 @@ public struct WritePlan: Sendable {
     self.warnings = warnings
   }
 
-  /// - Parameter object: as it is to be, without what only an answer has.
+  /// - Parameter object: the new object, without the fields that only responses have.
   init(
     _ change: Change, unfinished object: Value, _ target: WriteTarget, status: Int = 200,
     warnings: [String] = []
@@ -60,19 +54,17 @@ public struct WritePlan: Sendable {
     completionSchema = target.responseSchema
   }
 
-  /// Has webhooks asked first.
   init(awaiting calls: [WebhookCall]) {
     self.init(.none, response: .null)
     self.calls = calls
   }
 
-  /// Has objects converted first.
   init(awaiting conversion: ConversionCall) {
     self.init(.none, response: .null)
     self.conversion = conversion
   }
 
-  /// Answers that something was done.
+  /// Creates a plan whose response is a successful `Status`.
   init(_ change: Change, done details: APIError.Details?, status: Int = 200) {
     var body: Value.Object = [
       "kind": "Status", "apiVersion": "v1", "metadata": .emptyObject, "status": "Success",
@@ -83,12 +75,12 @@ public struct WritePlan: Sendable {
     isObject = false
   }
 
-  /// Has the object answered in another form, if it is one.
+  /// Transforms the response, unless it is a `Status`.
   mutating func mapObject(_ change: (Value) throws(APIError) -> Value) throws(APIError) {
     if isObject { object = try change(object) }
   }
 
-  /// The bytes that are written if they are the object that is answered, as a whole.
+  /// Returns the bytes to be written if the response is that same whole object.
   func writtenObject(_ type: ResourceType) -> Bytes? {
     guard isObject, case .write(let bytes) = change, object["kind"]?.text == type.kind else {
       return nil
@@ -96,14 +88,12 @@ public struct WritePlan: Sendable {
     return bytes
   }
 
-  /// What the object takes if it is a service.
+  /// The allocations of the object, if it is a Service.
   var claims: ServiceAllocations { ServiceAllocations(object) }
 
-  /// The annotations of the object that is answered; nil if it has none.
   public var annotations: Value? { object[path: "metadata", "annotations"] }
 
-  /// The answer's body.
-  /// - Parameter revision: that of the change; without meaning if nothing changes.
+  /// Returns the response body. `revision` is that of the write, and is ignored if nothing changes.
   public func response(at revision: Revision) -> Value {
     var object = completionSchema.map { ResponseForm.completed(self.object, $0) } ?? self.object
     if let creatorFields, let fields = try? Value(json: creatorFields) {
@@ -122,8 +112,7 @@ public struct WritePlan: Sendable {
 }
 
 extension AdmissionChain {
-  /// The same for a request whose plan is made already: the plan with further warnings.
-  /// - Parameter current: the record of the object as it is.
+  /// Runs the validating policies and webhooks for a finished plan, and adds their warnings to it.
   func validateDynamically(
     _ plan: WritePlan, _ operation: AdmissionAttributes.Operation, _ object: Value?,
     replacing current: StoredRecord? = nil, subresource: String? = nil

@@ -4,17 +4,14 @@ internal import FieldManager
 internal import Requests
 
 extension WriteRequest {
-  /// The object's kind.
   var type: ResourceType { target.type }
 
-  /// The object's namespace; nil for kinds of the cluster.
   var namespace: String? { target.namespace }
 
-  /// Whether it notes in a quota what is used.
+  /// Whether the write stores a recount in a quota's status.
   public var isQuotaRecount: Bool { quotaCounter != nil }
 
-  /// The namespace whose quotas may have a say; nil: none have.
-  /// - Parameter exists: whether there is the object already, so that the request cannot create it.
+  /// Returns the namespace whose quotas may apply, or nil if none do. `exists` tells whether the object is stored.
   public func quotaNamespace(exists: Bool) -> String? {
     if quotaCounter != nil { return namespace }
     let isNew = verb == .create ? subresource == nil : mayCreate && !exists
@@ -26,7 +23,7 @@ extension WriteRequest {
     return isAffected ? namespace : nil
   }
 
-  /// Whether a pod that is there may get a deadline: all that a change of it means to quotas, but for other resources.
+  /// Whether the update may set a pod's `activeDeadlineSeconds`, the only pod update that affects quotas.
   private var maySetDeadline: Bool {
     if needsSlowAdmission { return true }
     if let patch { return patch.kind == .json || CountedObject.hasDeadline(patch.body) }

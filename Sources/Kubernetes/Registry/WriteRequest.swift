@@ -8,22 +8,18 @@ public import Primitives
 public import Requests
 public import Serialization
 
-/// One request that creates, changes or deletes an object.
+/// A request that creates, updates or deletes an object.
 ///
-/// It reads and writes nothing itself: whoever holds the store reads the records of `key` and `requiredKeys`, asks for a plan,
-/// carries it out if the object's record is still the same, and asks again with the newer record if it is not.
+/// It does no I/O. The caller reads the records at `key` and `requiredKeys`, calls `plan`, and commits the plan if
+/// those records are unchanged. On a conflict, the caller plans again with the newer records.
 public struct WriteRequest: Sendable {
-  /// What is to be done.
   public enum Verb: Hashable, Sendable {
-    /// There is to be an object, or for `binding` a node for one.
+    /// Also used for the `binding` and `eviction` subresources.
     case create
-    /// The body takes the place of the object, or of a part of it.
     case update
-    /// The body says what is to change in it.
     case patch
-    /// The body is a manifest: there is to be such an object, with all that it says, as `kubectl apply` has it.
+    /// Client-side apply of the manifest in the body, as in `kubectl apply`.
     case configure
-    /// It is to go away.
     case delete
   }
 
@@ -32,45 +28,35 @@ public struct WriteRequest: Sendable {
   let subresource: String?
   let body: Value?
   let patch: ObjectPatch?
-  /// What is noted as applied last, if the body does not say all of it.
+  /// The last-applied configuration, if it differs from the body.
   public var applied: Value?
-  /// What `generateName` says, if the name was made from it.
+  /// Set only if the name was generated.
   private let generateName: String?
-  /// The policies that the request is held to.
   public var policies = AdmissionPolicies()
-  /// The quotas that the request is held to; nil: none. They have to be read anew for each plan.
+  /// Nil if no quota applies. The caller must read the quotas again for each plan.
   public var quotas: NamespaceQuotas?
-  /// Counts what is to be noted in a quota; nil: the request is about something else.
+  /// Set only for a quota recount.
   public var quotaCounter: QuotaCounter?
-  /// Whether a server takes something out of its own store: neither policies nor webhooks have a say in that.
+  /// Whether this is the API server's own cleanup, which bypasses admission policies and webhooks.
   public var isInternal = false
   /// Whether one of the built-in controllers makes the request.
   public var isByController = false
-  /// Who knows what the requester may hand on to others; nil: everything.
+  /// Used for privilege escalation checks; nil skips them.
   public var authorizer: (any Authorizer)?
-  /// Whoever plans many writes may remember what he has read: most go by the same few records.
+  /// Decodes a record. Callers may cache the result, because most writes read the same few records.
   public var read: StoredRecord.Reader = { StoredValue($0.value).object }
-  /// Hears what policies and webhooks want to have noted; nil: nobody does.
   public var auditAnnotations: AuditAnnotations?
-  /// Whether the object stays in the version that it is stored in, whichever one the request speaks: for whoever changes no
-  /// more than metadata, and must not wait for a webhook that converts objects.
+  /// Whether the object stays in its stored version, so that a metadata-only write needs no conversion webhook.
   public var keepsVersion = false
-  /// How often others were faster than a plan. Services that go away at once all change the record of ports: whoever has lost
-  /// some times leaves it to the next service that takes a port, which puts it right.
+  /// The number of conflicts so far. Concurrent Service deletions all update the NodePort bitmap, so after
+  /// `conflictsMax` conflicts a deletion leaves it for the next allocation to correct.
   public var conflictCount = 0
   private static let conflictsMax = 2
-  /// What webhooks have said of the request so far.
   private var replies: [WebhookReply] = []
-  /// What they have converted for it.
   private var conversions: [ConversionReply] = []
 
-  /// Describes a request.
-  /// - Parameter version: the one in the path, without its group.
-  /// - Parameter namespace: the one in the path; nil for kinds of the cluster.
-  /// - Parameter name: the one in the path; empty when an object is created.
-  /// - Parameter subresource: the part of the object that the path names.
-  /// - Parameter body: for `create` and `update` the object, of the kind that `bodyKind` tells.
-  /// - Parameter patch: for `patch` what is to change.
+  /// `version`, `namespace`, `name` and `subresource` come from the URL path, so `name` is empty on create. `body` must
+  /// be of the kind that `ObjectBody.bodyKind` returns.
   public init(
     _ verb: Verb, type: ResourceType, version: String, namespace: String?, name: String,
     subresource: String? = nil, body: Value? = nil, patch: ObjectPatch? = nil,
@@ -96,37 +82,35 @@ public struct WriteRequest: Sendable {
     if name.isEmpty { target.name = isGenerated ? Self.name(start, stamp) : written }
   }
 
-  /// The object's name; empty for an object that has none, and whose plan says so.
+  /// Empty if the object has no name, in which case planning fails.
   public var name: String { target.name }
 
-  /// The object's key; an object without a name has none, and its plan says so.
   public var key: Bytes { target.key }
 
-  /// Keys of other objects that decide as well, such as the namespace. A key that ends with a slash stands for all
-  /// records whose keys begin with it: classes of which one may be the default, limits of a namespace.
+  /// The keys of the other records that planning reads, such as the Namespace. A key that ends with a slash is a
+  /// prefix.
   public var requiredKeys: [Bytes] {
     builtInRequiredKeys + policies.requiredKeys(target, subresource, operations)
   }
 
-  /// Whether policies have to be evaluated or webhooks asked, or kinds to be read, which may take long.
+  /// Whether planning may evaluate policies, call webhooks or resolve custom kinds, which can be slow.
   public var needsSlowAdmission: Bool {
     namesKinds || target.type.conversion != nil
       || policies.mayMatch(target, subresource, operations)
   }
 
-  /// Whether policies name kinds that stored definitions may make: then `kinds` must be up to date.
+  /// Whether policies can refer to custom resources, so that `kinds` must be up to date.
   public var needsKinds: Bool { namesKinds || policies.haveParameters }
 
-  /// Whether it matters which resource a kind in the object is.
+  /// Whether the parameter check must resolve a `paramKind` to a resource.
   private var namesKinds: Bool { authorizer != nil && target.type.group == ParameterGuard.group }
 
-  /// The kinds that are known.
   public var kinds: ResourceTable {
     get { target.kinds }
     set { target.kinds = newValue }
   }
 
-  /// What the request may turn out to do.
+  /// The admission operations that the request can turn out to be.
   private var operations: [AdmissionAttributes.Operation] {
     switch verb {
     case .create: [.create]
@@ -146,7 +130,7 @@ public struct WriteRequest: Sendable {
     if authorizer != nil, let policies = ParameterGuard.policies(of: target) {
       return [policies.prefix()]
     }
-    // Only what may turn out to be new has to do with more than its namespace.
+    // Only a request that can create the object reads more than its Namespace.
     if verb == .create || mayCreate {
       return AdmissionChain.requiredKeys(
         for: body ?? patch?.body ?? .emptyObject, target, mayChange: needsSlowAdmission)
@@ -154,8 +138,7 @@ public struct WriteRequest: Sendable {
     return target.type.strategy.podTemplatePath != nil ? AdmissionChain.namespace(of: target) : []
   }
 
-  /// Makes up another name for an object that asked for one, and whose name turned out to be taken; false if it has a
-  /// name of its own.
+  /// Generates another name after a collision. Returns false if the name was not generated.
   public mutating func rename(at stamp: RequestStamp) -> Bool {
     guard let generateName else { return false }
     target.stamp = stamp
@@ -164,16 +147,16 @@ public struct WriteRequest: Sendable {
   }
 
   private static func name(_ start: String, _ stamp: RequestStamp) -> String {
-    // The end must fit into a label.
+    // The name with its suffix must fit in a 63-byte DNS label.
     String(decoding: start.utf8.prefix(58), as: UTF8.self) + stamp.nameSuffix(0)
   }
 
-  /// An object as an answer to the request would show it.
+  /// Returns a stored object in the form of this request's response.
   public func shown(_ record: StoredRecord) throws(APIError) -> Value {
     target.inResponseForm(try target.read(record))
   }
 
-  /// Whether it makes no difference what else is written at the same time: bindings may name roles that are not there yet.
+  /// Whether the write needs no ordering with concurrent writes. For example, a binding may precede its role.
   public var isIndependent: Bool {
     verb == .delete && !isService || quotaCounter != nil || RBACIndex.follows(target.type)
   }
@@ -188,27 +171,23 @@ public struct WriteRequest: Sendable {
 
   private var isService: Bool { target.type.strategy.allocatesAddresses }
 
-  /// Whether addresses and ports may have to be given out.
+  /// Whether the write may allocate ClusterIPs or NodePorts.
   public var needsAllocator: Bool { isService && subresource == nil && verb != .delete }
 
-  /// Takes what came of the calls of a plan.
-  ///
-  /// An answer counts as long as the question is the same: when the object has changed meanwhile, the next plan asks anew.
+  /// Adds the replies to a plan's webhook calls. If the object changes, the next plan calls the webhooks again.
   public mutating func addReplies(_ replies: [WebhookReply]) { self.replies += replies }
 
-  /// Takes what came of the conversion of a plan.
   public mutating func addReply(_ reply: ConversionReply) { conversions.append(reply) }
 
-  /// What becomes of the request.
-  /// - Parameter current: the record at `key`; nil if there is none.
-  /// - Parameter records: the records that `requiredKeys` asks for, by their keys.
-  /// - Parameter allocator: where services get their addresses; nil: they get none that they do not name.
-  /// - Throws: what is answered instead.
+  /// Plans the write, or throws the error to return to the client.
+  /// - Parameter current: the record at `key`, if it exists.
+  /// - Parameter records: the records at `requiredKeys`.
+  /// - Parameter allocator: if nil, a Service gets only the ClusterIPs and NodePorts that it specifies.
   public func plan(
     _ current: StoredRecord?, _ records: [Bytes: StoredRecord] = [:],
     allocator: ServiceAllocator? = nil
   ) throws(APIError) -> WritePlan {
-    // Parameters of policies may need a conversion, too.
+    // Policy parameters may need conversion too.
     if target.type.conversion == nil, !policies.haveParameters {
       return try admittedPlan(current, records, allocator)
     }
@@ -220,7 +199,7 @@ public struct WriteRequest: Sendable {
       let plan = try write.admittedPlan(current, records, allocator)
       return try write.target.readBack(plan, subresource: subresource, isDeletion: verb == .delete)
     }
-    // Whatever came of it without them does not count.
+    // A plan that was made with a conversion missing is discarded.
     if let call = conversions.pendingCall { return WritePlan(awaiting: call) }
     if let refusal = conversions.failure { throw refusal }
     return try plan.get()
@@ -289,7 +268,7 @@ public struct WriteRequest: Sendable {
         if !mayCreate { throw .notFound(target.type, target.name) }
         var new = try proposed(nil, nil)
         if verb == .update {
-          // Who knows an object that has gone does not mean another one; the version that it had says nothing of this.
+          // A UID precondition must fail for a deleted object, while its old resourceVersion is ignored.
           try target.check("UID", new.object.text("metadata", "uid"), "")
           new.object = new.object.withMetadata { $0["resourceVersion"] = nil }
         }
@@ -317,7 +296,7 @@ public struct WriteRequest: Sendable {
     }
   }
 
-  /// The plan, if the requester may read what the object has policies read.
+  /// Returns the plan if the user may read the parameters that the policy or binding refers to.
   private func allowed(
     _ plan: WritePlan, replacing old: Value?, _ admission: AdmissionChain
   ) throws(APIError) -> WritePlan {
@@ -327,11 +306,9 @@ public struct WriteRequest: Sendable {
     return plan
   }
 
-  /// What kubelets are held to; nil for everybody else.
   private var restriction: NodeRestriction? { NodeRestriction(target, subresource: subresource) }
 
-  /// Refuses what is made for a pod that is none of a kubelet's.
-  /// - Parameter current: the pod's record.
+  /// Applies NodeRestriction to a binding or eviction of the pod in `current`.
   private func checkPodAccess(of current: StoredRecord?) throws(APIError) {
     guard let restriction else { return }
     try restriction.checkPodAccess(
@@ -342,16 +319,14 @@ public struct WriteRequest: Sendable {
     authorizer.map { EscalationGuard(authorizer: $0, target: target, subresource: subresource) }
   }
 
-  /// Whether an object that is not there comes to be: what is applied always does.
+  /// Whether an update or patch creates the object if it does not exist.
   var mayCreate: Bool {
     if subresource != nil { return false }
     return verb == .configure || patch?.kind == .apply
       || verb == .update && target.type.strategy.allowsCreateOnUpdate
   }
 
-  /// What the request wants in place of an object, or of the part that its path names.
-  /// - Parameter old: the object; nil if there is none.
-  /// - Parameter part: what the path shows of it.
+  /// Returns the proposed object. `part` is `old` as the subresource presents it, and both are nil on create.
   private func proposed(_ old: Value?, _ part: Value?) throws(APIError) -> ProposedObject {
     if verb == .configure { return ProposedObject(configured(old)) }
     guard let patch else { return ProposedObject(quotas?.counted ?? body ?? .emptyObject) }
@@ -374,7 +349,7 @@ public struct WriteRequest: Sendable {
     return proposed
   }
 
-  /// The object with what the manifest says, and a note of that for the next time.
+  /// Merges the manifest into the object, and records it in the last-applied annotation.
   private func configured(_ old: Value?) -> Value {
     let body = body ?? .emptyObject
     let applied = applied ?? body
@@ -384,9 +359,7 @@ public struct WriteRequest: Sendable {
       manifest, into: old, target.type, target.schema, applying: applied)
   }
 
-  // MARK: The path
-
-  /// An object may leave its namespace out, but not name another one than the path.
+  /// The body may omit the namespace, but must not contradict the path.
   private static func check(namespace body: Value, _ target: WriteTarget) throws(APIError) {
     let written = body.text("metadata", "namespace")
     guard target.type.isNamespaced, !written.isEmpty, written != target.namespace else { return }
@@ -394,7 +367,7 @@ public struct WriteRequest: Sendable {
       "the namespace of the provided object does not match the namespace sent on the request")
   }
 
-  /// An object that replaces another must name it.
+  /// The body of an update must have the name in the path.
   private static func check(name body: Value, _ target: WriteTarget) throws(APIError) {
     let written = body.text("metadata", "name")
     if written.isEmpty {

@@ -5,20 +5,18 @@ internal import Primitives
 internal import Requests
 
 extension WriteTarget {
-  /// Books who set which fields, which has to happen before the server adds what belongs to nobody.
-  /// - Parameter proposed: what the request wants: it may say itself who owns what.
-  /// - Parameter old: the object that it replaces; nil if it is new.
+  /// Updates `managedFields`. This must run before the server adds fields that no manager owns. `old` is nil on create.
   func owned(
     _ object: Value, _ proposed: ProposedObject, replacing old: Value?, _ subresource: String? = nil
   ) throws(APIError) -> Value {
-    // Defaults leave empty lists out, and an empty list ends the bookkeeping.
+    // Use the request's own value: defaulting drops empty lists, but an empty list turns field tracking off.
     let managedFields = (proposed.applied ?? proposed.object)[path: "metadata", "managedFields"]
     let isKept = Value.areIdentical(managedFields, object[path: "metadata", "managedFields"])
     let object = isKept ? object : object.withMetadata { $0["managedFields"] = managedFields }
     if proposed.applied != nil { return object }
     var elsewhere: [String: FieldComparison] = [:]
-    // Metadata has the same fields in all versions. And nobody is refused a change because the object can no longer be shown
-    // in the version that somebody else has used.
+    // Metadata is the same in all versions, so metadata-only writes skip this. A write must not fail because another
+    // manager's version is no longer available.
     if let old, !keepsVersion, let versions = FieldVersions(self, subresource, isNeeded: false) {
       let managers = [object, old].flatMap { $0.list("metadata", "managedFields") }
       elsewhere = try versions.changes(
@@ -30,12 +28,11 @@ extension WriteTarget {
       areDefaulted: true, otherVersions: elsewhere)
   }
 
-  /// Books who sets the fields of a new object, if that can be told without comparing anything, and nobody looks at the
-  /// fields before the object is stored.
-  /// - Returns: the object with an entry that names no fields, and these in JSON; nil: `owned` is needed.
+  /// The fast path of `owned` for a new object whose managed fields are not read before it is stored.
+  /// - Returns: the object with an empty entry, and the entry's fields as JSON; nil if `owned` must be used.
   func created(_ object: Value, _ proposed: ProposedObject) -> (object: Value, fields: Bytes)? {
     guard proposed.applied == nil, proposed.object["metadata"]?["managedFields"] == nil,
-      // Else it turns out only when the object is written in which form that is.
+      // Otherwise the stored form is not known until the object is encoded.
       type.isStoredAsProtobuf, apiVersion == type.storageVersion,
       object["apiVersion"]?.text == apiVersion, let schema, schema.kind?.apiVersion == apiVersion,
       schema.hasMessage, let index = schema.builtInIndex, ResetFields.areUsual(schema),

@@ -5,20 +5,19 @@ internal import Requests
 internal import Serialization
 
 extension WriteTarget {
-  /// A plan with the object as it will be read: on its way into the store and back, a webhook may make another one of it.
-  /// - Parameter subresource: the part that the request's path names; nil for the object as a whole.
+  /// Returns the plan with the object as it will be read back, because a conversion webhook's round trip can change it.
   func readBack(
     _ plan: WritePlan, subresource: String?, isDeletion: Bool
   ) throws(APIError) -> WritePlan {
     guard type.conversion != nil, plan.calls.isEmpty else { return plan }
     var shown = plan
     try shown.mapObject { (object: Value) throws(APIError) in
-      // What is deleted is marked in the version that it lies in.
+      // A deletion operates on the stored version.
       if isDeletion { return try converted(object, to: apiVersion) }
       guard let stored = plan.stored, apiVersion != type.storageVersion else { return object }
       let record = StoredRecord(key: key, value: stored, modRevision: .zero)
       let read = view(subresource, of: try record.object(type, in: apiVersion, by: conversions))
-      // Where nothing is written, the object has the revision that it had.
+      // Keep the old resourceVersion, which stays valid if nothing is written.
       let revision = object[path: "metadata", "resourceVersion"]
       return read.withMetadata { $0["resourceVersion"] = revision }
     }

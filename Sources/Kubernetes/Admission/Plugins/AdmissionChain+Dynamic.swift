@@ -5,9 +5,7 @@ internal import Requests
 internal import Serialization
 
 extension AdmissionChain {
-  /// The request as policies and webhooks see it.
-  /// - Parameter object: the object as it is to be, or the part that the request's path names; nil if it goes away.
-  /// - Parameter old: the same as it is; nil if there is none.
+  /// `object` is nil on delete, and `old` is nil on create.
   private func attributes(
     _ operation: AdmissionAttributes.Operation, _ object: Value?, replacing old: Value?,
     subresource: String?
@@ -19,24 +17,21 @@ extension AdmissionChain {
       object: object, old: old)
   }
 
-  /// The namespace of the object; nil if it has none.
   private var namespaceObject: Value? {
     Self.namespace(of: target).first.flatMap { records[$0] }
       .flatMap { try? $0.object(.namespaces, in: "v1") }
   }
 
-  /// Whether policies or webhooks may have something to say about a request.
+  /// Whether any policy or webhook may match the request.
   public func needsSlowAdmission(
     _ operation: AdmissionAttributes.Operation, subresource: String? = nil
   ) -> Bool {
     policies.mayMatch(target, subresource, [operation])
   }
 
-  // MARK: Changes
-
-  /// What policies and webhooks make of an object, or of the part that the request's path names.
-  /// - Parameter isNamed: whether the request names the object.
-  /// - Parameter completed: makes what the request would have made of the object, had it come with those changes.
+  /// Runs the mutating policies and webhooks on an object or subresource.
+  /// - Parameter isNamed: false if the name is generated, in which case it is hidden from them.
+  /// - Parameter completed: normalizes and defaults the object after each mutation.
   public func mutateDynamically(
     _ object: Value, by operation: AdmissionAttributes.Operation,
     replacing old: @autoclosure () -> Value? = nil, subresource: String? = nil,
@@ -49,17 +44,12 @@ extension AdmissionChain {
     var mutation = ObjectMutation(self, request, in: namespaceObject)
     try mutation.run(completed)
     guard let changed = mutation.changed else { return object }
-    // Whatever has changed it, it is the requester who hands it on.
+    // Permissions that a mutation adds still count as granted by the requesting user.
     try escalationGuard?.check(changed, replacing: old())
     return changed
   }
 
-  // MARK: Checks
-
-  /// Holds a request to the policies that users have stored, and asks webhooks.
-  /// - Parameter object: the object as it is to be, or the part that the request's path names; nil if it goes away.
-  /// - Parameter old: the same as it is; nil if there is none.
-  /// - Returns: what is let pass with a warning.
+  /// Runs the validating policies and webhooks, and returns warnings. `object` is nil on delete, and `old` on create.
   public func validateDynamically(
     _ operation: AdmissionAttributes.Operation, _ object: Value?,
     replacing old: @autoclosure () -> Value?, subresource: String? = nil
@@ -68,7 +58,7 @@ extension AdmissionChain {
     let request = attributes(operation, object, replacing: old(), subresource: subresource)
     let namespace = namespaceObject
     if operation == .delete {
-      // They cannot change anything, but refuse it.
+      // Mutating webhooks have no object to change on delete, but they can deny the request.
       var mutation = ObjectMutation(self, request, in: namespace)
       try mutation.run { (object: Value) throws(APIError) in object }
     }

@@ -4,8 +4,7 @@ internal import Requests
 public import Serialization
 
 extension AdmissionChain {
-  /// Whether a change of an object that there is can make it use more of what quotas limit.
-  /// - Parameter subresource: what the request's path names of it.
+  /// Whether an update can increase an object's quota usage.
   public static func canIncreaseUsage(_ type: ResourceType, subresource: String?) -> Bool {
     switch (type, subresource) {
     case (.pods, nil), (.pods, "resize"), (.services, nil): true
@@ -19,16 +18,14 @@ extension AdmissionChain {
     type.isA(.pods) && subresource == nil
   }
 
-  /// Holds a change to the quotas of the namespace, when nothing changes the object any more.
-  /// - Parameter old: the object that it replaces; nil if it is new.
-  /// - Returns: the quotas that count what it uses, as they are to be written with it.
+  /// Enforces the namespace's quotas on the final object, and returns the quota updates to write with it.
   public func chargeQuotas(
     _ object: Value, replacing old: Value?, subresource: String? = nil
   ) throws(APIError) -> [RelatedRecord] {
     guard let quotas else { return [] }
     if let old {
       guard Self.canIncreaseUsage(target.type, subresource: subresource) else { return [] }
-      // Other changes of pods do not make them others for a quota.
+      // No other pod update changes the pod's quota scopes or usage.
       if Self.countsDeadline(target.type, subresource: subresource),
         CountedObject.hasDeadline(object) == CountedObject.hasDeadline(old)
       {
@@ -47,7 +44,7 @@ extension AdmissionChain {
       if let former, quota.concerns(former, type) { counted = former.amounts(at: seconds) }
       let added = new.amounts(at: seconds).filter { quota.hard[$0] != nil }
         .remainder(without: counted)
-      // Whoever writes the status says what is so already.
+      // A status update reports usage that already exists, so it is charged but never rejected.
       if !added.isEmpty {
         related.append(try charge(added, quota, enforcesLimit: subresource != "status"))
       }
@@ -55,7 +52,7 @@ extension AdmissionChain {
     return related
   }
 
-  /// An object has to say what it needs if that is limited, and somebody must have counted what others use.
+  /// Checks that a pod specifies the resources that the quota limits, and that the quota's usage is known.
   private func check(_ object: Value, _ quota: Quota) throws(APIError) {
     if target.type.isA(.pods),
       let errorMessage = PodResources.missing(in: object, where: { quota.hard[$0] != nil })
@@ -69,8 +66,7 @@ extension AdmissionChain {
     }
   }
 
-  /// A quota that counts more than before.
-  /// - Parameter enforcesLimit: whether that must not be more than it allows.
+  /// Returns the write that adds `added` to the quota's usage.
   private func charge(
     _ added: ResourceList, _ quota: Quota, enforcesLimit: Bool
   ) throws(APIError) -> RelatedRecord {

@@ -5,26 +5,22 @@ public import Primitives
 public import Requests
 public import Serialization
 
-/// The admission of one write: the request, and the stored objects that admission reads. `AdmissionPlugins.swift` has
-/// the order of the steps.
+/// The admission of one write: the request, and the stored objects that admission reads. See `AdmissionPlugins.swift`
+/// for the order of the steps.
 public struct AdmissionChain: Sendable {
   public let target: WriteTarget
-  /// Records by their keys.
   public var records: [Bytes: StoredRecord]
-  /// Reads the object of a record; nil if it cannot be read.
   var read: StoredRecord.Reader
 
-  /// The policies that users have stored.
   var policies = AdmissionPolicies()
-  /// How webhooks are asked; nil if there are none.
+  /// Nil if no policy or webhook is configured.
   public var dispatcher: WebhookDispatcher?
-  /// Who looks at the rights that an object hands on; nil: nobody has to.
+  /// Nil if the user is exempt from the escalation check.
   public var escalationGuard: EscalationGuard?
-  /// The quotas of the object's namespace; nil: it is held to none.
+  /// Nil if no quota applies.
   public var quotas: NamespaceQuotas?
-  /// Hears what is to be noted; nil: nobody does.
   public var auditAnnotations: AuditAnnotations?
-  /// The object's namespace, which is asked for again and again; nil if there is none.
+  /// Decoded once, because several plugins read it.
   private let namespace: (record: StoredRecord, object: Value?)?
 
   public init(
@@ -41,18 +37,17 @@ public struct AdmissionChain: Sendable {
       ? nil : Self.namespace(of: target).first.flatMap { records[$0] }.map { ($0, read($0)) }
   }
 
-  /// The key of the namespace that an object lies in, if it does.
+  /// Returns the key of the target's Namespace, or no key for a cluster-scoped object.
   public static func namespace(of target: WriteTarget) -> [Bytes] {
     target.namespace.map { [ResourceType.namespaces.key(namespace: nil, name: $0)] } ?? []
   }
 
-  /// An object of one of the kinds that are looked at; nil if there is none.
   func object(_ type: ResourceType, _ name: String) -> Value? {
     let key = type.key(namespace: type.isNamespaced ? target.namespace : nil, name: name)
     return records[key].flatMap(read)
   }
 
-  /// All objects of a kind that were handed in, in the order of their keys.
+  /// Returns the objects of a type in `records`, in key order.
   func objects(_ type: ResourceType) -> [Value] {
     let prefix = type.prefix(namespace: type.isNamespaced ? target.namespace : nil)
     var records = records.values.filter { Self.begins($0.key, with: prefix) }
@@ -71,9 +66,7 @@ public struct AdmissionChain: Sendable {
 
   func forbidden(_ message: String) -> APIError { .forbidden(target.type, target.name, message) }
 
-  // MARK: NamespaceLifecycle
-
-  /// Nothing can be made in a namespace that is not there, or is about to go.
+  /// The NamespaceLifecycle plugin: rejects creation in a missing or terminating namespace.
   public func checkNamespace() throws(APIError) {
     guard let name = target.namespace else { return }
     guard let namespace = namespace?.object else { throw .notFound(.namespaces, name) }
@@ -90,14 +83,14 @@ public struct AdmissionChain: Sendable {
 
   var namespaceLabels: Value? { namespace?.object?[path: "metadata", "labels"] }
 
-  /// The record of the namespace.
+  /// The precondition that the Namespace has not changed.
   public var namespaceRecord: [RelatedRecord] {
     namespace.map {
       [RelatedRecord(key: $0.record.key, state: .changed(at: $0.record.modRevision))]
     } ?? []
   }
 
-  /// The names of the classes that are marked as the default, the newest in front.
+  /// Returns the names of the classes that are annotated as the default, newest first.
   func defaults(_ type: ResourceType, _ annotation: String) -> [String] {
     var classes: [(time: String, name: String)] = []
     for object in objects(type)

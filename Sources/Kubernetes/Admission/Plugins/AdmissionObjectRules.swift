@@ -2,10 +2,10 @@ public import APIMachinery
 internal import Authorization
 public import Documents
 
-/// Holds objects that say how others are admitted to what this server can do: one without effect would deceive.
+/// Validates admission policies, bindings and webhook configurations, so that none is accepted that this server cannot
+/// enforce.
 public enum AdmissionObjectRules {
-  /// Why an object would not have its effect here; empty if it has.
-  /// - Parameter old: the object that it replaces; nil if it is new. What was stored already may stay.
+  /// An update that leaves `spec` and `webhooks` unchanged is always valid.
   public static func errors(in object: Value, replacing old: Value?, _ type: ResourceType)
     -> [FieldError]
   {

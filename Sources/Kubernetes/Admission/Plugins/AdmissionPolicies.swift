@@ -5,50 +5,43 @@ public import Primitives
 public import Requests
 public import Serialization
 
-/// The policies and webhooks that are in force, compiled once for each revision of their objects.
+/// The active admission policies and webhooks, compiled once per object revision.
 public struct AdmissionPolicies: Sendable {
-  /// Nil if nothing is in force. All requests share one.
+  /// Nil if none are stored.
   private var stored: StoredAdmission?
 
-  /// No policies.
   public init() {}
 
-  /// What the keys of all records begin with that are to be handed in.
+  /// The key prefixes of the records that `updated` takes.
   public static let prefixes: [Bytes] = StoredAdmission.types.map { $0.prefix() }
 
-  /// Whether policies are made of objects of a type.
+  /// Whether a type belongs to `admissionregistration.k8s.io`.
   static func areMade(of type: ResourceType) -> Bool {
     type.group == StoredAdmission.types[0].group
   }
 
-  /// Whether nothing is asked of any request.
   public var isEmpty: Bool { stored?.isEmpty ?? true }
 
-  /// Whether policies take parameters.
   public var haveParameters: Bool {
     guard let stored else { return false }
     return stored.validating.contains { $0.policy.base.parameterKind != nil }
       || stored.mutating.contains { $0.policy.base.parameterKind != nil }
   }
 
-  /// The policies as of other records: what has not changed is kept as it is.
-  /// - Parameter records: all below `prefixes`.
+  /// Returns the policies for all records under `prefixes`, recompiling only those that changed.
   public func updated(_ records: [StoredRecord]) -> AdmissionPolicies {
     var new = AdmissionPolicies()
     if !records.isEmpty { new.stored = StoredAdmission(records, after: stored) }
     return new
   }
 
-  // MARK: Requests
-
-  /// What is in force for a request; nil if that is nothing.
   private func stored(for target: WriteTarget) -> StoredAdmission? {
-    // Whoever can no longer change a policy could not get rid of it.
+    // Admission configuration is exempt, so that a broken policy or webhook can always be removed.
     guard let stored, !stored.isEmpty, !Self.areMade(of: target.type) else { return nil }
     return stored
   }
 
-  /// Whether a request has to be looked at, which may take long.
+  /// Whether any policy or webhook may match a request, judging without its objects.
   public func mayMatch(
     _ target: WriteTarget, _ subresource: String?, _ operations: [AdmissionAttributes.Operation]
   ) -> Bool {
@@ -59,7 +52,7 @@ public struct AdmissionPolicies: Sendable {
       || stored.webhooks.contains { $0.mayMatch(target, subresource, operations) }
   }
 
-  /// Keys of the records that policies and webhooks need to know for a request: its namespace, and parameters.
+  /// Returns the keys that policies and webhooks read for a request: its namespace and the policy parameters.
   public func requiredKeys(
     _ target: WriteTarget, _ subresource: String?, _ operations: [AdmissionAttributes.Operation]
   ) -> [Bytes] {
@@ -72,11 +65,7 @@ public struct AdmissionPolicies: Sendable {
       + stored.mutating.flatMap { $0.parameters(target, subresource, operations) }
   }
 
-  /// Holds a request to the policies.
-  /// - Parameter namespace: the object's namespace; nil if it has none.
-  /// - Parameter records: the records of `requiredKeys`.
-  /// - Parameter annotations: hear what is to be noted.
-  /// - Returns: what is said against it, and let pass.
+  /// Evaluates the validating policies, and returns their warnings. `records` holds the records at `requiredKeys`.
   func validate(
     _ request: AdmissionAttributes, in namespace: Value?, _ records: [Bytes: StoredRecord],
     auditingTo annotations: AuditAnnotations?
@@ -91,7 +80,7 @@ public struct AdmissionPolicies: Sendable {
     return evaluation.warnings
   }
 
-  /// The policies that may change the object of a request, in the order of their names, with their bindings.
+  /// Returns the mutating policies that may match, sorted by name.
   func mutatingPolicies(
     _ request: AdmissionAttributes
   ) -> [(policy: MutatingPolicy, bindings: [PolicyBinding])] {
@@ -99,7 +88,7 @@ public struct AdmissionPolicies: Sendable {
     return stored.mutating.filter { $0.mayMatch(request) }.map { ($0.policy, $0.bindings) }
   }
 
-  /// The webhooks that may have to be asked about a request, in the order of their configurations' names.
+  /// Returns the webhooks that may match, sorted by configuration name.
   func webhooks(
     isMutating: Bool, _ request: AdmissionAttributes
   ) -> [Webhook] {

@@ -1,11 +1,11 @@
 internal import APIMachinery
 internal import Documents
 
-/// What a namespace's LimitRanges give to pods that do not say what they need, and how much they allow.
+/// Applies the defaults and bounds of LimitRanges.
 enum LimitRanger {
   private static let annotation = "kubernetes.io/limit-ranger"
 
-  /// The pod with the amounts that its containers do not name, and a note of them.
+  /// Returns the pod with default requests and limits, and an annotation that lists them.
   static func defaulted(_ pod: Value, _ ranges: [Value]) -> Value {
     var pod = pod
     for range in ranges {
@@ -48,14 +48,11 @@ enum LimitRanger {
     return pod.with("spec", .object(spec))
   }
 
-  // MARK: Bounds
-
-  /// What something needs, and what it may use at most.
   private struct Amounts {
     var requests: [String: Quantity] = [:]
     var limits: [String: Quantity] = [:]
 
-    /// What a pod needs: its containers together, or the one before them that needs more.
+    /// Computes a pod's totals: the sum over its containers, or the largest init container if that is greater.
     init(ofPod containers: [Amounts], _ first: [Amounts]) {
       let lists: [WritableKeyPath<Amounts, [String: Quantity]>] = [\.requests, \.limits]
       for list in lists {
@@ -80,7 +77,7 @@ enum LimitRanger {
     }
   }
 
-  /// What is wrong with an object's amounts, in the words of the API.
+  /// Returns the object's violations of the ranges, in kube-apiserver's wording.
   static func errorMessages(about object: Value, _ type: ResourceType, _ ranges: [Value])
     -> [String]
   {

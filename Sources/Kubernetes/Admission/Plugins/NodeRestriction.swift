@@ -6,17 +6,16 @@ internal import Kinds
 internal import Primitives
 public import Requests
 
-/// Keeps what kubelets write to their own nodes, whatever roles they have.
+/// Limits a kubelet's writes to its own node and pods, regardless of its RBAC roles.
 ///
-/// Source: "NodeRestriction" in https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers; the complaints
-/// are those of a kube-apiserver.
+/// Source: "NodeRestriction" in https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers. The
+/// error messages match kube-apiserver's.
 public struct NodeRestriction: Sendable {
   let node: String
   private let target: WriteTarget
-  /// The part of the object that the request's path names; empty for the object as a whole.
   private let subresource: String
 
-  /// Nil if the request is not that of a kubelet.
+  /// Returns nil if the user is not a kubelet.
   public init?(_ target: WriteTarget, subresource: String? = nil) {
     guard let node = target.options.requester.node else { return nil }
     self.node = node
@@ -30,10 +29,7 @@ public struct NodeRestriction: Sendable {
     .forbidden(target.type, target.name, message)
   }
 
-  // MARK: What is checked
-
-  /// Checks a new object.
-  /// - Parameter owner: the requester's node; nil if there is none.
+  /// - Parameter owner: the kubelet's Node; nil if it does not exist.
   func checkCreation(_ object: Value, owner: @autoclosure () -> Value?) throws(APIError) {
     try check(.create)
     switch target.type {
@@ -51,8 +47,7 @@ public struct NodeRestriction: Sendable {
     }
   }
 
-  /// Checks a change of an object, or of a part of it.
-  /// - Parameter new: as the request wants it, even where that says more than the part may.
+  /// - Parameter new: the object as sent, including fields that the subresource ignores.
   public func checkUpdate(_ new: Value, replacing old: Value) throws(APIError) {
     try check(.update)
     switch target.type {
@@ -66,7 +61,6 @@ public struct NodeRestriction: Sendable {
     }
   }
 
-  /// Checks the deletion of an object that is there.
   public func checkDeletion(of old: Value) throws(APIError) {
     try check(.delete)
     switch target.type {
@@ -78,8 +72,7 @@ public struct NodeRestriction: Sendable {
     }
   }
 
-  /// Checks what is made for a pod: a kubelet may evict those on its node, and nothing else.
-  /// - Parameter pod: nil if there is none.
+  /// Checks a binding or eviction: a kubelet may only evict pods on its own node. `pod` is nil if it does not exist.
   public func checkPodAccess(of pod: Value?) throws(APIError) {
     try check(.create)
     guard let pod else { throw NodeRules.missingPod(target.name) }
@@ -87,7 +80,7 @@ public struct NodeRestriction: Sendable {
     throw forbidden("node \(node) can only evict pods with spec.nodeName set to itself")
   }
 
-  /// Checks what does not depend on what an object says.
+  /// Runs the checks that do not depend on the object's contents.
   private func check(_ operation: AdmissionAttributes.Operation) throws(APIError) {
     if node.isEmpty { throw forbidden(NodeRules.namelessMessage) }
     switch target.type {
@@ -123,7 +116,7 @@ public struct NodeRestriction: Sendable {
 
   private func isOnNode(_ object: Value) -> Bool { isSame(object.text("spec", "nodeName"), node) }
 
-  /// A kubelet may only show pods that it runs itself, and that name nothing it could read then.
+  /// A kubelet may create only mirror pods for its own node, and they must not reference other objects.
   private func checkPod(_ pod: Value, _ owner: Value?) throws(APIError) {
     if !PodReferences.isMirror(pod) {
       throw forbidden(
@@ -158,7 +151,7 @@ public struct NodeRestriction: Sendable {
     }
   }
 
-  /// Volumes that are made of objects, as refusals call them. For ConfigMaps and Secrets others have looked.
+  /// Volume types that reference objects, as errors name them. ConfigMaps and Secrets are checked separately.
   private static let volumes: KeyValuePairs = [
     "csi": "csidrivers (via CSI volumes)", "glusterfs": "endpoints (via glusterFS volumes)",
     "persistentVolumeClaim": "persistentvolumeclaims",
@@ -169,7 +162,7 @@ public struct NodeRestriction: Sendable {
     "serviceAccountToken": "serviceaccounts (via projected volumes)",
   ]
 
-  /// The first kind of objects that a pod names; nil if it names none.
+  /// Returns the first resource that a pod references, or nil if there is none.
   private static func reference(in pod: Value) -> String? {
     for type in ["serviceaccounts", "secrets", "configmaps"] where PodReferences.has(type, in: pod)
     {
@@ -193,7 +186,7 @@ public struct NodeRestriction: Sendable {
     if Self.labels(new) != Self.labels(old) {
       throw forbidden("\(title) cannot update labels through pod status")
     }
-    // By these a node gets to read claims.
+    // These fields grant the node read access to ResourceClaims.
     for (field, name) in [
       ("resourceClaimStatuses", "resource claim statues"),
       ("extendedResourceClaimStatus", "extended resource claim status"),
@@ -219,7 +212,7 @@ public struct NodeRestriction: Sendable {
     if !labels.isEmpty { throw forbidden("is not allowed to modify labels: \(labels)") }
   }
 
-  /// Labels of Kubernetes that kubelets know. All others of it may lead pods to a node.
+  /// The Kubernetes labels that a kubelet may set. Others could be used to attract pods to the node.
   private static let kubeletLabels: Set<String> = [
     "beta.kubernetes.io/arch", "beta.kubernetes.io/instance-type", "beta.kubernetes.io/os",
     "failure-domain.beta.kubernetes.io/region", "failure-domain.beta.kubernetes.io/zone",
@@ -228,7 +221,7 @@ public struct NodeRestriction: Sendable {
     "topology.kubernetes.io/zone",
   ]
 
-  /// The labels that differ and are not for the node to choose, with commas between them.
+  /// Returns the changed labels that a kubelet may not set, separated by commas.
   private func forbiddenLabels(_ new: Value, replacing old: Value) -> String {
     let (new, old) = (Self.labels(new), Self.labels(old))
     let changed = Set(new.keys).union(old.keys).filter { new[$0] != old[$0] }
@@ -266,7 +259,7 @@ public struct NodeRestriction: Sendable {
     throw forbidden("can only create a node CSR with CN=\(name)")
   }
 
-  /// A claim without what a kubelet may tell of it.
+  /// Returns a PVC without the fields that a kubelet may update.
   private static func withoutKubeletFields(_ claim: Value) -> Value {
     var status = claim["status"]?.object ?? Value.Object()
     for field in ["allocatedResourceStatuses", "allocatedResources", "capacity", "conditions"] {
@@ -277,7 +270,7 @@ public struct NodeRestriction: Sendable {
     }
   }
 
-  /// Whether a field says the same in two objects, where nothing, an empty text and an empty list are one.
+  /// Whether a field is equal in two objects, treating null, an empty string and an empty list as absent.
   private static func agree(on field: String, _ object: Value?, _ other: Value?) -> Bool {
     func plain(_ value: Value?) -> Value? {
       switch value {

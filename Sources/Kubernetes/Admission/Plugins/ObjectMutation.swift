@@ -4,26 +4,25 @@ internal import Encoding
 internal import FieldManager
 internal import Requests
 
-/// An object on its way through the policies and webhooks that may change it, one after the other.
+/// Runs one object through the mutating policies and webhooks in order.
 ///
 /// Source: "Reinvocation policy" in
 /// https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers.
 public struct ObjectMutation {
-  /// Makes what the request would have made of the object, had it come with the changes of others.
+  /// Normalizes and defaults a mutated object, as if the client had sent it.
   public typealias Completion = (Value) throws(APIError) -> Value
 
   private let admission: AdmissionChain
   private let namespace: Value?
-  /// The request, with the object as it is by now.
+  /// The request with the mutations so far.
   private var request: AdmissionAttributes
-  /// The object, if somebody has changed it.
+  /// Nil until the object has been mutated.
   private(set) var changed: Value?
-  /// Who was asked, and wants to see what others change afterwards.
+  /// The reinvocable policies and webhooks that have run since the last mutation.
   private var invoked: Set<String> = []
-  /// Who has to be asked once more.
+  /// The policies and webhooks that must be reinvoked, because the object changed after they ran.
   private var toReinvoke: Set<String> = []
 
-  /// - Parameter namespace: the object's namespace; nil if there is none.
   init(_ admission: AdmissionChain, _ request: AdmissionAttributes, in namespace: Value?) {
     self.admission = admission
     self.namespace = namespace
@@ -31,12 +30,11 @@ public struct ObjectMutation {
     self.request.object = request.object.map(shown)
   }
 
-  /// Asks all that the request concerns, and some of them a second time.
   mutating func run(_ completed: Completion) throws(APIError) {
     try invokeAll(isReinvocation: false, completed)
     guard let object = changed else { return }
     if request.subresource.isEmpty, request.old == nil {
-      // A container that a webhook has added gets what containers get.
+      // Rerun the built-in plugins, for example to default a container that a webhook injected.
       let admitted = try admission.mutate(object)
       if !admitted.isIdentical(to: object) { accept(admitted) }
     }
@@ -80,14 +78,13 @@ public struct ObjectMutation {
 
   // MARK: Policies
 
-  /// A policy with what it is evaluated with for one request.
+  /// One evaluation of a policy, for one binding and one parameter object.
   private struct Invocation {
     var policy: MutatingPolicy
     var binding: PolicyBinding
     var matched: MatchedResource
     var parameters: Value?
 
-    /// What tells it apart from others.
     var identity: String {
       let metadata = parameters?["metadata"]
       return [
@@ -129,7 +126,7 @@ public struct ObjectMutation {
       variables: invocation.policy.base.variables)
   }
 
-  /// What a policy does to an object; nothing if its conditions do not hold.
+  /// Returns the policy's mutations, or none if its match conditions are not met.
   private func mutations(
     of invocation: Invocation
   ) throws(PolicyError) -> [MutatingPolicy.Mutation] {
@@ -140,7 +137,6 @@ public struct ObjectMutation {
     }
   }
 
-  /// The policies that the request concerns, each with its bindings and their parameters.
   private func invocations(_ failures: inout PolicyFailures) -> [Invocation] {
     var invocations: [Invocation] = []
     for (policy, bindings) in admission.policies.mutatingPolicies(request) {
@@ -161,14 +157,12 @@ public struct ObjectMutation {
     return invocations
   }
 
-  // MARK: Changes
-
-  /// The object in the form in which answers have it; parts of objects have it already.
+  /// Returns the object in its response form. Subresource objects are in that form already.
   private func shown(_ object: Value) -> Value {
     request.kind.kind == request.target.type.kind ? request.target.inResponseForm(object) : object
   }
 
-  /// Takes an object that somebody has changed, so that others see it.
+  /// Makes a mutated object current, and marks the policies and webhooks that ran earlier for reinvocation.
   private mutating func accept(_ object: Value) {
     changed = object
     request.object = shown(object)
@@ -176,8 +170,7 @@ public struct ObjectMutation {
     invoked = []
   }
 
-  /// Takes an object as it came out of a change.
-  /// - Parameter matched: the resource and version in which it was changed.
+  /// Decodes an object that was patched in the `matched` version, converts it back and makes it current.
   private mutating func accept(
     _ patched: Value, from matched: MatchedResource, _ completed: Completion
   ) throws(APIError) {
@@ -199,10 +192,10 @@ public struct ObjectMutation {
   }
 }
 
-/// Why policies could not do what they are to do.
+/// Collects the errors of mutating policies.
 private struct PolicyFailures {
   private var messages: [String] = []
-  /// Of the first one.
+  /// The reason of the first error.
   private var reason = ""
 
   mutating func add(
@@ -215,7 +208,7 @@ private struct PolicyFailures {
       "policy '\(policy.name)' with binding '\(binding.name)' denied request: \(problem.message)")
   }
 
-  /// The answer to the request; nil if nothing was noted.
+  /// Returns the error for the response, or nil if no policy failed.
   func error(_ target: WriteTarget) -> APIError? {
     guard let first = messages.first else { return nil }
     var error = APIError.forbidden(target.type, target.name, first)

@@ -1,16 +1,16 @@
 internal import Documents
 
-/// The Pod Security Standards, to which a namespace can hold its pods.
+/// Checks pods against the Pod Security Standards.
 ///
 /// Source: https://kubernetes.io/docs/concepts/security/pod-security-standards.
 struct PodSecurity {
-  /// The pod's spec, or that of the pods that are made.
+  /// The spec of a pod or pod template.
   private let spec: Value
   private let annotations: Value?
   private let containers: [Value]
   private var errorMessages: [String] = []
 
-  /// How a pod breaks the level that a namespace's labels name for a mode; nil if it does not.
+  /// Describes how a pod violates the level that the namespace's labels set for a mode; nil if it complies.
   static func violation(of pod: Value, _ labels: Value, _ mode: String) -> String? {
     let label = "pod-security.kubernetes.io/\(mode)"
     guard let level = labels[label]?.text, level != "privileged" else { return nil }
@@ -29,13 +29,11 @@ struct PodSecurity {
       .flatMap { list in pod.list("spec", list) }
   }
 
-  // MARK: Words
-
   private static func quoted(_ names: [String]) -> String {
     names.map { "\"\($0)\"" }.joined(separator: ", ")
   }
 
-  /// `container "a"`, `containers "a", "b"`.
+  /// Returns `container "a"` or `containers "a", "b"`.
   private static func title(_ containers: [Value]) -> String {
     "container\(containers.count == 1 ? "" : "s") \(quoted(containers.map { $0.text("name") }))"
   }
@@ -44,7 +42,6 @@ struct PodSecurity {
     if !details.isEmpty { errorMessages.append("\(what) (\(details.joined(separator: "; ")))") }
   }
 
-  /// Reports the containers for which something holds.
   private mutating func report(
     _ what: String, _ rule: String, where violates: (Value) -> Bool
   ) {
@@ -72,7 +69,7 @@ struct PodSecurity {
     "", "container_t", "container_init_t", "container_kvm_t", "container_engine_t",
   ]
 
-  /// - Parameter isRestricted: whether stricter rules stand instead of some.
+  /// - Parameter isRestricted: skips the checks that the restricted level replaces.
   private mutating func checkBaseline(isRestricted: Bool) {
     checkAppArmor()
     if !isRestricted { checkCapabilities() }
@@ -215,7 +212,7 @@ struct PodSecurity {
     checkInherited("seccompProfile", rule, rule, isSafe)
   }
 
-  /// Something that a pod says for its containers, and each of them may say for itself.
+  /// Checks a pod-level setting that each container can override.
   private mutating func checkInherited(
     _ what: String, _ rule: String, _ ownRule: String, _ isSafe: (Value) -> Bool?
   ) {

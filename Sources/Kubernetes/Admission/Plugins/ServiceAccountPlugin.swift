@@ -11,7 +11,6 @@ struct ServiceAccountPlugin: AdmissionPlugin {
 
   private static let tokenPath = "/var/run/secrets/kubernetes.io/serviceaccount"
 
-  /// The service account that a pod runs as.
   private static func account(of pod: Value) -> String {
     let name = pod.text("spec", "serviceAccountName")
     return name.isEmpty ? pod.text("spec", "serviceAccount", or: "default") : name
@@ -46,7 +45,7 @@ struct ServiceAccountPlugin: AdmissionPlugin {
     }
   }
 
-  /// A pod that a kubelet runs already stays as it is, and can have nothing that its node would have to read.
+  /// A mirror pod is not mutated, and must not reference service accounts or Secrets.
   private func checkMirror(_ pod: Value, _ chain: AdmissionChain) throws(APIError) {
     for (type, name) in [("serviceaccounts", "service accounts"), ("secrets", "secrets")]
     where PodReferences.has(type, in: pod) {
@@ -60,7 +59,7 @@ struct ServiceAccountPlugin: AdmissionPlugin {
     }
   }
 
-  /// Gives the account's token to all containers that have nothing in its place.
+  /// Mounts the token volume in every container that has no mount at the token path.
   private func addToken(to spec: inout Value.Object, _ chain: AdmissionChain) {
     let volumes = spec["volumes"]?.elements ?? []
     let known = volumes.map { $0.text("name") }.first { $0.hasPrefix("kube-api-access-") }

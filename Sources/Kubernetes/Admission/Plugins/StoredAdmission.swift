@@ -4,15 +4,14 @@ internal import Primitives
 internal import Requests
 internal import Serialization
 
-/// All stored objects that say how others are admitted.
+/// The compiled form of all stored admission policies, bindings and webhook configurations.
 final class StoredAdmission: Sendable {
-  /// A policy with what puts it in force.
   struct Entry<Policy: CompiledPolicy>: Sendable {
     var policy: Policy
     var bindings: [PolicyBinding]
   }
 
-  /// Objects of one kind, each compiled once for every revision.
+  /// The objects of one kind, each compiled once per revision.
   private struct Compiled<Part: Sendable>: Sendable {
     private struct Item: Sendable {
       var revision: Revision
@@ -35,13 +34,12 @@ final class StoredAdmission: Sendable {
       }
     }
 
-    /// In the order of the objects' names.
+    /// Sorted by object name.
     var all: [Part] {
       items.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map(\.value.part)
     }
   }
 
-  /// The kinds that are read.
   static let types = [
     "validatingadmissionpolicies", "validatingadmissionpolicybindings",
     "mutatingadmissionpolicies", "mutatingadmissionpolicybindings",
@@ -55,14 +53,13 @@ final class StoredAdmission: Sendable {
   private let mutatingConfigurations: Compiled<[Webhook]>
   private let validatingConfigurations: Compiled<[Webhook]>
 
-  /// In the order of the policies' names; those without a binding are left out.
+  /// Sorted by policy name, like `mutating`. Policies without a binding are omitted.
   let validating: [Entry<ValidatingPolicy>]
-  /// The same of policies that change objects.
   let mutating: [Entry<MutatingPolicy>]
-  /// In the order of their configurations' names, and in these as they are written.
+  /// Sorted by configuration name, then in the order of each configuration.
   let webhooks: [Webhook]
 
-  /// - Parameter former: what there was before, of which the same is kept.
+  /// Reuses the compiled objects of `former` that have not changed.
   init(_ records: [StoredRecord], after former: StoredAdmission?) {
     let types = Self.types
     validatingPolicies = Compiled(records, types[0], after: former?.validatingPolicies) {
@@ -97,11 +94,10 @@ final class StoredAdmission: Sendable {
     }
   }
 
-  /// Whether nothing is in force.
   var isEmpty: Bool { validating.isEmpty && mutating.isEmpty && webhooks.isEmpty }
 }
 
-/// A policy of either kind.
+/// A validating or mutating policy.
 protocol CompiledPolicy: Sendable {
   var base: PolicyBase { get }
 }
@@ -111,7 +107,7 @@ extension ValidatingPolicy: CompiledPolicy {}
 extension MutatingPolicy: CompiledPolicy {}
 
 extension StoredAdmission.Entry {
-  /// Whether the policy may turn out to be about a request, as far as that can be told without its objects.
+  /// Whether the policy may match a request, judging without its objects.
   func mayMatch(
     _ target: WriteTarget, _ subresource: String, _ operations: [AdmissionAttributes.Operation]
   ) -> Bool {
@@ -122,7 +118,7 @@ extension StoredAdmission.Entry {
     mayMatch(request.target, request.subresource, [request.operation])
   }
 
-  /// Keys of the parameters that the policy is evaluated with.
+  /// Returns the keys of the policy's parameter objects.
   func parameters(
     _ target: WriteTarget, _ subresource: String, _ operations: [AdmissionAttributes.Operation]
   ) -> [Bytes] {

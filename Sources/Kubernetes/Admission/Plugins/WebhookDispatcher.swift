@@ -3,19 +3,15 @@ internal import Authorization
 internal import Documents
 internal import Requests
 
-/// The webhooks' part in the plan of one request.
+/// Supplies webhook replies while a write is planned. It is used by one thread, for one plan.
 ///
-/// A plan that needs an answer ends there, and is made again when the answer has come: up to there it becomes the same one,
-/// since it depends on nothing but what is handed in.
-///
-/// Used by one thread, for one plan.
+/// Planning aborts at the first call without a reply, and restarts when the reply arrives. Planning is deterministic,
+/// so the next attempt makes the same calls up to that point.
 public final class WebhookDispatcher: @unchecked Sendable {
-  /// What has been asked for the request.
   private let received: [WebhookReply]
   private let stamp: RequestStamp
-  /// What has to be asked before the plan can be made.
+  /// The calls that must complete before planning can continue.
   public private(set) var pendingCalls: [WebhookCall] = []
-  /// What webhooks want the client to be told.
   public var warnings: [String] = []
 
   public init(_ received: [WebhookReply], _ stamp: RequestStamp) {
@@ -23,15 +19,15 @@ public final class WebhookDispatcher: @unchecked Sendable {
     self.stamp = stamp
   }
 
-  /// The answers to some questions, which are asked at once.
-  /// - Throws: if there are none yet; whoever makes the plan looks at `pendingCalls` first.
+  /// Returns the replies to calls that can be made in parallel. If any is missing, adds it to `pendingCalls` and
+  /// throws.
   func replies(to calls: [WebhookCall]) throws(APIError) -> [WebhookReply] {
     var replies: [WebhookReply] = []
     for var call in calls {
       if let reply = received.last(where: { $0.call.isSame(as: call) }) {
         replies.append(reply)
       } else {
-        // Numbers from here on belong to nothing else that the request makes up.
+        // The offset keeps these UIDs distinct from the other random values derived from the request's stamp.
         let random = stamp.numbered(1 << 32 + received.count + pendingCalls.count).random
         call.uid = RequestStamp.uniqueIdentifier(
           UInt64(truncatingIfNeeded: random >> 64), UInt64(truncatingIfNeeded: random))
@@ -44,7 +40,7 @@ public final class WebhookDispatcher: @unchecked Sendable {
 }
 
 extension AdmissionChain {
-  /// Asks the webhooks that decide about a request, all of them at once.
+  /// Calls the matching validating webhooks in parallel.
   func callValidatingWebhooks(
     about request: AdmissionAttributes, in namespace: Value?
   ) throws(APIError) {
@@ -60,7 +56,7 @@ extension AdmissionChain {
     if let rejection { throw rejection }
   }
 
-  /// What an answer means for the request; nil if there is none, and the request passes nevertheless.
+  /// Applies a reply: throws on denial or failure, and returns nil for a failure that the webhook's policy ignores.
   func verdict(of reply: WebhookReply) throws(APIError) -> WebhookVerdict? {
     let webhook = reply.call.webhook
     let verdict: WebhookVerdict

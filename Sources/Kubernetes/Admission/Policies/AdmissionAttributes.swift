@@ -2,9 +2,8 @@ internal import APIMachinery
 internal import Documents
 internal import Requests
 
-/// A request as policies and webhooks see it.
+/// A request as admission policies and webhooks see it.
 public struct AdmissionAttributes: Sendable {
-  /// What happens to the object, by the names that rules have.
   public enum Operation: String, Sendable {
     case create = "CREATE"
     case update = "UPDATE"
@@ -13,23 +12,20 @@ public struct AdmissionAttributes: Sendable {
 
   var operation: Operation
   var target: WriteTarget
-  /// The part of the object that the request's path names; empty for the object as a whole.
   var subresource = ""
-  /// What `object` and `old` are: the object's own kind, or that of the part.
+  /// The kind of `object` and `old`, which can differ from the resource's kind for a subresource.
   var kind: GroupVersionKind
-  /// The object as it is to be; nil if it goes away.
+  /// Nil on delete.
   var object: Value?
-  /// The object as it is; nil if there is none.
+  /// Nil on create.
   var old: Value?
 
-  /// Whether the request is about a namespace itself.
   var isNamespace: Bool { target.type.isA(.namespaces) }
 
-  /// The object's namespace, which for a namespace is itself; empty for other objects of the cluster.
+  /// The object's namespace, or its name if it is a Namespace. Empty for other cluster-scoped objects.
   var namespace: String { isNamespace ? target.name : target.namespace ?? "" }
 
-  /// The request without its objects, as `request` in expressions and in what a webhook is sent.
-  /// - Parameter matched: the resource and version under which a rule took it.
+  /// Returns the `AdmissionRequest` without its objects, for the resource and version that a rule matched.
   func request(as matched: MatchedResource) -> Value {
     var request: Value.Object = [
       "kind": Self.kind(kind(at: matched)), "resource": matched.value,
@@ -44,7 +40,7 @@ public struct AdmissionAttributes: Sendable {
     return .object(request)
   }
 
-  /// What the objects are under another version of the resource; parts have kinds of their own, which stay.
+  /// Returns the objects' kind in the matched version. A subresource with its own kind keeps it.
   func kind(at matched: MatchedResource) -> GroupVersionKind {
     guard kind == GroupVersionKind(apiVersion: target.apiVersion, kind: target.type.kind) else {
       return kind
@@ -52,11 +48,10 @@ public struct AdmissionAttributes: Sendable {
     return GroupVersionKind(apiVersion: matched.apiVersion, kind: kind.kind)
   }
 
-  /// An object, or the part of one, under another version of the resource.
   func converted(_ object: Value, to matched: MatchedResource) -> Value {
     let kind = kind(at: matched)
     if kind == self.kind { return object }
-    // Where a webhook has to be asked first, nothing counts that comes of this.
+    // If a conversion webhook call is pending, the plan that uses this fallback is discarded.
     return (try? target.converted(object, to: kind.apiVersion)) ?? object
   }
 
@@ -96,7 +91,7 @@ public struct AdmissionAttributes: Sendable {
   }
 }
 
-/// A resource in one version, as rules name it.
+/// The group, version and resource under which a rule matched a request.
 struct MatchedResource: Hashable, Sendable {
   var group: String
   var version: String
@@ -106,7 +101,6 @@ struct MatchedResource: Hashable, Sendable {
     (group, self.version, plural) = (type.group, version, type.plural)
   }
 
-  /// The one that a request names.
   init(_ target: WriteTarget) { self.init(target.type, version: target.version) }
 
   var apiVersion: String { group.isEmpty ? version : "\(group)/\(version)" }
@@ -117,9 +111,9 @@ struct MatchedResource: Hashable, Sendable {
     ])
   }
 
-  /// Other names under which the API has the same objects.
+  /// Returns the other groups and versions that serve the same objects.
   static func equivalents(of target: WriteTarget) -> [MatchedResource] {
-    // Of Kubernetes' kinds only events have two groups.
+    // Event is the only built-in kind that is served in two groups.
     let types =
       target.type.isEvent
       ? target.kinds.types.filter { $0.storagePath == target.type.storagePath } : [target.type]

@@ -2,31 +2,27 @@ internal import APIMachinery
 internal import CEL
 internal import Documents
 
-/// An expression of a policy or a webhook, with what is wrong with it.
+/// A compiled CEL expression of a policy or webhook.
 ///
 /// Source: "Validation expression" in https://kubernetes.io/docs/reference/access-authn-authz/validating-admission-policy.
 struct AdmissionExpression: Sendable {
-  /// What expressions may name, beside the objects and the request.
+  /// The declarations available to an expression, in addition to the objects and the request.
   struct Names: Sendable {
-    /// Whether there are parameters.
     var hasParameters = false
-    /// Whether it may be asked what the requester may do. Such expressions are refused: nobody here can answer.
+    /// Whether Kubernetes declares `authorizer` here. It is not supported, so expressions that use it are rejected.
     var hasAuthorizer = true
-    /// The policy's own variables.
     var variables: [ObjectType.Field] = []
-    /// Whether it may make changes of objects.
+    /// Whether the `Object` and `JSONPatch` types are available.
     var makesPatches = false
   }
 
-  /// The text.
   let source: String
-  /// Nil if it cannot be evaluated.
+  /// Nil if the expression cannot be evaluated.
   let code: Expression?
-  /// Why it cannot be evaluated, or would not be stored.
+  /// The validation error, if any.
   let problem: String?
 
-  /// Compiles an expression.
-  /// - Parameter results: the types of which its value must be; empty: any.
+  /// - Parameter results: the allowed result types; empty allows any.
   init(_ source: String, _ names: Names, results: [ExpressionType]) {
     self.source = source
     let variables = Self.variables(names)
@@ -39,7 +35,7 @@ struct AdmissionExpression: Sendable {
         return
       }
       problem = Self.errorMessage(about: code.type, results)
-      // Another server may have stored what gives the right value without a type that says so.
+      // Another API server may have stored a `dyn` expression that evaluates to the right type.
       self.code = problem == nil || code.type == .dyn ? code : nil
     } catch {
       code = nil
@@ -62,14 +58,11 @@ struct AdmissionExpression: Sendable {
       : "must evaluate to one of [\(wanted.joined(separator: " "))] but got \(type.description)"
   }
 
-  /// What is wrong with it, for whoever writes it.
   func errors(at field: String) -> [FieldError] {
     problem.map { [.invalid(field, .string(source), $0)] } ?? []
   }
 
-  // MARK: Variables
-
-  /// What `AdmissionScope` gives, in its order.
+  /// Returns the variable declarations, in the order of `AdmissionScope`'s inputs.
   private static func variables(_ names: Names) -> [ExpressionVariable] {
     var variables = [
       ExpressionVariable("object"), ExpressionVariable("oldObject"),
@@ -91,7 +84,6 @@ struct AdmissionExpression: Sendable {
       fields: fields.map { ObjectType.Field(name: $0.key, type: $0.value) })
   }
 
-  /// The type of `request`.
   static let request: ObjectType = {
     let kind = ExpressionType.object(
       object("GroupVersionKind", ["group": .string, "version": .string, "kind": .string]))
@@ -113,7 +105,6 @@ struct AdmissionExpression: Sendable {
       ])
   }()
 
-  /// The type of `namespaceObject`.
   static let namespace: ObjectType = {
     let condition = object(
       "NamespaceCondition",

@@ -2,33 +2,27 @@ internal import APIMachinery
 internal import CEL
 internal import Documents
 
-/// What the expressions of one policy see of one request, with a bound on what they cost together.
-///
-/// Used by one thread, for one request.
+/// The variables and the shared cost budget of one policy evaluation. It is used by one thread, for one request.
 final class AdmissionScope: @unchecked Sendable {
-  /// The expressions of `variables`, by their names.
   private let variables: [String: AdmissionExpression]
   private var values: [String: Result<ExpressionValue, EvaluationError>] = [:]
   private var inputs: [ExpressionValue?] = []
   private var budget = CostBudget()
-  /// Parts of expressions that wait for one another: variables may need variables.
+  /// The total depth of the expressions under evaluation, which nest when variables refer to variables.
   private var height = 0
 
-  /// What `height` may become. Beyond: the expression has no value.
+  /// Evaluation fails beyond this depth.
   private static let heightMax = 4 * ExpressionLimits.height
-  /// What it takes to begin with another expression, as parts of one.
+  /// The depth that each nested evaluation adds to that of its expression.
   private static let startHeight = 10
 
-  /// - Parameter matched: the resource and version under which a rule took the request.
-  /// - Parameter namespace: the object's namespace; nil if it has none.
-  /// - Parameter parameters: the object that the binding names; nil if there is none.
   init(
     _ request: AdmissionAttributes, as matched: MatchedResource, in namespace: Value?,
     parameters: Value? = nil, variables: [String: AdmissionExpression] = [:]
   ) {
     self.variables = variables
     func value(_ value: Value?, _ type: ExpressionType = .dyn) -> ExpressionValue {
-      // Only a text can fail to fit a type, and these are none.
+      // Only strings can fail to convert, and these values are not strings.
       value.flatMap { try? ExpressionValue(ExpressionNode($0), as: type) } ?? .null
     }
     inputs = [
@@ -40,7 +34,7 @@ final class AdmissionScope: @unchecked Sendable {
     ]
   }
 
-  /// Computes expressions that have a budget of their own.
+  /// Runs `body` with a separate cost budget.
   func withBudget<Output>(_ units: Int, _ body: () -> Output) -> Output {
     let former = budget
     budget = CostBudget(units: units)
@@ -48,14 +42,12 @@ final class AdmissionScope: @unchecked Sendable {
     return body()
   }
 
-  /// Whether nothing more can be computed.
   var isSpent: Bool { budget.units == 0 }
 
-  /// What is said when nothing more can be computed.
   static let overBudget =
     "validation failed due to running out of cost budget, no further validation rules will be run"
 
-  /// Computes an expression, and says of a failure which one it was.
+  /// Evaluates an expression. An evaluation error quotes the expression's source.
   func result(of expression: AdmissionExpression) -> Result<ExpressionValue, EvaluationError> {
     guard let code = expression.code else {
       return .failure(EvaluationError("compilation error: \(expression.problem ?? "")"))
@@ -66,19 +58,18 @@ final class AdmissionScope: @unchecked Sendable {
     }
   }
 
-  /// Computes an expression.
   private func evaluate(_ code: Expression) throws(EvaluationError) -> ExpressionValue {
     height += code.height + Self.startHeight
     defer { height -= code.height + Self.startHeight }
     if height > Self.heightMax { throw EvaluationError("too many variables need one another") }
-    // Variables that the expression comes to are paid from the same budget meanwhile.
+    // Variables evaluated meanwhile are charged to `budget`, so spend only this expression's own cost.
     let before = budget.units
     var own = budget
     defer { budget.spend(before - own.units) }
     return try code.evaluate(inputs, budget: &own, timeZones: ZoneFiles.file)
   }
 
-  /// Computes a variable, once.
+  /// Evaluates a variable on first use, and caches the result.
   fileprivate func variable(_ name: String) throws(EvaluationError) -> ExpressionValue? {
     guard let variable = variables[name] else { return nil }
     if let known = values[name] { return try known.get() }
@@ -95,7 +86,7 @@ final class AdmissionScope: @unchecked Sendable {
   }
 }
 
-/// The member `variables` of a scope. It does not keep the scope, which may keep what a variable gave.
+/// The lazy `variables` map. It does not retain the scope, because the scope retains the map.
 private final class ScopeVariables: DeferredMembers {
   private unowned let scope: AdmissionScope
 

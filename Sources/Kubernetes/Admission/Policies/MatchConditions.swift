@@ -1,18 +1,18 @@
 internal import CEL
 internal import Documents
 
-/// Expressions that all must hold for a policy or a webhook to be asked at all.
+/// The `matchConditions` of a policy or webhook, which must all be true for it to run.
 struct MatchConditions: Sendable {
   enum Outcome {
     case met
     case unmet
-    /// None is false, but some have no value.
+    /// No condition is false, but at least one failed to evaluate.
     case failed(String)
   }
 
   let expressions: [AdmissionExpression]
 
-  /// What all of them together may cost.
+  /// The cost budget shared by all conditions.
   private static let cost = ExpressionLimits.objectCost / 4
 
   init(_ conditions: [Value], _ names: AdmissionExpression.Names) {

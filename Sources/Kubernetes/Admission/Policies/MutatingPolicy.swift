@@ -8,16 +8,14 @@ internal import Primitives
 ///
 /// Source: https://kubernetes.io/docs/reference/access-authn-authz/mutating-admission-policy.
 struct MutatingPolicy: Sendable {
-  /// One of the changes that a policy makes.
   struct Mutation: Sendable {
-    /// Gives the fields that the object is to have, or the steps of a JSON patch.
+    /// Evaluates to an apply configuration or a JSON patch.
     let expression: AdmissionExpression
     let isConfiguration: Bool
   }
 
   let base: PolicyBase
   let mutations: [Mutation]
-  /// Whether it wants to see again what others change after it.
   let allowsReinvocation: Bool
 
   init(_ policy: Value) {
@@ -37,7 +35,6 @@ struct MutatingPolicy: Sendable {
     allowsReinvocation = spec["reinvocationPolicy"] == "IfNeeded"
   }
 
-  /// What is wrong with the expressions, for whoever writes the policy.
   var errors: [FieldError] {
     base.errors
       + mutations.enumerated().flatMap { index, mutation in
@@ -51,8 +48,7 @@ struct MutatingPolicy: Sendable {
 }
 
 extension MutatingPolicy.Mutation {
-  /// The object with the change.
-  /// - Parameter type: what the object is made of; nil if nobody knows.
+  /// Returns the mutated object. `type` is nil if the object's schema is unknown.
   func applied(
     to object: Value, _ type: SchemaType?, _ scope: AdmissionScope
   ) throws(PolicyError) -> Value {
@@ -72,7 +68,7 @@ extension MutatingPolicy.Mutation {
       throw PolicyError(error.message)
     }
     do throws(JSONPatch.OperationError) { return try patch.applied(checking: object) } catch {
-      // A test that fails means that there is nothing to change.
+      // A failed `test` operation skips the patch.
       if error.isTest { return object }
       throw PolicyError("JSON Patch: \(error.message)")
     }
@@ -97,7 +93,7 @@ extension MutatingPolicy.Mutation {
     return TypedValue.merged(fields, into: object, schema)
   }
 
-  /// Where maps and lists lie that would take the place of others as a whole: what is not named would be lost.
+  /// Returns the paths of atomic maps and lists, which a merge would replace entirely, dropping unspecified entries.
   private static func atomicParts(
     of value: Value, _ schema: ValueSchema, at path: String
   ) -> [String] {
@@ -121,8 +117,7 @@ extension MutatingPolicy.Mutation {
 }
 
 extension Value {
-  /// What an expression gave, as data.
-  /// - Throws: if data has no such thing.
+  /// Converts a CEL result. Throws if it has no JSON representation.
   init(evaluated value: ExpressionValue) throws(EvaluationError) {
     switch value {
     case .null: self = .null

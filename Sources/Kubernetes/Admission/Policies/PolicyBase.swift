@@ -2,24 +2,21 @@ internal import APIMachinery
 internal import CEL
 internal import Documents
 
-/// What validating and mutating policies have in common: which requests they are about, and what their expressions may
-/// name.
+/// The fields that validating and mutating policies have in common.
 struct PolicyBase: Sendable {
   let name: String
   let matcher: RequestMatcher
-  /// Whether a request passes where the policy cannot be evaluated.
+  /// Whether `failurePolicy` is `Ignore`.
   let ignoresFailures: Bool
-  /// The kind of the objects that bindings name as parameters; nil if there are none.
   let parameterKind: GroupVersionKind?
   let conditions: MatchConditions
-  /// The expressions of `variables`, by their names.
   let variables: [String: AdmissionExpression]
-  /// What the policy's other expressions may name.
+  /// The declarations available to the policy's other expressions.
   let names: AdmissionExpression.Names
-  /// What is wrong with variables and conditions.
+  /// The validation errors in variables and match conditions.
   let errors: [FieldError]
 
-  /// Variables of a policy. Beyond: it is refused, and not evaluated.
+  /// A policy with more variables is rejected, and the excess ones are not compiled.
   private static let variablesMax = 1_000
 
   init(_ policy: Value) {
@@ -64,7 +61,7 @@ struct PolicyBase: Sendable {
     self.errors = errors
   }
 
-  /// Whether expressions can name a variable so.
+  /// Whether a name is a valid CEL identifier.
   private static func isName(_ name: String) -> Bool {
     let expression = try? Expression(name, variables: [ExpressionVariable(name)])
     return expression?.uses(name) == true && !name.utf8.contains(UInt8(ascii: "."))

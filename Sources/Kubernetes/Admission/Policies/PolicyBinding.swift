@@ -5,16 +5,16 @@ internal import Primitives
 internal import Requests
 internal import Serialization
 
-/// What puts a policy in force: for which requests, with which parameters, and what follows from a denial.
+/// A policy binding: the requests that a policy applies to, its parameters and its validation actions.
 struct PolicyBinding: Sendable {
-  /// The objects that a policy takes as parameters.
+  /// The binding's `paramRef`.
   struct Parameters: Sendable {
-    /// The name of one; empty: the selector tells.
+    /// Empty if `selector` is used.
     var name: String
-    /// Where they are; empty: in the namespace of the request.
+    /// Empty for the request's namespace.
     var namespace: String
     var selector: Value?
-    /// Whether requests are denied while there are none.
+    /// Whether `parameterNotFoundAction` is `Deny`.
     var areRequired: Bool
   }
 
@@ -37,9 +37,8 @@ struct PolicyBinding: Sendable {
     }
   }
 
-  // MARK: Parameters
-
-  /// The key of the parameters, or with a slash at its end what their keys begin with; nil if there are none to read.
+  /// Returns the key of the parameter object, or a prefix ending in a slash for a selector; nil if there is none to
+  /// read.
   func parametersKey(_ kind: GroupVersionKind?, _ target: WriteTarget) -> Bytes? {
     guard let parameters, let kind,
       let type = target.kinds.type(apiVersion: kind.apiVersion, kind: kind.kind)
@@ -50,9 +49,7 @@ struct PolicyBinding: Sendable {
       ? type.prefix(namespace: namespace) : type.key(namespace: namespace, name: parameters.name)
   }
 
-  /// The objects that the policy is to be evaluated with, one after the other; nil stands for none.
-  /// - Parameter records: the records of `parametersKey`, among others.
-  /// - Throws: why there is nothing to evaluate it with.
+  /// Returns the parameter objects, or `[nil]` if the policy takes none. `records` must cover `parametersKey`.
   func parameters(
     _ kind: GroupVersionKind?, _ target: WriteTarget, _ records: [Bytes: StoredRecord]
   ) throws(PolicyError) -> [Value?] {
@@ -99,7 +96,6 @@ struct PolicyBinding: Sendable {
   }
 }
 
-/// Why a policy or a binding cannot be evaluated.
 struct PolicyError: Error {
   let message: String
 
@@ -107,7 +103,7 @@ struct PolicyError: Error {
 }
 
 extension GroupVersionKind {
-  /// The kind as kube-apiserver's messages have it.
+  /// The kind as kube-apiserver's messages format it.
   fileprivate var goText: String {
     apiVersion.contains("/") ? "\(apiVersion), Kind=\(kind)" : "/\(apiVersion), Kind=\(kind)"
   }

@@ -5,17 +5,14 @@ internal import Primitives
 internal import Requests
 internal import Serialization
 
-/// One request on its way through the policies.
+/// Evaluates validating policies for one request, and collects the results.
 struct PolicyEvaluation {
   let request: AdmissionAttributes
-  /// The object's namespace; nil if it has none.
   let namespace: Value?
   let records: [Bytes: StoredRecord]
-  /// Hear what is to be noted; nil: nobody does.
   let annotations: AuditAnnotations?
-  /// What is let pass with a warning.
   private(set) var warnings: [String] = []
-  /// The answer to the first denial.
+  /// The error for the first denial.
   private(set) var rejection: APIError?
 
   init(
@@ -32,7 +29,7 @@ struct PolicyEvaluation {
     "Unauthorized": 401, "Forbidden": 403, "RequestEntityTooLarge": 413,
   ]
 
-  /// Evaluates a policy for each binding that is about the request, and for each of its parameters.
+  /// Evaluates a policy once for each matching binding and each of its parameter objects.
   mutating func run(_ policy: ValidatingPolicy, _ bindings: [PolicyBinding]) {
     guard let matched = policy.base.matcher.match(request, in: namespace) else { return }
     for binding in bindings where binding.matcher.match(request, in: namespace) != nil {
@@ -55,7 +52,7 @@ struct PolicyEvaluation {
     }
   }
 
-  /// Does what the binding wants done with a denial.
+  /// Applies the binding's `validationActions` to a failed validation.
   private mutating func applyActions(
     _ denial: ValidatingPolicy.Denial, _ policy: ValidatingPolicy, _ binding: PolicyBinding
   ) {
@@ -78,7 +75,7 @@ struct PolicyEvaluation {
   private mutating func deny(
     _ denial: ValidatingPolicy.Denial, _ policy: ValidatingPolicy, _ binding: PolicyBinding
   ) {
-    // The first one is answered.
+    // Only the first denial is returned to the client.
     if rejection != nil { return }
     let message =
       "ValidatingAdmissionPolicy '\(policy.base.name)' with binding '\(binding.name)' denied "

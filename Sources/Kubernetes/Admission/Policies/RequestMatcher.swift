@@ -2,7 +2,7 @@ internal import Documents
 internal import Kinds
 internal import Requests
 
-/// Which requests a policy, a binding or a webhook is about: its rules and selectors.
+/// Matches requests against the rules and selectors of a policy, binding or webhook.
 ///
 /// Source: "Matching requests" in
 /// https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers.
@@ -13,7 +13,7 @@ struct RequestMatcher: Sendable {
     var versions: [String]
     var resources: [(name: Substring, subresource: Substring)]
     var scope: String
-    /// Names of objects; empty: all.
+    /// Empty matches all names.
     var names: [String]
 
     init(_ rule: Value) {
@@ -52,11 +52,10 @@ struct RequestMatcher: Sendable {
   private let namespaceSelector: Value?
   private let objectSelector: Value?
   private let matchesEquivalents: Bool
-  /// Whether no rules at all mean every request, as in bindings.
+  /// Whether an empty rule list matches every request, as it does in bindings.
   private let matchesAllWithoutRules: Bool
 
-  /// Reads the `matchConstraints` of a policy, the `matchResources` of a binding, or a webhook.
-  /// - Parameter rules: the name of the field with the rules.
+  /// Reads a policy's `matchConstraints`, a binding's `matchResources`, or a webhook. `field` names the rule list.
   init(_ constraints: Value?, rules field: String = "resourceRules") {
     rules = (constraints?.list(field) ?? []).map(Rule.init)
     exclusions = (constraints?.list("excludeResourceRules") ?? []).map(Rule.init)
@@ -66,7 +65,7 @@ struct RequestMatcher: Sendable {
     matchesAllWithoutRules = field == "resourceRules"
   }
 
-  /// A selector; nil if it takes everything.
+  /// Returns nil for a selector that matches everything.
   private static func selector(_ value: Value?) -> Value? {
     let isEmpty =
       value?.list("matchExpressions").isEmpty != false
@@ -74,8 +73,7 @@ struct RequestMatcher: Sendable {
     return isEmpty ? nil : value
   }
 
-  /// Whether a request may turn out to match, as far as that can be told without its objects.
-  /// - Parameter operations: those that the request may turn out to be.
+  /// Whether a request may match as any of `operations`, judging without its objects.
   func mayMatch(
     _ target: WriteTarget, _ subresource: String, _ operations: [AdmissionAttributes.Operation]
   ) -> Bool {
@@ -84,8 +82,7 @@ struct RequestMatcher: Sendable {
     return !candidates.isEmpty && matchedResource(of: target, subresource, in: candidates) != nil
   }
 
-  /// Under which name and version a request is meant; nil if it is not.
-  /// - Parameter namespace: the object's namespace; nil if there is none.
+  /// Returns the resource and version under which the request matches, or nil if it does not.
   func match(_ request: AdmissionAttributes, in namespace: Value?) -> MatchedResource? {
     guard matchesNamespace(of: request, namespace), matchesObjects(of: request) else { return nil }
     func fitting(_ rules: [Rule]) -> [Rule] {
@@ -115,10 +112,8 @@ struct RequestMatcher: Sendable {
       ? MatchedResource.equivalents(of: target).first(where: isMatched) : nil
   }
 
-  // MARK: Selectors
-
   private func matchesNamespace(of request: AdmissionAttributes, _ namespace: Value?) -> Bool {
-    // No selector exempts other objects of the cluster.
+    // A namespace selector never excludes cluster-scoped objects other than Namespaces.
     guard let namespaceSelector, !request.namespace.isEmpty else { return true }
     let object = request.isNamespace ? request.object ?? request.old : namespace
     return ObjectRules.selects(namespaceSelector, object?[path: "metadata", "labels"])

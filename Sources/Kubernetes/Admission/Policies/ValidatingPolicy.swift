@@ -7,7 +7,6 @@ internal import Documents
 ///
 /// Source: https://kubernetes.io/docs/reference/access-authn-authz/validating-admission-policy.
 struct ValidatingPolicy: Sendable {
-  /// What must be true of a request.
   private struct Validation: Sendable {
     let expression: AdmissionExpression
     let message: String
@@ -15,21 +14,19 @@ struct ValidatingPolicy: Sendable {
     let reason: String
   }
 
-  /// Why a request is denied.
   struct Denial: Sendable {
     var message: String
-    /// What programs tell it apart by.
     var reason = "Invalid"
-    /// Which validation denies it.
+    /// The index of the failed validation.
     var index = 0
   }
 
   let base: PolicyBase
   private let validations: [Validation]
-  /// What is to be noted in the audit log, under which name. An expression without a value counts where there is no log, too.
+  /// The `auditAnnotations`. They are evaluated even without an audit log, because an error can deny the request.
   private let annotations: [(name: String, expression: AdmissionExpression)]
 
-  /// Bytes of a message that an expression gives. Beyond: the validation's other message.
+  /// A longer `messageExpression` result is replaced by the static message.
   private static let messageBytesMax = 5 * 1024
 
   init(_ policy: Value) {
@@ -56,7 +53,6 @@ struct ValidatingPolicy: Sendable {
     }
   }
 
-  /// What is wrong with the expressions, for whoever writes the policy.
   var errors: [FieldError] {
     var errors = base.errors
     for (index, validation) in validations.enumerated() {
@@ -70,8 +66,7 @@ struct ValidatingPolicy: Sendable {
     return errors
   }
 
-  /// Why the policy denies a request; empty if it does not.
-  /// - Parameter notes: hear what is to be noted.
+  /// Evaluates the policy, and returns its failed validations.
   func denials(_ scope: AdmissionScope, auditingTo notes: AuditAnnotations?) -> [Denial] {
     switch base.conditions.outcome(scope) {
     case .unmet: return []
@@ -104,7 +99,7 @@ struct ValidatingPolicy: Sendable {
       }
   }
 
-  /// What follows if something cannot be computed.
+  /// Applies `failurePolicy` to an evaluation error.
   func failure(_ message: String) -> [Denial] {
     base.ignoresFailures ? [] : [Denial(message: message)]
   }
@@ -125,7 +120,6 @@ struct ValidatingPolicy: Sendable {
 }
 
 extension String {
-  /// The text without white space at its ends.
   fileprivate var trimmed: String {
     let start = drop { $0.isWhitespace }
     guard let end = start.lastIndex(where: { !$0.isWhitespace }) else { return "" }

@@ -1,22 +1,21 @@
 internal import APIMachinery
 public import Documents
 
-/// What an object counts for in the quotas of its namespace.
+/// The quota usage and quota scopes of one object.
 ///
 /// Source: https://kubernetes.io/docs/concepts/policy/resource-quotas.
 public struct CountedObject: Equatable, Sendable {
-  /// What counts as long as there is the object.
+  /// The usage that counts as long as the object exists.
   private var permanentUsage = ResourceList()
-  /// What it uses besides until it has ended.
+  /// The additional usage of a pod that has not terminated.
   private var activeUsage = ResourceList()
-  /// When it has ended in any case, in seconds since 1970; nil: nobody knows.
+  /// When a deleted pod's grace period ends, in seconds since 1970.
   private var endSeconds: Int64?
-  /// The scopes that it is in.
   private var scopes: Set<String> = []
-  /// The names of its classes, by the scopes that tell objects apart by them.
+  /// The object's class names by scope, such as `PriorityClass`.
   private var classes: [String: [String]] = [:]
 
-  /// - Parameter object: one of a countable type, with its defaults.
+  /// `object` must be defaulted and of a countable type.
   init(_ object: Value, _ type: ResourceType) {
     self.init(some: 1, of: type)
     switch type {
@@ -28,12 +27,12 @@ public struct CountedObject: Equatable, Sendable {
     }
   }
 
-  /// Objects that only their number matters of.
+  /// Represents `count` objects whose contents do not matter.
   init(some count: Int, of type: ResourceType) {
     for name in type.countNames { permanentUsage[name] = Quantity(count) }
   }
 
-  /// How much it uses at some time, by the names that quotas have for it.
+  /// Returns the usage at `seconds` since 1970, by quota resource name.
   func amounts(at seconds: Int64) -> ResourceList {
     if activeUsage.isEmpty { return permanentUsage }
     if let endSeconds, seconds > endSeconds { return permanentUsage }
@@ -42,7 +41,6 @@ public struct CountedObject: Equatable, Sendable {
     return amounts
   }
 
-  /// Whether a quota is about it that is only about some objects.
   func matches(_ selector: QuotaSelector) -> Bool {
     guard let names = classes[selector.scope] else { return scopes.contains(selector.scope) }
     return switch selector.comparison {
@@ -53,14 +51,12 @@ public struct CountedObject: Equatable, Sendable {
     }
   }
 
-  // MARK: Services and claims
-
-  /// Devices that a claim gets at most.
+  /// The maximum number of devices in one allocation.
   private static let devicesMax = 32
 
   private mutating func read(devices claim: Value) {
     for request in claim.list("spec", "devices", "requests") {
-      // One of them is granted, and nobody knows yet which. Older versions have no `exactly`.
+      // The granted alternative is not known yet, so charge the maximum. Older versions have no `exactly`.
       let alternatives = request.list("firstAvailable")
       var most = ResourceList()
       for item in alternatives.isEmpty ? [request["exactly"] ?? request] : alternatives {
@@ -114,8 +110,6 @@ public struct CountedObject: Equatable, Sendable {
     classes["VolumeAttributesClass"] = names.filter { !$0.isEmpty }
   }
 
-  // MARK: Pods
-
   private mutating func read(pod: Value) {
     scopes.insert(Self.hasDeadline(pod) ? "Terminating" : "NotTerminating")
     let isBestEffort = pod.text("status", "qosClass") == "BestEffort"
@@ -127,19 +121,17 @@ public struct CountedObject: Equatable, Sendable {
     if let end = Timestamp.seconds(pod.text("metadata", "deletionTimestamp")),
       let grace = pod[path: "metadata", "deletionGracePeriodSeconds"]?.integerValue
     {
-      // A node that is lost does not say when its pods have ended.
+      // A lost node never reports that its pods have terminated.
       let (seconds, isNever) = end.addingReportingOverflow(grace)
       if !isNever { endSeconds = seconds }
     }
     activeUsage = PodResources.amounts(of: pod)
   }
 
-  /// Whether a pod ends by itself.
   public static func hasDeadline(_ pod: Value) -> Bool {
     pod.number("spec", "activeDeadlineSeconds", or: -1) >= 0
   }
 
-  /// Whether it matters for a pod's place where those of other namespaces are.
   private static func hasCrossNamespaceAffinity(_ pod: Value) -> Bool {
     ["podAffinity", "podAntiAffinity"].contains { kind in
       let affinity = pod[path: "spec", "affinity", kind]
@@ -152,10 +144,10 @@ public struct CountedObject: Equatable, Sendable {
   }
 }
 
-/// A scope that a quota names: it is about the objects in all of its scopes.
+/// One scope of a quota. An object must match all of a quota's scopes.
 struct QuotaSelector: Sendable {
   var scope: String
-  /// How their classes are compared with `classes`; other scopes have none.
+  /// The scope selector's operator, which applies only to scopes with classes.
   var comparison = "Exists"
   var classes: Set<String> = []
 }

@@ -1,9 +1,9 @@
 public import Documents
 
-/// The quotas of a namespace, which a change in it is held to.
+/// The quotas that apply to a write in a namespace.
 public struct NamespaceQuotas: Sendable {
   public let quotas: [Quota]
-  /// For a write that is to note in a quota what is used: the quota with that.
+  /// For a quota recount, the ResourceQuota with its recomputed status.
   public let counted: Value?
 
   public init(_ quotas: [Quota], counted: Value? = nil) {

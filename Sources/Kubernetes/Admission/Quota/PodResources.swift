@@ -1,10 +1,10 @@
 internal import Documents
 
-/// What a pod asks of its node, by the names that quotas have for it.
+/// Computes a pod's usage by quota resource name.
 enum PodResources {
-  /// Resources that quotas name as containers do, and also with `requests.` or `limits.` in front.
+  /// Resources that a quota can name directly, or with the prefix `requests.` or `limits.`.
   private static let standard = ["cpu", "ephemeral-storage", "memory"]
-  /// Of these each container has to say how much it needs if a quota is about them.
+  /// If a quota limits one of these, every container must specify it.
   private static let required = [
     "cpu", "limits.cpu", "limits.memory", "memory", "requests.cpu", "requests.memory",
   ]
@@ -22,10 +22,9 @@ enum PodResources {
     return amounts
   }
 
-  /// What containers do not say though a quota is about it, and which containers; nil if nothing is missing.
-  /// - Parameter isLimited: whether a quota is about a resource.
+  /// Returns an error message naming the limited resources that containers omit, or nil if there are none.
   static func missing(in pod: Value, where isLimited: (String) -> Bool) -> String? {
-    // Then it says for the pod as a whole what it needs.
+    // Pod-level resources replace the per-container requirement.
     let own = pod[path: "spec", "resources"]
     let ownNames = ["requests", "limits"].flatMap { ResourceList(own?[$0]).names }
     if ownNames.contains(where: isPodLevel) { return nil }
@@ -40,15 +39,12 @@ enum PodResources {
     return errorMessages.isEmpty ? nil : "must specify " + errorMessages.joined(separator: "; ")
   }
 
-  /// Whether a resource can be named for a pod as a whole.
   private static func isPodLevel(_ name: String) -> Bool {
     ["cpu", "memory"].contains(name) || name.hasPrefix("hugepages-")
   }
 
-  // MARK: Containers
-
-  /// What a pod needs, or may use at most: its containers together, or those before them if that is more.
-  /// - Parameter list: `requests` or `limits`.
+  /// Returns a pod's effective `requests` or `limits`: the sum over its containers, or the init peak if that is
+  /// greater.
   private static func total(_ list: String, of pod: Value) -> ResourceList {
     let statuses =
       pod.list("status", "containerStatuses") + pod.list("status", "initContainerStatuses")
@@ -60,7 +56,7 @@ enum PodResources {
       guard let status = statuses.first(where: { $0["name"] == container["name"] }),
         status["resources"] != nil
       else { return wanted }
-      // What a container has counts until its node has taken it back.
+      // During a resize, the old resources count until the node has released them.
       var amounts = isInfeasible ? ResourceList() : wanted
       amounts.raise(to: ResourceList(status[path: "resources", list]))
       if list == "requests" { amounts.raise(to: ResourceList(status["allocatedResources"])) }
@@ -85,7 +81,7 @@ enum PodResources {
     let own = ResourceList(pod[path: "spec", "resources", list])
     for name in own.names where isPodLevel(name) { total[name] = own[name] }
     var overhead = ResourceList(pod[path: "spec", "overhead"])
-    // Where nothing is limited, nothing becomes a limit.
+    // Overhead is added only to limits that are set.
     if list == "limits" { overhead = overhead.filter { (total[$0]?.billionths ?? 0) > 0 } }
     total.add(overhead)
     return total

@@ -2,21 +2,18 @@ public import APIMachinery
 public import Documents
 public import Serialization
 
-/// A ResourceQuota as it is stored.
+/// A stored ResourceQuota.
 public struct Quota: Sendable {
   let record: StoredRecord
-  /// With its revision.
+  /// The decoded object, including its `resourceVersion`.
   let object: Value
-  /// How much may be used, as users want it.
   let specHard: ResourceList
-  /// The same as of the last count: what holds.
+  /// `status.hard`, the enforced limits, which lag `specHard` until the next recount.
   private(set) var hard: ResourceList
-  /// What is used of that.
   public private(set) var used: ResourceList
-  /// What must be so of an object that it is about.
   let selectors: [QuotaSelector]
 
-  /// Nil if the record cannot be read.
+  /// Returns nil if the record cannot be decoded.
   public init?(_ record: StoredRecord) {
     guard let object = try? record.object(.resourceQuotas, in: "v1") else { return nil }
     self.record = record
@@ -33,25 +30,24 @@ public struct Quota: Sendable {
       }
   }
 
-  /// The name.
   var name: String { object.text("metadata", "name") }
 
-  /// Whether what it says of its namespace is about what users want of it now.
+  /// Whether the status is up to date with the spec.
   public var isCounted: Bool {
     hard == specHard && specHard.names.allSatisfy { used[$0] != nil || !Self.isCountable($0) }
   }
 
-  /// Whether users want something of a kind's objects to be limited.
+  /// Whether the spec limits any resource that objects of this type use.
   public func tracks(_ type: ResourceType) -> Bool {
     specHard.names.contains(where: type.isCounted(as:))
   }
 
-  /// Whether what it says of a kind's objects is about what users want of it now.
+  /// Whether the status is up to date with the spec for one type.
   public func isCounted(for type: ResourceType) -> Bool {
     hard == specHard && specHard.names.allSatisfy { used[$0] != nil || !type.isCounted(as: $0) }
   }
 
-  /// Whether there is anything that a resource is counted by.
+  /// Whether any kind contributes to a quota resource name.
   static func isCountable(_ name: String) -> Bool {
     if name.hasPrefix("count/") {
       return !["count/events", "count/events.events.k8s.io"].contains(name)
@@ -59,26 +55,24 @@ public struct Quota: Sendable {
     return countedTypes.contains { $0.isCounted(as: name) }
   }
 
-  /// The kinds that are counted by other names than `count/…`.
+  /// The kinds that have quota resource names other than `count/…`.
   private static let countedTypes = ResourceTable.kubernetes.types.filter {
     $0.isMeasured || $0.countNames.count > 1
   }
 
-  /// Whether it limits something of an object.
+  /// Whether the quota's scopes and enforced limits apply to an object.
   func concerns(_ object: CountedObject, _ type: ResourceType) -> Bool {
     selectors.allSatisfy(object.matches) && hard.names.contains { type.isCounted(as: $0) }
   }
 
-  /// Notes what is used now of what users want to be limited.
+  /// Stores the result of a recount, and copies the spec's limits to the status.
   public mutating func setUsed(_ used: ResourceList) {
     hard = specHard
     self.used = used
   }
 
-  /// Notes that more is used.
   mutating func add(_ amounts: ResourceList) { used.add(amounts) }
 
-  /// The object with what has been noted.
   public var objectWithStatus: Value {
     object.with("status", .object(["hard": hard.value, "used": used.value]))
   }

@@ -4,16 +4,15 @@ internal import Primitives
 public import Serialization
 internal import Synchronization
 
-/// Counts what the objects of a namespace use, for one quota after the other, and remembers the objects.
+/// A thread-safe `QuotaCount`, shared by the quotas of one namespace.
 public final class QuotaCounter: Sendable {
   private let count = Mutex(QuotaCount())
 
   public init() {}
 
-  /// How many objects it remembers.
+  /// The number of cached objects.
   public var size: Int { count.withLock { $0.size } }
 
-  /// What is used of what a quota limits.
   public func used(
     by quota: Quota, in namespace: String, of view: some StoreView, at stamp: RequestStamp
   ) throws(StoreFailure) -> ResourceList {
@@ -22,9 +21,7 @@ public final class QuotaCounter: Sendable {
     }
   }
 
-  /// Reads objects that nobody has read yet, so that the next count takes no longer than later ones.
-  /// - Parameter pass: its bounds hold.
-  /// - Returns: whether all have been read.
+  /// Fills the cache within the budget of `pass`, so that the first recount is fast. Returns true when done.
   public func prepare(
     for quota: Quota, in namespace: String, of view: some StoreView, _ pass: inout some ReadBudget
   ) throws(StoreFailure) -> Bool {
@@ -34,10 +31,10 @@ public final class QuotaCounter: Sendable {
   }
 }
 
-/// Counts what the objects of a namespace use. Each is read once, and again when it has changed. Memory: about 100 bytes for
-/// each pod, service, claim to a volume and claim to devices.
+/// Computes the quota usage of a namespace, decoding each object once per revision. The cache takes about 100 bytes per
+/// Pod, Service, PVC and ResourceClaim.
 public struct QuotaCount: Sendable {
-  /// What objects count for, shared by those that lie side by side and count for the same.
+  /// A usage value shared by adjacent objects with equal usage.
   private final class Share: Sendable {
     let object: CountedObject
 
@@ -50,18 +47,17 @@ public struct QuotaCount: Sendable {
     var share: Share
   }
 
-  /// The objects of a kind.
   private struct Kind {
-    /// In the order of their keys.
+    /// Sorted by key.
     var objects: [Entry] = []
-    /// Where it goes on with those that nobody has read yet; nil: all have been.
+    /// The key at which `prepare` continues; nil when all objects are cached.
     var position: Bytes?
 
-    /// Adds the next object. What cannot be read counts for nothing.
+    /// Skips objects that cannot be decoded.
     mutating func append(_ record: StoredRecord, _ type: ResourceType) {
       guard let object = StoredValue(record.value).object else { return }
       let counted = CountedObject(object, type)
-      // Pods that are made by one template lie side by side.
+      // Pods from the same template have adjacent keys.
       var share = objects.last?.share
       if share?.object != counted { share = nil }
       objects.append(
@@ -71,10 +67,9 @@ public struct QuotaCount: Sendable {
 
   private var kinds: [String: Kind] = [:]
 
-  /// How many objects it remembers.
   var size: Int { kinds.values.reduce(0) { $0 + $1.objects.count } }
 
-  /// How many objects have to be read to count for a quota. It reads none.
+  /// Returns the number of objects that a recount must decode, without decoding any.
   public static func size(
     of quota: Quota, in namespace: String, of view: some StoreView
   ) throws(StoreFailure) -> Int {
@@ -120,9 +115,7 @@ public struct QuotaCount: Sendable {
     return total
   }
 
-  // MARK: Reading
-
-  /// Reads what has changed.
+  /// Updates the cache for one type, decoding only the objects that changed.
   private mutating func refresh(
     _ type: ResourceType, below prefix: Bytes, of view: some StoreView
   ) throws(StoreFailure) -> Kind {
@@ -143,7 +136,7 @@ public struct QuotaCount: Sendable {
     return kind
   }
 
-  /// Reads objects that nobody has read yet; false if some are left.
+  /// Caches more objects within the budget. Returns false if some remain.
   mutating func prepare(
     for quota: Quota, in namespace: String, of view: some StoreView, _ pass: inout some ReadBudget
   ) throws(StoreFailure) -> Bool {

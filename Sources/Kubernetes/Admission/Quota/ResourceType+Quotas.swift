@@ -1,11 +1,8 @@
 public import APIMachinery
 
-/// Which objects quotas count, and by which names.
 extension ResourceType {
 
-  /// What stands between a storage class and what is limited for it.
   static let storageClassInfix = ".storageclass.storage.k8s.io/"
-  /// What stands behind a device class where its devices are limited.
   static let deviceClassSuffix = ".deviceclass.resource.k8s.io/devices"
 
   private static let podResources: Set<String> = [
@@ -13,30 +10,30 @@ extension ResourceType {
     "pods", "requests.cpu", "requests.ephemeral-storage", "requests.memory",
   ]
   private static let claimResources = ["persistentvolumeclaims", "requests.storage"]
-  /// Kinds that more than the number of their objects matters of.
+  /// The kinds whose quota usage depends on their contents.
   private static let measured: [ResourceType] = [
     .persistentVolumeClaims, .pods, .services, .resourceClaims,
   ]
-  /// Kinds that were counted before all could be: by their names alone.
+  /// The kinds that a quota can also count by their plain resource name, without `count/`.
   private static let legacyCounted: [ResourceType] = [
     .configMaps, .persistentVolumeClaims, .replicationControllers, .resourceQuotas, .secrets,
     .services,
   ]
 
-  /// Whether quotas can be about its objects.
+  /// Whether quotas can apply to this type.
   public var isCountable: Bool {
     isNamespaced && !isEvent
   }
 
-  /// Whether its objects have to be read to count them.
+  /// Whether objects must be decoded to compute their usage.
   var isMeasured: Bool { Self.measured.contains(where: isA) }
 
-  /// The names by which its objects are counted.
+  /// The quota resource names that limit the number of these objects.
   var countNames: [String] {
     ["count/\(qualifiedName)"] + (Self.legacyCounted.contains(where: isA) ? [plural] : [])
   }
 
-  /// Whether a quota that names a resource is about its objects.
+  /// Whether objects of this type contribute to a quota resource name.
   func isCounted(as name: String) -> Bool {
     if name.hasPrefix("count/") { return isCountable && name.dropFirst(6) == qualifiedName }
     switch self {
@@ -54,7 +51,7 @@ extension ResourceType {
     }
   }
 
-  /// Whether a name is that of requests for a resource that others have added, such as `requests.example.com/gpu`.
+  /// Whether a name is a request for an extended resource, such as `requests.example.com/gpu`.
   private static func isExtendedResource(_ name: String) -> Bool {
     guard name.hasPrefix("requests."), name.contains("/") else { return false }
     return !name.contains("kubernetes.io/")

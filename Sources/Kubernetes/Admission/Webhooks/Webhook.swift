@@ -2,26 +2,21 @@ internal import APIMachinery
 internal import Documents
 internal import Requests
 
-/// A webhook that a stored configuration names.
+/// One webhook of a mutating or validating webhook configuration.
 ///
 /// Source: https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers.
 struct Webhook: Sendable {
-  /// The name, which messages have.
   let name: String
-  /// The kind and the name of its configuration, and its own: no other webhook has the same.
+  /// A unique key: the configuration's kind and name, and the webhook's name.
   let identity: String
-  /// Whether it may change objects, and not only refuse them.
   let isMutating: Bool
   let address: WebhookAddress
-  /// Seconds that it has for an answer.
   let timeoutSeconds: Int64
-  /// The version of the reviews that it is sent; nil if it takes none that are known.
+  /// The `AdmissionReview` version to send; nil if the webhook accepts no supported version.
   let reviewVersion: String?
-  /// Whether a request passes where the webhook does not answer.
+  /// Whether `failurePolicy` is `Ignore`.
   let ignoresFailures: Bool
-  /// Whether it may be asked about a request that only wants to know what would happen.
   let supportsDryRun: Bool
-  /// Whether it wants to see again what others change after it.
   let allowsReinvocation: Bool
   private let matcher: RequestMatcher
   private let conditions: MatchConditions
@@ -43,28 +38,25 @@ struct Webhook: Sendable {
       webhook.list("matchConditions"), AdmissionExpression.Names())
   }
 
-  /// The webhooks of a configuration.
   static func all(in configuration: Value) -> [Webhook] {
     configuration.list("webhooks").map { Webhook($0, in: configuration) }
   }
 
-  /// What is wrong with the expressions, for whoever writes the configuration.
-  /// - Parameter field: the webhook's place in it.
+  /// Returns the validation errors of the match conditions. `field` is the webhook's path in its configuration.
   func errors(at field: String) -> [FieldError] {
     conditions.expressions.enumerated().flatMap { index, expression in
       expression.errors(at: "\(field).matchConditions[\(index)].expression")
     }
   }
 
-  /// Whether it may turn out to be asked, as far as that can be told without the request's objects.
+  /// Whether the webhook may match a request, judging without its objects.
   func mayMatch(
     _ target: WriteTarget, _ subresource: String, _ operations: [AdmissionAttributes.Operation]
   ) -> Bool {
     matcher.mayMatch(target, subresource, operations)
   }
 
-  /// What it is to be asked about a request; nil if that does not concern it.
-  /// - Parameter namespace: the object's namespace; nil if there is none.
+  /// Returns the call for a request, or nil if the webhook does not match.
   func call(
     about request: AdmissionAttributes, in namespace: Value?
   ) throws(APIError) -> WebhookCall? {
@@ -81,7 +73,7 @@ struct Webhook: Sendable {
     if request.target.options.isDryRun, !supportsDryRun {
       throw .badRequest("admission webhook \(GoText.quoted(name)) does not support dry run")
     }
-    // What it is shown may have to be converted, which is to happen before it is asked.
+    // Request any webhook conversions now, so that they finish before this call is made.
     if request.target.type.conversion != nil {
       for object in [request.object, request.old] {
         _ = object.map { request.converted($0, to: matched) }

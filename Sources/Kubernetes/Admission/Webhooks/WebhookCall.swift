@@ -3,26 +3,21 @@ internal import Encoding
 public import Primitives
 public import Requests
 
-/// A question to a webhook, without whose answer a request cannot be carried out.
+/// A call to an admission webhook that a write must wait for.
 public struct WebhookCall: WebhookRequest {
   let webhook: Webhook
-  /// The request that it is about.
   let request: AdmissionAttributes
-  /// The resource and version under which a rule of the webhook took the request.
   let matched: MatchedResource
-  /// What the answer has to name.
+  /// The UID that the response must echo.
   var uid = ""
 
-  /// Where the webhook is.
   public var address: WebhookAddress { webhook.address }
 
-  /// Seconds that it has for an answer.
   public var timeoutSeconds: Int64 { webhook.timeoutSeconds }
 
-  /// What tells the webhook apart from all others.
   public var webhookIdentity: String { webhook.identity }
 
-  /// Whether an answer to the one question is an answer to the other.
+  /// Whether a reply to `other` is also valid for this call.
   func isSame(as other: WebhookCall) -> Bool {
     func isSame(_ value: Value?, _ other: Value?) -> Bool {
       guard let value, let other else { return value == nil && other == nil }
@@ -33,9 +28,7 @@ public struct WebhookCall: WebhookRequest {
       && isSame(request.object, other.request.object) && isSame(request.old, other.request.old)
   }
 
-  // MARK: The review
-
-  /// The fields of a request's description, in kube-apiserver's order, with those of their own parts.
+  /// The fields of an `AdmissionRequest` and their nested fields, in kube-apiserver's order.
   private static let fields: KeyValuePairs<String, [String]> = [
     "kind": kind, "resource": resource, "subResource": [], "requestKind": kind,
     "requestResource": resource, "requestSubResource": [], "name": [], "namespace": [],
@@ -48,7 +41,7 @@ public struct WebhookCall: WebhookRequest {
     "propagationPolicy", "dryRun", "fieldManager", "fieldValidation",
   ]
 
-  /// What the webhook is sent: an `AdmissionReview`. Cost: O(objects).
+  /// The `AdmissionReview` to send. Each access encodes the objects again.
   public var body: Bytes {
     let version = webhook.reviewVersion ?? "v1"
     var text = Bytes(
@@ -67,13 +60,13 @@ public struct WebhookCall: WebhookRequest {
     return text + Bytes("}}".utf8)
   }
 
-  /// An object as the webhook sees it.
+  /// Encodes an object as JSON in the matched version.
   func shown(_ object: Value?) -> Bytes {
     guard let object else { return Bytes("null".utf8) }
     return Bytes(ResponseFormat(.json).answer(request.converted(object, to: matched)).dropLast())
   }
 
-  /// Appends a map with its members in an order.
+  /// Appends an object with its members in the given order.
   private static func append(_ value: Value, _ order: [String], to text: inout Bytes) {
     if order.isEmpty {
       text += value.goJSON

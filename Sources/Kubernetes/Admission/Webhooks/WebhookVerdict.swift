@@ -4,18 +4,16 @@ internal import FieldManager
 internal import Primitives
 internal import Requests
 
-/// What a webhook says of a request.
+/// A parsed `AdmissionResponse`.
 struct WebhookVerdict: Sendable {
-  /// The answer to the request, if the webhook denies it.
+  /// The error for the client if the webhook denies the request.
   private(set) var rejection: APIError?
-  /// What it changes in the object.
   private(set) var patch = JSONPatch()
   private(set) var warnings: [String] = []
-  /// What the audit log is to say, by names of the webhook's own.
+  /// Audit annotations, not yet prefixed with the webhook's name.
   private(set) var annotations: [(name: String, text: String)] = []
 
-  /// Reads an answer.
-  /// - Throws: why it does not count.
+  /// Throws if the call failed or the response is invalid.
   init(_ httpResponse: WebhookResponse, to call: WebhookCall) throws(WebhookFailure) {
     let review = try httpResponse.document(orFailing: "failed to call webhook: ")
     func invalid(_ message: String) -> WebhookFailure {
@@ -25,7 +23,7 @@ struct WebhookVerdict: Sendable {
       throw invalid("webhook response was absent")
     }
     let patch = response.text("patch")
-    // Nobody has ever held answers of the older version to all this.
+    // Like kube-apiserver, apply these checks only to `v1` responses.
     if call.webhook.reviewVersion == "v1" {
       let uid = response.text("uid")
       if uid != call.uid {
@@ -79,10 +77,7 @@ struct WebhookVerdict: Sendable {
     }
   }
 
-  // MARK: Refusals
-
-  /// The answer to a request that a webhook denies.
-  /// - Parameter status: what the webhook wants it to be.
+  /// Builds the client's error from the `status` in a webhook's denial.
   private static func rejection(_ status: Value?, by webhook: String) -> APIError {
     let title = "admission webhook \(GoText.quoted(webhook)) denied the request"
     let reason = status?.text("reason") ?? ""

@@ -1,17 +1,14 @@
 public import Documents
 
-/// What policies and webhooks have the audit log say of a request.
-///
-/// Used by one thread at a time, like the request that it belongs to.
+/// The audit annotations that admission adds to one request. Like the request, it is used by one thread at a time.
 public final class AuditAnnotations: @unchecked Sendable {
   private(set) var strings: [String: String] = [:]
-  /// What `validationActions` of policies wants noted.
+  /// The failed validations of policy bindings with the `Audit` action.
   private(set) var failures: [Value] = []
 
-  /// There is nothing to say yet.
   public init() {}
 
-  /// Adds a text; behind another one of the same name, unless that says it.
+  /// Adds an annotation. Distinct values for the same name are joined with commas.
   public func add(_ name: String, _ text: String) {
     guard let known = strings[name] else {
       strings[name] = text
@@ -22,18 +19,16 @@ public final class AuditAnnotations: @unchecked Sendable {
     }
   }
 
-  /// Adds a validation that failed.
   public func add(failure: Value) { failures.append(failure) }
 
-  /// Forgets everything: the request is looked at anew.
   public func removeAll() { (strings, failures) = ([:], []) }
 
-  /// About how much memory they take.
+  /// An estimate of the memory in use.
   var byteCount: Int {
     strings.reduce(failures.count * 1_024) { $0 + 64 + $1.key.utf8.count + $1.value.utf8.count }
   }
 
-  /// All of them, in the order of their names.
+  /// All annotations, sorted by name.
   var all: [(name: String, text: String)] {
     var all = strings
     if !failures.isEmpty {

@@ -1,21 +1,17 @@
-/// How much the audit log tells of a request, by the names of `audit.k8s.io/v1`.
+/// How much of a request is logged, as in `audit.k8s.io/v1`.
 public enum AuditLevel: String, CaseIterable, Hashable, Sendable {
-  /// Nothing.
   case none = "None"
-  /// Who did what, and how it ended.
   case metadata = "Metadata"
-  /// What was sent as well.
+  /// Logs the request body as well as the metadata.
   case request = "Request"
 }
 
-/// When the audit log tells of a request, by the names of `audit.k8s.io/v1`.
+/// The point in a request at which an audit event is logged, as in `audit.k8s.io/v1`.
 public enum AuditStage: String, CaseIterable, Hashable, Sendable {
-  /// Its sender is known, and nothing has been done.
   case requestReceived = "RequestReceived"
-  /// An answer begins that lasts, such as a watch's.
+  /// Logged only for long-running requests, such as watches.
   case responseStarted = "ResponseStarted"
-  /// The answer has ended.
   case responseComplete = "ResponseComplete"
-  /// Policies may name it, and it never comes: a server that fails so badly ends.
+  /// Accepted in policies but never logged, because a crash terminates the server.
   case panic = "Panic"
 }

@@ -3,7 +3,7 @@ public import Documents
 public import Primitives
 internal import Requests
 
-/// Which requests the audit log tells of, and how much: a `Policy` of `audit.k8s.io/v1`.
+/// An `audit.k8s.io/v1` Policy, which selects the requests to log and their level.
 ///
 /// Source: https://kubernetes.io/docs/tasks/debug/debug-cluster/audit.
 public struct AuditPolicy: Sendable {
@@ -11,8 +11,7 @@ public struct AuditPolicy: Sendable {
 
   private static let apiVersion = "audit.k8s.io/v1"
 
-  /// Reads a policy, YAML or JSON.
-  /// - Throws: for what is no policy, and for whatever in it would have no effect.
+  /// Parses a policy in YAML or JSON. Throws if it is invalid or has a setting that would have no effect.
   public init(_ text: Bytes) throws(SyntaxError) {
     var reader = DocumentReader(text)
     let document = try reader.next()
@@ -36,20 +35,18 @@ public struct AuditPolicy: Sendable {
     }
   }
 
-  /// The first rule that is about a request; nil if the log is to tell nothing of it.
-  /// - Parameter sender: nil if nobody knows who sends it.
+  /// Returns the first rule that matches, or nil if the request is not logged. `sender` is nil if unauthenticated.
   func rule(for request: RequestAttributes, by sender: UserInfo?) -> AuditRule? {
     let rule = rules.first { $0.matches(request, by: sender) }
     return rule?.level == AuditLevel.none ? nil : rule
   }
 }
 
-/// The fields of one part of a policy. What is misspelt is refused: the log would lack what somebody wants to find in it.
+/// Reads a map in an audit policy. Unknown fields are rejected, because a typo would silently drop audit events.
 struct AuditFields {
   private let node: Node
 
-  /// - Parameter title: what the part is called in messages.
-  /// - Parameter known: the names that it may have.
+  /// `title` names the map in error messages, and `known` lists its allowed fields.
   init(_ node: Node, _ title: String, _ known: [String]) throws(SyntaxError) {
     self.node = node
     guard let members = node.members else {
@@ -62,14 +59,12 @@ struct AuditFields {
     }
   }
 
-  /// The elements of a list; none if it is not there.
   func nodes(_ name: String) throws(SyntaxError) -> [Node] {
     guard let list = node[name], !list.isNull else { return [] }
     if let elements = list.elements { return elements }
     throw SyntaxError(list.position, "\(name) is a list, not \(list.kindName)")
   }
 
-  /// The texts of a list.
   func strings(_ name: String) throws(SyntaxError) -> [String] {
     var strings: [String] = []
     for element in try nodes(name) {
@@ -81,14 +76,12 @@ struct AuditFields {
     return strings
   }
 
-  /// Whether something is to be so; nil if nothing is said.
   func boolValue(_ name: String) throws(SyntaxError) -> Bool? {
     guard let found = node[name], !found.isNull else { return nil }
     if let boolValue = found.value.boolValue { return boolValue }
     throw SyntaxError(found.position, "\(name) is true or false, not \(found.kindName)")
   }
 
-  /// The elements of a list of names that are known.
   func choices<Choice: RawRepresentable<String> & CaseIterable>(
     _ name: String, of type: Choice.Type
   ) throws(SyntaxError) -> [Choice] {

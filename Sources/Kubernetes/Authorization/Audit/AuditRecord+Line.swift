@@ -4,7 +4,7 @@ public import Primitives
 internal import Requests
 
 extension AuditRecord {
-  /// Appends the line that tells of a stage: an `Event` in JSON, its fields in kube-apiserver's order.
+  /// Appends the audit `Event` for a stage as one JSON line, with the fields in kube-apiserver's order.
   /// - Parameter time: when the stage was reached, in microseconds since 1970.
   public func append(_ stage: AuditStage, at time: Int64, to lines: inout Bytes) {
     var line = TextBuffer(capacity: 1_024 + (body?.count ?? 0))
@@ -74,7 +74,7 @@ extension AuditRecord {
     line.append(#""responseStatus":{"metadata":{},"#)
     if let failure {
       line.appendMember("status", "Failure")
-      // It may say what is wrong with the contents.
+      // An error message can quote the secret contents.
       if !isSecret { line.appendMember("message", failure.message) }
       line.appendMember("reason", failure.reason)
       if !isSecret, let details = failure.details {
@@ -98,7 +98,7 @@ extension AuditRecord {
       all.append(("authorization.k8s.io/decision", decision.isAllowed ? "allow" : "forbid"))
       all.append(("authorization.k8s.io/reason", decision.reason))
     }
-    // Others may still add to them before that.
+    // Admission may still be adding annotations at earlier stages.
     if stage == .responseComplete { all += annotations?.all ?? [] }
     if all.isEmpty { return }
     line.append(#""annotations":{"#)
@@ -112,9 +112,8 @@ extension AuditRecord {
   }
 }
 
-/// Members of JSON's objects, each with a comma behind it.
+/// Writes JSON object members, each followed by a comma. Empty strings and lists are omitted.
 extension TextBuffer {
-  /// Appends a text, unless it is empty.
   fileprivate mutating func appendMember(_ name: String, _ text: String) {
     if text.isEmpty { return }
     appendText(name)
@@ -123,7 +122,6 @@ extension TextBuffer {
     append(",")
   }
 
-  /// Appends texts, unless there are none.
   fileprivate mutating func appendMember(_ name: String, _ texts: [String]) {
     if texts.isEmpty { return }
     appendText(name)
@@ -136,7 +134,7 @@ extension TextBuffer {
     append(",")
   }
 
-  /// Appends a moment, in microseconds since 1970.
+  /// `time` is in microseconds since 1970.
   fileprivate mutating func appendMember(_ name: String, time: Int64) {
     appendText(name)
     append(":")
@@ -147,7 +145,6 @@ extension TextBuffer {
     append(",")
   }
 
-  /// Ends an object, with or without members.
   fileprivate mutating func endObject() {
     if last == UInt8(ascii: ",") {
       replaceLast(with: UInt8(ascii: "}"))

@@ -3,9 +3,9 @@ public import Documents
 internal import Primitives
 public import Requests
 
-/// What the audit log knows of one request.
+/// The data from which the audit events of one request are written.
 public struct AuditRecord: Sendable {
-  /// The object that the request is about, as far as its path does not say it.
+  /// The event's `objectRef`. The request body supplies the fields that the path lacks.
   struct Object: Sendable {
     var name = ""
     var namespace = ""
@@ -13,46 +13,37 @@ public struct AuditRecord: Sendable {
     var resourceVersion = ""
   }
 
-  /// What tells the request apart, which its client may have chosen.
+  /// The audit ID, which the client may have chosen.
   let id: String
   let request: RequestAttributes
-  /// The path with the query, as they were sent.
+  /// The request URI, including the query.
   let target: String
-  /// Nil if nobody knows who it is.
+  /// Nil if the request is unauthenticated.
   let sender: UserInfo?
   let addresses: [String]
   let userAgent: String
-  /// When the request came, in microseconds since 1970.
+  /// In microseconds since 1970.
   let received: Int64
-  /// How much is told.
   public let level: AuditLevel
-  /// In whose name the request counts, if not in the sender's.
   public var impersonated: UserInfo?
   private(set) var object = Object()
-  /// What was sent, in JSON.
+  /// The request body as JSON.
   private(set) var body: Bytes?
-  /// Whether that was too long.
+  /// Whether the body was dropped for exceeding the size limit.
   private(set) var isTruncated = false
   private(set) var decision: (isAllowed: Bool, reason: String)?
-  /// Nil as long as there is no answer.
+  /// The HTTP status code; nil until there is a response.
   private(set) var code: Int?
   private(set) var failure: APIError?
-  /// What policies and webhooks have the log say.
   public var annotations: AuditAnnotations?
-  /// Whether what was sent is secret, and what is said about it may be.
+  /// Whether the body and error details must be kept out of the log.
   let isSecret: Bool
   private let rule: AuditRule
 
-  /// Characters of a program's description of itself that are noted.
+  /// Longer user agents are truncated to this many Unicode scalars.
   private static let userAgentMax = 1_024
 
-  /// Begins with what a request says by itself.
-  /// - Parameter id: what tells the request apart.
-  /// - Parameter target: the path with the query, as they were sent.
-  /// - Parameter sender: nil if nobody knows who it is.
-  /// - Parameter addresses: where it comes from.
-  /// - Parameter received: when it came, in microseconds since 1970.
-  /// - Returns: nil if the log is to tell nothing of it.
+  /// Returns nil if the policy does not log the request.
   public init?(
     _ id: @autoclosure () -> String, _ request: RequestAttributes,
     target: @autoclosure () -> String, by sender: UserInfo?,
@@ -73,12 +64,12 @@ public struct AuditRecord: Sendable {
       ? String(String.UnicodeScalarView(userAgent.unicodeScalars.prefix(Self.userAgentMax)))
         + "...TRUNCATED" : userAgent
     isSecret = Self.isSecret(request)
-    // What etcd's clients write is anything: nobody can say what is secret of it.
+    // Values written through the etcd API are opaque and may hold secrets, so they are never logged.
     level = isSecret || request.isEtcdCall ? .metadata : rule.level
     (object.name, object.namespace) = (request.name, request.namespace)
   }
 
-  /// Whether the contents of a resource are kept from the log, whatever the policy says.
+  /// Whether a resource's contents are kept out of the log regardless of the policy.
   private static func isSecret(_ request: RequestAttributes) -> Bool {
     switch (request.group, request.resource) {
     case ("", "configmaps"), ("", "secrets"), ("authentication.k8s.io", "tokenreviews"): true
@@ -87,18 +78,17 @@ public struct AuditRecord: Sendable {
     }
   }
 
-  /// Whether the answer lasts, so that its beginning is told as well.
+  /// Whether the request has a `ResponseStarted` stage.
   public var isLongRunning: Bool {
     ["proxy", "watch"].contains(request.verb)
       || ["attach", "exec", "log", "portforward", "proxy"].contains(request.subresource)
   }
 
-  /// Whether the policy wants to hear of a stage.
   public func logs(_ stage: AuditStage) -> Bool { !rule.omittedStages.contains(stage) }
 
-  /// About how much memory the record takes.
+  /// An estimate of the memory that the record uses.
   public var byteCount: Int {
-    // A header may be long, and each text that was made of it counts.
+    // The URI may be long, and the request attributes hold copies of its parts.
     var count = 1_024 + id.utf8.count + 3 * target.utf8.count + userAgent.utf8.count
     for user in [sender, impersonated] {
       guard let user else { continue }
@@ -113,14 +103,11 @@ public struct AuditRecord: Sendable {
     return count + (body?.count ?? 0) + 2 * (failure?.message.utf8.count ?? 0)
   }
 
-  // MARK: What becomes of the request
-
-  /// Takes note of what was decided about the request, and why.
+  /// MARK: Recording
   public mutating func setDecision(_ isAllowed: Bool, because reason: String) {
     decision = (isAllowed, reason)
   }
 
-  /// Takes note of the object that was sent.
   public mutating func setRequestObject(_ sent: Value) {
     func complete(_ known: inout String, _ field: String) {
       if known.isEmpty { known = sent.text("metadata", field) }
@@ -135,7 +122,7 @@ public struct AuditRecord: Sendable {
         ? sent.withMetadata { $0["managedFields"] = nil } : sent)
   }
 
-  /// Takes note of what was sent that is no object.
+  /// Records a body that need not be an object, such as a patch.
   public mutating func setRequestBody(_ sent: Value) {
     guard level == .request else { return }
     let json = sent.goJSON
@@ -143,13 +130,11 @@ public struct AuditRecord: Sendable {
     body = isTruncated ? nil : json
   }
 
-  /// Takes note of why the request is refused.
   public mutating func setError(_ error: APIError) { failure = error }
 
-  /// Takes note of the answer's code.
   public mutating func setStatusCode(_ code: Int) {
     self.code = code
-    // What everybody may have, nobody decides about; and some are refused before anybody asks what roles say.
+    // Public paths skip authorization, and some requests are rejected before it, so infer the decision.
     if decision == nil, code < 400 || code == 403 { decision = (code < 400, "") }
   }
 }

@@ -2,14 +2,13 @@ internal import APIMachinery
 internal import Documents
 internal import Requests
 
-/// One rule of an audit policy: about which requests it is, and what is noted of them.
+/// One rule of an audit policy.
 struct AuditRule: Sendable {
-  /// Resources of one group.
   private struct Resources: Sendable {
     let group: String
-    /// `pods`, `pods/log`, `pods/*`, `*/scale`, or `*` for all with their parts; empty: the same.
+    /// Patterns such as `pods`, `pods/log`, `pods/*` or `*/scale`. An empty list or `*` matches everything.
     let resources: [String]
-    /// The only objects that are meant; empty: all.
+    /// Empty matches all names.
     let names: [String]
   }
 
@@ -21,11 +20,10 @@ struct AuditRule: Sendable {
   private let verbs: [String]
   private let namespaces: [String]
   private let resources: [Resources]
-  /// Paths that lead to no object; an asterisk at the end stands for whatever follows.
+  /// Non-resource URLs. A trailing `*` matches any suffix.
   private let paths: [String]
 
-  /// - Parameter stages: what the policy leaves out of all rules.
-  /// - Parameter omitsManagedFields: what counts if the rule says nothing.
+  /// `stages` and `omitsManagedFields` are the policy-wide settings.
   init(
     _ node: Node, omitting stages: Set<AuditStage>, omitsManagedFields: Bool
   ) throws(SyntaxError) {
@@ -75,7 +73,7 @@ struct AuditRule: Sendable {
     let fields = try AuditFields(
       node, "an element of resources", ["group", "resourceNames", "resources"])
     let group = node["group"]?.text ?? ""
-    // A version behind the group is a common mistake, and such a rule would be about nothing.
+    // Appending a version to the group is a common mistake, and the rule would never match.
     if !group.isEmpty, !NameRules.isSubdomain(group) {
       throw SyntaxError(
         node["group"]?.position ?? node.position, "\(group) is no group, such as apps")
@@ -89,10 +87,7 @@ struct AuditRule: Sendable {
     return found
   }
 
-  // MARK: Requests
-
-  /// Whether the rule is about a request.
-  /// - Parameter sender: nil if nobody knows who sends it.
+  /// `sender` is nil if the request is unauthenticated.
   func matches(_ request: RequestAttributes, by sender: UserInfo?) -> Bool {
     if !users.isEmpty, !(sender.map { containsExact(users, $0.name) } ?? false) { return false }
     if !groups.isEmpty, !(sender?.groups.contains { containsExact(groups, $0) } ?? false) {
@@ -101,12 +96,12 @@ struct AuditRule: Sendable {
     if !verbs.isEmpty, !containsExact(verbs, request.verb) { return false }
     let isAboutObject = !request.resource.isEmpty
     if !paths.isEmpty {
-      // A call about objects has a path as well, which has to be named.
+      // An etcd API call on objects also has a path, but `*` does not match it.
       return (!isAboutObject || request.isEtcdCall && !paths.contains("*"))
         && paths.contains { PolicyRule.covers($0, path: request.path) }
     }
     if namespaces.isEmpty, resources.isEmpty { return true }
-    // What is about all objects is about those of the rule, but leaving those out must not hide it.
+    // A call on all resources includes the rule's resources, but a `None` rule must not hide it.
     if request.isEtcdCall, request.resource == RequestAttributes.all { return level != .none }
     return isAboutObject
       && (namespaces.isEmpty || containsExact(namespaces, request.namespace))

@@ -1,11 +1,8 @@
 internal import Documents
 
-/// Where a request comes from. All but the last address is what others say, and may be wrong.
+/// The `sourceIPs` of an audit event. All but the last address come from headers and can be forged.
 public enum RequestSource {
-  /// The addresses in kube-apiserver's order: those that proxies name, and that of the connection.
-  /// - Parameter forwardedFor: the header `X-Forwarded-For`, addresses between commas.
-  /// - Parameter realAddress: the header `X-Real-Ip`.
-  /// - Parameter peer: the other end of the connection, as `HOST:PORT`.
+  /// Returns the addresses in kube-apiserver's order: `X-Forwarded-For`, `X-Real-Ip`, then `peer` (`HOST:PORT`).
   public static func addresses(
     forwardedFor: String, realAddress: String, peer: String
   ) -> [String] {

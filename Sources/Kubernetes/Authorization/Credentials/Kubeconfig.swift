@@ -1,22 +1,16 @@
 internal import Documents
 public import Primitives
 
-/// Where the Kubernetes API of a cluster is, and how a user proves who he is: the file that kubectl reads.
+/// A kubeconfig file for one cluster and one user. Certificates and the key are PEM.
 public struct Kubeconfig: Hashable, Sendable {
-  /// The address, such as `https://127.0.0.1:6443`.
+  /// A URL such as `https://127.0.0.1:6443`.
   public var server: String
-  /// The certificate by which the server is known, PEM.
   public var caCertificate: Bytes
-  /// What the file calls the user.
   public var user: String
-  /// The user's certificate, PEM.
   public var certificate: Bytes
-  /// Its private key, PEM.
   public var privateKey: Bytes
-  /// A bearer token; nil: the user has none.
   public var token: String?
 
-  /// Describes a file.
   public init(
     server: String, caCertificate: Bytes, user: String, certificate: Bytes, privateKey: Bytes,
     token: String? = nil
@@ -29,9 +23,8 @@ public struct Kubeconfig: Hashable, Sendable {
     self.token = token
   }
 
-  /// The file.
   public var text: String {
-    // In quotes, whatever is in it.
+    // JSON quoting makes any user name valid YAML.
     let user = Value.string(user).jsonText
     let token = token.map { "\n    token: \($0)" } ?? ""
     return """

@@ -1,20 +1,17 @@
 public import APIMachinery
 public import Primitives
 
-/// Knows what belongs to nodes, and what the pods on them need.
+/// The relationships between nodes and objects that the Node authorizer checks.
 public protocol NodeGraph: Sendable {
-  /// Whether an object is a node's own, or a pod on it needs the object.
-  /// - Parameter key: that of the object.
+  /// Whether the object at `key` is bound to the node or referenced by a pod on it.
   func isReferenced(_ key: Bytes, by node: String) -> Bool
 }
 
-/// Lets everybody do what roles allow, and kubelets what their nodes need besides.
+/// The union of RBAC and the Node authorizer, which grants kubelets access to the objects that their pods need.
 public struct NodeAuthorizer<Roles: Authorizer, Nodes: NodeGraph>: Authorizer {
   private let roles: Roles
   private let nodes: Nodes
 
-  /// - Parameter roles: knows what they allow.
-  /// - Parameter nodes: knows what is on them.
   public init(_ roles: Roles, _ nodes: Nodes) {
     self.roles = roles
     self.nodes = nodes
@@ -35,7 +32,7 @@ public struct NodeAuthorizer<Roles: Authorizer, Nodes: NodeGraph>: Authorizer {
     }
   }
 
-  /// Nil for everybody who is no kubelet.
+  /// Returns nil if the user is not a kubelet.
   func verdict(
     _ request: AuthorizationAttributes, _ user: UserInfo
   ) -> NodeRules.Verdict? {
@@ -60,7 +57,7 @@ public struct NodeAuthorizer<Roles: Authorizer, Nodes: NodeGraph>: Authorizer {
 }
 
 extension AuthorizationAttributes {
-  /// The key of the object that is meant; nil if it is none of Kubernetes' own kinds, or there are several.
+  /// The storage key of the requested object; nil for collections and custom resources.
   fileprivate var key: Bytes? {
     guard !name.isEmpty, let type = ResourceTable.kubernetes.type(named: baseResource),
       type.group == apiGroup

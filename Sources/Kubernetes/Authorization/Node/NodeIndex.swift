@@ -3,33 +3,31 @@ internal import Documents
 public import Primitives
 internal import Serialization
 
-/// What belongs to each node, and what the pods on it need: Secrets, claims with their volumes, and so on.
+/// Indexes the objects that are bound to each node or referenced by its pods, such as Secrets, PVCs and their PVs.
 ///
-/// It keeps the names, some hundred bytes for each pod. A decision costs two or three look-ups, and for a Secret that no pod
-/// names one for each object that the pods on the node need, however many there are elsewhere.
+/// It holds only keys, a few hundred bytes per pod. A decision takes two or three lookups. For a Secret that no pod
+/// references directly, it takes one per object that the node's pods reference, regardless of the cluster's size.
 public struct NodeIndex: ObjectIndex, NodeGraph {
-  /// Something that has a node.
+  /// A Pod, VolumeAttachment or ResourceSlice with a `spec.nodeName`.
   private struct BoundObject: Hashable, Sendable {
     var node: ExactString
-    /// The keys of what it needs there.
+    /// The keys of the objects that it references.
     var references: Set<Bytes> = []
   }
 
-  /// What a claim has led to.
+  /// A PersistentVolume with a `claimRef`.
   private struct Volume: Hashable, Sendable {
     var claim: Bytes
-    /// The keys of the Secrets that a node needs to use it.
+    /// The keys of the Secrets that a node needs to mount the volume.
     var secrets: [Bytes]
   }
 
   private var boundObjects: [Bytes: BoundObject] = [:]
-  /// How many tenants of a node need an object.
+  /// Reference counts, by node and by object key.
   private var references: [ExactString: [Bytes: Int]] = [:]
   private var volumes: [Bytes: Volume] = [:]
-  /// The volumes by their claims.
   private var volumesOfClaims: [Bytes: Set<Bytes>] = [:]
 
-  /// Knows of no node.
   public init() {}
 
   public static let pods = ResourceType.builtIn("pods")
@@ -41,8 +39,6 @@ public struct NodeIndex: ObjectIndex, NodeGraph {
   private static let volumePrefix = persistentVolumes.prefix()
   private static let secretPrefix = PodReferences.secrets.prefix()
   private static let nodeNameLookups = simpleTypes.map { (prefix: $0.prefix(), node: NodeName($0)) }
-
-  // MARK: What is stored
 
   public mutating func update(_ key: Bytes, _ value: Bytes?) {
     if key.starts(with: Self.podPrefix) {
@@ -62,7 +58,7 @@ public struct NodeIndex: ObjectIndex, NodeGraph {
 
   private mutating func set(_ key: Bytes, _ new: BoundObject?) {
     let old = boundObjects[key]
-    // Most changes of pods tell only how they are.
+    // Most pod updates change only the status.
     if old == new { return }
     boundObjects[key] = new
     if let new {
@@ -87,7 +83,7 @@ public struct NodeIndex: ObjectIndex, NodeGraph {
     if let new { volumesOfClaims[new.claim, default: []].insert(key) }
   }
 
-  /// Where volumes name Secrets that nodes need; those for controllers are none of them.
+  /// The PV fields that reference Secrets used by nodes. Secrets used only by controllers are excluded.
   private static let secretReferences = [
     ("cephfs", "secretRef"), ("cinder", "secretRef"), ("flexVolume", "secretRef"),
     ("rbd", "secretRef"), ("scaleIO", "secretRef"), ("iscsi", "secretRef"),
@@ -95,7 +91,7 @@ public struct NodeIndex: ObjectIndex, NodeGraph {
     ("csi", "nodeExpandSecretRef"),
   ]
 
-  /// Nil if the volume belongs to no claim.
+  /// Returns nil if the volume has no `claimRef`.
   private static func volume(_ object: Value) -> Volume? {
     guard let claim = object[path: "spec", "claimRef"] else { return nil }
     let namespace = claim.text("namespace")
@@ -118,8 +114,6 @@ public struct NodeIndex: ObjectIndex, NodeGraph {
       secrets: secrets)
   }
 
-  // MARK: Decisions
-
   public func isReferenced(_ key: Bytes, by node: String) -> Bool {
     let node = ExactString(node)
     if boundObjects[key]?.node == node { return true }
@@ -127,14 +121,14 @@ public struct NodeIndex: ObjectIndex, NodeGraph {
     if references[key] != nil { return true }
     if let volume = volumes[key] { return references[volume.claim] != nil }
     if !key.starts(with: Self.secretPrefix) { return false }
-    // One Secret may serve all volumes that there are, of which a node uses few.
+    // One Secret may serve every volume in the cluster, so search from the node's few claims instead.
     return references.keys.contains { claim in
       volumesOfClaims[claim]?.contains { volumes[$0]?.secrets.contains(key) ?? false } ?? false
     }
   }
 }
 
-/// Where objects of a type say their node.
+/// Reads `spec.nodeName` from stored objects of one type.
 struct NodeName: Sendable {
   private static let path = ["spec", "nodeName"]
   private let form: StoredForm?
@@ -145,7 +139,7 @@ struct NodeName: Sendable {
     lookup = MessageLookup(Self.path, of: type)
   }
 
-  /// What the object of a record says; empty if it has none. Of protobuf nothing else is read.
+  /// Returns an empty string if the field is unset. Protobuf values are not fully decoded.
   func of(_ value: Bytes) -> String {
     if let lookup, let message = form.flatMap({ StoredMessage(value, $0) }) {
       return lookup.text(in: message)

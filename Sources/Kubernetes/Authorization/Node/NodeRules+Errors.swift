@@ -2,7 +2,7 @@ public import APIMachinery
 internal import Documents
 
 extension NodeRules {
-  /// The namespace of nodes' leases.
+  /// The namespace of node leases.
   public static let leases = "kube-node-lease"
 
   public static let leasesMessage =
@@ -15,7 +15,7 @@ extension NodeRules {
     "can only access \(kind) with the same name as the requesting node"
   }
 
-  /// What is told who means a pod that is not there, where something else is made for it.
+  /// The error for a token request or eviction that refers to a missing pod.
   public static func missingPod(_ name: String) -> APIError {
     var error = APIError.notFound(.builtIn("pods"), name)
     error.message = "pod \(GoText.quoted(name)) not found"

@@ -1,32 +1,30 @@
 internal import APIMachinery
 internal import Documents
 
-/// What the kubelet of a node may do without any role: read what its node needs, and tell how the node is.
+/// The Node authorizer's rules: what a kubelet may do without any RBAC role. They see only request attributes, while
+/// the `NodeRestriction` admission plugin checks the written objects.
 ///
-/// This looks at requests alone. `NodeRestriction` sees the objects that are written, and refuses more.
-///
-/// Source: https://kubernetes.io/docs/reference/access-authn-authz/node; the reasons are those of a kube-apiserver.
+/// Source: https://kubernetes.io/docs/reference/access-authn-authz/node. The denial reasons match kube-apiserver's.
 public struct NodeRules: Sendable {
-  /// What is decided.
   enum Verdict: Hashable {
     case allowed
-    /// With the reason, if there is one.
+    /// The reason may be empty.
     case denied(String)
   }
 
   private let node: String
   private let request: AuthorizationAttributes
 
-  /// - Parameter node: the name; empty if it is not known.
+  /// `node` is empty if the user name does not identify a node.
   public init(_ request: AuthorizationAttributes, of node: String) {
     self.request = request
     self.node = node
   }
 
-  /// Whether it matters what is on the node.
+  /// Whether the verdict depends on the node graph.
   public var dependsOnPods: Bool { verdict(isRelated: true) != verdict(isRelated: false) }
 
-  /// - Parameter isRelated: whether the object that is meant belongs to the node, or a pod on it needs it.
+  /// - Parameter isRelated: whether the requested object is bound to the node or referenced by a pod on it.
   func verdict(isRelated: @autoclosure () -> Bool) -> Verdict {
     if node.isEmpty {
       return .denied(
@@ -116,22 +114,22 @@ public struct NodeRules: Sendable {
     ["get", "create", "update", "patch", "delete"].contains(request.verb)
   }
 
-  /// Whether the object has the node's name. Who makes one says the name later.
+  /// Whether the object is named after the node. A create request has no name until its body is read.
   private var isOwn: Bool { request.verb == "create" || isSame(request.name, node) }
 
-  /// Whether only objects of the node are asked for.
+  /// Whether a field selector restricts the request to this node.
   private var selectsNode: Bool {
     request.selectedFields.contains {
       $0.isEqual && isSame($0.field, "spec.nodeName") && isSame($0.value, node)
     }
   }
 
-  /// - Parameter verbs: by the parts of the object.
+  /// - Parameter verbs: the allowed verbs by subresource.
   private func allows(_ verbs: [String: [String]]) -> Verdict {
     verbs[request.subresource]?.contains(request.verb) ?? false ? .allowed : .denied("")
   }
 
-  /// What all nodes may do with objects that belong to none. The role has more, for those who bind it.
+  /// The rules of the `system:node` role, which apply to all resources without a special case above.
   private static let defaultRules: [PolicyRule] = {
     let role = BootstrapPolicy.items.first { $0.object.text("metadata", "name") == "system:node" }
     guard let role else { fatalError("there is no role for nodes") }

@@ -4,24 +4,22 @@ internal import Kinds
 internal import Primitives
 internal import Serialization
 
-/// The objects that the node of a pod has to read, since the pod names them.
+/// The objects that a pod references, which its node is therefore allowed to read.
 public struct PodReferences: Sendable {
-  /// The pod's node.
   let node: String
-  /// The keys of the objects.
   let keys: Set<Bytes>
 
   static let secrets = ResourceType.builtIn("secrets")
   static let claims = ResourceType.builtIn("persistentvolumeclaims")
   private static let pods = ResourceType.builtIn("pods")
-  /// A pod that has it gives its node nothing.
+  /// A mirror pod grants its node no access.
   public static let mirrorAnnotation = PodTemplates.mirrorAnnotation
 
-  /// Where pods name objects of a type.
+  /// A pod field that references objects of one type.
   private struct ReferencePath: Sendable {
     let type: ResourceType
     let path: [String]
-    /// The same in stored messages.
+    /// The path as protobuf field numbers.
     let numbers: [UInt32]
 
     init(_ type: ResourceType, _ path: String) {
@@ -66,20 +64,16 @@ public struct PodReferences: Sendable {
         ])
   }()
 
-  // MARK: Stored pods
-
   private static let form = StoredForm(pods)
   private static let nodeName = NodeName(pods)
-  /// `referencePaths`, and behind them the names of annotations, and volumes that are made for the pod.
+  /// `referencePaths`, followed by the annotation keys and the ephemeral volumes.
   private static let fields = FieldTree(
     referencePaths.map(\.numbers) + [
       MessageLookup.numbers(["metadata", "annotations"], of: pods) + [1],
       MessageLookup.numbers(["spec", "volumes", "ephemeral"], of: pods),
     ])
 
-  /// Nil for a pod without a node.
-  /// - Parameter key: that of the pod's record.
-  /// - Parameter value: what lies there.
+  /// Reads a stored pod. Returns nil if the pod is not scheduled.
   init?(_ key: Bytes, _ value: Bytes) {
     let node = Self.nodeName.of(value)
     guard !node.isEmpty, let identity = Self.pods.identity(ofKey: key) else { return nil }
@@ -111,9 +105,6 @@ public struct PodReferences: Sendable {
     if !name.isEmpty { keys.insert(type.key(namespace: namespace, name: name)) }
   }
 
-  // MARK: Other pods
-
-  /// Whether a kubelet shows a pod of its own.
   public static func isMirror(_ pod: Value) -> Bool {
     pod[path: "metadata", "annotations", mirrorAnnotation] != nil
   }
@@ -125,14 +116,14 @@ public struct PodReferences: Sendable {
       visit(pod, reference.path[...]) { add(reference.type, $0, in: namespace, to: &keys) }
     }
     for volume in pod.list("spec", "volumes") where volume["ephemeral"] != nil {
-      // It is made for this pod, and named after it.
+      // The PVC of an ephemeral volume is named after the pod and the volume.
       let name = pod.text("metadata", "name") + "-" + volume.text("name")
       add(claims, name, in: namespace, to: &keys)
     }
     return keys
   }
 
-  /// Whether a pod names an object of a type.
+  /// Whether a pod references any object of a resource.
   public static func has(_ resource: String, in pod: Value) -> Bool {
     var isFound = false
     for reference in referencePaths where reference.type.plural == resource {
@@ -141,7 +132,7 @@ public struct PodReferences: Sendable {
     return isFound
   }
 
-  /// Goes through the texts at the end of a path, in all elements of the lists on the way.
+  /// Calls `body` with each string at `path`, descending into every element of the lists along it.
   private static func visit(_ value: Value, _ path: ArraySlice<String>, _ body: (String) -> Void) {
     if let elements = value.elements {
       for element in elements { visit(element, path, body) }
@@ -153,16 +144,16 @@ public struct PodReferences: Sendable {
   }
 }
 
-/// The ways to some fields of a message, as a tree: however many they are, each field of the message is looked at once.
+/// A trie of protobuf field paths, which finds all of them in one pass over a message.
 private struct FieldTree: Sendable {
-  /// Which way ends here, by its place among all.
+  /// The index of the path that ends at this node.
   private var end: Int?
-  /// Where the others go on, by the numbers of fields.
+  /// The children, indexed by field number.
   private var next: [FieldTree?] = []
 
   private init() {}
 
-  /// - Parameter paths: the numbers of the fields on each way, none of which begins with another one.
+  /// - Parameter paths: sequences of field numbers. No path may be a prefix of another.
   init(_ paths: [[UInt32]]) {
     for (index, path) in paths.enumerated() { add(path[...], index) }
   }
@@ -178,9 +169,7 @@ private struct FieldTree: Sendable {
     next[number] = branch
   }
 
-  /// Tells what lies at the ends, in all elements of the lists on the way.
-  /// - Parameter range: where the message lies.
-  /// - Parameter body: gets the place of the way, and where the field's content lies.
+  /// Calls `body` with the path index and the content range of each matching field of the message in `range`.
   func visit(_ bytes: Bytes, in range: Range<Int>, _ body: (Int, Range<Int>) -> Void) {
     var position = range.lowerBound
     while position < range.upperBound,

@@ -2,27 +2,24 @@ public import APIMachinery
 internal import Documents
 public import Requests
 
-/// What somebody wants to do, in the words of roles.
+/// The attributes of a request that an authorizer decides on.
 public struct AuthorizationAttributes: Hashable, Sendable {
-  /// What is to be done, such as `get`; for a path the method in small letters.
+  /// A verb such as `get`; for a non-resource request, the lowercase HTTP method.
   public var verb: String { didSet { commonVerb = VerbSet(verb) } }
-  /// The group of the resource; empty for the core one.
   public var apiGroup = ""
-  /// The resource, with the part of an object that is meant: `pods/log`.
+  /// Includes the subresource, as in `pods/log`.
   public private(set) var resource = ""
-  /// The part alone; empty for the whole.
   public private(set) var subresource = ""
-  /// The object; empty for several, or for one that is to be made.
+  /// Empty for collections and for create requests.
   public var name = ""
-  /// The namespace; empty for all of them, and for what lies in none.
+  /// Empty for cluster-scoped resources and for requests across all namespaces.
   public var namespace = ""
-  /// The fields by which several objects are selected: a kubelet may list those that name its node.
+  /// The terms of the field selector. A kubelet may list the objects that select its node.
   private(set) var selectedFields: [FieldTerm] = []
-  /// The path, where that leads to no object; nil for a request about resources.
+  /// The URL of a non-resource request; nil for a resource request.
   public private(set) var path: String?
   private(set) var commonVerb: VerbSet
 
-  /// Wants to do something to objects.
   public init(
     _ verb: String, _ resource: String, subresource: String = "", apiGroup: String = "",
     name: String = "", namespace: String = ""
@@ -36,24 +33,20 @@ public struct AuthorizationAttributes: Hashable, Sendable {
     self.namespace = namespace
   }
 
-  /// Wants something of a path that leads to no object.
   public init(_ verb: String, path: String) {
     self.verb = verb
     commonVerb = VerbSet(verb)
     self.path = path
   }
 
-  /// The resource without the part.
+  /// The resource without the subresource.
   var baseResource: String {
     subresource.isEmpty
       ? resource
       : String(decoding: resource.utf8.dropLast(subresource.utf8.count + 1), as: UTF8.self)
   }
 
-  // MARK: Requests of HTTP
-
-  /// Reads a request about objects.
-  /// - Parameter query: a selector may name the only object that a list is about.
+  /// Describes a resource request. A field selector in `query` can narrow a list or watch to one name.
   public init(_ verb: Verb, _ path: ObjectPath, _ query: QueryParameters) {
     self.verb = verb.rawValue
     commonVerb = VerbSet(verb)
@@ -63,21 +56,21 @@ public struct AuthorizationAttributes: Hashable, Sendable {
     name = path.name ?? ""
     namespace = path.namespace ?? ""
     if path.resource.type?.isA(.namespaces) ?? false {
-      // A namespace counts as lying in itself, so that a role in it may show it.
+      // A Namespace counts as being in itself, so that a Role in it can grant access to it.
       namespace = name
     } else if subresource == "binding", name.isEmpty {
-      // The path is an older one, and so is the name of what is allowed there.
+      // The legacy `bindings` endpoint is authorized as a resource of its own.
       (resource, subresource) = ("bindings", "")
     }
-    // An old path may name the object that a watch is about. Then nothing else says which one is meant.
+    // A legacy watch path can name the object, in which case the field selector is ignored.
     if name.isEmpty, verb == .list || verb == .watch || verb == .deleteCollection {
       selectedFields = query.selectedFields
       if verb != .deleteCollection { name = QueryParameters.name(selectedBy: selectedFields) }
     }
   }
 
-  /// Reads a request by its method and its path alone, as for paths at which nothing is served: those who may not ask there
-  /// are not told that.
+  /// Uses only the method and the path. This authorizes requests for unknown paths, so that a 404 reveals nothing to
+  /// unauthorized users.
   public init(_ attributes: RequestAttributes) {
     if attributes.resource.isEmpty {
       self.init(attributes.verb, path: attributes.path)
@@ -88,7 +81,7 @@ public struct AuthorizationAttributes: Hashable, Sendable {
       apiGroup: attributes.group, name: attributes.name, namespace: attributes.namespace)
   }
 
-  /// Reads what a review asks.
+  /// Reads the spec of a SubjectAccessReview.
   init(review spec: Value) {
     if let path = spec["nonResourceAttributes"] {
       self.init(path.text("verb"), path: path.text("path"))
@@ -101,7 +94,7 @@ public struct AuthorizationAttributes: Hashable, Sendable {
     selectedFields = Self.fields(selectedBy: asked["fieldSelector"] ?? .emptyObject)
   }
 
-  /// A selector as reviews have it; what cannot be read selects nothing.
+  /// Parses a review's field selector. An invalid selector yields no terms.
   private static func fields(selectedBy selector: Value) -> [FieldTerm] {
     let requirements = selector.list("requirements")
     if requirements.isEmpty { return (try? FieldTerm.terms(selector.text("rawSelector"))) ?? [] }
@@ -114,10 +107,7 @@ public struct AuthorizationAttributes: Hashable, Sendable {
     return terms.count == requirements.count ? terms : []
   }
 
-  // MARK: Refusals
-
-  /// Why a user may not do it, in kube-apiserver's words.
-  /// - Parameter reason: what the decision says beside; empty: nothing.
+  /// Returns kube-apiserver's 403 error for this request, with the authorizer's `reason` if it is not empty.
   public func forbidden(for user: String, because reason: String = "") -> APIError {
     var text = "User \(GoText.quoted(user)) cannot \(verb) "
     var details = APIError.Details()

@@ -1,31 +1,28 @@
 public import APIMachinery
 
-/// Knows who may do what. It is asked while a request is worked on, on any thread, and answers at once.
+/// Decides whether a user may perform a request. It is called on any thread and must answer without waiting.
 public protocol Authorizer: Sendable {
-  /// Whether a requester may do something.
   func allows(_ request: AuthorizationAttributes, to user: UserInfo) -> Bool
 
-  /// What allows it, or what is missing besides; empty if there is nothing to say.
+  /// Explains why the request is allowed or denied. May be empty.
   func reason(for request: AuthorizationAttributes, of user: UserInfo) -> String
 
-  /// All rules that count for a requester in a namespace, with those of the whole cluster.
-  /// - Returns: the rules, and which roles could not be found.
+  /// Returns the user's rules in a namespace, including cluster-wide ones, and a message naming any missing roles.
   func rules(
     for user: UserInfo, in namespace: String
   ) -> (rules: [PolicyRule], resolutionError: String)
 
-  /// The rules of a role that a binding names; nil if there is no such role.
-  /// - Parameter namespace: that of a `Role`; empty for a `ClusterRole`.
+  /// Returns the rules of a role, or nil if it does not exist. `namespace` is empty for a ClusterRole.
   func rules(ofRole name: String, in namespace: String) -> [PolicyRule]?
 
-  /// Why a requester may do more than `rules` tells; nil: those are all.
+  /// Returns why `rules(for:in:)` is incomplete for the user, or nil if it is complete.
   func incompletenessReason(for user: UserInfo) -> String?
 }
 
 extension Authorizer {
   public func incompletenessReason(for user: UserInfo) -> String? { nil }
 
-  /// Refuses what a requester may not do.
+  /// Throws a 403 error unless the request is allowed.
   public func check(
     _ request: AuthorizationAttributes, for user: UserInfo
   ) throws(APIError) {

@@ -2,9 +2,8 @@ public import APIMachinery
 public import Documents
 public import Primitives
 
-/// The roles and bindings that every cluster has.
+/// The default RBAC roles and bindings of every cluster.
 public enum BootstrapPolicy {
-  /// An object as it is made.
   public struct Item: Sendable {
     public var type: ResourceType
     public var namespace: String?

@@ -2,14 +2,13 @@ public import APIMachinery
 public import Documents
 public import Requests
 
-/// Keeps people from giving others, or themselves, more rights than they have.
+/// Prevents RBAC privilege escalation: users cannot grant permissions that they do not hold.
 ///
 /// Source: "Privilege escalation prevention and bootstrapping" in
 /// https://kubernetes.io/docs/reference/access-authn-authz/rbac.
 public struct EscalationGuard: Sendable {
   public var authorizer: any Authorizer
   public var target: WriteTarget
-  /// The part of the object that the request's path names; nil for the object as a whole.
   public var subresource: String?
 
   public init(authorizer: any Authorizer, target: WriteTarget, subresource: String? = nil) {
@@ -19,7 +18,7 @@ public struct EscalationGuard: Sendable {
   }
 
   private static let group = "rbac.authorization.k8s.io"
-  /// What only administrators have.
+  /// The rules of `cluster-admin`.
   static let everything = [
     PolicyRule(verbs: ["*"], apiGroups: ["*"], resources: ["*"]),
     PolicyRule(verbs: ["*"], nonResourceURLs: ["*"]),
@@ -28,9 +27,7 @@ public struct EscalationGuard: Sendable {
   private var user: UserInfo { target.options.requester }
   private var namespace: String { target.namespace ?? "" }
 
-  /// Holds an object that is to be written to what the requester may hand on.
-  /// - Parameter new: as the request wants it.
-  /// - Parameter old: as it is; nil if there is none.
+  /// Checks that the user may write a role, a binding, or a CSR's approval or certificate. `old` is nil on create.
   public func check(_ new: Value, replacing old: Value?) throws(APIError) {
     switch target.type {
     case .roles, .clusterRoles: try checkRole(new, old)
@@ -42,7 +39,7 @@ public struct EscalationGuard: Sendable {
     }
   }
 
-  /// Who replaces an object that is not there must be allowed to make it.
+  /// Checks the `create` permission for an update or patch that creates the object.
   public func checkCreation() throws(APIError) {
     try authorizer.check(
       AuthorizationAttributes(
@@ -50,15 +47,13 @@ public struct EscalationGuard: Sendable {
         namespace: namespace), for: user)
   }
 
-  // MARK: Roles
-
   private func checkRole(_ new: Value, _ old: Value?) throws(APIError) {
     let escalation = AuthorizationAttributes(
       "escalate", target.type.plural, apiGroup: Self.group, name: old == nil ? "" : target.name,
       namespace: namespace)
     if authorizer.allows(escalation, to: user) || changesOnlyGCFields(new, old) { return }
     try confirm(PolicyRule.all(of: new))
-    // It may come to hold anything.
+    // An aggregated role can come to hold any permission.
     let isAggregated = new["aggregationRule"] != nil || old?["aggregationRule"] != nil
     if isAggregated, !missing(Self.everything).isEmpty {
       throw forbidden("must have cluster-admin privileges to use the aggregationRule")
@@ -70,7 +65,7 @@ public struct EscalationGuard: Sendable {
     let kind = new.text("roleRef", "kind")
     let name = new.text("roleRef", "name")
     let resources = ["ClusterRole": "clusterroles", "Role": "roles"]
-    // What names no role is refused for that.
+    // Validation rejects a `roleRef` of any other kind.
     guard let resource = resources[kind] else { return }
     let binding = AuthorizationAttributes(
       "bind", resource, apiGroup: new.text("roleRef", "apiGroup", or: Self.group), name: name,
@@ -102,7 +97,7 @@ public struct EscalationGuard: Sendable {
     .forbidden(target.type, target.name, message)
   }
 
-  /// Whether nothing changes but who owns the object and what holds it back: whoever collects garbage has no rights to give.
+  /// Whether only finalizers, owner references and managed fields change, as in the garbage collector's writes.
   private func changesOnlyGCFields(_ new: Value, _ old: Value?) -> Bool {
     guard let old else { return false }
     let same = new.withMetadata { metadata in
@@ -113,9 +108,7 @@ public struct EscalationGuard: Sendable {
     return same.isIdentical(to: old)
   }
 
-  // MARK: Certificates
-
-  /// Whether a signer's work differs: the certificate, or what is said of the request.
+  /// Whether the update changes the certificate or the conditions, which requires the `sign` permission.
   private func isSigned(_ new: Value, _ old: Value) -> Bool {
     new.text("status", "certificate") != old.text("status", "certificate")
       || new.list("status", "conditions") != old.list("status", "conditions")

@@ -1,9 +1,8 @@
 internal import Documents
 
-/// A text that is looked up byte by byte.
+/// A string that is compared and hashed by its UTF-8 bytes.
 ///
-/// Swift's strings call texts equal that are written differently (one letter with an accent, or a letter and an accent);
-/// here that would let one user pass for another.
+/// `String` treats canonically equivalent Unicode sequences as equal, which would let one user pass for another.
 struct ExactString: Hashable, Sendable {
   let text: String
 
@@ -16,17 +15,16 @@ struct ExactString: Hashable, Sendable {
       unsafe hasher.combine(bytes: UnsafeRawBufferPointer($0))
     }
     if isHashed == nil { for byte in text.utf8 { hasher.combine(byte) } }
-    // So that two texts behind one another are not taken for others with the same bytes.
+    // The terminator keeps consecutive strings from hashing like a different split of the same bytes.
     hasher.combine(0xFF as UInt8)
   }
 }
 
-/// Elements by their places, which they keep while others come and go.
+/// An array whose elements keep their indices across insertions and removals. Free slots are reused.
 struct SlotList<Element: Sendable>: Sendable {
   private var elements: [Element?] = []
   private var free: [Int] = []
 
-  /// The element at a place where there is one.
   subscript(slot: Int) -> Element {
     get {
       guard let element = elements[slot] else { fatalError("slot \(slot) is empty") }
@@ -41,7 +39,7 @@ struct SlotList<Element: Sendable>: Sendable {
     }
   }
 
-  /// Adds an element, and tells its place.
+  /// Adds an element and returns its slot.
   mutating func insert(_ element: Element) -> Int {
     if let slot = free.popLast() {
       elements[slot] = element
@@ -51,7 +49,6 @@ struct SlotList<Element: Sendable>: Sendable {
     return elements.count - 1
   }
 
-  /// Takes the element at a place away.
   mutating func remove(_ slot: Int) {
     elements[slot] = nil
     free.append(slot)

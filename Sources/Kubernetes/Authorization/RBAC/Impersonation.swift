@@ -1,17 +1,15 @@
 public import APIMachinery
 internal import Documents
 
-/// Somebody in whose name a request is to count, as the headers `Impersonate-…` say it.
+/// The user that a request's `Impersonate-*` headers name.
 ///
 /// Source: "User impersonation" in https://kubernetes.io/docs/reference/access-authn-authz/user-impersonation.
 public struct Impersonation: Sendable {
   private let wanted: UserInfo
 
-  /// What the names of all these headers begin with.
   public static let headerPrefix = "impersonate-"
 
-  /// Reads the headers of a request; nil if they name nobody.
-  /// - Parameter headers: with names in small letters.
+  /// Returns nil if the request has no impersonation headers. Header names must be lowercase.
   public init?(_ headers: [(name: String, value: String)]) throws(APIError) {
     var wanted = UserInfo()
     var extra: [String: [String]] = [:]
@@ -35,7 +33,7 @@ public struct Impersonation: Sendable {
     self.wanted = wanted
   }
 
-  /// The user as Go writes its structure down.
+  /// Formats the user like Go's `%#v`.
   private static func text(_ user: UserInfo) -> String {
     func list(_ texts: [String]) -> String {
       "{" + texts.map(GoText.quoted).joined(separator: ", ") + "}"
@@ -51,30 +49,25 @@ public struct Impersonation: Sendable {
       + "Extra:map[string][]string\(extra)}"
   }
 
-  /// Whether a node may be meant.
+  /// Whether the impersonated user name has the node prefix.
   public var mayBeNode: Bool {
     wanted.name.utf8.starts(with: UserInfo.nodeUserPrefix.utf8)
   }
 
-  // MARK: Who may
-
-  /// What may be impersonated, and under which conditions.
+  /// The impersonation modes, in the order in which they are tried.
   private enum Mode: String, CaseIterable {
     case node = "arbitrary-node"
     case account = "serviceaccount"
     case person = "user-info"
-    /// For any request, as it has always been.
+    /// Legacy impersonation, which is not constrained to particular requests.
     case any = ""
 
-    /// In which group users and groups are looked for.
+    /// The API group in which `users` and `groups` are authorized.
     var group: String { self == .any ? "" : "authentication.k8s.io" }
     var verb: String { self == .any ? "impersonate" : "impersonate:\(rawValue)" }
   }
 
-  /// The one in whose name the request counts.
-  /// - Parameter request: what is to be done in that name.
-  /// - Parameter sender: who sends the request.
-  /// - Throws: if the sender may not do that in nobody's name but the own.
+  /// Returns the impersonated user, or throws if `sender` may not impersonate that user for `request`.
   public func requester(
     for request: AuthorizationAttributes, from sender: UserInfo,
     _ authorizer: some Authorizer
@@ -97,7 +90,7 @@ public struct Impersonation: Sendable {
     wanted.uid.isEmpty && wanted.groups.isEmpty && wanted.extra.isEmpty
   }
 
-  /// The node that the name is made of.
+  /// The node name, if the user is a node.
   private var node: String? {
     let start = UserInfo.nodeUserPrefix
     guard wanted.name.hasPrefix(start) else { return nil }
@@ -105,7 +98,7 @@ public struct Impersonation: Sendable {
     return NameRules.isSubdomain(name) ? name : nil
   }
 
-  /// The namespace and the name of the service account.
+  /// The namespace and name, if the user is a service account.
   private var account: (namespace: String, name: String)? {
     let parts = wanted.name.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
     guard parts.count == 4, parts[0] == "system", parts[1] == "serviceaccount",
@@ -153,7 +146,7 @@ public struct Impersonation: Sendable {
     let own = Mode.person.group
     if !wanted.uid.isEmpty { try check("uids", wanted.uid, group: own) }
     for group in wanted.groups {
-      // These two are left to those who may impersonate anybody in anything.
+      // Only legacy impersonation allows the empty group and `system:masters`.
       if mode != .any, group.isEmpty || group == UserInfo.administrators {
         throw AuthorizationAttributes(mode.verb, "groups", apiGroup: mode.group, name: group)
           .forbidden(

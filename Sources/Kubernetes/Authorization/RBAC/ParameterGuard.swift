@@ -4,8 +4,8 @@ public import Primitives
 public import Requests
 public import Serialization
 
-/// Keeps people from reading through policies what they may not read themselves: the expressions of a policy see its
-/// parameters, and can tell what is in them.
+/// Prevents users from reading objects through admission policy parameters, whose contents a policy's expressions can
+/// reveal.
 ///
 /// Source: "Parameter resources" in https://kubernetes.io/docs/reference/access-authn-authz/validating-admission-policy.
 public struct ParameterGuard: Sendable {
@@ -18,7 +18,7 @@ public struct ParameterGuard: Sendable {
   }
 
   public static let group = "admissionregistration.k8s.io"
-  /// The policies of which a binding names one; nil for other objects.
+  /// Returns the policy type that a binding refers to, or nil if the target is not a binding.
   public static func policies(of target: WriteTarget) -> ResourceType? {
     switch target.type {
     case .mutatingAdmissionPolicyBindings: .mutatingAdmissionPolicies
@@ -27,9 +27,7 @@ public struct ParameterGuard: Sendable {
     }
   }
 
-  /// Holds a policy or a binding to what the requester may read.
-  /// - Parameter old: as it is; nil if there is none.
-  /// - Parameter records: the stored policies, among others.
+  /// Checks that the user may read the parameters of a policy or binding. `records` must include the stored policies.
   public func check(
     _ new: Value, replacing old: Value?, _ records: [Bytes: StoredRecord]
   ) throws(APIError) {
@@ -61,8 +59,7 @@ public struct ParameterGuard: Sendable {
       "paramRef", "does not have \"\(verb)\" permission on the object referenced by paramRef")
   }
 
-  /// Whether the requester may read objects of a kind.
-  /// - Parameter kind: nil if nobody knows which one: then it takes the right to read all of them.
+  /// Whether the user may read objects of a kind. An unknown kind requires permission on all resources.
   private func allows(
     _ verb: String, _ kind: Value?, name: String, namespace: String
   ) -> Bool {
@@ -81,7 +78,7 @@ public struct ParameterGuard: Sendable {
   private func invalid(_ field: String, _ message: String) -> APIError {
     let user = target.options.requester
     let extra = user.extra.map { "\($0.name):[\($0.values.joined(separator: " "))]" }
-    // The user as Go writes its structure down.
+    // Formats the user like Go's `%v`.
     let text =
       "&{\(user.name) \(user.uid) [\(user.groups.joined(separator: " "))] "
       + "map[\(extra.joined(separator: " "))]}"

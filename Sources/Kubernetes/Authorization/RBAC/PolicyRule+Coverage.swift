@@ -1,13 +1,12 @@
 internal import Documents
 
-/// What decides whether somebody may hand rights on: whoever gives them must have them.
 extension PolicyRule {
-  /// What some rules allow and others do not, one verb on one thing at a time.
+  /// Returns the parts of `wanted` that `held` does not cover, each with one verb and one resource or URL.
   public static func missing(_ wanted: [PolicyRule], in held: [PolicyRule]) -> [PolicyRule] {
     wanted.flatMap(\.parts).filter { part in !held.contains { $0.covers(part) } }
   }
 
-  /// The rule as several, each with one verb on one resource, object or path.
+  /// The rule split into rules with one verb and one resource, object or URL each.
   private var parts: [PolicyRule] {
     var parts: [PolicyRule] = []
     for group in apiGroups {
@@ -26,7 +25,7 @@ extension PolicyRule {
     return parts
   }
 
-  /// Whether the rule allows all that a part of another one does.
+  /// Whether this rule allows everything that `part` allows.
   private func covers(_ part: PolicyRule) -> Bool {
     func hasAll(_ strings: [String], _ wanted: [String]) -> Bool {
       containsExact(strings, "*") || wanted.allSatisfy { containsExact(strings, $0) }
@@ -47,7 +46,7 @@ extension PolicyRule {
     return containsExact(resources, "*" + resource[slash...])
   }
 
-  /// The rules with all verbs on one resource, or on one object, put together, as refusals list them.
+  /// Merges the verbs of rules for the same resource or object, as escalation errors list them.
   public static func compact(_ rules: [PolicyRule]) -> [PolicyRule] {
     var compacted: [PolicyRule] = []
     var indices: [[String]: Int] = [:]

@@ -1,24 +1,21 @@
 public import Documents
 internal import Requests
 
-/// One rule of a role: what it allows.
+/// An RBAC rule. In `verbs`, `apiGroups` and `resources`, `*` matches everything.
 ///
 /// Source: https://kubernetes.io/docs/reference/access-authn-authz/rbac.
 public struct PolicyRule: Hashable, Sendable {
-  /// What may be done, such as `get`; `*` is everything.
   public let verbs: [String]
-  /// The groups of the resources; `*` is all of them.
   public let apiGroups: [String]
-  /// `pods`, `pods/log`, `*/scale`, or `*` for all with their parts.
+  /// Patterns such as `pods`, `pods/log` or `*/scale`.
   public let resources: [String]
-  /// The only objects that are meant; empty: all.
+  /// Empty matches all names.
   public let resourceNames: [String]
-  /// Paths that lead to no object; an asterisk at the end stands for whatever follows.
+  /// A trailing `*` matches any suffix.
   public let nonResourceURLs: [String]
-  /// The usual verbs among `verbs`, so that most rules are passed over without looking at texts.
+  /// The common verbs in `verbs` as a bit set, so that most rules are skipped without comparing strings.
   let commonVerbs: VerbSet
 
-  /// Allows some verbs on resources, or on paths.
   public init(
     verbs: [String], apiGroups: [String] = [], resources: [String] = [],
     resourceNames: [String] = [], nonResourceURLs: [String] = []
@@ -31,7 +28,6 @@ public struct PolicyRule: Hashable, Sendable {
     commonVerbs = VerbSet(verbs)
   }
 
-  /// Reads a rule as roles have it.
   init(_ rule: Value) {
     func strings(_ field: String) -> [String] { rule.list(field).compactMap(\.text) }
     self.init(
@@ -39,10 +35,8 @@ public struct PolicyRule: Hashable, Sendable {
       resourceNames: strings("resourceNames"), nonResourceURLs: strings("nonResourceURLs"))
   }
 
-  /// The rules of a role.
   public static func all(of role: Value) -> [PolicyRule] { role.list("rules").map(PolicyRule.init) }
 
-  /// The rule as roles have it.
   public var value: Value {
     var value = Value.Object()
     for (field, strings) in fields where !strings.isEmpty {
@@ -58,7 +52,7 @@ public struct PolicyRule: Hashable, Sendable {
     ]
   }
 
-  /// The rule as refusals show it: `{APIGroups:["apps"], Resources:["deployments"], Verbs:["get" "list"]}`.
+  /// The rule as error messages show it: `{APIGroups:["apps"], Resources:["deployments"], Verbs:["get" "list"]}`.
   var description: String {
     let parts = fields.filter { !$0.value.isEmpty }.map { field, strings in
       let name =
@@ -68,12 +62,10 @@ public struct PolicyRule: Hashable, Sendable {
     return "{" + parts.joined(separator: ", ") + "}"
   }
 
-  /// Texts as `%q` has them in Go.
+  /// Formats strings like Go's `%q`.
   static func quoted(_ strings: [String]) -> String {
     "[" + strings.map(GoText.quoted).joined(separator: " ") + "]"
   }
-
-  // MARK: Requests
 
   /// Whether the rule allows a request. Cost: a comparison for most rules; no allocation.
   func allows(_ request: AuthorizationAttributes) -> Bool {
@@ -94,7 +86,7 @@ public struct PolicyRule: Hashable, Sendable {
     }
   }
 
-  /// Whether a pattern is `*/PART`.
+  /// Whether `resource` is the pattern `*/SUBRESOURCE`.
   private static func isAny(_ resource: String, with part: String) -> Bool {
     resource.utf8.count == part.utf8.count + 2 && resource.hasPrefix("*/")
       && resource.utf8.dropFirst(2).elementsEqual(part.utf8)
@@ -104,7 +96,7 @@ public struct PolicyRule: Hashable, Sendable {
     strings.contains { $0 == "*" || isSame($0, text) }
   }
 
-  /// Whether a pattern stands for a path, or for all that another pattern stands for.
+  /// Whether a non-resource URL pattern matches a path, or covers another pattern.
   static func covers(_ pattern: String, path: String) -> Bool {
     if isSame(pattern, path) { return true }
     guard pattern.utf8.last == UInt8(ascii: "*") else { return false }

@@ -4,29 +4,28 @@ public import Primitives
 internal import Requests
 internal import Serialization
 
-/// Who may do what, as stored roles and bindings say it.
+/// The RBAC authorizer, over an index of the stored roles and bindings.
 ///
-/// Each subject leads to its bindings, and each binding to its role. So a decision looks at nothing else, and a change of one
-/// object leaves the others as they are.
+/// Subjects map to bindings and bindings to roles, so a decision visits only the user's own bindings, and a change to
+/// one object updates only its own entries.
 public struct RBACIndex: Authorizer, ObjectIndex {
-  /// A role, or the place of one that bindings name and nobody has made.
+  /// A role, or a placeholder for a missing role that bindings refer to.
   private struct Role: Sendable {
     var name: RoleName
     var exists = false
-    /// The bindings that name it.
+    /// The number of bindings that refer to the role.
     var uses = 0
   }
 
-  /// What a role is called; without a namespace it is a ClusterRole.
+  /// The namespace is empty for a ClusterRole.
   struct RoleName: Hashable, Sendable {
     var namespace: ExactString
     var name: ExactString
   }
 
-  /// What a role allows.
   private struct Permissions: Sendable {
     let rules: [PolicyRule]
-    /// The usual verbs of the rules about objects, and of those about other paths. Most roles are passed over by them.
+    /// The common verbs of the resource rules and of the non-resource rules, used to skip most roles quickly.
     let objectVerbs: VerbSet
     let pathVerbs: VerbSet
 
@@ -42,13 +41,13 @@ public struct RBACIndex: Authorizer, ObjectIndex {
     }
   }
 
-  /// The places of a binding and of its role.
+  /// The slots of a binding and of its role.
   private struct Grant: Sendable {
     var binding: Int
     var role: Int
   }
 
-  /// What a subject has.
+  /// The bindings of one subject.
   private struct Grants: Sendable {
     var everywhere: [Grant] = []
     var inNamespaces: [ExactString: [Grant]] = [:]
@@ -58,33 +57,30 @@ public struct RBACIndex: Authorizer, ObjectIndex {
 
   private var roles = SlotList<Role>()
   private var roleSlots: [RoleName: Int] = [:]
-  /// By the places of their roles.
+  /// Indexed by role slot.
   private var permissions: [Permissions] = []
   private var bindings = SlotList<RoleBinding>()
   private var bindingSlots: [Bytes: Int] = [:]
   private var users: [ExactString: Grants] = [:]
   private var groups: [ExactString: Grants] = [:]
 
-  /// Nobody may do anything, but for administrators.
   public init() {}
 
-  // MARK: What is stored
+  // MARK: Updates
 
   private static let clusterRoles = ResourceType.builtIn("clusterroles")
   private static let clusterRoleBindings = ResourceType.builtIn("clusterrolebindings")
   private static let namespacedRoles = ResourceType.builtIn("roles")
   private static let namespacedBindings = ResourceType.builtIn("rolebindings")
 
-  /// The types whose objects are followed.
   public static let types = [
     clusterRoles, namespacedRoles, clusterRoleBindings, namespacedBindings,
   ]
 
-  /// Takes note of what lies at a key; nil: nothing does any more. Keys of other objects are passed over.
   public mutating func update(_ key: Bytes, _ value: Bytes?) {
     for type in Self.types {
       guard let identity = type.identity(ofKey: key) else { continue }
-      // What cannot be read grants nothing.
+      // An object that cannot be decoded grants nothing.
       let object = value.flatMap { StoredValue($0).object }
       if type.plural.hasSuffix("bindings") {
         removeBinding(key)
@@ -113,7 +109,7 @@ public struct RBACIndex: Authorizer, ObjectIndex {
     return slot
   }
 
-  /// Lets go of a role that is not there, and that nobody names.
+  /// Frees the slot of a role that neither exists nor is referenced by a binding.
   private mutating func removeIfUnused(_ slot: Int) {
     if roles[slot].uses > 0 || roles[slot].exists { return }
     roleSlots[roles[slot].name] = nil
@@ -167,8 +163,8 @@ public struct RBACIndex: Authorizer, ObjectIndex {
 
   // MARK: Decisions
 
-  /// Goes through the bindings of a requester, those of the whole cluster first, until `body` answers false. One that names
-  /// several of the requester's names comes as often.
+  /// Visits the user's bindings, cluster-wide ones first, until `body` returns false. A binding is visited once for
+  /// each matching subject.
   private func visit(
     _ user: UserInfo, in namespace: String, _ body: (Grant) -> Bool
   ) {
@@ -185,16 +181,15 @@ public struct RBACIndex: Authorizer, ObjectIndex {
     }
   }
 
-  /// Cost: some hundred nanoseconds for a requester with few bindings, and no allocation.
+  /// Takes a few hundred nanoseconds for a user with few bindings, and does not allocate.
   public func allows(_ request: AuthorizationAttributes, to user: UserInfo) -> Bool {
     if user.isAdministrator { return true }
-    // In any order, so that each name is looked up once.
+    // Order does not matter here, so each subject is looked up only once.
     let namespace = request.namespace.isEmpty ? nil : ExactString(request.namespace)
     return allows(request, users[ExactString(user.name)], in: namespace)
       || user.groups.contains { allows(request, groups[ExactString($0)], in: namespace) }
   }
 
-  /// - Parameter grants: what one of the requester's names has; nil: nothing.
   private func allows(
     _ request: AuthorizationAttributes, _ grants: Grants?, in namespace: ExactString?
   ) -> Bool {
@@ -220,14 +215,14 @@ public struct RBACIndex: Authorizer, ObjectIndex {
     return resolutionError.isEmpty ? "" : "RBAC: \(resolutionError)"
   }
 
-  /// Each binding that allows a request, in words.
+  /// Describes each binding that allows the request.
   func reasons(for request: AuthorizationAttributes, of user: UserInfo) -> [String] {
     grants(of: user, in: request.namespace).filter { allows(request, role: $0.role) }.map {
       "RBAC: allowed by " + bindings[$0.binding].description(for: user)
     }
   }
 
-  /// The bindings of a requester, in words, with the rules of their roles; nil where a role is not there.
+  /// Returns a description of each of the user's bindings with its role's rules, which are nil if the role is missing.
   func grantedRules(
     for user: UserInfo, in namespace: String
   ) -> [(binding: String, rules: [PolicyRule]?)] {
@@ -239,7 +234,7 @@ public struct RBACIndex: Authorizer, ObjectIndex {
     }
   }
 
-  /// The bindings of a requester, each once.
+  /// Returns the user's bindings without duplicates.
   private func grants(of user: UserInfo, in namespace: String) -> [Grant] {
     var grants: [Grant] = []
     var seen: Set<Int> = []
@@ -250,7 +245,7 @@ public struct RBACIndex: Authorizer, ObjectIndex {
     return grants
   }
 
-  /// Which roles bindings name that are not there; empty if all are.
+  /// Names the missing roles that the user's bindings refer to; empty if there are none.
   private func resolutionError(of user: UserInfo, in namespace: String) -> String {
     var missing: [String] = []
     for grant in grants(of: user, in: namespace) {

@@ -1,20 +1,19 @@
 internal import APIMachinery
 internal import Documents
 
-/// What ties a role to those who have it.
+/// A RoleBinding or ClusterRoleBinding.
 struct RoleBinding: Sendable {
-  /// Somebody who has the role.
   struct Subject: Hashable, Sendable {
     /// `User`, `Group` or `ServiceAccount`.
     var kind: String
-    /// As the binding has it; for accounts with the namespace behind a slash.
+    /// The name for messages; `NAME/NAMESPACE` for a service account.
     var title: String
-    /// The user or the group that is meant.
+    /// The user or group name to match.
     var name: ExactString
 
     var isGroup: Bool { kind == "Group" }
 
-    /// Nil for a kind that nobody is.
+    /// Returns nil for an unknown kind, or for a service account without a namespace.
     init?(_ subject: Value, in namespace: String) {
       kind = subject.text("kind")
       title = subject.text("name")
@@ -31,12 +30,12 @@ struct RoleBinding: Sendable {
   }
 
   let name: String
-  /// Where the role counts; empty: everywhere.
+  /// Empty for a ClusterRoleBinding.
   let namespace: ExactString
   let roleKind: String
   let roleName: RBACIndex.RoleName
   let subjects: [Subject]
-  /// Where the role is found.
+  /// The role's slot in `RBACIndex`.
   var role = 0
 
   init(_ binding: Value, _ identity: (namespace: String?, name: String)) {
@@ -50,7 +49,6 @@ struct RoleBinding: Sendable {
     subjects = binding.list("subjects").compactMap { Subject($0, in: namespace) }
   }
 
-  /// The users and groups that are meant, each once.
   var distinctSubjects: [Subject] {
     var seen: Set<[ExactString]> = []
     return subjects.filter {
@@ -58,7 +56,7 @@ struct RoleBinding: Sendable {
     }
   }
 
-  /// The binding with its role, and the first of its subjects that a requester is.
+  /// Describes the binding, its role, and the first subject that matches the user.
   func description(for user: UserInfo) -> String {
     let subject = subjects.first { subject in
       subject.isGroup

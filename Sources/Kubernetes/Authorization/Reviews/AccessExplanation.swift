@@ -1,16 +1,12 @@
 public import APIMachinery
 internal import Documents
 
-/// Why somebody may do something, or what is missing.
+/// A human-readable explanation of why a request is allowed or denied.
 public struct AccessExplanation: Hashable, Sendable {
-  /// Whether it is allowed.
   public let isAllowed: Bool
-  /// The reasons, for people.
   public let lines: [String]
 
-  /// Explains a decision.
-  /// - Parameter index: all roles and bindings.
-  /// - Parameter nodes: what is on all nodes; only needed if a kubelet asks.
+  /// `nodes` is only needed if the user is a kubelet.
   public init(
     _ request: AuthorizationAttributes, by user: UserInfo, _ index: RBACIndex,
     _ nodes: NodeIndex = NodeIndex()
@@ -43,15 +39,15 @@ public struct AccessExplanation: Hashable, Sendable {
       + grants.flatMap { binding, rules in
         Self.shortfalls(of: rules, request).map { "\(binding) \($0)" }
       }
-    // Kubelets have what they need without a role.
+    // Do not suggest a role for kubelets, which the Node authorizer covers.
     if user.node == nil {
       missing.append("To allow it, add a binding to a role with the rule \(wanted.description)")
     }
     lines = missing
   }
 
-  /// How the rules of a role come near to what is asked for.
-  /// - Parameter rules: nil if there is no such role.
+  /// Describes the rules of a role that miss the request only by verb or by name. `rules` is nil if the role is
+  /// missing.
   private static func shortfalls(of rules: [PolicyRule]?, _ request: AuthorizationAttributes)
     -> [String]
   {
@@ -69,7 +65,6 @@ public struct AccessExplanation: Hashable, Sendable {
 }
 
 extension PolicyRule {
-  /// The same rule with other verbs, or for other names.
   fileprivate func with(verbs: [String]? = nil, resourceNames: [String]? = nil) -> PolicyRule {
     PolicyRule(
       verbs: verbs ?? self.verbs, apiGroups: apiGroups, resources: resources,

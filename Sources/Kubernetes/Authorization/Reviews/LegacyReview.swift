@@ -2,18 +2,18 @@ public import Documents
 public import Primitives
 public import Requests
 
-/// A SubjectAccessReview in the form that it had before `v1`: a kube-apiserver asks its authorisation webhook so unless it is
-/// told otherwise.
+/// Converts a `v1beta1` SubjectAccessReview, the version that kube-apiserver sends to authorization webhooks by
+/// default.
 ///
 /// Source: https://kubernetes.io/docs/reference/access-authn-authz/webhook.
 public struct LegacyReview: Sendable {
   private static let version = "authorization.k8s.io/v1beta1"
   private static let currentVersion = "authorization.k8s.io/v1"
 
-  /// The question as it is asked today.
+  /// The request body converted to `v1`.
   public let request: Bytes
 
-  /// Reads the body of a request; nil if it is nothing of that form.
+  /// Returns nil unless the body is a `v1beta1` SubjectAccessReview.
   public init?(_ body: Bytes, for resource: ServedResource) {
     guard resource.name == "subjectaccessreviews",
       let review = try? Value(json: body), review.text("apiVersion") == Self.version
@@ -21,7 +21,7 @@ public struct LegacyReview: Sendable {
     request = Self.rewritten(review, Self.currentVersion, from: "group", to: "groups").json
   }
 
-  /// An answer in the form of the question.
+  /// Converts a `v1` response to `v1beta1`.
   public func downgrade(_ response: Value) -> Value {
     Self.rewritten(response, Self.version, from: "groups", to: "group")
   }

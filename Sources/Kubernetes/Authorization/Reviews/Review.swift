@@ -3,7 +3,7 @@ public import Documents
 internal import FieldManager
 public import Requests
 
-/// A question about who somebody is, or what somebody may do: it is answered, and never stored.
+/// Evaluates TokenReviews, SelfSubjectReviews, and access and rules reviews. Reviews are never stored.
 ///
 /// Source: https://kubernetes.io/docs/reference/access-authn-authz/authorization.
 public struct Review: Sendable {
@@ -14,9 +14,6 @@ public struct Review: Sendable {
   private let authorizer: any Authorizer
   private let stamp: RequestStamp
 
-  /// - Parameter namespace: the one in the path, if there is one.
-  /// - Parameter options: with who asks.
-  /// - Parameter authorizer: knows who may do what.
   public init(
     _ resource: ServedResource, namespace: String?, options: WriteOptions,
     authorizer: any Authorizer, at stamp: RequestStamp
@@ -28,8 +25,7 @@ public struct Review: Sendable {
     self.stamp = stamp
   }
 
-  /// The token that a question is about, and for whom it has to be; nil if it is about none.
-  /// - Parameter rules: for whom tokens are where the question names nobody.
+  /// Returns the token and audiences of a TokenReview, or nil for other reviews. Audiences default to those of `rules`.
   public func token(
     in review: Value, _ rules: TokenRules
   ) throws(APIError) -> (text: String, audiences: [String])? {
@@ -40,10 +36,7 @@ public struct Review: Sendable {
     return (token, audiences.isEmpty ? rules.audiences : audiences)
   }
 
-  /// The question with its answer.
-  /// - Parameter review: of the resource's kind.
-  /// - Parameter tokenResult: what is known of the token that it is about.
-  /// - Throws: what is wrong with the question.
+  /// Returns the review with its status filled in. `tokenResult` is the authentication result for a TokenReview.
   public func response(
     to review: Value, about tokenResult: TokenResult = .unauthenticated(nil)
   ) throws(APIError) -> Value {
@@ -60,7 +53,7 @@ public struct Review: Sendable {
     }
   }
 
-  /// The question as it was asked, with whoever asked it, and the answer.
+  /// Returns the review with managed fields for the caller and the given status.
   private func withStatus(_ review: Value, _ status: Value) -> Value {
     FieldOwnership.recorded(
       review.with("status", nil).withMetadata { _ in }, replacing: nil, manager: options.manager,
@@ -70,7 +63,7 @@ public struct Review: Sendable {
     ).with("status", status)
   }
 
-  // MARK: Who somebody is
+  // MARK: TokenReview
 
   private static func identity(_ tokenResult: TokenResult) -> Value {
     switch tokenResult {
@@ -88,7 +81,7 @@ public struct Review: Sendable {
     }
   }
 
-  // MARK: What somebody may do
+  // MARK: Access reviews
 
   private func access(_ review: Value) throws(APIError) -> Value {
     let spec = review["spec"] ?? .emptyObject
@@ -109,7 +102,7 @@ public struct Review: Sendable {
       }
     }
     if !errors.isEmpty {
-      // The API leaves out what kind it is.
+      // kube-apiserver omits the kind in this error.
       throw .invalid(group: resource.group, kind: "", name: "", errors)
     }
     let user = subject(of: review)
@@ -120,14 +113,14 @@ public struct Review: Sendable {
     return .object(status)
   }
 
-  /// Who is asked about.
+  /// Returns the user whose access is being reviewed.
   public func subject(of review: Value) -> UserInfo {
     guard ["localsubjectaccessreviews", "subjectaccessreviews"].contains(resource.name) else {
       return options.requester
     }
     var user = UserInfo()
     user.name = review.text("spec", "user")
-    // Only those that the question names: it may be about somebody who has not said who he is.
+    // No groups are implied, because the review may be about an anonymous user.
     user.groups = review.list("spec", "groups").compactMap(\.text)
     return user
   }
@@ -153,7 +146,7 @@ public struct Review: Sendable {
     return errors
   }
 
-  /// A path and what is done there, under the names that the API's own structure has for them.
+  /// The non-resource attributes under their Go field names, as kube-apiserver's errors show them.
   private static func attributes(_ spec: Value) -> Value {
     .object([
       "Path": .string(spec.text("nonResourceAttributes", "path")),
@@ -161,7 +154,7 @@ public struct Review: Sendable {
     ])
   }
 
-  // MARK: All that the requester may do
+  // MARK: SelfSubjectRulesReview
 
   private func rules(_ review: Value) throws(APIError) -> Value {
     let namespace = review.text("spec", "namespace")
@@ -170,7 +163,7 @@ public struct Review: Sendable {
     let incompletenessReason = authorizer.incompletenessReason(for: options.requester)
     var resources = rules.filter { !$0.resources.isEmpty }
     var paths = rules.filter { !$0.nonResourceURLs.isEmpty }
-    // They may do everything, even if a role was taken from them.
+    // Administrators have full access even if their binding was removed.
     if options.requester.isAdministrator {
       for rule in EscalationGuard.everything where !rules.contains(rule) {
         if rule.resources.isEmpty { paths.append(rule) } else { resources.append(rule) }

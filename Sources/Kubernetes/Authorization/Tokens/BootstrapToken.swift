@@ -3,7 +3,7 @@ internal import Documents
 public import Primitives
 public import Serialization
 
-/// A token by which a machine that is to become a node asks for its certificate. A Secret says it.
+/// A bootstrap token, with which a joining node requests its certificate. It is backed by a Secret.
 ///
 /// Source: https://kubernetes.io/docs/reference/access-authn-authz/bootstrap-tokens.
 public struct BootstrapToken: Sendable {
@@ -12,10 +12,10 @@ public struct BootstrapToken: Sendable {
 
   private static let type = ResourceType.builtIn("secrets")
   private static let secretType = "bootstrap.kubernetes.io/token"
-  /// The group of all that have such a token, with which the names of further groups begin.
+  /// The group of all bootstrap tokens, and the required prefix of their extra groups.
   private static let group = "system:bootstrappers"
 
-  /// Nil if a text has another form than `abcdef.0123456789abcdef`.
+  /// Returns nil unless the token has the form `abcdef.0123456789abcdef`.
   public init?(_ text: String) {
     let parts = text.split(separator: ".", omittingEmptySubsequences: false)
     guard parts.count == 2, parts[0].utf8.count == 6, parts[1].utf8.count == 16,
@@ -30,14 +30,12 @@ public struct BootstrapToken: Sendable {
       || (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte)
   }
 
-  /// Where the Secret lies.
+  /// The storage key of the token's Secret.
   public var key: Bytes {
     Self.type.key(namespace: "kube-system", name: "bootstrap-token-\(identifier)")
   }
 
-  /// Whose token it is; nil: nobody's.
-  /// - Parameter record: what lies at `key`.
-  /// - Parameter seconds: the time, in seconds since 1970.
+  /// Authenticates the token against its Secret at `seconds` since 1970. Returns nil if it is invalid or expired.
   public func requester(by record: StoredRecord, at seconds: Int64) -> UserInfo? {
     guard let object = StoredValue(record.value).object, object.text("type") == Self.secretType,
       object[path: "metadata", "deletionTimestamp"] == nil
@@ -59,12 +57,12 @@ public struct BootstrapToken: Sendable {
     )
   }
 
-  /// The time that it takes does not tell where the two differ.
+  /// Compares in constant time.
   private func isSecret(_ other: Bytes) -> Bool {
     other.count == secret.count && zip(secret, other).reduce(0) { $0 | ($1.0 ^ $1.1) } == 0
   }
 
-  /// Whether such a token may put somebody into a group: into none that means something elsewhere.
+  /// Whether a name is a valid extra group. The required prefix keeps tokens out of privileged groups.
   private static func isGroup(_ name: Substring) -> Bool {
     let start = group + ":"
     guard name.hasPrefix(start) else { return false }

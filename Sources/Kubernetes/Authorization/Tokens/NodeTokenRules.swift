@@ -2,27 +2,25 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-/// Which tokens a kubelet gets: those of the pods on its node, for whom the pods name.
+/// Restricts a kubelet's TokenRequests to tokens that are bound to its own pods, for audiences that those pods use.
 ///
-/// Source: "NodeRestriction" in https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers; the complaints
-/// are those of a kube-apiserver.
+/// Source: "NodeRestriction" in https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers. The
+/// error messages match kube-apiserver's.
 struct NodeTokenRules {
   let node: String
   let user: UserInfo
   let namespace: String
-  /// The name of the service account.
   let account: String
-  /// Knows for whom else the requester gets tokens.
+  /// Can allow additional audiences.
   let authorizer: any Authorizer
 
-  /// Finds the object of a type with a name; nil if there is none.
+  /// Looks up an object by type and name; nil if it does not exist.
   typealias Finder = (ResourceType, String) throws(APIError) -> Value?
 
   private func forbidden(_ message: String) -> APIError {
     .forbidden(.serviceAccounts, account, message)
   }
 
-  /// - Parameter spec: what is asked for.
   func check(_ spec: Value, find: Finder) throws(APIError) {
     if node.isEmpty { throw forbidden(NodeRules.namelessMessage) }
     let boundRef = spec["boundObjectRef"] ?? .emptyObject
@@ -46,7 +44,7 @@ struct NodeTokenRules {
     try check(audience: audiences.first ?? "", of: pod, find)
   }
 
-  /// Volumes that a driver serves under another name.
+  /// The CSI drivers that in-tree volume types are migrated to.
   private static let drivers: KeyValuePairs = [
     "awsElasticBlockStore": "ebs.csi.aws.com", "azureDisk": "disk.csi.azure.com",
     "azureFile": "file.csi.azure.com", "cinder": "cinder.csi.openstack.org",
@@ -59,7 +57,7 @@ struct NodeTokenRules {
     return name.isEmpty ? drivers.first { source[$0.key] != nil }?.value ?? "" : name
   }
 
-  /// Only those get a token by way of a node to whom the pod would give one.
+  /// Checks that a projected volume or CSI driver of the pod uses the audience, or that the authorizer allows it.
   private func check(audience: String, of pod: Value, _ find: Finder) throws(APIError) {
     for volume in pod.list("spec", "volumes") {
       let isNamed = volume.list("projected", "sources").contains {

@@ -2,44 +2,37 @@ public import APIMachinery
 internal import Documents
 public import Primitives
 
-/// Whom the tokens of an OpenID Connect issuer stand for, in the terms of kube-apiserver's flags.
+/// Maps the claims of OpenID Connect tokens to users, following kube-apiserver's `--oidc-*` flags.
 ///
 /// Source: "OpenID Connect Tokens" in https://kubernetes.io/docs/reference/access-authn-authz/authentication.
 public struct OpenIDRules: Sendable {
-  /// The issuer's URL, as its tokens name it.
+  /// The URL that the `iss` claim must equal.
   public var issuer: String
-  /// The client for whom tokens must be.
+  /// The client ID that the `aud` claim must contain.
   public var client: String
-  /// The claim that names the user.
   public var userClaim = "sub"
-  /// What stands in front of users' names; nil: the issuer and `#`, unless the claim is `email`.
+  /// The prefix of user names. If nil, it is the issuer and `#`, unless `userClaim` is `email`.
   public var userPrefix: String?
-  /// The claim that names the user's groups; empty: there are none.
+  /// Empty if groups are not mapped.
   public var groupsClaim = ""
-  /// What stands in front of their names.
   public var groupsPrefix = ""
-  /// Claims that a token must have, with their texts.
   public var requiredClaims: [(name: String, value: String)] = []
 
-  /// By how much clocks may differ, as kube-apiserver has it for these tokens.
+  /// The clock skew that kube-apiserver tolerates for these tokens.
   private static let leewaySeconds: Int64 = 300
 
-  /// Describes an issuer.
   public init(issuer: String, client: String) {
     self.issuer = issuer
     self.client = client
   }
 
-  /// Why a token counts for nothing.
   public struct ValidationError: Error, Hashable, Sendable {
-    /// What is told about it.
     public let reason: String
 
     init(_ reason: String) { self.reason = "oidc: " + reason }
   }
 
-  /// Who is meant by a token whose signature has been checked, and until when.
-  /// - Parameter claims: what it says, as JSON.
+  /// Validates the JSON claims of a token whose signature has been verified. Returns its user and expiry time.
   public func user(
     of claims: Bytes, at seconds: Int64
   ) throws(ValidationError) -> (requester: UserInfo, end: Int64) {
@@ -79,7 +72,7 @@ public struct OpenIDRules: Sendable {
 
   private func groups(_ claims: Value) throws(ValidationError) -> [String] {
     guard !groupsClaim.isEmpty, let claim = claims[groupsClaim], claim != .null else { return [] }
-    // Some issuers have one role, and no list.
+    // Some issuers send a single string instead of a list.
     let names = claim.text.map { [$0] } ?? claim.elements?.compactMap(\.text)
     guard let names, names.count == claim.elements?.count ?? 1 else {
       throw ValidationError(

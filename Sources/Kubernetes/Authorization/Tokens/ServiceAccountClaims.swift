@@ -3,15 +3,13 @@ internal import Documents
 public import Primitives
 public import Serialization
 
-/// What the token of a service account says (RFC 7519), as kube-apiserver writes it.
+/// The JWT claims (RFC 7519) of a service account token, in kube-apiserver's format.
 ///
 /// Source: "Schema for service account private claims" in
 /// https://kubernetes.io/docs/reference/access-authn-authz/service-accounts-admin.
 public struct ServiceAccountClaims: Hashable, Sendable {
-  /// An object that the token names.
   public struct Reference: Hashable, Sendable {
     public var name: String
-    /// What tells objects of one name apart.
     public var uid: String
 
     public init(name: String, uid: String) {
@@ -20,36 +18,33 @@ public struct ServiceAccountClaims: Hashable, Sendable {
     }
   }
 
-  /// Who has issued the token.
   public var issuer: String
-  /// For whom it is.
   public var audiences: [String]
-  /// What tells tokens apart.
+  /// The `jti` claim.
   var id = ""
-  /// When it was made, and when it begins, in seconds since 1970.
+  /// The `iat` and `nbf` claims, in seconds since 1970.
   var start: Int64
-  /// When it ends.
+  /// The `exp` claim.
   var end: Int64
-  /// From when on its user should have got another one; nil: it ends before that matters.
+  /// The `warnafter` claim: when the client should have refreshed a token with an extended lifetime.
   public var renewal: Int64?
   var namespace: String
   var account: Reference
-  /// What the token ends with.
+  /// The objects that the token is bound to.
   var pod: Reference?
   var secret: Reference?
-  /// The same, unless there is a pod: then it is where that runs.
+  /// If `pod` is set, this is only the pod's node, and the token is not bound to it.
   var node: Reference?
-  /// Whether the token lies in that Secret and counts as long as it does.
+  /// Whether this is a legacy token, which is valid as long as its Secret holds it.
   public private(set) var isStored = false
 
-  /// By how much clocks may differ, and for how long the token of a deleted object is good.
+  /// The tolerated clock skew, and how long a token stays valid after its object's `deletionTimestamp`.
   private static let leewaySeconds: Int64 = 60
   private static let own = "kubernetes.io"
-  /// Who issues the tokens that lie in Secrets. They name no audience, and do not end by themselves.
+  /// The issuer of legacy Secret-based tokens, which have no audience and never expire.
   static let legacyIssuer = "kubernetes/serviceaccount"
   private static let stored = "kubernetes.io/serviceaccount"
 
-  /// Describes a token that begins at once.
   init(
     issuer: String, audiences: [String], id: String, start: Int64, end: Int64, namespace: String,
     account: Reference
@@ -63,17 +58,16 @@ public struct ServiceAccountClaims: Hashable, Sendable {
     self.account = account
   }
 
-  /// Describes a token that lies in a Secret.
+  /// Creates the claims of a legacy Secret-based token.
   public init(storedIn secret: String, namespace: String, account: Reference) {
     self.init(
       issuer: Self.legacyIssuer, audiences: [], id: "", start: 0, end: .max, namespace: namespace,
       account: account)
-    // Which Secret of that name it is tells the token in it.
+    // No UID is needed, because validation compares the token with the one in the Secret.
     self.secret = Reference(name: secret, uid: "")
     isStored = true
   }
 
-  /// Reads what such a token says.
   private init?(stored claims: Value) {
     func text(_ name: String) -> String { claims.text("\(Self.stored)/\(name)") }
     let account = Reference(name: text("service-account.name"), uid: text("service-account.uid"))
@@ -84,7 +78,7 @@ public struct ServiceAccountClaims: Hashable, Sendable {
     }
   }
 
-  /// Reads what a token says; nil if it lacks something, or is none of a service account.
+  /// Parses JSON claims. Returns nil if they are incomplete or not those of a service account token.
   public init?(_ json: Bytes) {
     guard let claims = try? Value(json: json) else { return nil }
     if claims["iss"]?.text == Self.legacyIssuer {
@@ -109,12 +103,11 @@ public struct ServiceAccountClaims: Hashable, Sendable {
     self.namespace = namespace
     self.account = account
     (pod, secret, node) = (Reference(own["pod"]), Reference(own["secret"]), Reference(own["node"]))
-    // What a token is bound to must not be passed over.
+    // A malformed binding must invalidate the token, not be ignored.
     for (name, reference) in [("pod", pod), ("secret", secret), ("node", node)]
     where own[name] != nil && reference == nil { return nil }
   }
 
-  /// As the token carries it.
   public var json: Bytes {
     if isStored {
       return Value.object([
@@ -139,13 +132,10 @@ public struct ServiceAccountClaims: Hashable, Sendable {
     ]).json
   }
 
-  // MARK: Who that is
-
   private static func user(_ namespace: String, _ name: String) -> String {
     "system:serviceaccount:\(namespace):\(name)"
   }
 
-  /// Whom the token stands for.
   public var requester: UserInfo {
     var requester = UserInfo(
       Self.user(namespace, account.name), uid: account.uid,
@@ -163,16 +153,16 @@ public struct ServiceAccountClaims: Hashable, Sendable {
     return requester
   }
 
-  // MARK: Whether it counts
+  // MARK: Validation
 
-  /// Why the token does not count at a time; nil if it does.
+  /// Returns an error message if the token is expired or not yet valid.
   public func errorMessage(at seconds: Int64) -> String? {
     if seconds - Self.leewaySeconds > end { return "service account token has expired" }
     if seconds + Self.leewaySeconds < start { return "service account token is not valid yet" }
     return nil
   }
 
-  /// The keys of the objects that the token ends with, the account first.
+  /// The storage keys of the objects that the token is bound to, with the service account first.
   public var requiredKeys: [Bytes] {
     boundObjects.map { boundRef in
       ResourceType.builtIn(boundRef.plural).key(
@@ -191,10 +181,9 @@ public struct ServiceAccountClaims: Hashable, Sendable {
     return boundObjects
   }
 
-  /// Why the token does not count, as its objects are; nil if it does.
-  /// - Parameter token: the token itself.
-  /// - Parameter records: those of `requiredKeys`, in that order; nil for objects that are gone.
-  /// - Parameter end: becomes the time from which on it will not, if an object is about to go.
+  /// Returns an error message if a bound object is missing, replaced or deleted.
+  /// - Parameter records: the records at `requiredKeys`, in that order.
+  /// - Parameter end: lowered to the last second of validity if a bound object is terminating.
   public func errorMessage(
     of token: String = "", about records: [StoredRecord?], at seconds: Int64, end: inout Int64
   ) -> String? {
@@ -220,7 +209,7 @@ public struct ServiceAccountClaims: Hashable, Sendable {
           + " (\(boundRef.reference.uid))"
       }
       guard metadata.isDeleted else { continue }
-      // What is still there may have work to finish.
+      // A terminating object may still have work to finish.
       let deletion = StoredValue(record.value).object?.text("metadata", "deletionTimestamp") ?? ""
       let last = (Timestamp.seconds(deletion) ?? 0) + Self.leewaySeconds
       if last < seconds {
@@ -234,7 +223,6 @@ public struct ServiceAccountClaims: Hashable, Sendable {
 }
 
 extension ServiceAccountClaims.Reference {
-  /// Reads what a claim names; nil if it names nothing.
   fileprivate init?(_ written: Value?) {
     guard let name = written?["name"]?.text, !name.isEmpty else { return nil }
     self.init(name: name, uid: written?["uid"]?.text ?? "")
@@ -248,7 +236,7 @@ extension ServiceAccountClaims.Reference {
 }
 
 extension Value {
-  /// Seconds since 1970, as tokens have times (RFC 7519, section 2); nil if it is no such number.
+  /// A NumericDate (RFC 7519, section 2) in seconds since 1970; nil if the value is not one.
   var numericDate: Int64? {
     switch self {
     case .integer(let seconds): seconds

@@ -3,7 +3,7 @@ public import Documents
 public import Primitives
 public import Serialization
 
-/// A Secret that holds the token of a service account, or is to hold it.
+/// A Secret of the type `kubernetes.io/service-account-token`. Its token may not be populated yet.
 public struct StoredToken {
   public static let type = ResourceType.builtIn("secrets")
   public static let uidAnnotation = "kubernetes.io/service-account.uid"
@@ -13,18 +13,17 @@ public struct StoredToken {
   public let namespace: String
   public let name: String
   public let account: String
-  /// Which of the accounts of that name; empty if nobody has looked yet.
+  /// Empty until the token controller has set it.
   public let accountUID: String
   public let isDeleted: Bool
-  /// In base64.
+  /// The Secret's base64-encoded data.
   public let data: Value
 
-  /// The type of these Secrets.
   private static let secretType = "kubernetes.io/service-account-token"
   private static let form = StoredForm(type)
   private static let typeField = MessageLookup(["type"], of: type)
 
-  /// Whether a Secret may be one: most are not, which is seen without reading them.
+  /// A cheap filter that rules out most other Secrets without decoding them.
   public static func mayBe(_ record: StoredRecord) -> Bool {
     guard let typeField, let secret = form.flatMap({ StoredMessage(record.value, $0) }) else {
       return true
@@ -32,7 +31,7 @@ public struct StoredToken {
     return typeField.text(in: secret) == secretType
   }
 
-  /// Nil if it is another Secret.
+  /// Returns nil if the Secret has another type or names no service account.
   public init?(_ record: StoredRecord) {
     guard let secret = StoredValue(record.value).object,
       secret.text("type") == Self.secretType,
@@ -47,10 +46,8 @@ public struct StoredToken {
     if account.isEmpty { return nil }
   }
 
-  /// Where the account lies.
   public var accountKey: Bytes { Self.accounts.key(namespace: namespace, name: account) }
 
-  /// Whether it holds a token.
   func holds(_ token: String) -> Bool {
     Base64.decoded(data.text("token")).map { $0 == Bytes(token.utf8) } ?? false
   }

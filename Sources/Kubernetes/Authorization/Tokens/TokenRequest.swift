@@ -5,7 +5,7 @@ public import Primitives
 public import Requests
 public import Serialization
 
-/// A request for a token of a service account: the subresource `token`.
+/// Handles the `token` subresource of a ServiceAccount.
 ///
 /// Source: https://kubernetes.io/docs/reference/kubernetes-api/authentication-resources/token-request-v1.
 public struct TokenRequest: Sendable {
@@ -21,14 +21,10 @@ public struct TokenRequest: Sendable {
   private static let accounts = ResourceType.builtIn("serviceaccounts")
   private static let defaultSeconds: Int64 = 3_600
   private static let secondsAllowed: ClosedRange<Int64> = 600...(1 << 32)
-  /// What the tokens ask for that a server puts into pods, and how long they last so that nobody is locked out who reads
-  /// his only once.
+  /// The lifetime that injected pod tokens request. It is extended to a year for clients that never reload their token.
   private static let podSeconds: Int64 = 3_607
   private static let extendedSeconds: Int64 = 365 * 86_400
 
-  /// - Parameter account: the name of the service account.
-  /// - Parameter options: with who asks.
-  /// - Parameter authorizer: knows who may do what.
   public init(
     _ account: String, in namespace: String, options: WriteOptions, rules: TokenRules,
     authorizer: any Authorizer, at stamp: RequestStamp
@@ -41,12 +37,9 @@ public struct TokenRequest: Sendable {
     self.stamp = stamp
   }
 
-  /// The request with its token.
-  /// - Parameters:
-  ///   - question: the request's object.
-  ///   - read: finds what lies at a key; nil: nothing.
-  ///   - sign: makes a token of claims.
-  /// - Returns: also the texts of `Warning` headers.
+  /// Returns the TokenRequest with the issued token, and the warnings for the response.
+  /// - Parameter read: returns the record at a key.
+  /// - Parameter sign: turns JSON claims into a signed token.
   public func response(
     to request: Value, read: (Bytes) throws(APIError) -> StoredRecord?,
     sign: (Bytes) throws(APIError) -> String
@@ -93,7 +86,7 @@ public struct TokenRequest: Sendable {
       claims.audiences.allSatisfy(rules.audiences.contains)
     {
       claims.renewal = claims.end
-      // Whatever is the longest time for others.
+      // The extension ignores `secondsMax`.
       claims.end = stamp.seconds + Self.extendedSeconds
     }
     spec["expirationSeconds"] = .integer(granted)
@@ -111,9 +104,7 @@ public struct TokenRequest: Sendable {
     return (response.with("status", .object(status)), warnings)
   }
 
-  // MARK: What may be asked
-
-  /// Whoever names an account in the request's object must mean that of the path.
+  /// Checks that any name and namespace in the body match the path.
   private func check(_ metadata: Value) throws(APIError) {
     for (field, wanted) in [("name", account), ("namespace", namespace)] {
       let given = metadata.text(field)
@@ -142,8 +133,6 @@ public struct TokenRequest: Sendable {
     .invalid(group: "authentication.k8s.io", kind: Self.kind.kind, name: name, [error])
   }
 
-  // MARK: What the token ends with
-
   private func bind(
     _ claims: inout ServiceAccountClaims, to boundRef: Value,
     _ read: (Bytes) throws(APIError) -> StoredRecord?
@@ -165,7 +154,7 @@ public struct TokenRequest: Sendable {
       claims.pod = .init(name: name, uid: uid)
       let nodeName = pod.text("spec", "nodeName")
       if !nodeName.isEmpty {
-        // The pod may have been given to a node that is not there yet, or no longer.
+        // The pod's node may not exist yet, or may have been deleted.
         let node = try read(ResourceType.builtIn("nodes").key(namespace: nil, name: nodeName))
         let found = node.flatMap { ObjectMetadata($0.value) }
         claims.node = .init(name: nodeName, uid: found?.uid ?? "")
@@ -198,7 +187,6 @@ public struct TokenRequest: Sendable {
     return object
   }
 
-  /// The object with a name; nil if there is none.
   private func found(
     _ type: ResourceType, _ name: String, _ read: (Bytes) throws(APIError) -> StoredRecord?
   ) throws(APIError) -> Value? {

@@ -1,14 +1,13 @@
 public import APIMachinery
 
-/// What is known of a bearer token.
+/// The result of authenticating a bearer token.
 public enum TokenResult: Sendable {
-  /// It is somebody's, and counts for some of those for whom it was asked.
+  /// The token is valid for these of the requested audiences.
   case user(UserInfo, audiences: [String])
-  /// It is nobody's; with the reason, where there is more to say.
+  /// The token is invalid, with an optional reason.
   case unauthenticated(String?)
 
-  /// A token that counts wherever the API's own do: what is known of it says nothing of audiences.
-  /// - Parameter audiences: for whom it was asked.
+  /// Creates the result for a token without audiences of its own, which is valid for the API audiences only.
   public init(
     _ user: UserInfo?, for audiences: [String], _ rules: TokenRules
   ) {

@@ -1,24 +1,22 @@
-/// How tokens of service accounts are made, and which count, in the terms of kube-apiserver's flags.
+/// The settings for service account tokens, following kube-apiserver's `--service-account-*` flags.
 public struct TokenRules: Hashable, Sendable {
-  /// Who issues them: the first one does, and tokens of the others count as well.
+  /// The first issuer is used for new tokens, and all are accepted.
   public var issuers = ["https://kubernetes.default.svc"]
-  /// For whom those are that count for the API itself, and that say nothing else; empty: for the first issuer.
+  /// The value of `--api-audiences`. If empty, the first issuer is the audience.
   public var apiAudiences: [String] = []
-  /// Seconds that a token may last; nil: as many as somebody asks for.
+  /// The maximum token lifetime; nil for no limit.
   public var secondsMax: Int64?
-  /// Whether the usual tokens of pods last a year, for programs that read theirs only once.
+  /// Whether injected pod tokens last a year, for clients that never reload their token.
   public var extendsTokenExpiration = true
-  /// Where others get the keys; nil: from the members.
+  /// The JWKS URL in the discovery document; nil for this server's own.
   public var keysURL: String?
 
-  /// What counts where no flag is given.
   public init() {}
 
-  /// Whether somebody issues tokens of service accounts that count.
   public func accepts(issuer name: String) -> Bool {
     name == ServiceAccountClaims.legacyIssuer || issuers.contains(name)
   }
 
-  /// For whom tokens are that count for the API itself.
+  /// The audiences that the API accepts, which are also the default for new tokens.
   public var audiences: [String] { apiAudiences.isEmpty ? [issuers[0]] : apiAudiences }
 }

@@ -2,28 +2,22 @@ public import APIMachinery
 public import Documents
 internal import Kinds
 
-/// Turns documents into manifests, or says what is wrong with them.
+/// Checks parsed documents and turns them into manifests.
 public struct ManifestChecker: Sendable {
-  /// The kinds that are known.
   public private(set) var table: ResourceTable
-  /// The namespace of objects that name none.
   var defaultNamespace = "default"
-  /// Whether objects must not name another namespace than `defaultNamespace`.
+  /// Whether a namespace other than `defaultNamespace` is an error.
   var requiresNamespace = false
-  /// How severe the checks are.
   var mode = ValidationMode.strict
 
-  /// What became of one object.
   public enum Outcome {
-    /// It is sound; what was tolerated is named.
     case manifest(Manifest, warnings: [ManifestError])
-    /// It is refused. There may be more that is wrong with it, which the object that it would be shows, if there is one.
+    /// The object is invalid. The manifest, if one could be built, lets the caller look for further errors.
     case errors([ManifestError], of: Manifest?)
-    /// The kind is not known; the error says so if no definition turns up.
+    /// The kind is unknown. The error applies unless a CRD for it is found.
     case unknown(ManifestError)
   }
 
-  /// Checks manifests of the kinds in a table.
   public init(
     table: ResourceTable, defaultNamespace: String = "default", requiresNamespace: Bool = false,
     mode: ValidationMode = .strict
@@ -34,16 +28,16 @@ public struct ManifestChecker: Sendable {
     self.mode = mode
   }
 
-  /// Adds the kind of a CustomResourceDefinition, and what it is made of.
+  /// Adds the kind and schema of a CRD.
   public mutating func define(_ definition: Value) { table.define(definition) }
 
-  /// The objects of a document: none in an empty one, several in a list.
+  /// Returns one outcome per object: none for an empty document, and several for a list.
   public func check(_ part: DocumentPart, file: String) -> [Outcome] {
     if part.node.isNull { return [] }
     return check(part.node, file: file, assumed: part.list.flatMap(Self.itemType))
   }
 
-  /// The items of a list of one kind may leave that kind out.
+  /// The items of a typed list, such as `PodList`, may omit their kind.
   private static func itemType(of list: ListHeader) -> GroupVersionKind? {
     guard let apiVersion = list.apiVersion, let kind = list.kind, kind != "List",
       kind.hasSuffix("List")

@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 internal import Kinds
 
-/// Checks one object whose type is known, and takes out of it what only a server may set.
+/// Checks one object of a known type, and strips the fields that only the server sets.
 struct ObjectChecker {
   private let file: String
   private let type: ResourceType
@@ -12,7 +12,6 @@ struct ObjectChecker {
   private let rules: ManifestChecker
   private var findings: [Diagnostic] = []
 
-  /// What every object has.
   private static let metadataType: SchemaType = {
     guard let type = Schema.type(named: "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta") else {
       fatalError("the schema has no ObjectMeta")
@@ -32,7 +31,6 @@ struct ObjectChecker {
     self.rules = rules
   }
 
-  /// The manifest, or all that is wrong with it.
   mutating func checked() -> ManifestChecker.Outcome {
     guard let metadata = root["metadata"], !metadata.isNull else {
       let message = "the object has no metadata"
@@ -56,13 +54,13 @@ struct ObjectChecker {
     } else {
       fields.check(metadata, as: Self.metadataType, at: "metadata")
     }
-    // What was said about the name above is more precise.
+    // Prefer the more precise findings about the name and namespace above.
     findings += fields.diagnostics.filter { finding in
       !findings.contains { $0.position == finding.position }
     }
     guard let name else { return outcome(nil) }
     guard findings.allSatisfy(\.isStrictOnly) else {
-      // Names are told with the rest, though the rules for a sound object are not looked at.
+      // Report name errors now, because full validation is skipped for this object.
       for text in NameRules.errorMessages(name: name, rule: type.strategy.nameRule) {
         report(metadata["name"]?.position ?? root.position, "metadata.name \"\(name)\": \(text)")
       }
@@ -120,7 +118,7 @@ struct ObjectChecker {
         report(node.position, "metadata.namespace must be text, not \(node.kindName)")
         return nil
       }
-      // What belongs to the cluster loses the namespace that it names.
+      // The namespace of a cluster-scoped object is ignored.
       if !type.isNamespaced { return nil }
       if let errorMessage = NamespaceName.errorMessage(text) {
         report(node.position, "metadata.namespace \"\(text)\" \(errorMessage)")
@@ -138,8 +136,7 @@ struct ObjectChecker {
     return type.isNamespaced ? written ?? rules.defaultNamespace : nil
   }
 
-  /// The object without what only a server may set, and without fields that were tolerated; and what is kept as applied
-  /// last, if that is more.
+  /// Returns the object without server-set and unknown fields, and the last-applied configuration if it differs.
   private func storable(namespace: String?) -> (Value, applied: Value?) {
     var value = root.value
     if !findings.isEmpty, let schema { value = value.pruningUnknownFields(of: .structure(schema)) }

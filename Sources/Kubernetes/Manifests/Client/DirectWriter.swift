@@ -5,45 +5,40 @@ internal import Registry
 internal import Requests
 internal import Serialization
 
-/// Why a change was not carried out.
 enum WriteFailure: Error {
-  /// A server would refuse it as well.
+  /// An API server would reject the write too.
   case rejected(APIError)
-  /// What the record holds cannot be read, so that nobody knows what a change would lose.
+  /// The stored object cannot be decoded, so overwriting it could lose data.
   case unreadable(StoredRecord)
-  /// Others changed the object so often that there was no time to write it.
+  /// Concurrent writers kept changing the object.
   case tooManyConflicts(times: Int)
-  /// The store failed.
   case store(StoreFailure)
 }
 
-/// Carries out changes of objects as a server does: a plan from the records that are there, one transaction if they are
-/// still the same, and else anew. Services that take addresses have a writer of their own.
+/// Executes writes directly on the store as an API server would: it plans, commits conditionally and retries on
+/// conflict. Services that allocate addresses use `ServiceWriter`.
 struct DirectWriter<Store: WritableObjectStore>: Sendable {
-  /// What is known of the object.
   enum CurrentRecord {
-    /// Nobody has looked.
+    /// The record has not been read.
     case unknown
-    /// Its newest record; nil if there is none.
+    /// Nil if the object does not exist.
     case record(StoredRecord?)
 
     var record: StoredRecord? { if case .record(let record) = self { record } else { nil } }
   }
 
-  /// A change that was carried out.
   struct Done: Sendable {
     var plan: WritePlan
-    /// The record that the plan was made for; nil if there was none.
+    /// The record that the plan was made for; nil on create.
     var former: StoredRecord?
     var revision: Revision
   }
 
   let store: Store
 
-  /// How often a change is tried again that others overtake.
   private static var attemptsMax: Int { 8 }
 
-  /// - Parameter others: the records that the plan goes by, if they have been read lately; else they are read.
+  /// - Parameter others: the records at the write's `requiredKeys` if they were read recently, or nil to read them.
   func execute(
     _ write: WriteRequest, replacing current: CurrentRecord,
     among others: [Bytes: StoredRecord]? = nil
@@ -67,8 +62,8 @@ struct DirectWriter<Store: WritableObjectStore>: Sendable {
         plan = try Self.plan(&write, current.record, basis)
       } catch {
         if let record = current.record { throw Self.failure(error, write, record) }
-        // What a new object may not be, an older one may, and nobody has looked whether this one is new. Where its namespace
-        // is missing, there is none.
+        // The record has not been read, and an update may be valid where a create is not. A missing namespace, however,
+        // means that the object does not exist.
         guard case .unknown = current, error.reason != "NotFound" else { throw .rejected(error) }
         let key = write.key
         let record = try await accessingStore { () async throws(StoreFailure) in
@@ -90,7 +85,7 @@ struct DirectWriter<Store: WritableObjectStore>: Sendable {
         return Done(plan: plan, former: current.record, revision: revision)
       case .conflict(let record):
         write.conflictCount += 1
-        // If the object is as it was, others have changed what it depends on.
+        // If the object is unchanged, the conflict was on a record that the plan depends on.
         if record?.modRevision == current.record?.modRevision { others = nil }
         current = .record(record)
       }
@@ -98,7 +93,7 @@ struct DirectWriter<Store: WritableObjectStore>: Sendable {
     throw .tooManyConflicts(times: Self.attemptsMax)
   }
 
-  /// Why a plan cannot be made for an object that is there.
+  /// Classifies a planning error for an existing object.
   static func failure(
     _ error: APIError, _ write: WriteRequest, _ record: StoredRecord
   ) -> WriteFailure {
@@ -106,7 +101,7 @@ struct DirectWriter<Store: WritableObjectStore>: Sendable {
     return isUnreadable ? .unreadable(record) : .rejected(error)
   }
 
-  /// A plan that needs no more answers.
+  /// Plans a write, treating every webhook call as failed, because only API servers call webhooks.
   static func plan(
     _ write: inout WriteRequest, _ current: StoredRecord?, _ others: [Bytes: StoredRecord],
     allocator: ServiceAllocator? = nil
@@ -133,12 +128,12 @@ struct DirectWriter<Store: WritableObjectStore>: Sendable {
 }
 
 extension UserInfo {
-  /// In whose name objects are changed without a server: whoever may write all records may do everything.
+  /// The user of direct writes. A client with write access to the whole store is effectively an administrator.
   static let storeAdministrator = administrator("kubernetes-admin")
 }
 
 extension APIError {
-  /// The message without the title of the object, for those who name it themselves.
+  /// The message without the object's name, for callers that print the name themselves.
   var explanation: String {
     let kind = details.map { $0.group.isEmpty ? $0.kind : "\($0.kind).\($0.group)" } ?? ""
     let title = "\(kind) \"\(details?.name ?? "")\""
@@ -151,7 +146,6 @@ extension APIError {
 }
 
 extension WriteFailure {
-  /// What a person can act on.
   static func text(tooManyConflicts times: Int) -> String {
     "others changed it \(times) times meanwhile; try again"
   }

@@ -7,49 +7,41 @@ internal import Requests
 public import Serialization
 internal import Synchronization
 
-/// What became of a deletion.
 public enum DeletionOutcome: Hashable, Sendable {
-  /// The object is gone.
   case deleted
-  /// There is no such object.
   case absent
-  /// It stays, marked as to be deleted, until controllers have removed these finalizers.
+  /// The object is terminating until controllers remove these finalizers.
   case held(finalizers: [String])
-  /// It stays, marked as to be deleted, until the node that it runs on has stopped it.
+  /// The pod is terminating until its kubelet stops it.
   case stopping(node: String, graceSeconds: Int64)
-  /// A namespace stays, marked as to be deleted, until the namespace controller has removed what is in it.
+  /// The namespace is terminating until the namespace controller deletes its contents.
   case emptying(finalizers: [String])
-  /// It was not touched, for this reason.
   case rejected(String)
 }
 
-/// Deletes objects as an API server does, without one.
-///
-/// What an API server leaves to others is left to them: finalizers are removed by their controllers, running pods
-/// are stopped by the kubelet, what is in a namespace or belongs to a deleted owner is removed by controllers.
+/// Deletes objects directly in the store, with an API server's semantics. Finalizers, graceful pod termination,
+/// namespace contents and dependents are left to controllers and kubelets.
 public struct ObjectDeletion<Store: WritableObjectStore>: Sendable {
   private let store: Store
   private let now: @Sendable () -> Int64
-  /// The policies that all deletions are held to.
   private let policies: PolicyCache
-  /// Only tells what would happen.
   public var isDryRun = false
-  /// Removes running pods and objects that cannot be read at once; finalizers hold an object nevertheless.
+  /// Removes running pods and undecodable objects immediately. Finalizers still apply.
   public var isForced = false
 
-  /// - Parameter now: seconds since 1970.
+  /// `now` returns seconds since 1970.
   public init(in store: Store, now: @escaping @Sendable () -> Int64) {
     self.init(in: store, now: now, policies: nil)
   }
 
-  /// - Parameter policies: those that are in force, if they are known.
+  /// If `policies` is nil, they are read from the store on first use.
   init(in store: Store, now: @escaping @Sendable () -> Int64, policies: AdmissionPolicies?) {
     self.store = store
     self.now = now
     self.policies = PolicyCache(policies)
   }
 
-  /// Deletes one object, or marks it as to be deleted, in one transaction.
+  /// Deletes one object or marks it as terminating, in one transaction.
   public func delete(
     _ type: ResourceType, namespace: String?, name: String
   ) async throws(StoreFailure) -> DeletionOutcome {
@@ -95,7 +87,6 @@ public struct ObjectDeletion<Store: WritableObjectStore>: Sendable {
     return write
   }
 
-  /// What a plan means for the object.
   private static func outcome(of plan: WritePlan, _ type: ResourceType) -> DeletionOutcome {
     if plan.removesObject { return .deleted }
     let object = plan.response(at: .zero)
@@ -110,8 +101,8 @@ public struct ObjectDeletion<Store: WritableObjectStore>: Sendable {
       : .held(finalizers: finalizers)
   }
 
-  /// Deletes a record that holds no object of a version that is known: at once if nothing holds it, or if nobody can see that
-  /// and it is wanted nevertheless.
+  /// Deletes a record in an unknown version or encoding if it has no finalizers. If they cannot be seen, this requires
+  /// `isForced`.
   private func deleteUnreadable(
     _ record: StoredRecord
   ) async throws(StoreFailure) -> DeletionOutcome {
@@ -135,7 +126,7 @@ public struct ObjectDeletion<Store: WritableObjectStore>: Sendable {
   }
 }
 
-/// The policies of a store, and the kinds that they may name, read when somebody asks for them first.
+/// Lazily reads and caches a store's admission policies and resource table.
 private final class PolicyCache: Sendable {
   private let policies: Mutex<AdmissionPolicies?>
   private let kinds = Mutex<ResourceTable?>(nil)

@@ -8,20 +8,18 @@ public import Serialization
 public struct ObjectReader<Store: ObjectStore>: Sendable {
   public let store: Store
 
-  /// Records that are read at once.
   public static var pageRecords: Int { 500 }
 
-  /// Reads this store.
   public init(_ store: Store) { self.store = store }
 
-  /// The kinds of Kubernetes, and those that definitions in the store add.
+  /// Returns the built-in kinds and those of the stored CRDs.
   public func table() async throws(StoreFailure) -> ResourceTable {
     var table = ResourceTable.kubernetes
     for definition in try await definitions() { table.define(definition) }
     return table
   }
 
-  /// All CustomResourceDefinitions that can be read and whose objects are served, with the names that they have.
+  /// Returns the CRDs that can be decoded and are served, with their accepted names.
   public func definitions() async throws(StoreFailure) -> [Value] {
     guard let type = ResourceTable.kubernetes.type(named: "customresourcedefinitions") else {
       fatalError("the table has no CustomResourceDefinition")
@@ -29,8 +27,7 @@ public struct ObjectReader<Store: ObjectStore>: Sendable {
     return StoredCRDs.served(try await list(type).map { ($0.key, $0.stored) })
   }
 
-  /// One object; nil if there is none.
-  /// - Parameter revision: which state to read; zero for the newest.
+  /// Returns one object, or nil if it does not exist. A zero `revision` reads the latest.
   public func object(
     _ type: ResourceType, namespace: String?, name: String, revision: Revision = .zero
   ) async throws(StoreFailure) -> StoredObject? {
@@ -39,7 +36,7 @@ public struct ObjectReader<Store: ObjectStore>: Sendable {
     return StoredObject(record, type: type)
   }
 
-  /// All objects of a kind, or those in one namespace, as they are at one revision, in the order of their keys.
+  /// Lists the objects of a kind at one revision, in key order. A nil `namespace` means all.
   public func list(
     _ type: ResourceType, namespace: String? = nil
   ) async throws(StoreFailure) -> [StoredObject] {
@@ -49,24 +46,23 @@ public struct ObjectReader<Store: ObjectStore>: Sendable {
     return objects
   }
 
-  /// The same, a page at a time.
-  /// - Parameter revision: which state to read; zero for the newest.
+  /// Lists objects one page at a time. A zero `revision` reads the latest.
   public func pages(
     _ type: ResourceType, namespace: String? = nil, revision: Revision = .zero
   ) -> ObjectPages<Store> {
     ObjectPages(store: store, type: type, namespace: namespace, revision: revision)
   }
 
-  /// The newest events that are looked at for one object. Beyond: the last by name.
+  /// The most events returned for one object. The last ones in name order are kept.
   private static var eventsMax: Int { 1_000 }
 
-  /// The events about an object. Cost: reads all events of its namespace.
+  /// Returns the events about an object, by scanning all events in its namespace.
   public func events(about object: StoredObject) async throws(StoreFailure) -> [Value] {
     guard let type = ResourceTable.kubernetes.type(named: "events") else {
       fatalError("the table has no Event")
     }
     let identity = object.stored.object?[path: "metadata", "uid"]?.text
-    // Events about what lies in no namespace lie in this one.
+    // Events about cluster-scoped objects are in the `default` namespace.
     var pages = pages(type, namespace: object.namespace ?? "default")
     var events: [Value] = []
     while let page = try await pages.next() {
@@ -75,7 +71,7 @@ public struct ObjectReader<Store: ObjectStore>: Sendable {
         let uid = target.text("uid")
         return target.text("kind") == object.type.kind && target.text("name") == object.name
           && (uid.isEmpty || identity == nil || uid == identity
-            // What a kubelet tells of its node names it by its name.
+            // The kubelet uses its node's name as the UID.
             || uid == object.name)
       }
       if events.count > Self.eventsMax { events.removeFirst(events.count - Self.eventsMax) }
@@ -84,14 +80,14 @@ public struct ObjectReader<Store: ObjectStore>: Sendable {
   }
 }
 
-/// The objects of a kind, page by page, as they are at one revision, in the order of their keys.
+/// Pages through the objects of a kind at one revision, in key order.
 public struct ObjectPages<Store: ObjectStore>: Sendable {
   private let store: Store
   private let type: ResourceType
   private let prefix: Bytes
-  /// Where the next page begins; nil at the end.
+  /// The key at which the next page starts; nil at the end.
   private var key: Bytes?
-  /// The revision that is read; zero before the first page if none was asked for.
+  /// The revision being read. If none was requested, it is zero until the first page.
   public private(set) var revision: Revision
 
   init(store: Store, type: ResourceType, namespace: String?, revision: Revision) {
@@ -102,7 +98,7 @@ public struct ObjectPages<Store: ObjectStore>: Sendable {
     key = prefix
   }
 
-  /// The next objects, perhaps none; nil at the end.
+  /// Returns the next page, which may be empty, or nil at the end.
   public mutating func next() async throws(StoreFailure) -> [StoredObject]? {
     guard let key else { return nil }
     let page = try await store.records(
@@ -113,22 +109,18 @@ public struct ObjectPages<Store: ObjectStore>: Sendable {
   }
 }
 
-/// An object in the store, whether it can be read or not.
+/// An object in the store, which may be undecodable.
 public struct StoredObject: Sendable {
-  /// What it is.
   public var type: ResourceType
-  /// Where it lies; nil for kinds of the cluster.
+  /// Nil for cluster-scoped kinds.
   public var namespace: String?
-  /// What it is called.
   public var name: String
-  /// What lies there.
   public var stored: StoredValue
-  /// The key.
   public var key: Bytes
-  /// The bytes of the stored value.
+  /// The size of the stored value.
   public var byteCount: Int
 
-  /// Nil if the key is not one of an object of this type. The revision becomes the object's `resourceVersion`.
+  /// Returns nil if the key does not belong to `type`. The record's revision becomes the `resourceVersion`.
   public init?(_ record: StoredRecord, type: ResourceType) {
     guard let identity = type.identity(ofKey: record.key) else { return nil }
     self.type = type
@@ -145,7 +137,7 @@ public struct StoredObject: Sendable {
     }
   }
 
-  /// The object as an API server answers it.
+  /// Returns the object as an API server would serve it.
   private static func served(_ value: Value, _ type: ResourceType) -> Value {
     let value = StorageVersion.converted(
       StorageVersion.served(value), to: type.apiVersion(type.versions[0]))
@@ -156,12 +148,11 @@ public struct StoredObject: Sendable {
     return ResponseForm.completed(value, schema)
   }
 
-  /// How messages call it: `deployment.apps/web`.
+  /// The name for messages, such as `deployment.apps/web`.
   public var title: String { type.title(of: name) }
 }
 
 extension Value {
-  /// The object without `metadata.managedFields`, which say more about its writers than about itself.
   public var withoutManagedFields: Value {
     guard case .object(var object) = self, case .object(var metadata)? = object["metadata"],
       metadata["managedFields"] != nil
@@ -171,8 +162,7 @@ extension Value {
     return .object(object)
   }
 
-  /// When the object was last changed, if it says so: the latest time of its writers, or for its first version the
-  /// time of its creation.
+  /// Returns the time of the last change: the creation time if `isFirst`, or else the latest `managedFields` time.
   public func changeTime(isFirst: Bool) -> String? {
     if isFirst, let created = self[path: "metadata", "creationTimestamp"]?.text { return created }
     return list("metadata", "managedFields").compactMap { $0["time"]?.text }

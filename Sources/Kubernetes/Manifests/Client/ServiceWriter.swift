@@ -4,21 +4,19 @@ internal import Primitives
 internal import Registry
 internal import Serialization
 
-/// Plans changes of services, which take addresses and ports that no other has.
+/// Plans writes of Services that allocate ClusterIPs or NodePorts.
 ///
-/// One after the other is planned, and goes by what those before it take. It need not wait until they are in the store: its
-/// transaction holds only if theirs have been carried out, and else it is planned anew.
+/// Plans are pipelined: each assumes the allocations of the earlier ones without waiting for them to commit. Its
+/// transaction succeeds only if theirs did, and otherwise the Service is planned again.
 struct ServiceWriter<Store: WritableObjectStore>: Sendable {
-  /// A service on its way.
   struct Service: Sendable {
     var write: WriteRequest
-    /// The records that decide as well.
+    /// The records at the write's `requiredKeys`.
     var others: [Bytes: StoredRecord]
-    /// What is there; nil: nothing.
     var current: StoredRecord?
-    /// How often others were faster.
+    /// The number of conflicts so far.
     var attempts = 0
-    /// The row that it was planned in.
+    /// The chain in which the Service was last planned.
     fileprivate var chain = 0
 
     init(write: WriteRequest, others: [Bytes: StoredRecord]) {
@@ -27,38 +25,35 @@ struct ServiceWriter<Store: WritableObjectStore>: Sendable {
     }
   }
 
-  /// What comes next for a service.
   enum Step: Sendable {
-    /// It is as it should be.
+    /// No write is needed.
     case done(DirectWriter<Store>.Done)
-    /// This is to be carried out, before those that are planned later.
+    /// The transaction must commit before those that are planned later.
     case commit(WritePlan, RecordTransaction)
   }
 
   private let store: Store
   private var allocator: ServiceAllocator
-  /// Counts rows of plans that go by one another: when one fails, those behind it fail as well.
+  /// Numbers the chains of dependent plans. When one plan fails, the rest of its chain fails too.
   private var chain = 0
 
-  /// How often others may be faster: each of their services is in the way.
+  /// The limit is high because every concurrent Service allocation causes a conflict.
   private static var attemptsMax: Int { 64 }
 
-  /// - Parameter allocator: what services may have, as of now.
   init(store: Store, allocator: ServiceAllocator) {
     self.store = store
     self.allocator = allocator
   }
 
-  /// Plans a service with what is free.
   mutating func plan(_ service: inout Service) async throws(WriteFailure) -> Step {
     if service.attempts >= Self.attemptsMax { throw .tooManyConflicts(times: service.attempts) }
-    // A row that has ended tells nothing about the present one.
+    // A conflict in an earlier chain does not invalidate the current one.
     if service.attempts > 0, service.chain == chain { try await catchUp(&service) }
     do throws(APIError) { return try next(&service) } catch {
       let isTaken = error.details?.causes.contains { $0.message.hasSuffix("already allocated") }
       guard isTaken == true else { throw Self.failure(error, service) }
     }
-    // It may be free by now.
+    // The address or port may have been released since the allocator was loaded.
     try await accessingStore { (self) async throws(StoreFailure) in try await self.renew() }
     do throws(APIError) { return try next(&service) } catch { throw Self.failure(error, service) }
   }
@@ -80,14 +75,15 @@ struct ServiceWriter<Store: WritableObjectStore>: Sendable {
       ?? .rejected(error)
   }
 
-  /// Begins a new row with what is in the store now.
+  /// Starts a new chain from the current state of the store.
   private mutating func catchUp(_ service: inout Service) async throws(WriteFailure) {
     chain += 1
     let requiredKeys = service.write.requiredKeys
     service.others = try await accessingStore { (self) async throws(StoreFailure) in
       let records = try await self.store.admissionRecords(
         requiredKeys + ServiceAllocator.recordKeys)
-      // Mostly those were faster that were planned here. A kube-apiserver's addresses are not in these records.
+      // Most conflicts are with our own plans. Reload on a repeat, because these records lack kube-apiserver's
+      // ClusterIPs.
       if service.attempts > 1 || !self.allocator.resume(from: records) { try await self.renew() }
       return records
     }

@@ -5,9 +5,8 @@ internal import Primitives
 internal import Registry
 internal import Serialization
 
-/// What the plan of a change goes by beside the object itself.
 extension WritableObjectStore {
-  /// The records that a request needs, with what every cluster has.
+  /// Reads the records at `requiredKeys`, and adds the implied system objects that are missing.
   func admissionRecords(_ requiredKeys: [Bytes]) async throws(StoreFailure) -> [Bytes: StoredRecord]
   {
     if requiredKeys.isEmpty { return [:] }
@@ -17,21 +16,20 @@ extension WritableObjectStore {
     return others
   }
 
-  /// The policies that are in force.
   func policies() async throws(StoreFailure) -> AdmissionPolicies {
     AdmissionPolicies().updated(try await records(at: AdmissionPolicies.prefixes))
   }
 
-  /// The records of what services may have, by their keys.
+  /// Reads the records that describe the ClusterIP and NodePort ranges.
   func ranges() async throws(StoreFailure) -> [Bytes: StoredRecord] {
     var ranges: [Bytes: StoredRecord] = [:]
     for record in try await records(at: ServiceAllocator.recordKeys) { ranges[record.key] = record }
     return ranges
   }
 
-  /// Which addresses and ports services may have, and which they have. Cost: reads all services.
+  /// Builds an allocator by reading all Services. Returns nil if the store defines no ClusterIP range.
   func allocator() async throws(StoreFailure) -> ServiceAllocator? {
-    // Before the services: whoever finds these records unchanged later knows all that took something.
+    // Read the ranges first: if they are unchanged at commit time, no allocation was missed.
     guard var allocator = ServiceAllocator(try await ranges()),
       let type = ResourceTable.kubernetes.type(named: "services")
     else { return nil }
@@ -44,7 +42,7 @@ extension WritableObjectStore {
     return allocator
   }
 
-  /// Reads all records whose keys begin with a prefix, as of one revision.
+  /// Visits all records with a key prefix, at one revision.
   private func forEach(
     below prefix: Bytes, _ body: (StoredRecord) -> Void
   ) async throws(StoreFailure) {

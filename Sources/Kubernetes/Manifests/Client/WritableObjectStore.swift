@@ -2,19 +2,16 @@ public import Primitives
 public import Registry
 public import Serialization
 
-/// What changing objects needs of a store.
 public protocol WritableObjectStore: ObjectStore {
-  /// The newest records at some keys. A key that ends with a slash stands for all records whose keys begin with it.
+  /// Returns the latest records at some keys. A key that ends with a slash is a prefix.
   func records(at keys: [Bytes]) async throws(StoreFailure) -> [StoredRecord]
 
-  /// Carries out a transaction if its conditions hold.
+  /// Commits a transaction if its preconditions hold.
   func commit(_ transaction: RecordTransaction) async throws(StoreFailure) -> WriteOutcome
 }
 
-/// What became of a transaction.
 public enum WriteOutcome: Hashable, Sendable {
-  /// It took place, at this revision.
   case written(Revision)
-  /// A condition does not hold; this is the record that the first one is about, nil if it does not exist.
+  /// A precondition failed. The value is the current record at the first precondition's key, if it exists.
   case conflict(StoredRecord?)
 }

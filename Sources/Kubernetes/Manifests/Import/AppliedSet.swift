@@ -1,7 +1,7 @@
 internal import APIMachinery
 internal import Primitives
 
-/// Which objects an import has had, in 16 bytes each: to know what a pruning must spare.
+/// The objects that an import has applied and pruning must keep, as 16-byte digests of their keys.
 struct AppliedSet: Sendable {
   private struct Digest: Hashable {
     var high: Int
@@ -9,10 +9,9 @@ struct AppliedSet: Sendable {
   }
 
   private var digests: Set<Digest> = []
-  /// The namespaces that objects are in.
   private(set) var namespaces: Set<String> = []
 
-  /// Two hashes of one key under seeds of this process: nobody can make keys that collide.
+  /// Combines two hashes with a per-process seed, so that collisions cannot be crafted.
   private static func digest(_ key: Bytes) -> Digest {
     var first = Hasher()
     first.combine(0)

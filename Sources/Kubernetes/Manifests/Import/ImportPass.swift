@@ -1,15 +1,12 @@
 internal import APIMachinery
 
-/// The order in which objects are imported, wherever they stand. Files are read once for each pass.
+/// The phases of an import, in order. Each pass reads all files again.
 enum ImportPass: CaseIterable {
-  /// Namespaces, and definitions of kinds.
   case namespacesAndCRDs
-  /// What has a say in new objects of other kinds: accounts, limits, classes.
+  /// The objects that admission reads, such as ServiceAccounts, LimitRanges and classes.
   case admissionInputs
-  /// Everything else.
   case remaining
 
-  /// The pass in which a manifest has its turn.
   init(of manifest: Manifest) {
     if manifest.isPrerequisite {
       self = .namespacesAndCRDs
@@ -20,7 +17,7 @@ enum ImportPass: CaseIterable {
     }
   }
 
-  /// Words one of which every document has that the pass is for; empty: it is for all.
+  /// Every document of this pass contains one of these strings. Empty means that no document can be skipped.
   var keywords: [StaticString] {
     switch self {
     case .namespacesAndCRDs: ["Namespace", "CustomResourceDefinition"]

@@ -5,39 +5,35 @@ internal import Primitives
 internal import Registry
 internal import Serialization
 
-/// Objects on their way into the store: several at a time, no key twice at a time, reported in the order in which they
-/// came.
+/// Writes objects concurrently, never the same key twice at once, and reports the results in input order.
 struct ImportQueue<Store: WritableObjectStore> {
-  /// What became of an object.
   typealias Outcome = Result<ImportResult, WriteFailure>
 
-  /// What is reported in its turn.
   enum Slot {
     case done(Manifest, Outcome)
     case warned([ManifestError])
-    /// All that is wrong with one object or file.
+    /// All errors of one object or file.
     case rejected([ManifestError])
   }
 
-  /// An object under way.
+  /// Identifies an object in flight.
   struct Ticket: Sendable {
     fileprivate var index: Int
     fileprivate var key: Bytes
     fileprivate var manifest: Manifest
   }
 
-  /// An object that is about to be written.
   struct Item: Sendable {
     fileprivate var ticket: Ticket
     var write: WriteRequest
-    /// The records that it goes by.
+    /// The records at the write's `requiredKeys`.
     var others: [Bytes: StoredRecord]
   }
 
-  /// What a task hands back.
+  /// The result of a task.
   enum Finished: Sendable {
     case completed([(Ticket, Outcome)])
-    /// A service whose turn it is to take addresses.
+    /// A Service that is ready to be planned.
     case needsAllocation(Ticket, ServiceWriter<Store>.Service)
   }
 
@@ -47,12 +43,11 @@ struct ImportQueue<Store: WritableObjectStore> {
   private var waiting: [Int: Slot] = [:]
   private var nextIndex = 0
   private var nextReport = 0
-  /// Tasks under way.
+  /// The number of tasks in flight.
   private var tasks = 0
-  /// Objects for the next task.
+  /// The objects for the next task.
   private var batch: [Item] = []
-  /// Whether the last object that was applied was there already: files are applied as a whole, so the next one probably is,
-  /// too.
+  /// Whether the last applied object already existed. Files are applied as a whole, so the next one probably does too.
   private var expectsObjects = false
 
   init(_ objects: ObjectImport<Store>, concurrency: Int) {
@@ -60,13 +55,13 @@ struct ImportQueue<Store: WritableObjectStore> {
     self.concurrency = max(1, concurrency)
   }
 
-  /// Whether all that was put in has been reported.
+  /// Whether every result has been reported.
   var isEmpty: Bool { nextReport == nextIndex }
 
-  /// Objects that one task writes, one after the other: few of a short import, so that all tasks have some.
+  /// The number of objects per task. It starts small, so that a short import uses all tasks.
   private var batchSize: Int { min(8, 1 + nextIndex / (8 * concurrency)) }
 
-  /// Whether an object must wait for another to finish.
+  /// Whether a task must finish before this object can be started.
   func mustWait(_ manifest: Manifest) -> Bool {
     let needsTask = batch.count + 1 >= batchSize || manifest.type.strategy.allocatesAddresses
     return needsTask && tasks >= concurrency
@@ -74,8 +69,7 @@ struct ImportQueue<Store: WritableObjectStore> {
       || busy.contains(manifest.type.key(namespace: manifest.namespace, name: manifest.name))
   }
 
-  /// Has an object written, together with others.
-  /// - Parameter others: the records that it goes by.
+  /// Adds an object to the batch, and starts the batch once it is full.
   mutating func start(
     _ manifest: Manifest, _ write: WriteRequest, among others: [Bytes: StoredRecord],
     _ group: inout TaskGroup<Finished>
@@ -84,7 +78,7 @@ struct ImportQueue<Store: WritableObjectStore> {
     if batch.count >= batchSize { send(&group) }
   }
 
-  /// Begins to write the objects that have been gathered, if nothing else is under way that could be waited for.
+  /// Starts a partial batch if there is no task in flight to wait for.
   mutating func sendIfIdle(_ group: inout TaskGroup<Finished>) {
     if tasks == 0, !batch.isEmpty { send(&group) }
   }
@@ -105,10 +99,9 @@ struct ImportQueue<Store: WritableObjectStore> {
     return Ticket(index: nextIndex, key: key, manifest: manifest)
   }
 
-  /// Puts what is wrong with an object or a file in its place between the others.
+  /// Queues errors for reporting in input order.
   mutating func add(_ errors: [ManifestError]) { add(.rejected(errors)) }
 
-  /// Puts what was tolerated in its place in front of the object.
   mutating func add(warnings: [ManifestError]) {
     if !warnings.isEmpty { add(.warned(warnings)) }
   }
@@ -118,8 +111,7 @@ struct ImportQueue<Store: WritableObjectStore> {
     nextIndex += 1
   }
 
-  /// Takes in what a task hands back.
-  /// - Returns: a service whose turn it is to take addresses.
+  /// Records a task's result. Returns a Service that is ready to be planned, if any.
   mutating func take(_ finished: Finished) -> (Ticket, ServiceWriter<Store>.Service)? {
     tasks -= 1
     switch finished {
@@ -130,23 +122,20 @@ struct ImportQueue<Store: WritableObjectStore> {
     }
   }
 
-  /// Takes in what became of an object.
   mutating func finish(_ ticket: Ticket, _ outcome: Outcome) {
     busy.remove(ticket.key)
     if case .success(let result) = outcome { expectsObjects = result.action != .created }
     waiting[ticket.index] = .done(ticket.manifest, outcome)
   }
 
-  /// What is next in order; nil if it is not done yet, or if there is nothing.
+  /// Returns the next result in input order, or nil if it is not available yet.
   mutating func takeNext() -> Slot? {
     guard let slot = waiting.removeValue(forKey: nextReport) else { return nil }
     nextReport += 1
     return slot
   }
 
-  // MARK: Services
-
-  /// Begins to write a service that may take addresses: what is there has to be known before its turn comes.
+  /// Starts the write of a Service by reading its current record, which planning needs.
   mutating func start(
     _ manifest: Manifest, _ service: ServiceWriter<Store>.Service,
     _ group: inout TaskGroup<Finished>
@@ -162,7 +151,7 @@ struct ImportQueue<Store: WritableObjectStore> {
     }
   }
 
-  /// Goes on with a service that has been planned.
+  /// Commits the plan of a Service.
   mutating func proceed(
     _ ticket: Ticket, _ service: ServiceWriter<Store>.Service, _ step: ServiceWriter<Store>.Step,
     _ group: inout TaskGroup<Finished>

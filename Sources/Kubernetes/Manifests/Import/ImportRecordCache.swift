@@ -4,38 +4,35 @@ internal import Primitives
 internal import Registry
 internal import Serialization
 
-/// Records that were read together. Outside of the generic type, whose tables would be slow with it.
+/// The result of reading one key or prefix. Declared outside the generic type, where dictionaries of it would be slow.
 private struct CachedRead {
   var records: [StoredRecord]
-  /// Seconds since 1970.
+  /// In seconds since 1970.
   var time: Int64
 }
 
-/// All records that some requests need, which need the same.
+/// The merged records for one list of required keys.
 private struct Gathered {
   var records: [Bytes: StoredRecord]
-  /// When the first of them was read.
+  /// When the oldest of the records was read.
   var time: Int64
 }
 
-/// What the objects of an import go by in common, read once for many of them: policies, namespaces, accounts, classes.
+/// Caches the records that admission reads during an import, such as policies, Namespaces and ServiceAccounts.
 struct ImportRecordCache<Store: WritableObjectStore> {
   private let store: Store
   private let now: @Sendable () -> Int64
-  /// Those in force when the first object is imported; nil before.
+  /// Read once, for the first object.
   private(set) var policies: AdmissionPolicies?
-  /// By what was asked for.
   private var reads: [Bytes: CachedRead] = [:]
-  /// The same put together, by what a request needs.
   private var gathered: [[Bytes]: Gathered] = [:]
-  /// Objects that a dry run would have made, for those that need them.
+  /// The objects that a dry run would have created, which later objects may depend on.
   private var dryRunObjects: [Bytes: StoredRecord] = [:]
 
-  /// Seconds for which others may have changed something that is not noticed.
+  /// How long cached records are used.
   private static var secondsMax: Int64 { 2 }
-  /// Beyond: all are read again.
+  /// Each cache is cleared when it reaches its limit.
   private static var readsMax: Int { 10_000 }
-  /// Beyond: all are put together again.
   private static var gatheredMax: Int { 1_000 }
 
   init(_ store: Store, now: @escaping @Sendable () -> Int64) {
@@ -43,26 +40,25 @@ struct ImportRecordCache<Store: WritableObjectStore> {
     self.now = now
   }
 
-  /// Forgets what the objects of the last pass may have changed.
+  /// Clears the cache, because the previous pass may have changed the records.
   mutating func beginPass() {
     reads = [:]
     gathered = [:]
   }
 
-  /// Has a dry run know of an object as if it had been made.
   mutating func addDryRunObject(_ object: Value, at key: Bytes) {
-    // No condition will ever be held against the revision.
+    // The revision is arbitrary, because a dry run commits nothing.
     dryRunObjects[key] = StoredRecord(key: key, value: object.json, modRevision: Revision(1))
   }
 
-  /// Gives a request the policies, and finds the records that it needs.
+  /// Sets the write's admission policies, and returns the records at its `requiredKeys`.
   mutating func admissionRecords(
     for write: inout WriteRequest
   ) async throws(StoreFailure) -> [Bytes: StoredRecord] {
     if let policies {
       write.policies = policies
     } else {
-      // All in one request: most imports are small.
+      // Read everything in one round trip, because most imports are small.
       let prefixes = AdmissionPolicies.prefixes
       try await read(write.requiredKeys + prefixes)
       let policies = AdmissionPolicies().updated(prefixes.flatMap { reads[$0]?.records ?? [] })
@@ -85,7 +81,7 @@ struct ImportRecordCache<Store: WritableObjectStore> {
     return others.records
   }
 
-  /// Reads what is not known, or not known well enough.
+  /// Reads the keys that are not cached or have expired.
   private mutating func read(_ requiredKeys: [Bytes]) async throws(StoreFailure) {
     if reads.count > Self.readsMax { reads = [:] }
     let time = now()

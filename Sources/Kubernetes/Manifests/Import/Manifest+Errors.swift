@@ -3,7 +3,7 @@ internal import Documents
 internal import Serialization
 
 extension Manifest {
-  /// Why it was not applied, with the places in its file.
+  /// Converts a write failure to errors with source positions.
   func errorMessages(about failure: WriteFailure) -> [ManifestError] {
     switch failure {
     case .store(let error): return [errorMessage(error.message)]
@@ -23,7 +23,7 @@ extension Manifest {
     case .rejected(let error):
       let causes = error.details?.causes ?? []
       if error.reason == "Invalid", causes.contains(where: { !$0.field.isEmpty }) {
-        // A server looks at some fields twice.
+        // Validation reports some errors twice, as kube-apiserver does.
         var seen: Set<ManifestError> = []
         return causes.map(located).filter { seen.insert($0).inserted }
           .sorted { $0.position ?? .start < $1.position ?? .start }
@@ -49,14 +49,14 @@ extension Manifest {
     ManifestError(file: file, position: root.map(error.position) ?? position, cause: error)
   }
 
-  /// What a server warns of: the field stands in front of the first colon.
+  /// Locates an API warning, whose field path precedes the first colon.
   func warning(_ text: String) -> ManifestError {
     let field = FieldError(.unexpected, String(text.prefix { $0 != ":" }), "")
     return ManifestError(
       file: file, position: root.map(field.position) ?? position, message: text)
   }
 
-  /// That nobody will know what was applied.
+  /// The warning for an object that is too large for the last-applied annotation.
   var untracked: ManifestError {
     errorMessage(
       "it is too long to be kept in an annotation as well; what the manifest gives up later will "

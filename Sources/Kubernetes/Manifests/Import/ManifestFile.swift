@@ -1,14 +1,13 @@
 public import Documents
 
-/// A text with manifests that can be read more than once.
+/// A source of manifests that can be read more than once.
 public protocol ManifestFile: Sendable {
-  /// What messages call it.
   var name: String { get }
 
-  /// How long it is, as far as that is known.
+  /// Nil if the size is unknown.
   var byteCount: Int? { get }
 
-  /// Begins to read from the start.
+  /// Opens the file for reading from the start.
   func open() throws(SourceError) -> any DocumentSource
 }
 

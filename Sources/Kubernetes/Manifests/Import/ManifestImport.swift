@@ -4,68 +4,54 @@ internal import Primitives
 internal import Registry
 public import Serialization
 
-/// Imports files of manifests into a store.
+/// Applies files of manifests directly to a store.
 ///
-/// Files are read several times, a document at a time: for namespaces and definitions of kinds, for what has a say in new
-/// objects, and for all others, so that memory does not grow with the files and their order does not matter. Objects with
-/// errors are left out, all others are imported, several at a time; each object is written by one transaction, so that an
-/// import that is broken off and run again ends in the same state.
+/// Files are streamed once per `ImportPass`, so their order does not matter and memory does not grow with their size.
+/// Invalid objects are skipped, and the others are written concurrently. Each object is written in one transaction, so
+/// rerunning an interrupted import reaches the same state.
 public struct ManifestImport<Store: WritableObjectStore> {
-  /// How often each file is read.
+  /// How many times each file is read.
   public static var readings: Int { ImportPass.allCases.count }
 
-  /// How to import.
   public struct Options: Sendable {
-    /// The namespace of objects that name none; those that name another are refused. Nil: `default`.
+    /// The namespace for objects without one. If set, objects in other namespaces are rejected; if nil, it is
+    /// `default`.
     public var namespace: String?
-    /// Only tells what would happen.
     public var isDryRun = false
-    /// Whether events carry what changes in each object.
+    /// Whether `imported` events include a diff.
     public var showsDifferences = false
-    /// How severe the checks are.
     public var validation = ValidationMode.strict
-    /// Objects that are written at a time.
     public var concurrency = 16
-    /// Which objects that were applied before are deleted if the files do not hold them. Nil: none.
+    /// If set, previously applied objects that match this selector and are not in the files are deleted.
     public var prune: LabelSelector?
-    /// The bounds of a document.
     public var limits = DocumentLimits()
 
-    /// Imports into `default`, for real.
     public init() {}
   }
 
-  /// What became of one object.
   public enum Event: Sendable {
-    /// It is in the store as the manifest says; `difference` is what that changed, if it was asked for.
+    /// `difference` is empty unless `showsDifferences` is set.
     case imported(Manifest, ImportAction, difference: String)
-    /// It is not, or a file cannot be read.
+    /// An object was not applied, or a file could not be read.
     case failed(ManifestError)
-    /// Something about it was tolerated.
     case warned(ManifestError)
-    /// It was deleted, as the files do not hold it any more.
     case pruned(String)
-    /// How many bytes have been read, all times together.
+    /// The total bytes read over all passes.
     case progressed(bytes: Int)
   }
 
-  /// How many objects came to which end.
   public struct Summary: Hashable, Sendable {
-    /// Objects that are new.
     public var created = 0
-    /// Objects that changed.
     public var configured = 0
-    /// Objects that were as they should be.
     public var unchanged = 0
-    /// Objects that were deleted; nil if none were to be.
+    /// Nil if pruning was not requested.
     public var pruned: Int?
-    /// Objects and files with errors.
+    /// The number of objects and files with errors.
     public var failed = 0
 
-    /// All of them.
     public var objects: Int { created + configured + unchanged + failed + (pruned ?? 0) }
 
-    /// For people: `3 created, 1 configured, 0 unchanged, 0 failed`.
+    /// For example `3 created, 1 configured, 0 unchanged, 0 failed`.
     public var text: String {
       "\(created) created, \(configured) configured, \(unchanged) unchanged, "
         + (pruned.map { "\($0) pruned, " } ?? "") + "\(failed) failed"
@@ -78,7 +64,7 @@ public struct ManifestImport<Store: WritableObjectStore> {
   private let options: Options
   private var checker: ManifestChecker
   private var recordCache: ImportRecordCache<Store>
-  /// Plans services where a server gives out addresses; nil: nobody has looked yet.
+  /// Nil until first needed, and `.some(nil)` if the store defines no ClusterIP range.
   private var services: ServiceWriter<Store>??
   private var applied: AppliedSet?
   private var summary = Summary()
@@ -86,8 +72,7 @@ public struct ManifestImport<Store: WritableObjectStore> {
   private var bytesDone = 0
   private var failure: StoreFailure?
 
-  /// - Parameter now: seconds since 1970.
-  /// - Parameter random: random numbers for unique identifiers.
+  /// `now` returns seconds since 1970, and `random` supplies the bits of UIDs.
   public init(
     into store: Store, options: Options = Options(), now: @escaping @Sendable () -> Int64,
     random: @escaping @Sendable () -> UInt64
@@ -105,13 +90,13 @@ public struct ManifestImport<Store: WritableObjectStore> {
     if options.prune != nil { applied = AppliedSet() }
   }
 
-  /// Imports all files; `report` is called for each object and each error, in the order in which they come.
-  /// - Throws: when the store cannot be reached, or refuses everything: there is no point in going on.
+  /// Imports all files, and calls `report` for each object and error in order. Throws on a store failure that would
+  /// affect every object.
   public mutating func run(
     _ files: [any ManifestFile], report: (Event) -> Void
   ) async throws(StoreFailure) -> Summary {
     for pass in ImportPass.allCases {
-      // What comes first is written one after the other: later kinds depend on it.
+      // Namespaces and CRDs are written one at a time, because later objects depend on them.
       let concurrency = pass == .namespacesAndCRDs ? 1 : options.concurrency
       recordCache.beginPass()
       var queue = ImportQueue(objects, concurrency: concurrency)
@@ -126,7 +111,7 @@ public struct ManifestImport<Store: WritableObjectStore> {
     }
     if let selector = options.prune {
       summary.pruned = 0
-      // What could not be read may hold objects that would be missed.
+      // Do not prune after a failure, because the failed input may contain objects that must be kept.
       if summary.failed == 0 { try await prune(selector, report) }
     }
     return summary
@@ -170,7 +155,7 @@ public struct ManifestImport<Store: WritableObjectStore> {
     }
   }
 
-  /// Checks a document; if it has kinds that are not known, definitions from the store are looked at once.
+  /// Checks a document. The stored CRDs are loaded when the first unknown kind appears.
   private mutating func outcomes(
     of part: DocumentPart, in file: any ManifestFile, _ pass: ImportPass
   ) async throws(StoreFailure) -> [ManifestChecker.Outcome] {
@@ -211,7 +196,7 @@ public struct ManifestImport<Store: WritableObjectStore> {
         if !isFinal(error) { queue.add(manifest.errorMessages(about: error)) }
         return
       }
-      // Later documents may be of the kind, or in the namespace, that this one makes.
+      // Later documents may use the kind or namespace that this one creates.
       if pass == .namespacesAndCRDs {
         while failure == nil, !queue.isEmpty { await advance(&queue, &group, report) }
       }
@@ -220,7 +205,7 @@ public struct ManifestImport<Store: WritableObjectStore> {
       var all = errors
       if let manifest {
         let positions = Set(errors.map(\.position))
-        // Of custom objects a server says the same again, in its own words.
+        // For custom resources, server-side validation repeats the same errors in other words.
         all += await furtherErrors(in: manifest)
           .filter { !manifest.type.isCustom || !positions.contains($0.position) }
       }
@@ -236,7 +221,6 @@ public struct ManifestImport<Store: WritableObjectStore> {
     }
   }
 
-  /// The records that the plan for a manifest goes by.
   private mutating func admissionRecords(
     for write: inout WriteRequest
   ) async throws(WriteFailure) -> [Bytes: StoredRecord] {
@@ -256,7 +240,7 @@ public struct ManifestImport<Store: WritableObjectStore> {
     }
   }
 
-  /// What else a server would find wrong with an object that is refused already.
+  /// Returns the additional errors that an API server would report for an object that is already invalid.
   private mutating func furtherErrors(in manifest: Manifest) async -> [ManifestError] {
     guard var write = try? request(manifest),
       let records = try? await recordCache.admissionRecords(for: &write)
@@ -269,14 +253,14 @@ public struct ManifestImport<Store: WritableObjectStore> {
     }
   }
 
-  /// Notes a failure that every object would meet, so that there is no point in going on.
+  /// Records a store failure that would affect every object, and returns whether the import must stop.
   private mutating func isFinal(_ error: WriteFailure) -> Bool {
     guard case .store(let error) = error, error.isFinal else { return false }
     failure = failure ?? error
     return true
   }
 
-  /// Waits until an object is written, and reports what is next in order.
+  /// Waits for one task, and reports the results that are next in order.
   private mutating func advance(
     _ queue: inout ImportQueue<Store>, _ group: inout TaskGroup<ImportQueue<Store>.Finished>,
     _ report: (Event) -> Void

@@ -1,9 +1,9 @@
 internal import APIMachinery
 internal import Documents
 
-/// What applying a manifest changes, as a unified difference of YAML.
+/// Renders the changes of an apply as a unified diff of YAML.
 enum ObjectDifference {
-  /// Empty if nothing changes.
+  /// Returns an empty string if nothing changes.
   static func text(_ manifest: Manifest, _ result: ImportResult) -> String {
     guard result.action != .unchanged, let after = result.after else { return "" }
     let path = [
@@ -16,7 +16,7 @@ enum ObjectDifference {
       newName: "MERGED/\(path)")
   }
 
-  /// Without what only repeats the object or books its changes.
+  /// Removes the last-applied annotation, `managedFields` and `resourceVersion`, and masks Secret data.
   private static func shown(_ object: Value) -> Value {
     guard case .object(var root) = object, case .object(var metadata)? = root["metadata"] else {
       return object
@@ -33,7 +33,7 @@ enum ObjectDifference {
     return .object(root)
   }
 
-  /// Secrets are not shown; that one changed is, by a digest of few bits.
+  /// Replaces each value with a short digest, which shows a change without revealing the secret.
   private static func masked(_ data: Value.Object) -> Value {
     let members = data.members.map { member in
       Value.Object.Member(member.name, .string("*** (\(fingerprint(member.value.text ?? "")))"))
@@ -41,7 +41,7 @@ enum ObjectDifference {
     return Value.Object(unordered: members).map(Value.object) ?? .emptyObject
   }
 
-  /// Differs with the text, of which it tells nothing, within this process.
+  /// Returns a 16-bit hash with a per-process seed.
   private static func fingerprint(_ text: String) -> String {
     var hasher = Hasher()
     hasher.combine(text)

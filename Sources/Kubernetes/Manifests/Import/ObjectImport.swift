@@ -6,41 +6,32 @@ internal import Registry
 internal import Requests
 internal import Serialization
 
-/// What an import did to an object.
 public enum ImportAction: String, Hashable, Sendable {
-  /// There was none.
   case created
-  /// It is different now.
   case configured
-  /// It was so already; nothing was written.
   case unchanged
 }
 
-/// What became of an object that was applied.
 struct ImportResult: Sendable {
   var action: ImportAction
-  /// Whether the object carries what was applied, so that what a manifest gives up later goes away.
+  /// Whether the object has the last-applied annotation, which lets a later apply remove dropped fields.
   var isTracked: Bool
-  /// What is there now, or would be, in a dry run or if it was asked for.
+  /// The resulting object. It is set only for a dry run or a diff.
   var after: Value?
-  /// What was there, if there was something, in the same cases.
+  /// The previous object, if any. It is set only for a dry run or a diff.
   var before: Value?
-  /// What an API server takes, but warns of.
   var warnings: [String]
 }
 
-/// Applies manifests as `kubectl apply` and a server do it together.
+/// Applies manifests, doing the work of both `kubectl apply` and the API server.
 struct ObjectImport<Store: WritableObjectStore>: Sendable {
   let store: Store
-  /// Only tells what would happen.
   let isDryRun: Bool
-  /// Whether the object before is wanted.
   let showsDifferences: Bool
-  /// Seconds since 1970.
+  /// Returns seconds since 1970.
   let now: @Sendable () -> Int64
-  /// Random numbers for unique identifiers.
   let random: @Sendable () -> UInt64
-  /// Namespaces and other objects that most manifests go by.
+  /// Caches decoded Namespaces and other objects that admission reads for most manifests.
   private let cache = ObjectCache()
 
   init(
@@ -54,12 +45,11 @@ struct ObjectImport<Store: WritableObjectStore>: Sendable {
     self.random = random
   }
 
-  /// The request that has a manifest applied.
   func request(_ manifest: Manifest, _ kinds: ResourceTable) throws(APIError) -> WriteRequest {
     var options = WriteOptions()
     options.isDryRun = isDryRun
     options.requester = .storeAdministrator
-    // kubectl's own name: it takes these fields for what it applied itself, and hands them on to server-side apply.
+    // kubectl recognizes this field manager as its own, and migrates its fields to server-side apply.
     options.fieldManager = "kubectl-client-side-apply"
     let high = random()
     var write = try WriteRequest(
@@ -69,16 +59,16 @@ struct ObjectImport<Store: WritableObjectStore>: Sendable {
     return write
   }
 
-  /// Carries such requests out, one after the other.
-  /// - Parameter areExpected: whether there probably are such objects. They are read first then, all together; else the
-  ///   transaction that would create one answers with it.
+  /// Executes the writes in order.
+  /// - Parameter areExpected: whether the objects probably exist, in which case they are read first in one batch.
+  ///   Otherwise a create is tried, and a conflict returns the existing record.
   func apply(
     _ items: [ImportQueue<Store>.Item], areExpected: Bool
   ) async -> [Result<ImportResult, WriteFailure>] {
     let keys = items.map(\.write.key)
     var found: [Bytes: StoredRecord]?
     if keys.count > 1, isDryRun || areExpected {
-      // All at once may be too long for an answer: then each is read when its turn comes.
+      // If the batch is too large for one response, each record is read separately below.
       found = (try? await store.records(at: keys)).map { records in
         Dictionary(records.map { ($0.key, $0) }) { $1 }
       }
@@ -103,7 +93,6 @@ struct ObjectImport<Store: WritableObjectStore>: Sendable {
     return outcomes
   }
 
-  /// What became of a request that was carried out.
   func outcome(
     of done: DirectWriter<Store>.Done, _ write: WriteRequest
   ) -> Result<ImportResult, WriteFailure> {

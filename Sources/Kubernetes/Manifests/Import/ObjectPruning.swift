@@ -3,20 +3,17 @@ internal import Documents
 internal import Primitives
 internal import Serialization
 
-/// Deletes objects that were applied before and that the files do not hold any more.
+/// Deletes previously applied objects that match a selector and are no longer in the files.
 struct ObjectPruning<Store: WritableObjectStore> {
   var store: Store
-  /// Only objects with these labels.
   var selector: LabelSelector
-  /// What the files hold.
   var applied: AppliedSet
-  /// Deletes them.
   var deletion: ObjectDeletion<Store>
 
   private static var pageRecords: Int { 500 }
 
-  /// Deletes objects of one kind: in the namespaces that the files name, or in the cluster.
-  /// - Returns: what was deleted, and what could not be.
+  /// Prunes one kind, and returns the pruned objects' titles and the errors. A namespaced kind is pruned only in the
+  /// namespaces that the files use.
   func prune(
     _ type: ResourceType
   ) async throws(StoreFailure) -> [Result<String, ManifestError>] {
@@ -41,7 +38,7 @@ struct ObjectPruning<Store: WritableObjectStore> {
     return outcomes
   }
 
-  /// Nil if the object is not one to delete.
+  /// Returns nil if the object is not to be pruned.
   private func prune(
     _ record: StoredRecord, _ type: ResourceType
   ) async throws(StoreFailure) -> Result<String, ManifestError>? {

@@ -4,9 +4,8 @@ public import Registry
 public import Requests
 
 extension WriteRequest {
-  /// Has a manifest applied, by the rules of `kubectl apply`: what it says becomes so, what it said last time and says no
-  /// longer goes away, and all else stays.
-  /// - Parameter kinds: the one of the manifest is among them.
+  /// Creates a client-side apply: it sets the manifest's fields, removes those dropped since the last apply, and keeps
+  /// the rest. `kinds` must contain the manifest's kind.
   public init(
     applying manifest: Manifest, options: WriteOptions, kinds: ResourceTable, at stamp: RequestStamp
   ) throws(APIError) {

@@ -1,8 +1,7 @@
 public import Documents
 
-/// Columns that the user names: `NAME:.metadata.name,IMAGE:.spec.containers[*].image`.
+/// kubectl's `custom-columns` output format, such as `NAME:.metadata.name,IMAGE:.spec.containers[*].image`.
 public struct CustomColumns: Hashable, Sendable {
-  /// A title, and the path to what stands below it.
   struct Column: Hashable, Sendable {
     var title: String
     var path: JSONPath
@@ -10,7 +9,7 @@ public struct CustomColumns: Hashable, Sendable {
 
   let columns: [Column]
 
-  /// Parses titles and paths, separated by commas.
+  /// Parses comma-separated `TITLE:PATH` pairs.
   public init(_ text: String) throws(SelectionError) {
     guard !text.isEmpty else {
       throw SelectionError("custom-columns format specified but no custom columns given")
@@ -27,7 +26,7 @@ public struct CustomColumns: Hashable, Sendable {
     self.columns = columns
   }
 
-  /// Parses a template: a line of titles, a line of paths, words separated by spaces.
+  /// Parses a template with one line of titles and one line of paths, separated by whitespace.
   public init(template: String) throws(SelectionError) {
     let lines = template.split(separator: "\n").map { line in
       line.split { $0 == " " || $0 == "\t" || $0 == "\r" }.map(String.init)
@@ -49,10 +48,9 @@ public struct CustomColumns: Hashable, Sendable {
     self.columns = columns
   }
 
-  /// The titles.
   public var titles: [String] { columns.map(\.title) }
 
-  /// What stands below the titles for one object; `<none>` where it has nothing.
+  /// Returns an object's row, with `<none>` for missing values.
   public func cells(of object: Value) throws(SelectionError) -> [String] {
     var cells: [String] = []
     for column in columns {

@@ -1,21 +1,20 @@
 internal import Kinds
 
-/// Lines with cells, in columns as wide as the cells of the lines around them: a column ends where a line does not
-/// have it.
+/// Aligns cells in columns like Go's `tabwriter`: a column spans the consecutive lines that have a cell in it.
 struct DescriptionText {
   private static let gap = 2
 
   private var lines: [[String]] = []
 
-  /// A line of text, which ends all columns.
+  /// Adds a plain line, which ends all columns.
   mutating func line(_ text: String, indent: Int = 0) { add([text], indent: indent) }
 
-  /// `Label:`, and what it says in the column behind.
+  /// Adds a `Label: value` line.
   mutating func pair(_ label: String, _ value: String, indent: Int = 0) {
     add(["\(label):", value.isEmpty ? " " : value], indent: indent)
   }
 
-  /// A label, and values below one another.
+  /// Adds a label with one value per line.
   mutating func pairs(_ label: String, _ values: [String], indent: Int = 0) {
     if values.isEmpty { pair(label, Cells.none, indent: indent) }
     for (index, value) in values.enumerated() {
@@ -23,21 +22,19 @@ struct DescriptionText {
     }
   }
 
-  /// Cells of a line of a table.
   mutating func add(_ cells: [String], indent: Int = 0) {
     var cells = cells.map(TerminalText.printable)
     cells[0] = String(repeating: "  ", count: indent) + cells[0]
     lines.append(cells)
   }
 
-  /// A table with its titles underlined.
+  /// Adds a table with underlined titles.
   mutating func table(_ titles: [String], _ rows: [[String]], indent: Int) {
     add(titles, indent: indent)
     add(titles.map { String(repeating: "-", count: $0.count) }, indent: indent)
     for row in rows { add(row, indent: indent) }
   }
 
-  /// All lines.
   var text: String {
     var widths = lines.map { _ in [Int]() }
     for column in 0..<(lines.map(\.count).max() ?? 0) {

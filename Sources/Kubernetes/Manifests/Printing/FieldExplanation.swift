@@ -2,23 +2,20 @@ public import APIMachinery
 public import Documents
 internal import Primitives
 
-/// Says what a kind or a field is made of, in the form of `kubectl explain`.
+/// Documents a kind or field in the format of `kubectl explain`.
 public struct FieldExplanation {
-  /// Fields inside one another that are shown at once: types may contain themselves.
+  /// The depth limit of recursive output.
   private static let depthMax = 12
 
   private let type: ResourceType
   private let version: String
   private let path: [String]
-  /// The field that the path leads to; nil for the kind itself.
+  /// Nil if the kind itself is explained.
   private let field: SchemaField?
   private let structure: SchemaType?
-  /// What it is for; nil if nothing is written of it.
   private let description: String?
 
-  /// - Parameter apiVersion: the version that is meant; nil for the preferred one.
-  /// - Parameter path: names of fields, one inside the other.
-  /// - Throws: if there is no such version or field.
+  /// A nil `apiVersion` selects the preferred version. Throws if the version or the field path does not exist.
   public init(
     _ type: ResourceType, apiVersion: String?, path: [String], schema: Schema
   ) throws(SelectionError) {
@@ -58,8 +55,6 @@ public struct FieldExplanation {
 
   private static let descriptions = FieldDescriptions.kubernetes
 
-  /// The lines.
-  /// - Parameter isRecursive: whether fields inside fields are shown too.
   public func text(isRecursive: Bool) -> String {
     var text = type.group.isEmpty ? "" : "GROUP:      \(type.group)\n"
     text += "KIND:       \(type.kind)\nVERSION:    \(version)\n"
@@ -113,7 +108,6 @@ public struct FieldExplanation {
       ? "" : "\(indent)enum: \(field.enumeration.joined(separator: ", "))\n"
   }
 
-  /// A type as it is called.
   static func name(of type: FieldType) -> String {
     switch type {
     case .string: "string"

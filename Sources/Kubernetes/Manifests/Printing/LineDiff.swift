@@ -1,18 +1,16 @@
-/// The difference of two texts, line by line, in the unified format.
+/// Computes line-based diffs in the unified format.
 public enum LineDiff {
-  /// Unchanged lines around a change.
   private static let contextLines = 3
-  /// Lines that are inserted and deleted at most before whole blocks are replaced instead.
+  /// Beyond this many inserted and deleted lines, the differing block is replaced as a whole.
   private static let editsMax = 500
 
   private enum Edit: Equatable {
     case keep, remove, insert
   }
 
-  /// What turns one text into the other, with `---` and `+++` lines in front; empty if they are the same.
+  /// Returns the diff with its `---` and `+++` header, or an empty string if the inputs are equal.
   ///
-  /// Cost: O(lines × changes), with at most 500 changes found one by one; beyond, the lines between the
-  /// common beginning and the common end are replaced as a whole.
+  /// Cost: O(lines × edits), with at most `editsMax` edits.
   public static func unified(
     _ old: String, _ new: String, oldName: String, newName: String
   ) -> String {
@@ -20,7 +18,7 @@ public enum LineDiff {
     return lines.isEmpty ? "" : "--- \(oldName)\n+++ \(newName)\n" + lines
   }
 
-  /// The hunks of the difference without a head.
+  /// Returns the diff without its header.
   static func hunks(_ old: String, _ new: String) -> String {
     let left = split(old)
     let right = split(new)
@@ -58,13 +56,13 @@ public enum LineDiff {
     return lines
   }
 
-  /// `LINE,COUNT` of a hunk; a hunk without lines is said to stand behind the line before it.
+  /// Formats a hunk's `LINE,COUNT`. An empty range is numbered by the line before it.
   private static func span(_ line: Int, _ count: Int) -> String {
     let start = count == 0 ? line : line + 1
     return count == 1 ? "\(start)" : "\(start),\(count)"
   }
 
-  /// Where a hunk ends: behind the context of its last change, which is near enough to the one before.
+  /// Returns the end of a hunk, which absorbs each following change whose context touches it.
   private static func hunkEnd(_ edits: [Edit], from first: Int) -> Int {
     var last = first
     while let next = edits[(last + 1)...].firstIndex(where: { $0 != .keep }),
@@ -86,7 +84,7 @@ public enum LineDiff {
     return Array(repeating: .keep, count: head) + middle + Array(repeating: .keep, count: tail)
   }
 
-  /// The shortest list of edits (Myers, "An O(ND) difference algorithm", 1986).
+  /// Returns the shortest edit script (Myers, "An O(ND) difference algorithm", 1986).
   private static func shortest(_ left: ArraySlice<Substring>, _ right: ArraySlice<Substring>)
     -> [Edit]
   {
@@ -94,7 +92,7 @@ public enum LineDiff {
       Array(repeating: Edit.remove, count: left.count)
       + Array(repeating: Edit.insert, count: right.count)
     if left.isEmpty || right.isEmpty { return blocks }
-    // The furthest places on each diagonal, for each number of edits.
+    // The furthest column reached on each diagonal. `history` keeps a copy for each edit count.
     var furthest = [1: 0]
     var history: [[Int: Int]] = []
     search: for edits in 0...min(left.count + right.count, editsMax) {
@@ -122,7 +120,7 @@ public enum LineDiff {
     return blocks
   }
 
-  /// Walks back through what the search has noted.
+  /// Backtracks through the search history to recover the edits.
   private static func trace(_ history: [[Int: Int]], _ columns: Int, _ rows: Int) -> [Edit] {
     var reversed: [Edit] = []
     var (column, row) = (columns, rows)

@@ -42,7 +42,7 @@ extension ObjectDescription {
     text.pairs("Tolerations", pod.list("spec", "tolerations").map(Self.toleration))
   }
 
-  /// The containers of a pod, or of what makes pods.
+  /// Describes the containers of a pod or pod template.
   mutating func describe(containers: [Value], statuses: [Value], title: String, indent: Int = 0) {
     if containers.isEmpty { return }
     text.line("\(title):", indent: indent)

@@ -3,17 +3,15 @@ public import Documents
 internal import Kinds
 internal import Serialization
 
-/// An object for people to read, in the form of `kubectl describe`: who it is, what it consists of, and what happened
-/// to it.
+/// Renders an object in the format of `kubectl describe`.
 public struct ObjectDescription {
   let context: CellContext
   var text = DescriptionText()
 
-  /// - Parameter now: seconds since 1970, which ages are counted up to.
+  /// Ages are relative to `now`, in seconds since 1970.
   public init(now: Int64) { context = CellContext(now: now, isWide: true) }
 
-  /// The description of an object.
-  /// - Parameter events: the events that are about it, in any order.
+  /// Describes an object and its events, which may be in any order.
   public mutating func describe(_ object: StoredObject, events: [Value]) -> String {
     text = DescriptionText()
     guard let value = object.stored.object else {
@@ -46,17 +44,15 @@ public struct ObjectDescription {
     text.pairs(
       "Annotations",
       Self.entries(value[path: "metadata", "annotations"], ": ").filter {
-        // What an apply noted for itself repeats the whole object.
+        // This annotation repeats the whole object.
         !$0.hasPrefix("kubectl.kubernetes.io/last-applied-configuration")
       })
   }
 
-  /// The members of a map of texts, each on a line.
+  /// Returns one line per entry of a string map.
   static func entries(_ map: Value?, _ separator: String) -> [String] {
     (map?.object?.members ?? []).map { "\($0.name)\(separator)\(GoText.text($0.value))" }
   }
-
-  // MARK: Any kind
 
   private mutating func describeAny(_ value: Value) {
     describeIdentity(value)
@@ -95,9 +91,9 @@ public struct ObjectDescription {
     }
   }
 
-  /// A field's name as words: `podCIDRs` as `Pod CIDRs`, `uid` as `UID`.
+  /// Turns a field name into a label: `podCIDRs` becomes `Pod CIDRs`, and `uid` becomes `UID`.
   static func label(_ name: String) -> String {
-    // Names that users gave stay as they are.
+    // Names with other characters than letters and hyphens are user-defined keys, and stay unchanged.
     guard name.utf8.allSatisfy({ $0 == 0x2d || (0x61...0x7a).contains($0 | 0x20) }) else {
       return name
     }
@@ -125,8 +121,6 @@ public struct ObjectDescription {
     }.joined(separator: " ")
   }
 
-  // MARK: What many kinds have
-
   private mutating func describeData(_ value: Value, showsText: Bool) {
     describeIdentity(value)
     let type = value.text("type")
@@ -152,7 +146,7 @@ public struct ObjectDescription {
     for member in binary { text.pair(member.name, Self.byteCount(member.value.text ?? "")) }
   }
 
-  /// What a text in base64 stands for, by its length.
+  /// Formats the decoded length of a base64 string.
   private static func byteCount(_ text: String) -> String {
     let padding = text.reversed().prefix { $0 == "=" }.count
     return "\(max(0, text.utf8.count / 4 * 3 - padding)) bytes"

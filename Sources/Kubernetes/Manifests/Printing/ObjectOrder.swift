@@ -1,13 +1,12 @@
 public import Documents
 internal import Serialization
 
-/// An order of objects by a field, as kubectl's `--sort-by` has it: numbers by size, amounts such as `100Mi` by what
-/// they mean, other texts by their bytes; objects without the field come first.
+/// Sorts objects by a field like kubectl's `--sort-by`: numbers and quantities by value, and other strings by their
+/// bytes. Objects without the field come first.
 public struct ObjectOrder: Sendable {
   private let path: JSONPath
   private let text: String
 
-  /// Orders by what a path finds.
   public init(by path: String) throws(SelectionError) {
     self.path = try JSONPath(relaxed: path)
     text = path
@@ -22,8 +21,7 @@ public struct ObjectOrder: Sendable {
     case other
   }
 
-  /// The objects in this order; those that are the same stay as they are.
-  /// - Throws: if no object has the field, or a path cannot be followed.
+  /// Sorts stably. Throws if no object has the field, or the path cannot be evaluated.
   public func sorted(_ objects: [StoredObject]) throws(SelectionError) -> [StoredObject] {
     var keyed: [(key: Key, index: Int)] = []
     var found = false
@@ -81,7 +79,7 @@ public struct ObjectOrder: Sendable {
     }
   }
 
-  /// A number with a suffix of the International System or of powers of two; nil for anything else.
+  /// Parses a quantity such as `100Mi`; nil for other strings.
   static func quantity(_ text: String) -> Double? {
     let digits = text.prefix { "+-.0123456789".contains($0) }
     guard !digits.isEmpty, let number = Double(digits) else { return nil }

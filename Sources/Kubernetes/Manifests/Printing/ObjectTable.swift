@@ -3,36 +3,31 @@ internal import Documents
 internal import Kinds
 internal import Serialization
 
-/// What a table of objects shows.
+/// The display options of an `ObjectTable`.
 public struct TableStyle: Sendable {
-  /// Seconds since 1970, which ages are counted up to.
+  /// The reference time for ages, in seconds since 1970.
   public var now: Int64
-  /// Whether columns come in that are left out for want of room.
   public var isWide = false
-  /// Whether objects may come from several namespaces.
   public var showsNamespaces = false
-  /// Whether names carry their kind, because several kinds are shown.
+  /// Whether names are prefixed with their kind, as when several kinds are listed.
   public var showsKinds = false
-  /// Whether all labels stand in a column.
   public var showsLabels = false
-  /// Labels that have columns of their own.
+  /// The labels that get their own columns.
   public var labelColumns: [String] = []
 
-  /// The style of a plain table.
   public init(now: Int64) { self.now = now }
 }
 
-/// The columns of a kind's objects, as kubectl prints them.
+/// Formats the objects of one kind as the rows of `kubectl get`.
 public struct ObjectTable: Sendable {
   private let type: ResourceType
   private let style: TableStyle
   private let columns: [(title: String, isName: Bool, cell: Cell)]
 
-  /// The columns of a kind; those of a stored definition for kinds that one makes.
   public init(_ type: ResourceType, style: TableStyle) {
     self.type = type
     self.style = style
-    // Where versions have other fields, objects are shown as they are stored.
+    // A custom resource with webhook conversion is shown in its storage version.
     let version = type.conversion.map { _ in
       ResourceTable.groupAndVersion(type.storageVersion).version
     }
@@ -44,7 +39,6 @@ public struct ObjectTable: Sendable {
     }
   }
 
-  /// The headings.
   public var titles: [String] {
     (hasNamespaces ? ["NAMESPACE"] : []) + columns.map(\.title)
       + style.labelColumns.map { label in
@@ -52,7 +46,7 @@ public struct ObjectTable: Sendable {
       } + (style.showsLabels ? ["LABELS"] : [])
   }
 
-  /// What stands below the headings for an object; `<unknown>` for what cannot be read.
+  /// Returns an object's row, with `<unknown>` cells if it cannot be decoded.
   public func row(_ object: StoredObject) -> [String] {
     let context = CellContext(now: style.now, isWide: style.isWide)
     let value = object.stored.object
@@ -61,7 +55,7 @@ public struct ObjectTable: Sendable {
       var text: String
       if let value {
         text = column.cell(value, context)
-        // An object of which the store holds little has its name in the key.
+        // Fall back to the name in the key if the stored object has none.
         if column.isName, text.isEmpty { text = object.name }
       } else {
         text = column.isName ? object.name : Cells.unknown
@@ -80,7 +74,7 @@ public struct ObjectTable: Sendable {
     column.name == "Name" && column.jsonPath == nil
   }
 
-  /// The first line of a cell, without anything that could steer a terminal.
+  /// Returns the first line of a cell, with control characters escaped.
   private static func fitted(_ cell: String) -> String {
     let breaks: Set<Unicode.Scalar> = ["\n", "\r", "\u{c}"]
     guard let end = cell.unicodeScalars.firstIndex(where: breaks.contains) else {

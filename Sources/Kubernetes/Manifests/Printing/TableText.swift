@@ -1,22 +1,17 @@
-/// Rows of text as lines in columns, laid out as kubectl lays them out: three spaces between columns, no column
-/// narrower than six, and no spaces at the end of a line.
-///
-/// Columns keep the width that they have had, so that rows which come later stand below the earlier ones.
+/// Lays out rows like kubectl: three spaces between columns, a minimum width of six, and no padding after the last
+/// cell. Columns never shrink, so that rows printed later stay aligned.
 public struct TableText {
   private static let gap = 3
   private static let widthMin = 6
 
-  /// The titles.
   public let titles: [String]
   private var widths: [Int]
 
-  /// A table with these titles, which are not printed yet.
   public init(_ titles: [String]) {
     self.titles = titles
     widths = titles.map { _ in 0 }
   }
 
-  /// Titles and rows as lines: the columns are as wide as their widest cell.
   public mutating func lines(_ rows: [[String]], withTitles: Bool) -> String {
     let all = (withTitles ? [titles] : []) + rows
     for row in all {

@@ -1,11 +1,10 @@
 internal import Documents
 
-/// Text from files and from the store, made fit for a terminal.
+/// Makes untrusted strings from files and from the store safe to print on a terminal.
 public enum TerminalText {
-  /// What a message may have; the rest is cut off.
   private static let charactersMax = 2_000
 
-  /// The text with control characters written out, so that nothing in an object can steer a terminal.
+  /// Escapes control characters, so that an object cannot inject terminal escape sequences.
   public static func printable(_ text: String) -> String {
     var printable = ""
     for scalar in text.unicodeScalars {
@@ -18,13 +17,13 @@ public enum TerminalText {
     return printable
   }
 
-  /// The same, and no longer than a person would read.
+  /// Escapes control characters, and truncates the string to `charactersMax`.
   static func message(_ text: String) -> String {
     let head = text.prefix(charactersMax)
     return printable(String(head)) + (head.endIndex < text.endIndex ? "…" : "")
   }
 
-  /// Several lines, with control characters but line breaks and tabs written out.
+  /// Escapes control characters other than newlines and tabs.
   public static func lines(_ text: String) -> String {
     text.split(separator: "\n", omittingEmptySubsequences: false).map { line in
       line.split(separator: "\t", omittingEmptySubsequences: false).map { printable(String($0)) }
