@@ -151,7 +151,7 @@ public struct ObjectDefaults {
         nextDefault += 1
       }
       if let new {
-        members.replace(index, with: .init(object.members[index].name, new, at: fieldIndex))
+        members.replace(index, with: object.members[index].with(new, at: fieldIndex))
       } else {
         members.keep(index)
       }

@@ -18,7 +18,6 @@ public final class KubernetesSchema: Sendable {
   let resources: [ResourceLine]
 
   public init() {
-    TextKey.checkLayout()
     var reader = SchemaParser(Self.data)
     reader.read()
     release = reader.release

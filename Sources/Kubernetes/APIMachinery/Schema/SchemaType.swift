@@ -127,7 +127,7 @@ public final class SchemaFields: Sendable {
   /// Whether objects of the type are one value: the schema says so at each of its fields.
   let isAtomic: Bool
   /// The beginnings of the fields' names.
-  private let keys: [TextKey]
+  @usableFromInline let keys: [StringKey]
   /// What is asked most often about each field.
   private let flags: [Flags]
 
@@ -174,7 +174,7 @@ public final class SchemaFields: Sendable {
     self.rules = rules
     self.openAPI = openAPI
     isAtomic = !fields.isEmpty && fields.allSatisfy(\.isAtomicMap)
-    keys = fields.map { TextKey($0.name) }
+    keys = fields.map { StringKey($0.name) }
     flags = fields.map { Flags($0) }
   }
 
@@ -213,10 +213,15 @@ public final class SchemaFields: Sendable {
     fields[fieldIndex].keepsZero || fields[fieldIndex].defaultValue != nil
   }
 
+  /// Creates the object member for the field at an index.
+  public func member(at index: Int, _ value: Value) -> Value.Object.Member {
+    Value.Object.Member(fields[index].name, value, key: keys[index], at: index)
+  }
+
   public func fieldIndex(of name: String) -> Int? {
-    let key = TextKey(name)
+    let key = StringKey(name)
     guard var fieldIndex = firstFieldIndex(of: key) else { return nil }
-    if key.isWhole { return fieldIndex }
+    if key.isComplete { return fieldIndex }
     // Of long names several may begin alike.
     while !isSame(fields[fieldIndex].name, name) {
       fieldIndex += 1
@@ -227,9 +232,9 @@ public final class SchemaFields: Sendable {
 
   /// The place of the field whose name lies among other bytes; nil if there is none.
   public func fieldIndex(of name: Range<Int>, in bytes: Span<UInt8>) -> Int? {
-    let key = TextKey(bytes, in: name)
+    let key = StringKey(bytes, in: name)
     guard var fieldIndex = firstFieldIndex(of: key) else { return nil }
-    if key.isWhole { return fieldIndex }
+    if key.isComplete { return fieldIndex }
     while !isSame(fields[fieldIndex].name, bytes, name) {
       fieldIndex += 1
       guard fieldIndex < keys.count, keys[fieldIndex] == key else { return nil }
@@ -252,26 +257,25 @@ public final class SchemaFields: Sendable {
 
   /// The place of the field that a member is; nil if there is none of its name. For members in their order.
   /// - Parameter next: where to look; then where to look for the next one. Zero for the first.
-  @inline(__always)
+  @inlinable @inline(__always)
   public func fieldIndex(
     of members: [Value.Object.Member], at index: Int, from next: inout Int
   ) -> Int? {
     // Whoever has made the object has found it before.
     let guess = Int(members[index].fieldIndexHint)
-    if guess < keys.count, keys[guess] == TextKey(members[index].name),
-      keys[guess].isWhole || isSame(fields[guess].name, members[index].name)
+    if guess < keys.count, keys[guess] == members[index].key,
+      keys[guess].isComplete || isSame(fields[guess].name, members[index].name)
     {
       next = guess + 1
       return guess
     }
-    return fieldIndex(of: members[index].name, from: &next)
+    return fieldIndex(of: members[index].name, members[index].key, from: &next)
   }
 
   /// The place of a field; nil if there is none of this name. For names that are asked for in their order, as members come.
   /// - Parameter next: where to look; then where to look for the next one. Zero for the first.
-  @inline(never)
-  private func fieldIndex(of name: String, from next: inout Int) -> Int? {
-    let key = TextKey(name)
+  @usableFromInline @inline(never)
+  func fieldIndex(of name: String, _ key: StringKey, from next: inout Int) -> Int? {
     var fieldIndex = next
     let found = unsafe keys.withUnsafeBufferPointer { keys in
       while unsafe fieldIndex < keys.count && keys[fieldIndex] < key { fieldIndex &+= 1 }
@@ -279,7 +283,7 @@ public final class SchemaFields: Sendable {
     }
     next = fieldIndex
     if !found { return nil }
-    if !key.isWhole {
+    if !key.isComplete {
       // Of long names several may begin alike.
       while !isSame(fields[fieldIndex].name, name) {
         fieldIndex += 1
@@ -292,7 +296,7 @@ public final class SchemaFields: Sendable {
 
   /// The first field whose name has a key; nil if none has.
   @inline(__always)
-  private func firstFieldIndex(of key: TextKey) -> Int? {
+  private func firstFieldIndex(of key: StringKey) -> Int? {
     unsafe keys.withUnsafeBufferPointer { keys in
       var low = 0
       var high = keys.count

@@ -12,7 +12,7 @@ public struct JSONIndentation {
   public init(depth: Int = 0) { self.depth = depth }
 
   /// Appends a piece of compact JSON; the next one goes on where it ends.
-  public mutating func append(_ json: some Sequence<UInt8>, to output: inout Bytes) {
+  public mutating func append(_ json: ArraySlice<UInt8>, to output: inout Bytes) {
     for byte in json {
       if isInText {
         output.append(byte)

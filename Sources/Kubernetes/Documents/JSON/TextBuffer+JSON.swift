@@ -3,6 +3,7 @@ internal import Primitives
 /// Scalars as JSON, escaped as Go's encoder does it.
 extension TextBuffer {
   /// Appends a text that lies in other bytes, with its quotes. What is no UTF-8 becomes U+FFFD.
+  @inlinable
   public mutating func appendText(_ bytes: Span<UInt8>, in range: Range<Int>) {
     appendText(bytes, in: range, before: 0)
     truncate(to: count - 1)
@@ -16,7 +17,7 @@ extension TextBuffer {
 
   /// Appends a field that is a text, and a comma behind it.
   /// - Parameter label: begins with the name, the colon and the opening quote, which are `labelCount` bytes.
-  @inline(__always)
+  @inlinable @inline(__always)
   public mutating func appendText(
     _ bytes: Span<UInt8>, in range: Range<Int>, behind label: SIMD32<UInt8>, _ labelCount: Int
   ) {
@@ -25,8 +26,8 @@ extension TextBuffer {
   }
 
   /// Appends a text behind its opening quote, with the closing one and another byte.
-  @inline(__always)
-  private mutating func finishText(
+  @inlinable @inline(__always)
+  mutating func finishText(
     _ bytes: Span<UInt8>, in range: Range<Int>, before next: UInt8
   ) {
     let opening = count &- 1
@@ -54,8 +55,8 @@ extension TextBuffer {
 
   /// Appends what is left of a text that is not plain, or lies at the end of all bytes.
   /// - Parameter opening: where its opening quote is.
-  @inline(never)
-  private mutating func appendRest(
+  @usableFromInline @inline(never)
+  mutating func appendRest(
     _ bytes: Span<UInt8>, from start: Int, in range: Range<Int>, _ opening: Int,
     before next: UInt8
   ) {
@@ -100,7 +101,7 @@ extension TextBuffer {
   }
 
   /// How many of 16 bytes, from the first on, are plain ASCII and not escaped.
-  @inline(__always)
+  @inlinable @inline(__always)
   static func plainCount(_ block: SIMD16<Int8>) -> Int {
     func all(_ byte: Int8) -> SIMD16<Int8> { SIMD16(repeating: byte) }
     // What is beyond ASCII is less than zero.
@@ -115,8 +116,8 @@ extension TextBuffer {
   }
 
   /// The highest bit of each byte of a word that is not plain ASCII, or escaped; those behind the first may be wrong.
-  @inline(__always)
-  private static func specialBits(of word: UInt64) -> UInt64 {
+  @inlinable @inline(__always)
+  static func specialBits(of word: UInt64) -> UInt64 {
     let each: UInt64 = 0x0101_0101_0101_0101
     // A byte below 0x80 gets that bit by adding 0x7f, unless it is zero.
     var others = ((word | each * 0x02) ^ each * 0x3e) &+ each * 0x7f  // < and >
@@ -133,7 +134,7 @@ extension TextBuffer {
   ///
   /// Each byte is compared in its own place of the word. What a match carries over can only disturb bytes behind it.
   /// - Parameter isBeyondASCII: whether bytes from 0x80 on count as well, except for one that may begin U+2028.
-  @inline(__always)
+  @inlinable @inline(__always)
   public static func plainCount(_ word: UInt64, isBeyondASCII: Bool) -> Int {
     if !isBeyondASCII { return specialBits(of: word).trailingZeroBitCount >> 3 }
     let each: UInt64 = 0x0101_0101_0101_0101

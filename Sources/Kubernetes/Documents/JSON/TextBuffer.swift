@@ -5,10 +5,11 @@ public import Primitives
 /// each time who else holds it.
 @safe
 public struct TextBuffer: ~Copyable {
-  private var memory: UnsafeMutablePointer<UInt8>
-  private var capacity: Int
+  @usableFromInline var memory: UnsafeMutablePointer<UInt8>
+  @usableFromInline var capacity: Int
   /// The number of bytes that have been written.
-  public private(set) var count = 0
+  @inlinable public var count: Int { length }
+  @usableFromInline var length = 0
 
   /// - Parameter capacity: how much is going to be written, about.
   public init(capacity: Int = 512) {
@@ -22,6 +23,7 @@ public struct TextBuffer: ~Copyable {
   public var bytes: Bytes { unsafe Bytes(UnsafeBufferPointer(start: memory, count: count)) }
 
   /// Lends what has been written.
+  @inlinable
   public func withSpan(_ body: (Span<UInt8>) -> Void) {
     unsafe body(UnsafeBufferPointer(start: memory, count: count).span)
   }
@@ -35,18 +37,20 @@ public struct TextBuffer: ~Copyable {
   }
 
   /// The last byte; zero if there is none.
-  public var last: UInt8 { count == 0 ? 0 : unsafe memory[count - 1] }
+  @inlinable public var last: UInt8 { count == 0 ? 0 : unsafe memory[count - 1] }
 
   /// Puts another byte in the place of the last one.
+  @inlinable
   public mutating func replaceLast(with byte: UInt8) {
     invariant(count > 0, "nothing has been written that could be replaced")
     unsafe memory[count - 1] = byte
   }
 
   /// Takes back what was written since `count` was this.
+  @inlinable
   public mutating func truncate(to count: Int) {
     invariant((0...self.count).contains(count), "there are \(self.count) bytes, not \(count)")
-    self.count = count
+    length = count
   }
 
   /// Whether nothing but `text` has been written since `count` was `start`.
@@ -59,112 +63,114 @@ public struct TextBuffer: ~Copyable {
   // MARK: Appending
 
   /// Makes room for so many bytes.
-  @inline(__always)
+  @inlinable @inline(__always)
   mutating func reserve(_ room: Int) {
     if capacity &- count < room { grow(by: room) }
   }
 
   /// Appends one byte.
-  @inline(__always)
+  @inlinable @inline(__always)
   public mutating func append(_ byte: UInt8) {
     if count == capacity { grow(by: 1) }
     unsafe memory[count] = byte
-    count &+= 1
+    length &+= 1
   }
 
   /// Appends bytes as they are.
+  @inlinable
   public mutating func append(_ bytes: Span<UInt8>) {
     if capacity - count < bytes.count { grow(by: bytes.count) }
     unsafe bytes.withUnsafeBufferPointer { source in
       guard let start = source.baseAddress else { return }
       unsafe (memory + count).update(from: start, count: source.count)
     }
-    count += bytes.count
+    length += bytes.count
   }
 
   /// Appends bytes as they are.
-  public mutating func append(_ bytes: Bytes) { append(bytes.span) }
+  @inlinable public mutating func append(_ bytes: Bytes) { append(bytes.span) }
 
   /// Appends a part of what has been written once more.
   public mutating func append(again part: Range<Int>) {
     invariant(part.upperBound <= count, "there are \(count) bytes, and not those at \(part)")
     if capacity - count < part.count { grow(by: part.count) }
     unsafe (memory + count).update(from: memory + part.lowerBound, count: part.count)
-    count += part.count
+    length += part.count
   }
 
   /// Appends a text as it is.
+  @inlinable
   public mutating func append(_ text: StaticString) {
     unsafe append(
       UnsafeBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount).span)
   }
 
   /// Appends the first bytes of a word: eight bytes, of which the lowest is the first.
-  @inline(__always)
+  @inlinable @inline(__always)
   mutating func append(_ word: UInt64, keeping kept: Int) {
     if capacity - count < 8 { grow(by: 8) }
     unsafe UnsafeMutableRawPointer(memory + count)
       .storeBytes(of: word.littleEndian, as: UInt64.self)
-    count &+= kept
+    length &+= kept
   }
 
   /// Appends the first of 32 bytes.
-  @inline(__always)
+  @inlinable @inline(__always)
   public mutating func append(_ bytes: SIMD32<UInt8>, keeping kept: Int) {
     if capacity - count < 32 { grow(by: 32) }
     unsafe UnsafeMutableRawPointer(memory + count).storeBytes(of: bytes, as: SIMD32<UInt8>.self)
-    count &+= kept
+    length &+= kept
   }
 
   /// Has `body` write behind what there is, and takes note of how much that is, as it says.
   /// - Parameter room: bytes that it may write.
-  @inline(__always)
+  @inlinable @inline(__always)
   mutating func withRoom(for room: Int, _ body: (UnsafeMutablePointer<UInt8>) -> Int) {
     reserve(room)
-    count = unsafe count &+ body(memory + count)
+    length = unsafe count &+ body(memory + count)
   }
 
   /// Appends two bytes.
-  @inline(__always)
+  @inlinable @inline(__always)
   public mutating func append(_ first: UInt8, _ second: UInt8) {
     reserve(2)
     unsafe memory[count] = first
     unsafe memory[count &+ 1] = second
-    count &+= 2
+    length &+= 2
   }
 
   /// Ends a list or a map, whose elements all have a comma behind them, as it gets one itself.
-  @inline(__always)
+  @inlinable @inline(__always)
   public mutating func close(_ bracket: UInt8) {
     reserve(2)
-    if last == UInt8(ascii: ",") { count &-= 1 }
+    if last == UInt8(ascii: ",") { length &-= 1 }
     unsafe memory[count] = bracket
     unsafe memory[count &+ 1] = UInt8(ascii: ",")
-    count &+= 2
+    length &+= 2
   }
 
   /// Appends a whole number.
   public mutating func append(number: Int64) {
     if number >= 0, number < 100_000_000 {
       // The last digit comes into the highest byte that is kept.
-      var (rest, digits, length) = (UInt32(truncatingIfNeeded: number), 0 as UInt64, 0)
+      var (rest, digits, digitCount) = (UInt32(truncatingIfNeeded: number), 0 as UInt64, 0)
       repeat {
         digits = digits << 8 | UInt64(rest % 10 + 0x30)
         rest /= 10
-        length += 1
+        digitCount += 1
       } while rest > 0
-      return append(digits, keeping: length)
+      return append(digits, keeping: digitCount)
     }
     if number < 0 { append(UInt8(ascii: "-")) }
     var rest = number.magnitude
-    var length = 1
+    var digitCount = 1
     var bound: UInt64 = 10
-    while length < 20, rest >= bound {
-      length += 1
+    while digitCount < 20, rest >= bound {
+      digitCount += 1
       bound &*= 10
     }
-    if capacity - count < length { grow(by: length) }
-    count += length
+    if capacity - count < digitCount { grow(by: digitCount) }
+    length += digitCount
     var place = count
     repeat {
       place -= 1
@@ -173,8 +179,8 @@ public struct TextBuffer: ~Copyable {
     } while rest > 0
   }
 
-  @inline(never)
-  private mutating func grow(by extra: Int) {
+  @usableFromInline @inline(never)
+  mutating func grow(by extra: Int) {
     let larger = max(2 * capacity, count + extra)
     let new = UnsafeMutablePointer<UInt8>.allocate(capacity: larger)
     unsafe new.update(from: memory, count: count)
@@ -191,13 +197,13 @@ extension Span<UInt8> {
   }
 
   /// Sixteen bytes, which must be there.
-  @unsafe @inline(__always)
+  @inlinable @unsafe @inline(__always)
   func block(at place: Int) -> SIMD16<Int8> {
     unsafe bytes.unsafeLoadUnaligned(fromUncheckedByteOffset: place, as: SIMD16<Int8>.self)
   }
 
   /// Eight bytes, of which the lowest is the first.
-  @inline(__always)
+  @inlinable @inline(__always)
   public func word(at place: Int) -> UInt64 {
     UInt64(littleEndian: unsafe bytes.unsafeLoadUnaligned(fromByteOffset: place, as: UInt64.self))
   }

@@ -1,9 +1,9 @@
 /// The members of an object on their way into another one, one after the other. As long as they stay the same, nothing is copied.
 public struct ChangedMembers {
-  private let old: Value.Object
+  @usableFromInline let old: Value.Object
   private let room: Int
   /// The members so far; nil: they are the old ones.
-  private var new: [Value.Object.Member]?
+  @usableFromInline var new: [Value.Object.Member]?
 
   /// - Parameter room: how many members may come in between.
   public init(of old: Value.Object, room: Int = 0) {
@@ -12,7 +12,7 @@ public struct ChangedMembers {
   }
 
   /// Keeps the old member at a place.
-  public mutating func keep(_ place: Int) { new?.append(old.members[place]) }
+  @inlinable public mutating func keep(_ place: Int) { new?.append(old.members[place]) }
 
   /// Leaves the old member at a place out.
   public mutating func drop(_ place: Int) { begin(place) }
@@ -37,5 +37,6 @@ public struct ChangedMembers {
   }
 
   /// The new object; nil if it is the old one. To be called once, at the end.
+  @inlinable
   public mutating func take() -> Value.Object? { new.take().map { Value.Object(inOrder: $0) } }
 }

@@ -6,13 +6,13 @@ public struct FieldPath: Sendable {
     case key(String)
   }
 
-  public private(set) var steps: [Step] = []
+  public var steps: [Step] = []
 
   public init() {}
 
-  public mutating func push(_ step: Step) { steps.append(step) }
+  @inlinable public mutating func push(_ step: Step) { steps.append(step) }
 
-  public mutating func pop() { steps.removeLast() }
+  @inlinable public mutating func pop() { steps.removeLast() }
 
   /// As in `spec.containers[0].resources.limits[cpu]`; empty for the object itself.
   public var text: String {

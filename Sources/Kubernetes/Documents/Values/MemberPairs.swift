@@ -14,12 +14,12 @@ public struct MemberPairs: Sequence, IteratorProtocol {
     guard let first = left.first else {
       return right.popFirst().map { ($0.name, nil, $0.value) }
     }
-    guard let second = right.first, !isOrdered(first.name, before: second.name) else {
+    guard let second = right.first, !first.precedes(second) else {
       left.removeFirst()
       return (first.name, first.value, nil)
     }
     right.removeFirst()
-    guard isSame(first.name, second.name) else { return (second.name, nil, second.value) }
+    guard first.hasSameName(as: second) else { return (second.name, nil, second.value) }
     left.removeFirst()
     return (first.name, first.value, second.value)
   }

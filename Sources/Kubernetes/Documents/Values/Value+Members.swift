@@ -26,6 +26,7 @@ extension Value {
   public func value(at path: [String]) -> Value? { path.reduce(Optional(self)) { $0?[$1] } }
 
   /// The object with changed metadata.
+  @inlinable
   public func withMetadata(_ change: (inout Value.Object) -> Void) -> Value {
     guard case .object(var object) = self else { return self }
     var metadata = object["metadata"]?.object ?? Value.Object()

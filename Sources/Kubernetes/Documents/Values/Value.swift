@@ -32,32 +32,37 @@ public enum Value: Hashable, Sendable {
   public static let emptyObject = Value.object(Object())
 
   /// The text, if it is text.
+  @inlinable
   public var text: String? {
     if case .string(let text) = self { text } else { nil }
   }
 
   /// The whole number, if it is one.
+  @inlinable
   public var integerValue: Int64? {
     if case .integer(let number) = self { number } else { nil }
   }
 
   /// The truth value, if it is one.
+  @inlinable
   public var boolValue: Bool? {
     if case .bool(let boolValue) = self { boolValue } else { nil }
   }
 
   /// The elements, if it is an array.
+  @inlinable
   public var elements: [Value]? {
     if case .array(let elements) = self { elements } else { nil }
   }
 
   /// The members, if it is an object.
+  @inlinable
   public var object: Object? {
     if case .object(let object) = self { object } else { nil }
   }
 
   /// Whether it is null.
-  public var isNull: Bool { if case .null = self { true } else { false } }
+  @inlinable public var isNull: Bool { if case .null = self { true } else { false } }
 
   /// What kind of thing it is, for messages.
   public var kindName: String {
@@ -73,8 +78,12 @@ public enum Value: Hashable, Sendable {
   }
 
   /// A member of an object; nil if there is none, or if this is no object. Cost: O(log members).
-  public subscript(name: String) -> Value? {
-    if case .object(let object) = self { object[name] } else { nil }
+  @inlinable
+  public subscript(name: String) -> Value? { member(StringKey(name), name) }
+
+  @usableFromInline
+  func member(_ key: StringKey, _ name: String) -> Value? {
+    if case .object(let object) = self { object.value(key, name) } else { nil }
   }
 
   /// What lies at the end of a path of two names, which most paths have.
@@ -102,23 +111,43 @@ public enum Value: Hashable, Sendable {
   public struct Object: Hashable, Sendable {
     /// A name and its value.
     public struct Member: Hashable, Sendable {
-      /// The name. Short ones lie in place, as `TextWords` has it, however they were made.
+      /// The key of the name, which lookups and sorting compare first.
+      public let key: StringKey
       public let name: String
       /// The value.
       public var value: Value
       /// Where the field of this name was found last among those of a type: a guess for whoever looks for it again.
       public let fieldIndexHint: UInt16
 
-      /// Puts a name and its value together.
-      public init(_ name: String, _ value: Value) { self.init(name, value, at: .max) }
+      public init(_ name: String, _ value: Value) {
+        self.init(name, value, key: StringKey(name), at: .max)
+      }
 
-      /// - Parameter place: that of the field among those of its type.
-      @inline(__always)
-      public init(_ name: String, _ value: Value, at place: Int) {
-        self.name =
-          TextWords(name).isInPlace ? name : String(decoding: Bytes(name.utf8), as: UTF8.self)
+      /// - Parameters:
+      ///   - key: must be the key of `name`.
+      ///   - fieldIndex: the index of the field in its schema type.
+      @inlinable
+      public init(_ name: String, _ value: Value, key: StringKey, at fieldIndex: Int) {
+        self.key = key
+        self.name = name
         self.value = value
-        fieldIndexHint = UInt16(truncatingIfNeeded: place)
+        fieldIndexHint = UInt16(truncatingIfNeeded: fieldIndex)
+      }
+
+      /// Returns a member with the same name and a new value.
+      @inlinable
+      public func with(_ value: Value, at fieldIndex: Int) -> Member {
+        Member(name, value, key: key, at: fieldIndex)
+      }
+
+      @inlinable @inline(__always)
+      public func hasSameName(as other: Member) -> Bool {
+        key == other.key && (key.isComplete || isSame(name, other.name))
+      }
+
+      @inlinable @inline(__always)
+      public func precedes(_ other: Member) -> Bool {
+        key != other.key ? key < other.key : !key.isComplete && compareBytes(name, other.name) < 0
       }
 
       public static func == (left: Member, right: Member) -> Bool {
@@ -140,7 +169,7 @@ public enum Value: Hashable, Sendable {
     /// Orders members; nil if a name occurs twice. Cost: O(n log n), O(n) if they are in order already.
     public init?(unordered members: consuming [Member]) {
       if !Self.isStrictlyOrdered(members) {
-        members.sort { isOrdered($0.name, before: $1.name) }
+        members.sort { $0.precedes($1) }
         guard Self.isStrictlyOrdered(members) else { return nil }
       }
       self.members = members
@@ -150,30 +179,21 @@ public enum Value: Hashable, Sendable {
     public init(inOrder members: consuming [Member]) { self.members = members }
 
     private static func isStrictlyOrdered(_ members: [Member]) -> Bool {
-      unsafe members.withUnsafeBufferPointer { members in
-        if members.count < 2 { return true }
-        var last = unsafe members.key(at: 0)
-        for place in 1..<members.count {
-          let key = unsafe members.key(at: place)
-          guard
-            unsafe last < key
-              || last == key && !key.isWhole
-                && isOrdered(members[place - 1].name, before: members[place].name)
-          else { return false }
-          last = key
-        }
-        return true
+      for index in members.indices.dropFirst() where !(members[index - 1].key < members[index].key) {
+        guard members[index - 1].precedes(members[index]) else { return false }
       }
+      return true
     }
 
-    /// The member of this name; setting nil removes it. Cost: O(log n) to read, O(n) to write.
+    /// The value of a member. Assigning nil removes the member. Cost: O(log n) to read, O(n) to write.
     public subscript(name: String) -> Value? {
-      get { firstPlace(of: name).map { members[$0].value } }
+      @inlinable get { value(StringKey(name), name) }
       set {
-        if let place = firstPlace(of: name) {
-          if let newValue { members[place].value = newValue } else { members.remove(at: place) }
+        let (index, exists) = search(StringKey(name), name)
+        if exists {
+          if let newValue { members[index].value = newValue } else { members.remove(at: index) }
         } else if let newValue {
-          members.insert(Member(name, newValue), at: place(of: name).place)
+          members.insert(Member(name, newValue), at: index)
         }
       }
     }
@@ -185,12 +205,13 @@ public enum Value: Hashable, Sendable {
       merged.reserveCapacity(members.count + changes.count)
       var next = 0
       for change in changes {
-        while next < members.count, isOrdered(members[next].name, before: change.name) {
+        let new = Member(change.name, change.value ?? .null)
+        while next < members.count, members[next].precedes(new) {
           merged.append(members[next])
           next += 1
         }
-        if next < members.count, isSame(members[next].name, change.name) { next += 1 }
-        if let value = change.value { merged.append(Member(change.name, value)) }
+        if next < members.count, members[next].hasSameName(as: new) { next += 1 }
+        if case .some = change.value { merged.append(new) }
       }
       merged.append(contentsOf: members[next...])
       invariant(Self.isStrictlyOrdered(merged), "members were set in another order than theirs")
@@ -204,78 +225,52 @@ public enum Value: Hashable, Sendable {
     public func isCopy(of other: Object) -> Bool { members.isCopy(of: other.members) }
 
     /// Whether there are no members.
-    public var isEmpty: Bool { members.isEmpty }
+    @inlinable public var isEmpty: Bool { members.isEmpty }
 
     /// The number of members.
-    public var count: Int { members.count }
+    @inlinable public var count: Int { members.count }
 
-    /// Where the member of this name is; nil if there is none.
-    ///
-    /// Of few members each is looked at: a processor foresees that, where it would often be wrong about the halves of a search.
-    private func firstPlace(of name: String) -> Int? {
-      let words = TextWords(name)
-      guard members.count <= Self.fewMembers, words.isInPlace else {
-        let (place, exists) = place(of: name)
-        return exists ? place : nil
+    /// Searches small objects linearly, which the branch predictor handles better than a binary search.
+    @usableFromInline
+    func value(_ key: StringKey, _ name: String) -> Value? {
+      guard members.count <= 24 else {
+        let (index, exists) = search(key, name)
+        return exists ? members[index].value : nil
       }
       return unsafe members.withUnsafeBufferPointer { members in
-        if words.isShort {
-          for place in 0..<members.count where unsafe members.words(at: place) == words {
-            return place
-          }
-        } else {
-          for place in 0..<members.count
-          where unsafe members.words(at: place).hasLength(of: words)
-            && isSame(members[place].name, name)
+        var index = 0
+        while index < members.count, unsafe members[index].key.high < key.high { index &+= 1 }
+        while index < members.count, unsafe members[index].key.high == key.high {
+          if unsafe members[index].key.low == key.low
+            && (key.isComplete || isSame(members[index].name, name))
           {
-            return place
+            return unsafe members[index].value
           }
+          index &+= 1
         }
         return nil
       }
     }
 
-    private static let fewMembers = 24
-
-    /// Where the member of this name is, or would be.
-    private func place(of name: String) -> (place: Int, exists: Bool) {
-      let key = TextKey(name)
-      return unsafe members.withUnsafeBufferPointer { members in
+    /// Returns the index of a member, or the index at which it would be inserted.
+    private func search(_ key: StringKey, _ name: String) -> (index: Int, exists: Bool) {
+      unsafe members.withUnsafeBufferPointer { members in
         var low = 0
         var high = members.count
         while low < high {
           let middle = (low &+ high) / 2
-          let other = unsafe members.key(at: middle)
+          let other = unsafe members[middle].key
+          var isBefore = other < key
           if other == key {
-            if key.isWhole { return (middle, true) }
-            let found = unsafe members[middle].name
-            if isSame(found, name) { return (middle, true) }
-            if isOrdered(found, before: name) { low = middle &+ 1 } else { high = middle }
-          } else if other < key {
-            low = middle &+ 1
-          } else {
-            high = middle
+            let order = key.isComplete ? 0 : unsafe compareBytes(members[middle].name, name)
+            if order == 0 { return (middle, true) }
+            isBefore = order < 0
           }
+          if isBefore { low = middle &+ 1 } else { high = middle }
         }
         return (low, false)
       }
     }
-  }
-}
-
-extension UnsafeBufferPointer<Value.Object.Member> {
-  /// The key of a member's name, which comes first in the member.
-  @inline(__always)
-  fileprivate func key(at place: Int) -> TextKey {
-    guard let start = baseAddress else { fatalError("no members have no names") }
-    return unsafe TextKey(at: UnsafeRawPointer(start + place).assumingMemoryBound(to: String.self))
-  }
-
-  /// The words of a member's name.
-  @inline(__always)
-  fileprivate func words(at place: Int) -> TextWords {
-    guard let start = baseAddress else { fatalError("no members have no names") }
-    return unsafe TextWords(at: UnsafeRawPointer(start + place))
   }
 }
 
@@ -304,7 +299,7 @@ extension Value {
       object.isCopy(of: other)
         || object.count == other.count
           && zip(object.members, other.members).allSatisfy {
-            isSame($0.name, $1.name) && $0.value.isIdentical(to: $1.value)
+            $0.hasSameName(as: $1) && $0.value.isIdentical(to: $1.value)
           }
     default: self == other
     }
@@ -312,15 +307,15 @@ extension Value {
 }
 
 extension Value: ExpressibleByStringLiteral {
-  public init(stringLiteral text: String) { self = .string(text) }
+  @inlinable public init(stringLiteral text: String) { self = .string(text) }
 }
 
 extension Value: ExpressibleByIntegerLiteral {
-  public init(integerLiteral number: Int64) { self = .integer(number) }
+  @inlinable public init(integerLiteral number: Int64) { self = .integer(number) }
 }
 
 extension Value: ExpressibleByBooleanLiteral {
-  public init(booleanLiteral boolValue: Bool) { self = .bool(boolValue) }
+  @inlinable public init(booleanLiteral boolValue: Bool) { self = .bool(boolValue) }
 }
 
 extension Value.Object: ExpressibleByDictionaryLiteral {

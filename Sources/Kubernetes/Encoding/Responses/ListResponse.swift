@@ -54,7 +54,7 @@ public struct ListResponse: Sendable {
       return
     }
     var indentation = JSONIndentation()
-    indentation.append(json, to: &output)
+    indentation.append(json[...], to: &output)
   }
 
   /// How many bytes an object takes in a list; zero for forms whose length does not stand in front.
@@ -126,7 +126,7 @@ public struct ListResponse: Sendable {
       } else {
         output.append(contentsOf: (isEmpty ? "\n    " : ",\n    ").utf8)
         var indentation = JSONIndentation(depth: 2)
-        indentation.append(item, to: &output)
+        indentation.append(item[...], to: &output)
       }
     }
     isEmpty = false

@@ -45,7 +45,7 @@ extension ResponseFormat {
     } else if isPretty {
       var indented: Bytes = []
       var indentation = JSONIndentation()
-      indentation.append(output, to: &indented)
+      indentation.append(output[...], to: &indented)
       output = indented
     } else {
       output.append(UInt8(ascii: "\n"))

@@ -177,7 +177,7 @@ extension Value {
     else { return isIdentical(to: other) }
     return own.members.indices.allSatisfy { index in
       let (member, other) = (own.members[index], others.members[index])
-      guard isSame(member.name, other.name) else { return false }
+      guard member.hasSameName(as: other) else { return false }
       if member.name != "metadata" { return member.value.isIdentical(to: other.value) }
       return MemberPairs(member.value.object, other.value.object).allSatisfy { name, own, other in
         if name == "managedFields" { return true }

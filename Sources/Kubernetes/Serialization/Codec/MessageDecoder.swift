@@ -48,7 +48,7 @@ struct MessageDecoder {
     members.reserveCapacity(slots.count { if case .empty = $0 { false } else { true } } + 2)
     for place in slots.indices {
       guard let value = try value(of: slots[place], at: place, contents) else { continue }
-      members.append(.init(contents.fields[place].name, value, at: place))
+      members.append(contents.member(at: place, value))
     }
     if depth > 1, let kind = type.kind {
       members.insert(.init("apiVersion", .string(kind.apiVersion)), at: 0)

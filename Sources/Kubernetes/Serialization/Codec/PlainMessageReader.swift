@@ -103,7 +103,7 @@ struct PlainMessageReader {
         guard let value = try readField(form, tag, &place, until: range.upperBound),
           !fields.leavesZeroOut(field) || !value.isZero
         else { continue }
-        parts.add(.init(fields.fields[field].name, value, at: field), bit)
+        parts.add(fields.member(at: field, value), bit)
       }
     }
   }

@@ -36,7 +36,7 @@ private struct PlainValues {
       if object.members[index].value.isNull {
         members.drop(index)
       } else if let value = try changed(object.members[index].value, forms.all[start + place]) {
-        members.replace(index, with: .init(object.members[index].name, value, at: place))
+        members.replace(index, with: object.members[index].with(value, at: place))
       } else {
         members.keep(index)
       }

@@ -34,6 +34,7 @@ public enum ProtobufEnvelope {
   }
 
   /// Appends a field with a length, also if it is empty.
+  @inlinable
   public static func appendField(
     _ field: UInt8, _ content: some Collection<UInt8>, to output: inout Bytes
   ) {

@@ -1,4 +1,3 @@
-internal import Documents
 internal import Primitives
 
 /// Writes a protobuf message from its end to its beginning, so that the length of what lies inside is known when its
@@ -27,30 +26,8 @@ struct ReverseWriter: ~Copyable {
   }
 
   mutating func prepend(_ text: String) {
-    let words = TextWords(text)
-    if words.isShort { return prepend(short: words) }
     var text = text
     text.withUTF8 { unsafe prepend($0) }
-  }
-
-  /// Most texts are short, and lie in two words.
-  private mutating func prepend(short words: TextWords) {
-    let count = words.shortCount
-    makeRoom(count)
-    start -= count
-    let target = unsafe UnsafeMutableRawPointer(memory + start)
-    if count >= 8 {
-      // The last eight bytes may cover some of the first ones.
-      let end = UInt128(words.second) << 64 | UInt128(words.first)
-      unsafe target.storeBytes(of: words.first, as: UInt64.self)
-      unsafe target.storeBytes(
-        of: UInt64(truncatingIfNeeded: end >> UInt128(8 * (count - 8))), toByteOffset: count - 8,
-        as: UInt64.self)
-    } else {
-      for place in 0..<count {
-        unsafe memory[start + place] = UInt8(truncatingIfNeeded: words.first >> (8 * place))
-      }
-    }
   }
 
   private mutating func prepend(_ bytes: UnsafeBufferPointer<UInt8>) {

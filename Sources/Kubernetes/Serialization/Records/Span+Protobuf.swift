@@ -12,7 +12,7 @@ public enum TranscodingError: Error, Hashable {
 extension Span<UInt8> {
   /// Passes a field, and tells its tag and where its content lies.
   /// - Parameter end: at most their number, which is not looked at again for each field.
-  @inline(__always)
+  @inlinable @inline(__always)
   public func field(
     _ position: inout Int, until end: Int
   ) throws(TranscodingError) -> (tag: UInt64, content: Range<Int>) {
@@ -43,8 +43,8 @@ extension Span<UInt8> {
     }
   }
 
-  @inline(never)
-  private func longField(
+  @usableFromInline @inline(never)
+  func longField(
     _ position: inout Int, until end: Int
   ) throws(TranscodingError) -> (tag: UInt64, content: Range<Int>) {
     let tag = try varint(&position, until: end)
@@ -66,7 +66,7 @@ extension Span<UInt8> {
   }
 
   /// Passes a base-128 varint.
-  @inline(__always)
+  @inlinable @inline(__always)
   public func varint(_ position: inout Int, until end: Int) throws(TranscodingError) -> UInt64 {
     guard position < end else { throw .damaged }
     let byte = self[position]
@@ -81,8 +81,8 @@ extension Span<UInt8> {
     return try longVarint(&position, until: end)
   }
 
-  @inline(never)
-  private func longVarint(_ position: inout Int, until end: Int) throws(TranscodingError) -> UInt64
+  @usableFromInline @inline(never)
+  func longVarint(_ position: inout Int, until end: Int) throws(TranscodingError) -> UInt64
   {
     var number: UInt64 = 0
     var shift: UInt64 = 0
@@ -99,6 +99,7 @@ extension Span<UInt8> {
 
 extension Bytes {
   /// Appends a base-128 varint.
+  @inlinable
   public mutating func appendVarint(_ number: UInt64) {
     var rest = number
     while rest >= 0x80 {

@@ -1,9 +1,9 @@
 import Testing
 
-@testable import Documents
+import Documents
 
-@Suite("The order of texts")
-struct TextOrderTests {
+@Suite("The bytewise order of strings")
+struct StringKeyTests {
   /// Short and long ones, some of which Swift keeps otherwise than their length suggests.
   private static let texts: [String] = {
     var texts = [
@@ -20,7 +20,7 @@ struct TextOrderTests {
     return texts
   }()
 
-  @Test("texts come in the order of their bytes")
+  @Test("strings sort in the order of their bytes")
   func order() {
     for left in Self.texts {
       for right in Self.texts {
@@ -29,31 +29,30 @@ struct TextOrderTests {
         #expect(
           isOrdered(left, before: right) == first.lexicographicallyPrecedes(second),
           "\(first) \(second)")
-        let (key, other) = (TextKey(left), TextKey(right))
+        let (key, other) = (StringKey(left), StringKey(right))
         if key != other {
           #expect((key < other) == first.lexicographicallyPrecedes(second), "\(first) \(second)")
         } else {
-          #expect(!key.isWhole || first == second, "\(first) \(second)")
+          #expect(!key.isComplete || first == second, "\(first) \(second)")
         }
       }
     }
   }
 
-  @Test("the words of short texts are those that this version of Swift has")
-  func layout() {
-    #expect(TextKey(short: "metadata") != nil)
-    #expect(TextKey(short: "terminationMessagePath") == nil)
-  }
-
-  @Test("the key of a text in memory is its own")
-  func places() {
-    unsafe Self.texts.withUnsafeBufferPointer { texts in
-      for place in texts.indices {
-        let key = unsafe TextKey(at: texts.baseAddress! + place)
-        #expect(unsafe key == TextKey(texts[place]))
+  @Test("keys of all lengths sort like their bytes")
+  func lengths() {
+    let bytes = Array("abcdefghijklmnopq".utf8)
+    for count in 0...15 {
+      let prefix = String(decoding: bytes[..<count], as: UTF8.self)
+      let fromBytes = StringKey(bytes.span, in: 0..<count)
+      #expect(StringKey(prefix) == fromBytes)
+      #expect(StringKey(prefix) < StringKey(prefix + "\0"))
+      for index in 0..<count {
+        var larger = Array(bytes[...index])
+        larger[index] += 1
+        #expect(StringKey(prefix) < StringKey(String(decoding: larger, as: UTF8.self)))
       }
     }
-    TextKey.checkLayout()
   }
 
   @Test("members are found whose names begin alike")
