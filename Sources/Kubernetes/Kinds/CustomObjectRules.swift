@@ -104,9 +104,7 @@ public struct CustomObjectRules {
         .notSupported, path, "Unsupported value: \(Self.text(value)): supported values: \(texts)")
     }
     switch value {
-    case .string(let text): checkText(text, schema, path)
-    case .integer(let number): checkNumber(Double(number), value, schema, path)
-    case .number(let number): checkNumber(number, value, schema, path)
+    case .string, .integer, .number: checkScalar(value, schema, path)
     case .array(let elements): checkElements(elements, value, schema, path)
     case .object(let object): checkMembers(object, value, schema, path)
     default: break
@@ -115,18 +113,21 @@ public struct CustomObjectRules {
 
   // MARK: Scalars
 
-  private mutating func checkText(_ text: String, _ schema: Value, _ path: String) {
-    let count = Int64(text.unicodeScalars.count)
-    if let bound = schema["maxLength"]?.integerValue, count > bound {
-      report(.tooLong, path, "Too long: may not be more than \(bound) bytes")
+  private mutating func checkScalar(_ value: Value, _ schema: Value, _ path: String) {
+    for violation in OpenAPIViolation.all(inScalar: value, schema) {
+      switch violation {
+      case .multipleOf(let step): invalid(path, value, "should be a multiple of \(step)")
+      case .maximum(let bound, let isExclusive):
+        invalid(path, value, "should be less than \(isExclusive ? "" : "or equal to ")\(bound)")
+      case .minimum(let bound, let isExclusive):
+        invalid(path, value, "should be greater than \(isExclusive ? "" : "or equal to ")\(bound)")
+      case .maxCount(let bound, _):
+        report(.tooLong, path, "Too long: may not be more than \(bound) bytes")
+      case .minCount(let bound, _): invalid(path, value, "should be at least \(bound) chars long")
+      case .pattern(let pattern): invalid(path, value, "should match '\(pattern)'")
+      }
     }
-    if let bound = schema["minLength"]?.integerValue, count < bound {
-      invalid(path, .string(text), "should be at least \(bound) chars long")
-    }
-    if let pattern = schema["pattern"]?.text, !PatternCache.matches(pattern, text) {
-      invalid(path, .string(text), "should match '\(pattern)'")
-    }
-    if let format = schema["format"]?.text, !Self.hasFormat(format, text) {
+    if let text = value.text, let format = schema["format"]?.text, !Self.hasFormat(format, text) {
       report(
         .typeInvalid, path,
         "Invalid value: \(Self.text(.string(text))): \(path) in body must be of type \(format): "
@@ -146,40 +147,6 @@ public struct CustomObjectRules {
     }
   }
 
-  private static func number(_ value: Value?) -> Double? {
-    switch value {
-    case .integer(let number)?: Double(number)
-    case .number(let number)?: number
-    default: nil
-    }
-  }
-
-  private mutating func checkNumber(
-    _ number: Double, _ value: Value, _ schema: Value, _ path: String
-  ) {
-    if let step = Self.number(schema["multipleOf"]), step > 0,
-      number.remainder(dividingBy: step) != 0
-    {
-      invalid(path, value, "should be a multiple of \(NumberText.text(step))")
-    }
-    if let bound = Self.number(schema["maximum"]) {
-      let isExclusive = schema["exclusiveMaximum"] == true
-      if isExclusive ? number >= bound : number > bound {
-        invalid(
-          path, value,
-          "should be less than \(isExclusive ? "" : "or equal to ")\(NumberText.text(bound))")
-      }
-    }
-    if let bound = Self.number(schema["minimum"]) {
-      let isExclusive = schema["exclusiveMinimum"] == true
-      if isExclusive ? number <= bound : number < bound {
-        invalid(
-          path, value,
-          "should be greater than \(isExclusive ? "" : "or equal to ")\(NumberText.text(bound))")
-      }
-    }
-  }
-
   // MARK: Lists and maps
 
   private mutating func checkElements(
@@ -188,15 +155,7 @@ public struct CustomObjectRules {
     if let items = schema["items"] {
       for (index, element) in elements.enumerated() { check(element, items, "\(path)[\(index)]") }
     }
-    let count = Int64(elements.count)
-    if let bound = schema["minItems"]?.integerValue, count < bound {
-      report(
-        .invalid, path,
-        "Invalid value: \(count): \(path) in body should have at least \(bound) items")
-    }
-    if let bound = schema["maxItems"]?.integerValue, count > bound {
-      report(.tooMany, path, "Too many: \(count): must have at most \(bound) items")
-    }
+    checkCount(elements.count, "items", schema, "minItems", "maxItems", path)
     if schema["uniqueItems"] == true, Set(elements).count < elements.count {
       report(.duplicate, path, "Duplicate value: \(path) in body shouldn't contain duplicates")
     }
@@ -216,14 +175,18 @@ public struct CustomObjectRules {
         check(member.value, values, "\(path).\(member.name)")
       }
     }
-    let count = Int64(object.count)
-    if let bound = schema["minProperties"]?.integerValue, count < bound {
-      report(
-        .invalid, path,
-        "Invalid value: \(count): \(path) in body should have at least \(bound) properties")
-    }
-    if let bound = schema["maxProperties"]?.integerValue, count > bound {
-      report(.tooMany, path, "Too many: \(count): must have at most \(bound) items")
+    checkCount(object.count, "properties", schema, "minProperties", "maxProperties", path)
+  }
+
+  private mutating func checkCount(
+    _ count: Int, _ unit: String, _ schema: Value, _ min: String, _ max: String, _ path: String
+  ) {
+    for violation in OpenAPIViolation.all(inCount: count, schema, min, max) {
+      if case .minCount(let bound, _) = violation {
+        invalid(path, .integer(Int64(count)), "should have at least \(bound) \(unit)")
+      } else if case .maxCount(let bound, _) = violation {
+        report(.tooMany, path, "Too many: \(count): must have at most \(bound) items")
+      }
     }
   }
 

@@ -4,8 +4,8 @@ extension SchemaChecker {
   /// Checks what a stored definition says about a field beyond its type.
   mutating func check(_ node: Node, openAPI rules: Value) {
     if case .scalar(let value) = node.content {
-      checkNumber(value, at: node.position, rules)
-      if let text = value.text { checkText(text, at: node.position, rules) }
+      let violations = OpenAPIViolation.all(inScalar: value, rules)
+      report(value.text == nil ? violations.reversed() : violations, node, unit: "characters")
       if value.text == nil, let allowed = rules["enum"]?.elements, !allowed.contains(value) {
         let texts = allowed.map(\.jsonText)
         report(
@@ -14,7 +14,8 @@ extension SchemaChecker {
       }
     }
     if let elements = node.elements {
-      checkCount(elements.count, "elements", at: node.position, rules, "minItems", "maxItems")
+      let violations = OpenAPIViolation.all(inCount: elements.count, rules, "minItems", "maxItems")
+      report(violations, node, unit: "elements")
       if rules["uniqueItems"]?.boolValue == true,
         Set(elements.map(\.value.json)).count != elements.count
       {
@@ -22,62 +23,28 @@ extension SchemaChecker {
       }
     }
     if let members = node.members {
-      checkCount(
-        members.count, "members", at: node.position, rules, "minProperties", "maxProperties")
-    }
-  }
-
-  private mutating func checkNumber(_ value: Value, at position: Position, _ rules: Value) {
-    guard let number = Self.number(value) else { return }
-    if let bound = Self.number(rules["minimum"]) {
-      if rules["exclusiveMinimum"]?.boolValue == true, number <= bound {
-        report(.invalid, position, "\(path.text) must be more than \(NumberText.text(bound))")
-      } else if number < bound {
-        report(.invalid, position, "\(path.text) must be at least \(NumberText.text(bound))")
-      }
-    }
-    if let bound = Self.number(rules["maximum"]) {
-      if rules["exclusiveMaximum"]?.boolValue == true, number >= bound {
-        report(.invalid, position, "\(path.text) must be less than \(NumberText.text(bound))")
-      } else if number > bound {
-        report(.invalid, position, "\(path.text) must be at most \(NumberText.text(bound))")
-      }
-    }
-    if let step = Self.number(rules["multipleOf"]), step > 0,
-      number.remainder(dividingBy: step) != 0
-    {
-      report(.invalid, position, "\(path.text) must be a multiple of \(NumberText.text(step))")
-    }
-  }
-
-  private static func number(_ value: Value?) -> Double? {
-    switch value {
-    case .integer(let number)?: Double(number)
-    case .number(let number)?: number
-    default: nil
-    }
-  }
-
-  private mutating func checkText(_ text: String, at position: Position, _ rules: Value) {
-    let count = text.unicodeScalars.count
-    checkCount(count, "characters", at: position, rules, "minLength", "maxLength")
-    if let pattern = rules["pattern"]?.text, !PatternCache.matches(pattern, text) {
-      report(.invalid, position, "\(path.text) \"\(text)\" must match \(pattern)")
-    }
-  }
-
-  private mutating func checkCount(
-    _ count: Int, _ what: String, at position: Position, _ rules: Value, _ low: String,
-    _ high: String
-  ) {
-    if let bound = rules[low]?.integerValue, count < bound {
       report(
-        .invalid, position, "\(path.text) has \(count) \(what), but must have at least \(bound)")
+        OpenAPIViolation.all(inCount: members.count, rules, "minProperties", "maxProperties"), node,
+        unit: "members")
     }
-    if let bound = rules[high]?.integerValue, count > bound {
-      report(
-        what == "characters" ? .tooLong : .invalid, position,
-        "\(path.text) has \(count) \(what), but must have at most \(bound)")
+  }
+
+  /// - Parameter unit: what a size constraint counts.
+  private mutating func report(_ violations: [OpenAPIViolation], _ node: Node, unit: String) {
+    for violation in violations {
+      let message =
+        switch violation {
+        case .multipleOf(let step): "must be a multiple of \(step)"
+        case .maximum(let bound, let isExclusive):
+          "must be \(isExclusive ? "less than" : "at most") \(bound)"
+        case .minimum(let bound, let isExclusive):
+          "must be \(isExclusive ? "more than" : "at least") \(bound)"
+        case .maxCount(let bound, let count): "has \(count) \(unit), but must have at most \(bound)"
+        case .minCount(let low, let count): "has \(count) \(unit), but must have at least \(low)"
+        case .pattern(let pattern): "\"\(node.value.text ?? "")\" must match \(pattern)"
+        }
+      let isTooLong = if case .maxCount = violation { unit == "characters" } else { false }
+      report(isTooLong ? .tooLong : .invalid, node.position, "\(path.text) \(message)")
     }
   }
 }
