@@ -1,17 +1,3 @@
-/// A variable that an expression may name.
-public struct ExpressionVariable: Hashable, Sendable {
-  /// Its name, such as `self`.
-  public var name: String
-  /// What is known of its value.
-  public var type: ExpressionType
-
-  /// Describes a variable.
-  public init(_ name: String, _ type: ExpressionType = .dyn) {
-    self.name = name
-    self.type = type
-  }
-}
-
 /// An expression of the Common Expression Language, compiled once to be evaluated many times.
 ///
 /// Source: https://github.com/google/cel-spec/blob/master/doc/langdef.md, with the functions of Kubernetes 1.36

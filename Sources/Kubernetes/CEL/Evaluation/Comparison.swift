@@ -121,6 +121,19 @@ enum Comparison {
     default: nil
     }
   }
+
+  /// Values in the order of their keys; those of equal keys stay as they are.
+  static func sorted(
+    _ pairs: [(key: ExpressionValue, value: ExpressionValue)], _ frame: inout Frame
+  ) throws -> [ExpressionValue] {
+    try frame.charge(pairs.count)
+    var pairs = pairs
+    try pairs.sort {
+      try frame.traverse(1)
+      return try order($0.key, $1.key, &frame).map { $0 < 0 } ?? false
+    }
+    return pairs.map(\.value)
+  }
 }
 
 extension ExtendedValue {

@@ -129,7 +129,7 @@ struct Loop: Sendable {
         pairs.append((key, frame.locals[slot]))
         return true
       }
-      return .list(ListValue(try ListFunctions.sorted(pairs, &frame)))
+      return .list(ListValue(try Comparison.sorted(pairs, &frame)))
     }
   }
 }

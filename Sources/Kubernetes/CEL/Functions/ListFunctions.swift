@@ -16,7 +16,7 @@ enum ListFunctions {
       Function("(list(\(type))).max() -> \(type)") { try extreme($0, isGreatest: true, &$1) },
       Function("(list(\(type))).sort() -> list(\(type))") { values, frame in
         let elements = try values.list(0).elements(&frame)
-        return .list(ListValue(try sorted(elements.map { ($0, $0) }, &frame)))
+        return .list(ListValue(try Comparison.sorted(elements.map { ($0, $0) }, &frame)))
       },
     ]
   }
@@ -67,19 +67,6 @@ enum ListFunctions {
         return .list(ListValue((0..<count).map { .int(Int64($0)) }))
       },
     ]
-
-  /// Values in the order of their keys; those of equal keys stay as they are.
-  static func sorted(
-    _ pairs: [(key: ExpressionValue, value: ExpressionValue)], _ frame: inout Frame
-  ) throws -> [ExpressionValue] {
-    try frame.charge(pairs.count)
-    var pairs = pairs
-    try pairs.sort {
-      try frame.traverse(1)
-      return try Comparison.order($0.key, $1.key, &frame).map { $0 < 0 } ?? false
-    }
-    return pairs.map(\.value)
-  }
 
   private static func isSorted(
     _ values: [ExpressionValue], _ frame: inout Frame

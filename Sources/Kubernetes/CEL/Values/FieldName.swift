@@ -32,21 +32,3 @@ enum FieldName {
     return escaped
   }
 }
-
-func isDigit(_ byte: UInt8) -> Bool { byte &- 0x30 < 10 }
-
-func isLetter(_ byte: UInt8) -> Bool { (byte | 0x20) &- 0x61 < 26 }
-
-func isLetterOrDigit(_ byte: UInt8) -> Bool { isLetter(byte) || isDigit(byte) }
-
-/// The value of a hexadecimal digit; nil for other bytes.
-func hexadecimalValue(_ byte: UInt8) -> UInt8? {
-  if isDigit(byte) { return byte - 0x30 }
-  let letter = byte | 0x20
-  return (0x61...0x66).contains(letter) ? letter - 0x61 + 10 : nil
-}
-
-/// A text between quotation marks, shortened where it is long, for messages.
-func quoted(_ text: String) -> String {
-  text.utf8.count > 200 ? "\"\(text.unicodeScalars.prefix(100))…\"" : "\"\(text)\""
-}

@@ -149,7 +149,8 @@ extension TextBuffer {
 
   /// Whether a byte of ASCII is escaped.
   private static func isSpecial(_ byte: UInt8) -> Bool {
-    byte < 0x20 || byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "\\") || JSONText.isMarkup(byte)
+    byte < 0x20 || byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "\\")
+      || JSONText.isMarkup(byte)
   }
 
   /// Appends the escape sequence of the U+2028 or U+2029 at an index.

@@ -64,7 +64,7 @@ public struct Quantity: Hashable, Sendable {
   /// The next whole amount, away from zero; this one if it is whole, or nobody could count the next one.
   public var roundedUp: Quantity { roundedUp(to: 1_000_000_000) }
 
-  private func roundedUp(to unit: Int128) -> Quantity {
+  func roundedUp(to unit: Int128) -> Quantity {
     let rest = billionths % unit
     if rest == 0 { return self }
     var rounded = self
@@ -77,21 +77,6 @@ public struct Quantity: Hashable, Sendable {
   public static func canonical(_ text: String) -> String? {
     guard let parts = QuantityText(text) else { return nil }
     return parts.isKept ? text : Quantity(parts)?.canonical
-  }
-
-  /// An amount's text, rounded up to thousandths.
-  public static func inThousandths(_ value: Value) -> Value {
-    guard let text = value.text, hasSmallParts(text), let quantity = Quantity(text) else {
-      return value
-    }
-    let rounded = quantity.roundedUp(to: 1_000_000)
-    return rounded == quantity ? value : .string(rounded.canonical)
-  }
-
-  /// Whether something below a thousandth may follow from a suffix, a point or an exponent.
-  private static func hasSmallParts(_ text: String) -> Bool {
-    text.utf8.last == UInt8(ascii: "u") || text.utf8.last == UInt8(ascii: "n")
-      || text.utf8.dropFirst().contains { $0 == UInt8(ascii: "-") || $0 == UInt8(ascii: ".") }
   }
 
   /// The one way in which the API writes this amount: no fraction, and the largest suffix that needs none.

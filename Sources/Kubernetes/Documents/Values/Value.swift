@@ -179,7 +179,8 @@ public enum Value: Hashable, Sendable {
     public init(inOrder members: consuming [Member]) { self.members = members }
 
     private static func isStrictlyOrdered(_ members: [Member]) -> Bool {
-      for index in members.indices.dropFirst() where !(members[index - 1].key < members[index].key) {
+      for index in members.indices.dropFirst() where !(members[index - 1].key < members[index].key)
+      {
         guard members[index - 1].precedes(members[index]) else { return false }
       }
       return true

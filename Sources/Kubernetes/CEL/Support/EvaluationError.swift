@@ -18,3 +18,8 @@ public struct EvaluationError: Error, Hashable, Sendable {
 
   static func noKey(_ name: String) -> EvaluationError { EvaluationError("no such key: \(name)") }
 }
+
+/// A text between quotation marks, shortened where it is long, for messages.
+func quoted(_ text: String) -> String {
+  text.utf8.count > 200 ? "\"\(text.unicodeScalars.prefix(100))…\"" : "\"\(text)\""
+}

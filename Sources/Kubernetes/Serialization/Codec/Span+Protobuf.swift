@@ -82,8 +82,7 @@ extension Span<UInt8> {
   }
 
   @usableFromInline @inline(never)
-  func longVarint(_ position: inout Int, until end: Int) throws(TranscodingError) -> UInt64
-  {
+  func longVarint(_ position: inout Int, until end: Int) throws(TranscodingError) -> UInt64 {
     var number: UInt64 = 0
     var shift: UInt64 = 0
     while shift < 64, position < end {
