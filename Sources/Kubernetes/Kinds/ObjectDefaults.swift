@@ -182,7 +182,8 @@ public struct ObjectDefaults {
       let value = defaults[entry].structure.map { Value.object(defaulted(Value.Object(), $0)) }
       members.insert(
         .init(
-          defaults[entry].field, value ?? defaults[entry].value, at: defaults[entry].fieldIndex),
+          defaults[entry].field, value ?? defaults[entry].value,
+          key: StringKey(defaults[entry].field), at: defaults[entry].fieldIndex),
         at: index)
     }
   }

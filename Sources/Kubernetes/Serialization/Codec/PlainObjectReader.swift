@@ -130,8 +130,7 @@ private struct PlainObjectReader {
         try take(word: "null")
         continue
       }
-      let member = Value.Object.Member(
-        fields.fields[field].name, try readValue(forms.all[start + field]), at: field)
+      let member = fields.member(at: field, try readValue(forms.all[start + field]))
       // The places of fields are in the order of their names, as members are.
       if present < bit {
         members.append(member)
