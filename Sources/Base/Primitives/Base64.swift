@@ -118,7 +118,7 @@ public enum Base64 {
   }
 
   /// Returns the offset that Go's `CorruptInputError` would report, or nil if the string is valid.
-  public static func firstFault(in text: String) -> Int? {
+  public static func firstInvalidOffset(in text: String) -> Int? {
     let bytes = Bytes(text.utf8)
     func skippingBreaks(from index: Int) -> Int {
       index + bytes[index...].prefix(while: isLineBreak).count

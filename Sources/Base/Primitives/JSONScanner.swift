@@ -2,7 +2,7 @@
 public struct JSONScanner {
   private let bytes: Bytes
   /// The offset of the next unread byte.
-  public private(set) var place: Int
+  public private(set) var offset: Int
   private let end: Int
   /// Whether no whitespace was found between tokens.
   public private(set) var isCompact = true
@@ -16,14 +16,14 @@ public struct JSONScanner {
   public init(_ bytes: Bytes, in range: Range<Int>, depthMax: Int = 100) {
     self.bytes = bytes
     self.depthMax = depthMax
-    place = range.lowerBound
+    offset = range.lowerBound
     end = range.upperBound
   }
 
   /// Returns whether only whitespace remains.
   public mutating func isAtEnd() -> Bool {
     _ = next()
-    return place == end
+    return offset == end
   }
 
   /// Skips one value. Returns false if it is invalid.
@@ -45,21 +45,21 @@ public struct JSONScanner {
     guard next() == UInt8(ascii: "{"), depth < depthMax else { return false }
     depth += 1
     defer { depth -= 1 }
-    place += 1
+    offset += 1
     if next() == UInt8(ascii: "}") {
-      place += 1
+      offset += 1
       return true
     }
     while next() == UInt8(ascii: "\"") {
-      let start = place
+      let start = offset
       guard skipString() else { return false }
-      let name = start + 1..<place - 1
+      let name = start + 1..<offset - 1
       guard next() == UInt8(ascii: ":") else { return false }
-      place += 1
+      offset += 1
       _ = next()
       guard value(&self, name) else { return false }
       let mark = next()
-      place += 1
+      offset += 1
       if mark == UInt8(ascii: "}") { return true }
       guard mark == UInt8(ascii: ",") else { return false }
     }
@@ -72,14 +72,14 @@ public struct JSONScanner {
     guard next() == UInt8(ascii: "["), depth < depthMax else { return false }
     depth += 1
     defer { depth -= 1 }
-    place += 1
+    offset += 1
     if next() == UInt8(ascii: "]") {
-      place += 1
+      offset += 1
       return true
     }
     while element(&self) {
       let mark = next()
-      place += 1
+      offset += 1
       if mark == UInt8(ascii: "]") { return true }
       guard mark == UInt8(ascii: ",") else { return false }
     }
@@ -88,26 +88,26 @@ public struct JSONScanner {
 
   /// Skips whitespace and returns the next byte, or 0 at the end.
   mutating func next() -> UInt8 {
-    while place < end {
-      let byte = bytes[place]
+    while offset < end {
+      let byte = bytes[offset]
       guard byte == 0x20 || (0x09...0x0d).contains(byte) else { return byte }
       isCompact = false
-      place += 1
+      offset += 1
     }
     return 0
   }
 
   private mutating func skipString() -> Bool {
-    place += 1
-    while place < end {
-      let byte = bytes[place]
-      place += 1
+    offset += 1
+    while offset < end {
+      let byte = bytes[offset]
+      offset += 1
       if byte == UInt8(ascii: "\"") { return true }
       if byte < 0x20 { return false }
       if byte == UInt8(ascii: "\\"), !skipEscape() { return false }
       if byte >= 0x80 {
         hasUnicode = true
-        if JSONText.isLineSeparator(bytes.span, at: place - 1) { hasMarkup = true }
+        if JSONText.isLineSeparator(bytes.span, at: offset - 1) { hasMarkup = true }
       }
       if JSONText.isMarkup(byte) { hasMarkup = true }
     }
@@ -115,12 +115,12 @@ public struct JSONScanner {
   }
 
   private mutating func skipEscape() -> Bool {
-    guard place < end else { return false }
-    let mark = bytes[place]
-    place += 1
+    guard offset < end else { return false }
+    let mark = bytes[offset]
+    offset += 1
     guard mark == UInt8(ascii: "u") else { return "\"\\/bfnrt".utf8.contains(mark) }
-    let digits = bytes[place..<min(place + 4, end)]
-    place += digits.count
+    let digits = bytes[offset..<min(offset + 4, end)]
+    offset += digits.count
     return digits.count == 4
       && digits.allSatisfy {
         (0x30...0x39).contains($0) || (0x61...0x66).contains($0 | 0x20)
@@ -128,27 +128,27 @@ public struct JSONScanner {
   }
 
   private mutating func skip(_ word: String) -> Bool {
-    guard place + word.utf8.count <= end, bytes[place...].starts(with: word.utf8) else {
+    guard offset + word.utf8.count <= end, bytes[offset...].starts(with: word.utf8) else {
       return false
     }
-    place += word.utf8.count
+    offset += word.utf8.count
     return true
   }
 
   private mutating func skipNumber() -> Bool {
-    if place < end, bytes[place] == UInt8(ascii: "-") { place += 1 }
-    let start = place
-    guard skipDigits(), bytes[start] != UInt8(ascii: "0") || place == start + 1 else {
+    if offset < end, bytes[offset] == UInt8(ascii: "-") { offset += 1 }
+    let start = offset
+    guard skipDigits(), bytes[start] != UInt8(ascii: "0") || offset == start + 1 else {
       return false
     }
-    if place < end, bytes[place] == UInt8(ascii: ".") {
-      place += 1
+    if offset < end, bytes[offset] == UInt8(ascii: ".") {
+      offset += 1
       guard skipDigits() else { return false }
     }
-    if place < end, bytes[place] | 0x20 == UInt8(ascii: "e") {
-      place += 1
-      if place < end, bytes[place] == UInt8(ascii: "+") || bytes[place] == UInt8(ascii: "-") {
-        place += 1
+    if offset < end, bytes[offset] | 0x20 == UInt8(ascii: "e") {
+      offset += 1
+      if offset < end, bytes[offset] == UInt8(ascii: "+") || bytes[offset] == UInt8(ascii: "-") {
+        offset += 1
       }
       return skipDigits()
     }
@@ -156,8 +156,8 @@ public struct JSONScanner {
   }
 
   private mutating func skipDigits() -> Bool {
-    let start = place
-    while place < end, (0x30...0x39).contains(bytes[place]) { place += 1 }
-    return place > start
+    let start = offset
+    while offset < end, (0x30...0x39).contains(bytes[offset]) { offset += 1 }
+    return offset > start
   }
 }

@@ -81,7 +81,7 @@ extension JSONScanner {
   /// Skips one value and returns its range, or nil if it is invalid.
   fileprivate mutating func value() -> Range<Int>? {
     _ = next()
-    let start = place
-    return skipValue() ? start..<place : nil
+    let start = offset
+    return skipValue() ? start..<offset : nil
   }
 }

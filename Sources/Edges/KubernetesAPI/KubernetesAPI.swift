@@ -51,7 +51,8 @@ public struct KubernetesAPI: HTTPHandler {
   public static var bodyTooLargeResponse: (contentType: String, body: Bytes) {
     let form = ResponseFormat(.json)
     return (
-      form.contentType, APIError.tooLarge(bytesMax: KubernetesLimits.objectBodyBytes).answer(form)
+      form.contentType,
+      APIError.tooLarge(bytesMax: KubernetesLimits.objectBodyBytes).responseBody(form)
     )
   }
 

@@ -24,11 +24,11 @@ public struct Expression: Sendable {
   private let names: [String]
 
   /// Compiles an expression; throws all that is wrong with it. Cost: O(length).
-  /// - Parameter makesPatches: whether it may make changes of objects: `Object{spec: Object.spec{replicas: 3}}`, and
+  /// - Parameter allowsPatchTypes: whether it may make changes of objects: `Object{spec: Object.spec{replicas: 3}}`, and
   ///   `JSONPatch{op: "remove", path: "/spec/replicas"}`.
   public init(
     _ source: String, variables: [ExpressionVariable] = [], checking: Checking = .kubernetes,
-    makesPatches: Bool = false
+    allowsPatchTypes: Bool = false
   ) throws(ExpressionIssues) {
     self.source = source
     let syntax: Syntax
@@ -38,7 +38,8 @@ public struct Expression: Sendable {
       throw ExpressionIssues([error], in: source)
     }
     var compiler = Compiler(
-      variables: variables, wantsLikeElements: checking == .kubernetes, makesPatches: makesPatches)
+      variables: variables, requiresHomogeneousLiterals: checking == .kubernetes,
+      allowsPatchTypes: allowsPatchTypes)
     let part = compiler.part(syntax)
     if checking != .none, !compiler.issues.isEmpty {
       throw ExpressionIssues(compiler.issues, in: source)

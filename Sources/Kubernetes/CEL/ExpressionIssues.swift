@@ -25,10 +25,10 @@ public struct ExpressionIssues: Error, Hashable, Sendable {
   init(_ errors: [SyntaxError], in source: String) {
     let bytes = Array(source.utf8)
     issues = errors.sorted { $0.offset < $1.offset }.map { error in
-      let place = min(error.offset, bytes.count)
-      let before = bytes[..<place].split(separator: 0x0a, omittingEmptySubsequences: false)
+      let index = min(error.offset, bytes.count)
+      let before = bytes[..<index].split(separator: 0x0a, omittingEmptySubsequences: false)
       let column = String(decoding: before.last ?? [], as: UTF8.self).unicodeScalars.count + 1
-      let start = place - (before.last?.count ?? 0)
+      let start = index - (before.last?.count ?? 0)
       return Issue(
         message: error.message, line: before.count, column: column,
         missingFunction: error.missingFunction,

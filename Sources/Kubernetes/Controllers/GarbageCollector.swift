@@ -22,7 +22,7 @@ struct GarbageCollector: ObjectController {
   func watches(_ type: ResourceType) -> Bool { type.strategy.isGarbageCollected }
 
   func isAffected(by object: ObservedObject) -> Bool {
-    if let record = object.record, ObjectMetadata.mayDecide(record.value) { return true }
+    if let record = object.record, ObjectMetadata.mayAffectDeletion(record.value) { return true }
     return object.type.isA(.customResourceDefinitions)
       || index.names(object.key) || unresolved.contains(object.key)
   }

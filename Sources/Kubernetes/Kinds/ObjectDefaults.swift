@@ -97,7 +97,7 @@ public struct ObjectDefaults {
       var value = old.isNull ? element.kind.zero : changed(old, element)
       if element.kind == .quantity {
         // Lists of resources know nothing smaller than a thousandth.
-        let quantity = Quantity.inThousandths(value ?? old)
+        let quantity = Quantity.roundedUpToMilli(value ?? old)
         value = quantity.isIdentical(to: old) ? nil : quantity
       }
       if let value {

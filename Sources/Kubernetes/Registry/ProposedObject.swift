@@ -56,7 +56,7 @@ struct ProposedObject: Sendable {
       throw invalidPatch(errorMessage)
     }
     var errorMessages = patch.errorMessages
-    if let plain = patched.read(plainly: schema) {
+    if let plain = patched.read(fastPath: schema) {
       object = plain
     } else {
       var reader = FieldReader(patch.kind == .strategic ? .maps : .json)

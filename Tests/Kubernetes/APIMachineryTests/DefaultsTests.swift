@@ -181,9 +181,9 @@ struct DefaultsTests {
     #expect(one.remainder(without: one) == nil && none.remainder(without: one) == nil)
     #expect(Quantity("1.2")?.roundedUp.canonical == "2" && one.roundedUp == one)
     #expect(largest.roundedUp == largest)
-    #expect(Quantity.inThousandths("1000001n") == "2m")
+    #expect(Quantity.roundedUpToMilli("1000001n") == "2m")
     let text: Value = "17014118346046923173168730371588410572e-8"
-    #expect(Quantity.inThousandths(text) == text)
+    #expect(Quantity.roundedUpToMilli(text) == text)
   }
 
   @Test(

@@ -7,7 +7,7 @@ import Testing
 struct ListTests {
   private func parts(_ source: any DocumentSource) throws(SyntaxError) -> [DocumentPart] {
     var reader = DocumentReader(
-      source, limits: DocumentLimits(), takesListsApart: true, mentioning: [])
+      source, limits: DocumentLimits(), splitsLists: true, mentioning: [])
     var parts: [DocumentPart] = []
     while let part = try reader.nextPart() { parts.append(part) }
     return parts
@@ -74,7 +74,7 @@ struct ListTests {
     limits.bytes = 1 << 24
     let source = EndlessSource(
       head: "kind: List\nitems:\n", part: "- " + item, times: 20_000, tail: "")
-    var reader = DocumentReader(source, limits: limits, takesListsApart: true, mentioning: [])
+    var reader = DocumentReader(source, limits: limits, splitsLists: true, mentioning: [])
     var count = 0
     while let part = try reader.nextPart() {
       count += 1
@@ -111,7 +111,7 @@ struct ListTests {
     var reader = DocumentReader(
       MemorySource(Bytes("a: 1\n---\nb: [\n---\nc: \"x\n---\nd: 4\n".utf8)),
       limits: DocumentLimits(),
-      takesListsApart: true, mentioning: [])
+      splitsLists: true, mentioning: [])
     var found: [String] = []
     while true {
       do throws(SyntaxError) {
@@ -140,7 +140,7 @@ struct ListTests {
     let text =
       "kind: Pod\n---\nkind: Namespace\n---\nkind: x\n---\nn: \(String(repeating: "y", count: 300_000))\n"
     var reader = DocumentReader(
-      MemorySource(Bytes(text.utf8)), limits: DocumentLimits(), takesListsApart: true,
+      MemorySource(Bytes(text.utf8)), limits: DocumentLimits(), splitsLists: true,
       mentioning: ["Namespace"])
     #expect(try reader.nextPart()?.node.position == Position(line: 3, column: 1))
     #expect(try reader.nextPart()?.node.position == Position(line: 7, column: 1))

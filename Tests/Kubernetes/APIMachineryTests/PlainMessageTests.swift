@@ -24,7 +24,7 @@ struct PlainMessageTests {
       var bytes = try ObjectCodec.encode(generator.object(type), as: .protobuf).bytes
       let content = try StorageEnvelope(bytes).content
       for round in 0..<20 {
-        var reader = PlainMessageReader(bytes)
+        var reader = FastProtobufReader(bytes)
         if let object = reader.object(type, in: content) {
           if round == 0 { count += 1 }
           #expect(

@@ -6,9 +6,10 @@ import Testing
 struct PatchExpressionTests {
   @Test("parts of objects and steps of patches have types of their own, known only there")
   func types() throws {
-    let part = try Expression("Object{spec: Object.spec{?a: optional.none()}}", makesPatches: true)
+    let part = try Expression(
+      "Object{spec: Object.spec{?a: optional.none()}}", allowsPatchTypes: true)
     #expect(part.type == .extended("Object"))
-    let steps = try Expression("[JSONPatch{op: 'remove', path: '/a'}]", makesPatches: true)
+    let steps = try Expression("[JSONPatch{op: 'remove', path: '/a'}]", allowsPatchTypes: true)
     #expect(steps.type == .list(.extended("JSONPatch")))
     for text in ["Object{}", "[JSONPatch{}]", "jsonpatch.escapeKey('a')"] {
       #expect(throws: ExpressionIssues.self) { try Expression(text) }
@@ -16,7 +17,7 @@ struct PatchExpressionTests {
     for text in [
       "Other{}", "JSONPatch{opp: 'a'}", "Object{a: Object.b{}}", "Object.a{b: [Object{}]}",
     ] {
-      #expect(throws: ExpressionIssues.self) { try Expression(text, makesPatches: true) }
+      #expect(throws: ExpressionIssues.self) { try Expression(text, allowsPatchTypes: true) }
     }
   }
 
@@ -24,7 +25,7 @@ struct PatchExpressionTests {
   func values() throws {
     let text = "Object{a: 1, ?b: optional.none(), ?c: optional.of(jsonpatch.escapeKey('~/'))}"
     var budget = CostBudget()
-    let value = try Expression(text, makesPatches: true).evaluate(budget: &budget)
+    let value = try Expression(text, allowsPatchTypes: true).evaluate(budget: &budget)
     guard case .map(let map) = value, case .string(let escaped)? = try map.value(named: "c") else {
       Issue.record("\(value)")
       return

@@ -12,7 +12,7 @@ struct APIDocumentsTests {
     RequestPathTests.table, serverAddress: "127.0.0.1:1")
 
   private static func value(_ document: APIDocument, accept: String = "") throws -> Value {
-    try Value(json: documents.answer(document, accept: accept).body)
+    try Value(json: documents.response(document, accept: accept).body)
   }
 
   @Test("name what definitions add")
@@ -45,15 +45,15 @@ struct APIDocumentsTests {
   @Test("have a mark that changes when they do")
   func marks() throws {
     let plain = APIDocuments(.kubernetes, serverAddress: "127.0.0.1:1")
-    let ours = try Self.documents.answer(.groups)
-    #expect(try ours.entityTag != plain.answer(.groups).entityTag)
-    #expect(try ours.entityTag == Self.documents.answer(.groups).entityTag)
+    let ours = try Self.documents.response(.groups)
+    #expect(try ours.entityTag != plain.response(.groups).entityTag)
+    #expect(try ours.entityTag == Self.documents.response(.groups).entityTag)
     #expect(ours.isKnown(ifNoneMatch: "\"x\", \(ours.entityTag)"))
     #expect(!ours.isKnown(ifNoneMatch: "\"x\""))
     let paths = try Self.value(.openAPIv3Paths)["paths"]
     #expect(paths?["apis/shop.example/v1"]?["serverRelativeURL"] != nil)
     #expect(
-      try Self.documents.answer(.openAPIv3Paths).contentType == "text/plain; charset=utf-8")
+      try Self.documents.response(.openAPIv3Paths).contentType == "text/plain; charset=utf-8")
     // The example of FIPS 180-4.
     #expect(
       DocumentResponse.hash(Bytes("abc".utf8))
@@ -63,7 +63,7 @@ struct APIDocumentsTests {
   @Test("come in the binary form that kubectl asks for")
   func binary() throws {
     let accept = "application/com.github.proto-openapi.spec.v2@v1.0+protobuf"
-    let answer = try Self.documents.answer(.openAPIv2, accept: accept)
+    let answer = try Self.documents.response(.openAPIv2, accept: accept)
     #expect(answer.contentType == "application/com.github.proto-openapi.spec.v2.v1.0+protobuf")
     var reader = ByteReader(answer.body)
     var numbers: Set<UInt64> = []

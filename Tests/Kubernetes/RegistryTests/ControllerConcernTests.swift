@@ -65,15 +65,17 @@ struct ControllerConcernTests {
   @Test("a value that cannot be looked into concerns those who read it")
   func damagedValues() {
     var object = Bytes("k8s\0".utf8)
-    #expect(!ObjectMetadata.mayDecide(object))
+    #expect(!ObjectMetadata.mayAffectDeletion(object))
     // Compressed, cut off, no object, a name with an escape.
     object += [0x12, 0, 0x1a, 1, 0x78]
-    #expect(ObjectMetadata.mayDecide(object))
-    #expect(ObjectMetadata.mayDecide(Bytes("k8s\0".utf8) + [0x12, 9, 1]))
+    #expect(ObjectMetadata.mayAffectDeletion(object))
+    #expect(ObjectMetadata.mayAffectDeletion(Bytes("k8s\0".utf8) + [0x12, 9, 1]))
     for text in ["", "x", "{", #"{"metadata": 1}"#, #"{"met\u0061data": {}}"#] {
-      #expect(ObjectMetadata.mayDecide(Bytes(text.utf8)), "\(text)")
+      #expect(ObjectMetadata.mayAffectDeletion(Bytes(text.utf8)), "\(text)")
     }
-    #expect(!ObjectMetadata.mayDecide(Bytes(#"{"spec": {"finalizers": []}, "metadata": {}}"#.utf8)))
+    #expect(
+      !ObjectMetadata.mayAffectDeletion(
+        Bytes(#"{"spec": {"finalizers": []}, "metadata": {}}"#.utf8)))
   }
 
   @Test("none are left where other programs do all the work, and then nothing concerns them")

@@ -15,7 +15,7 @@ struct MessageResponseTests {
     var json = MessageJSON(capacity: 64)
     do throws(TranscodingError) {
       try json.append(
-        type, message.span, in: message.indices, revision: Revision(7), hasIdentity: true)
+        type, message.span, in: message.indices, revision: Revision(7), includesTypeMeta: true)
     } catch { return nil }
     return json.text.bytes
   }
@@ -28,7 +28,7 @@ struct MessageResponseTests {
     metadata["resourceVersion"] = "7"
     object["metadata"] = .object(metadata)
     var text = TextBuffer()
-    ValueJSON.appendObject(.object(object), place, hasIdentity: true, to: &text)
+    ValueJSON.appendObject(.object(object), place, includesTypeMeta: true, to: &text)
     return text.bytes
   }
 
@@ -62,15 +62,15 @@ struct MessageResponseTests {
     var (quick, all) = (0, 0)
     for resource in ResourceTable.kubernetes.types {
       guard let form = StoredForm(resource), let type = resource.storageSchema else { continue }
-      var random = SplitMix64(seed: seed << 32 | UInt64(form.place))
+      var random = SplitMix64(seed: seed << 32 | UInt64(form.typeIndex))
       var maker = ObjectMaker(state: random.next())
       let object = ObjectDefaults.defaulted(maker.object(type), type)
       let stored = try ObjectCodec.encode(object, as: .protobuf).bytes
       let content = form.content(of: stored.span)
       var message = Bytes(stored[try #require(content)])
       for round in 0..<4 {
-        if let answer = quickly(message, form.place) {
-          let other = try carefully(message, type, form.place)
+        if let answer = quickly(message, form.typeIndex) {
+          let other = try carefully(message, type, form.typeIndex)
           #expect(text(answer) == text(other), "\(type.name), seed \(seed), round \(round)")
           quick += 1
         }
@@ -97,7 +97,7 @@ struct MessageResponseTests {
     let place = try #require(type.builtInIndex)
     let answer = try #require(quickly(message, place))
     #expect(text(answer) == text(try carefully(message, type, place)))
-    var reader = PlainMessageReader(message)
+    var reader = FastProtobufReader(message)
     let read = reader.object(type, in: message.indices)
     var decoder = MessageDecoder(message)
     let object = try decoder.object(type, in: message.indices)
@@ -109,7 +109,7 @@ struct MessageResponseTests {
     var answers = 0
     for resource in ResourceTable.kubernetes.types {
       guard let form = StoredForm(resource), let type = resource.storageSchema else { continue }
-      var random = SplitMix64(seed: seed << 32 | UInt64(form.place))
+      var random = SplitMix64(seed: seed << 32 | UInt64(form.typeIndex))
       var maker = ObjectMaker(state: random.next())
       let object = ObjectDefaults.defaulted(maker.object(type), type)
       let stored = try ObjectCodec.encode(object, as: .protobuf).bytes
@@ -120,10 +120,10 @@ struct MessageResponseTests {
         for _ in 0...random.next(below: 2) {
           damaged[random.next(below: damaged.count)] = UInt8(truncatingIfNeeded: random.next())
         }
-        if quickly(damaged, form.place) == nil { continue }
+        if quickly(damaged, form.typeIndex) == nil { continue }
         answers += 1
         #expect(throws: Never.self, "\(type.name), seed \(seed)") {
-          try carefully(damaged, type, form.place)
+          try carefully(damaged, type, form.typeIndex)
         }
       }
     }

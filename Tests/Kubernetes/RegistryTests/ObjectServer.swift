@@ -255,7 +255,7 @@ struct ObjectServer {
     let answer = plan.response(at: Revision(revision))
     // Servers answer from the bytes that they have written.
     let (body, expected) = (
-      try writer.answer(plan, at: Revision(revision)), try writer.answer(answer)
+      try writer.responseBody(plan, at: Revision(revision)), try writer.responseBody(answer)
     )
     #expect(String(decoding: body, as: UTF8.self) == String(decoding: expected, as: UTF8.self))
     note(answer)

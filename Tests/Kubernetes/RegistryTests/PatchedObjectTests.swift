@@ -233,7 +233,8 @@ struct PatchedObjectTests {
     let record = try #require(server.records[type.key(namespace: "default", name: "f")])
     let writer = ResponseEncoder(type, version: "v1", form: ResponseFormat(.json), now: 0)
     #expect(
-      try json(text(writer.answer(record, part: "scale")))["spec"] == json(#"{"replicas": 6}"#))
+      try json(text(writer.responseBody(record, part: "scale")))["spec"]
+        == json(#"{"replicas": 6}"#))
   }
 
   @Test("of a status may change labels, which are looked at as well")

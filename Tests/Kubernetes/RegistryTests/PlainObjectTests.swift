@@ -37,7 +37,7 @@ struct PlainObjectTests {
       var maker = ObjectMaker(state: seed << 32 | UInt64(place))
       let filled = ObjectDefaults.defaulted(maker.object(type), type)
       guard let bytes = try? ObjectCodec.encode(filled, as: .protobuf).bytes,
-        let object = Value(protobuf: bytes, plainly: kind)
+        let object = Value(protobuf: bytes, fastPath: kind)
       else { continue }
       count += 1
       let body = try ObjectBody(validating: bytes, .protobuf, as: kind, kinds: .kubernetes, .warn)
@@ -53,7 +53,7 @@ struct PlainObjectTests {
       var maker = ObjectMaker(state: seed << 32 | UInt64(type.builtInIndex ?? 0))
       var object = maker.object(type)
       for round in 0..<8 {
-        if let plain = object.read(plainly: type) {
+        if let plain = object.read(fastPath: type) {
           count += 1
           var reader = FieldReader()
           let read = try? reader.read(OrderedValue(object), as: type)

@@ -37,7 +37,7 @@ struct RecordedDiscoveryTests {
         document = .resources(
           group: String(parts[1][..<place]), version: String(parts[1][place...].dropFirst()))
       }
-      let answer = try Self.documents.answer(
+      let answer = try Self.documents.response(
         document, accept: name.hasSuffix("aggregated") ? aggregated : "application/json, */*")
       let ours = try Recordings.ordered(answer.body).jsonText
       let theirs = try Recordings.document("discovery/" + file).jsonText
@@ -72,7 +72,7 @@ struct RecordedDiscoveryTests {
       }
       let ours: Value
       do {
-        ours = try Value(json: Self.documents.answer(document).body)
+        ours = try Value(json: Self.documents.response(document).body)
       } catch {
         others.append("\(name): \(error)")
         continue

@@ -29,7 +29,7 @@ struct ReadingServer {
       case .objects(let objects): path = objects
       case .document(let document):
         let answer = try APIDocuments(table, serverAddress: "127.0.0.1:33002")
-          .answer(document, accept: exchange.headers["Accept"] ?? "")
+          .response(document, accept: exchange.headers["Accept"] ?? "")
         return Answer(status: 200, contentType: answer.contentType, body: answer.body)
       case .other:
         // Whoever serves no other path there says so in plain text.
@@ -66,7 +66,7 @@ struct ReadingServer {
           let error = options.start == nil ? APIError.expiredList : .expiredContinue
           return Answer(
             status: error.code, contentType: form.contentType,
-            body: error.answer(form, next: options.start?.atLatestRevision))
+            body: error.responseBody(form, next: options.start?.atLatestRevision))
         default: break
         }
         body =
@@ -77,7 +77,7 @@ struct ReadingServer {
     } catch let error as APIError {
       return Answer(
         status: error.code, contentType: ResponseFormat(form.encoding).contentType,
-        body: error.answer(form))
+        body: error.responseBody(form))
     }
   }
 
@@ -93,16 +93,16 @@ struct ReadingServer {
 
   private func object(_ exchange: RecordedExchange, _ writer: ResponseEncoder) throws -> Bytes {
     if let text = exchange.line["text"]?.text {
-      return try writer.answer(record(yaml(text), writer.type))
+      return try writer.responseBody(record(yaml(text), writer.type))
     }
     if let encoded = exchange.line["base64"]?.text, let bytes = Base64.decoded(encoded) {
       // The stored message differs only in its revision, which is put in anew.
       let object = try ObjectCodec.decode(bytes).value
       var stored = try record(object, writer.type)
       stored.value = bytes
-      return try writer.answer(stored)
+      return try writer.responseBody(stored)
     }
-    return try writer.answer(record(exchange.body?.value ?? .null, writer.type))
+    return try writer.responseBody(record(exchange.body?.value ?? .null, writer.type))
   }
 
   private func list(

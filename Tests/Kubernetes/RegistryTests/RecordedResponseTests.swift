@@ -37,7 +37,7 @@ struct RecordedResponseTests {
       do {
         let record = try StoredRecord(answered: node.value, type)
         let writer = ResponseEncoder(type, version: version, form: ResponseFormat(.json), now: 0)
-        let ours = try Recordings.ordered(writer.answer(record)).jsonText
+        let ours = try Recordings.ordered(writer.responseBody(record)).jsonText
         if let difference = Recordings.difference(ours, node.jsonText) {
           if Self.exceptions[name] == nil { failures.append("\(name): \(difference)") }
         } else {

@@ -285,12 +285,12 @@ struct RecordedWriteTests {
       isCustom: path.resource.type?.isCustom == true)
     var bytes: Bytes = []
     if let refusal = outcome.refusal {
-      bytes = refusal.answer(form)
+      bytes = refusal.responseBody(form)
     } else if let type = path.resource.type {
       bytes = try ResponseEncoder(type, version: path.resource.version, form: form, now: 0)
-        .answer(outcome.answer)
+        .responseBody(outcome.answer)
     } else {
-      bytes = form.answer(outcome.answer)
+      bytes = form.responseBody(outcome.answer)
     }
     if form.encoding == .protobuf {
       let ours = (try? ObjectCodec.decode(bytes))?.value ?? .null
@@ -312,7 +312,7 @@ struct RecordedWriteTests {
     else { return "there is no such object" }
     let writer = ResponseEncoder(
       type, version: path.resource.version, form: ResponseFormat(.json), now: 0)
-    let answer = try writer.answer(record, part: path.subresource)
+    let answer = try writer.responseBody(record, part: path.subresource)
     return Recordings.difference(
       String(decoding: answer.dropLast(), as: UTF8.self), exchange.body?.jsonText ?? "")
   }

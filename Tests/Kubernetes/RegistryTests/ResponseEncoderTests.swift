@@ -19,7 +19,7 @@ struct ResponseEncoderTests {
 
   @Test("have the fields of Go's structs in their order, and the revision")
   func pod() throws {
-    let answer = try Self.writer("pods").answer(Samples.record(Samples.pod))
+    let answer = try Self.writer("pods").responseBody(Samples.record(Samples.pod))
     #expect(
       text(answer)
         == #"{"kind":"Pod","apiVersion":"v1","metadata":{"name":"p","namespace":"a","uid":"u","#
@@ -34,8 +34,8 @@ struct ResponseEncoderTests {
     let writer = Self.writer("pods")
     var output = TextBuffer()
     ValueJSON.appendObject(
-      try writer.value(record), try #require(writer.place), hasIdentity: true, to: &output)
-    #expect(try output.bytes + [0x0a] == writer.answer(record))
+      try writer.value(record), try #require(writer.typeIndex), includesTypeMeta: true, to: &output)
+    #expect(try output.bytes + [0x0a] == writer.responseBody(record))
   }
 
   @Test("have what their definition says by default since they were written")
@@ -54,7 +54,7 @@ struct ResponseEncoderTests {
       key: [], value: Bytes((gadget + #""spec":{"color":"red"}}"#).utf8), modRevision: Revision(7))
     let writer = ResponseEncoder(type, version: "v1", form: ResponseFormat(.json), now: 0)
     #expect(
-      text(try writer.answer(record))
+      text(try writer.responseBody(record))
         == #"{"apiVersion":"shop.example/v1","kind":"Gadget","metadata":{"name":"g","#
         + #""resourceVersion":"7"},"spec":{"color":"red","size":4}}"# + "\n")
   }
@@ -69,7 +69,7 @@ struct ResponseEncoderTests {
           "a":{"type":"string","default":""},"b":{"type":"boolean","default":false},
           "c":{"type":"integer","default":0,"enum":[0,1]},"d":{"additionalProperties":false}}}}}]
         """#))
-    let answer = text(ResponseFormat(.json).answer(definition))
+    let answer = text(ResponseFormat(.json).responseBody(definition))
     for field in [
       #""a":{"type":"string","default":""}"#, #""b":{"type":"boolean","default":false}"#,
       #""c":{"type":"integer","default":0,"enum":[0,1]}"#, #""d":{"additionalProperties":false}"#,
@@ -79,22 +79,22 @@ struct ResponseEncoderTests {
     let pod = json(
       #"{"apiVersion":"v1","kind":"Pod","spec":{"containers":[{"livenessProbe":{"tcpSocket":{"port":""}}}]}}"#
     )
-    #expect(text(ResponseFormat(.json).answer(pod)).contains(#""tcpSocket":{"port":""}"#))
+    #expect(text(ResponseFormat(.json).responseBody(pod)).contains(#""tcpSocket":{"port":""}"#))
   }
 
   @Test("may be about objects that are not stored")
   func unstored() throws {
     let object = json(Samples.pod)
     var form = ResponseFormat(.json)
-    #expect(try Value(json: Self.writer("pods").answer(object)) == object)
+    #expect(try Value(json: Self.writer("pods").responseBody(object)) == object)
     form.shape = .metadata(apiVersion: "meta.k8s.io/v1")
-    let metadata = try Value(json: Self.writer("pods", form).answer(object))
+    let metadata = try Value(json: Self.writer("pods", form).responseBody(object))
     #expect(metadata["kind"] == "PartialObjectMetadata" && metadata["metadata"]?["name"] == "p")
     let review = json(
       #"{"apiVersion":"authorization.k8s.io/v1","kind":"SelfSubjectAccessReview","status":{"allowed":true}}"#
     )
     #expect(
-      text(ResponseFormat(.json).answer(review))
+      text(ResponseFormat(.json).responseBody(review))
         == #"{"kind":"SelfSubjectAccessReview","apiVersion":"authorization.k8s.io/v1","metadata":{},"#
         + #""spec":{},"status":{"allowed":true}}"# + "\n")
   }
@@ -104,7 +104,7 @@ struct ResponseEncoderTests {
     let list = json(
       #"{"apiVersion":"v1","kind":"ComponentStatusList","items":[{"metadata":{"name":"disk"}}]}"#)
     #expect(
-      text(ResponseFormat(.json).answer(list))
+      text(ResponseFormat(.json).responseBody(list))
         == #"{"kind":"ComponentStatusList","apiVersion":"v1","metadata":{},"#
         + #""items":[{"metadata":{"name":"disk"}}]}"# + "\n")
     let set = json(
@@ -113,7 +113,7 @@ struct ResponseEncoderTests {
        "spec":{"volumeClaimTemplates":[{"metadata":{"name":"disk"}}]}}
       """#)
     #expect(
-      text(ResponseFormat(.json).answer(set)).contains(
+      text(ResponseFormat(.json).responseBody(set)).contains(
         #"[{"kind":"PersistentVolumeClaim","apiVersion":"v1","metadata":{"name":"disk"}"#))
   }
 
@@ -123,8 +123,8 @@ struct ResponseEncoderTests {
     form.shape = .table(apiVersion: "meta.k8s.io/v1")
     #expect(form.shape.isTable && !ResponseFormat.Shape.whole.isTable)
     let status = APIError.unknownResource.status
-    #expect(try json(text(Self.writer("pods", form).answer(status))) == status)
-    let table = try json(text(Self.writer("pods", form).answer(json(Samples.pod))))
+    #expect(try json(text(Self.writer("pods", form).responseBody(status))) == status)
+    let table = try json(text(Self.writer("pods", form).responseBody(json(Samples.pod))))
     #expect(table.list("rows")[0].list("cells").first == "p")
   }
 
@@ -135,7 +135,7 @@ struct ResponseEncoderTests {
     record.value = Bytes(
       #"{"apiVersion":"shop.example/v1","kind":"Gadget","metadata":{},"spec":{"a":1,"a":2},"x":\#(deep)}"#
         .utf8)
-    let answer = try Self.writer("gadgets.shop.example", ResponseFormat(.yaml)).answer(record)
+    let answer = try Self.writer("gadgets.shop.example", ResponseFormat(.yaml)).responseBody(record)
     #expect(text(answer).contains("spec:\n  a: 2\n"))
   }
 
@@ -146,32 +146,33 @@ struct ResponseEncoderTests {
       #""kind":"Gadget","metadata":{"labels":{"app":"web"},"name":"g","namespace":"a","resourceVersion":"7","#
       + #""uid":"u"},"spec":{"color":"red","size":3}}"# + "\n"
     for version in ["v1", "v1beta1"] {
-      let answer = try Self.writer("gadgets.shop.example", version: version).answer(record)
+      let answer = try Self.writer("gadgets.shop.example", version: version).responseBody(record)
       #expect(text(answer) == #"{"apiVersion":"shop.example/\#(version)","# + expected)
     }
     // What a browser takes for the end of a line is escaped, as elsewhere.
     var broken = record
     broken.value = Bytes(#"{"metadata":{},"apiVersion":"","spec":"\#u{2028}é\#u{2029}"}"#.utf8)
     #expect(
-      text(try Self.writer("gadgets.shop.example").answer(broken)).contains(#""\u2028é\u2029""#))
+      text(try Self.writer("gadgets.shop.example").responseBody(broken)).contains(
+        #""\u2028é\u2029""#))
     // Space between the parts, another revision and another order are no hindrance.
     var other = record
     other.value = Bytes(
       #"{"kind":"Gadget","metadata":{"uid":"u", "resourceVersion":"1","namespace":"a","name":"g","labels":{"app":"web"}},"apiVersion":"shop.example/v1","spec":{"size":3,"color":"red"}}"#
         .utf8)
     #expect(
-      try Self.writer("gadgets.shop.example").answer(other)
-        == Self.writer("gadgets.shop.example").answer(record))
+      try Self.writer("gadgets.shop.example").responseBody(other)
+        == Self.writer("gadgets.shop.example").responseBody(record))
   }
 
   @Test("pass protobuf through with its revision")
   func protobuf() throws {
     let record = try Samples.record(Samples.pod)
-    let answer = try Self.writer("pods", ResponseFormat(.protobuf)).answer(record)
+    let answer = try Self.writer("pods", ResponseFormat(.protobuf)).responseBody(record)
     let object = try ObjectCodec.decode(answer)
     #expect(object.issues.isEmpty)
     #expect(object.value["metadata"]?["resourceVersion"] == "7")
-    #expect(try object.value == Value(json: Self.writer("pods").answer(record)))
+    #expect(try object.value == Value(json: Self.writer("pods").responseBody(record)))
   }
 
   @Test("are told in the version that is asked for")
@@ -185,7 +186,7 @@ struct ResponseEncoderTests {
          {"type":"Resource","resource":{"name":"cpu","target":{"type":"Utilization","averageUtilization":50}}}]}}
       """#)
     let older = try Value(
-      json: Self.writer("horizontalpodautoscalers.autoscaling", version: "v1").answer(record))
+      json: Self.writer("horizontalpodautoscalers.autoscaling", version: "v1").responseBody(record))
     #expect(older["spec"]?["targetCPUUtilizationPercentage"] == 50)
     #expect(
       older[path: "metadata", "annotations", "autoscaling.alpha.kubernetes.io/metrics"]
@@ -212,7 +213,7 @@ struct ResponseEncoderTests {
     var other = record
     other.value.replaceSubrange(content, with: Bytes(fields.reversed().joined()))
     #expect(fields.count == 3 && other.value != record.value)
-    #expect(try writer.answer(other) == writer.answer(record))
+    #expect(try writer.responseBody(other) == writer.responseBody(record))
   }
 
   @Test("are refused for what cannot be read")
@@ -223,7 +224,7 @@ struct ResponseEncoderTests {
       cut.value = Bytes(record.value.prefix(length))
       do {
         // What is cut off between two fields is an object with fewer of them.
-        _ = try Value(json: Self.writer("pods").answer(cut))
+        _ = try Value(json: Self.writer("pods").responseBody(cut))
       } catch let error as APIError {
         #expect(error.code == 500)
       }
@@ -239,14 +240,14 @@ struct ResponseEncoderTests {
         let place = Int(truncatingIfNeeded: random >> 33) % (other.value.count - 4) + 4
         other.value[place] = UInt8(truncatingIfNeeded: random >> 24)
       }
-      if let answer = try? writer.answer(other) {
+      if let answer = try? writer.responseBody(other) {
         #expect(throws: Never.self) { try Value(json: answer) }
         answers += 1
       }
     }
     #expect(answers > 100)
     record.value = Bytes("k8s:enc:aescbc:v1:key:x".utf8)
-    #expect(throws: APIError.self) { try Self.writer("pods").answer(record) }
+    #expect(throws: APIError.self) { try Self.writer("pods").responseBody(record) }
   }
 
   @Test("come one after the other in lists")
@@ -305,7 +306,7 @@ struct ResponseEncoderTests {
     var items: [String] = []
     for record in records {
       var item: Bytes = []
-      try writer.appendWhole(record, hasIdentity: false, to: &item)
+      try writer.appendWhole(record, includesTypeMeta: false, to: &item)
       items.append(text(item))
     }
     var output: Bytes = []
@@ -355,10 +356,10 @@ struct ResponseEncoderTests {
   func fieldSets() {
     func isPlain(_ text: String) -> Bool {
       let bytes = Bytes(text.utf8) + Bytes(repeating: 0x7d, count: 9)
-      let isPlain = FieldSetText.isPlain(bytes.span, in: 0..<text.utf8.count)
+      let isPlain = FieldSetJSON.isPlain(bytes.span, in: 0..<text.utf8.count)
       // What was found out once is not looked at again.
       for _ in 0..<2 {
-        #expect(PlainFieldSets.shared.include(bytes.span, in: 0..<text.utf8.count) == isPlain)
+        #expect(FieldSetCache.shared.include(bytes.span, in: 0..<text.utf8.count) == isPlain)
       }
       return isPlain
     }
@@ -379,7 +380,7 @@ struct ResponseEncoderTests {
     form.rowObject = .none
     let gadget = try Samples.record(Samples.gadget)
     #expect(
-      try text(Self.writer("gadgets.shop.example", form).answer(gadget))
+      try text(Self.writer("gadgets.shop.example", form).responseBody(gadget))
         == #"{"kind":"Table","apiVersion":"meta.k8s.io/v1","metadata":{"resourceVersion":"7"},"columnDefinitions":["#
         + #"{"name":"Name","type":"string","format":"name","description":"","priority":0},"#
         + #"{"name":"Size","type":"integer","format":"","description":"Custom resource definition column (in JSONPath format): .spec.size","priority":0},"#

@@ -125,7 +125,7 @@ final class DocumentCache: Sendable {
     let documents = APIDocuments(
       kinds, serverAddress: serverAddress,
       otherPaths: ["/healthz", "/livez", "/readyz"] + IssuerDocument.allCases.map(\.rawValue))
-    let response = try documents.answer(key.document, accept: key.form)
+    let response = try documents.response(key.document, accept: key.form)
     let isLong = response.body.count >= SizeThreshold.compression
     return Document(
       response: response,

@@ -109,7 +109,7 @@ extension KubernetesCall {
     var form = form
     form.shape = .whole
     respond(
-      error.code, error.answer(form, next: error.code == 410 ? restart : nil),
+      error.code, error.responseBody(form, next: error.code == 410 ? restart : nil),
       contentType: form.encoding.mediaType, headers: headers, warnings: error.warnings)
   }
 

@@ -36,7 +36,7 @@ extension KubernetesCall {
     if path.subresource == nil {
       let isServed = unsafe record.withValue { value in
         let value = unsafe value.assumingMemoryBound(to: UInt8.self).span
-        return path.resource.answer(value, at: record.revision.main, in: form) {
+        return path.resource.withResponseBody(value, at: record.revision.main, in: form) {
           respond(lending: $0)
         }
       }
@@ -74,7 +74,7 @@ extension KubernetesCall {
   private func encode(_ record: StoredRecord, _ path: ObjectPath, _ type: ResourceType) {
     rejectingErrors { () throws(APIError) in
       let encoder = ResponseEncoder(type, version: path.resource.version, form: form)
-      respond(200, try encoder.answer(record, part: path.subresource))
+      respond(200, try encoder.responseBody(record, part: path.subresource))
     }
   }
 }

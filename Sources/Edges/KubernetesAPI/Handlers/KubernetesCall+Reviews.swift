@@ -29,14 +29,15 @@ extension KubernetesCall {
         () throws(APIError) in
         let response = try review.response(to: decoded.object)
         self.respond(
-          201, self.form.answer(legacy?.downgrade(response) ?? response), warnings: decoded.warnings
+          201, self.form.responseBody(legacy?.downgrade(response) ?? response),
+          warnings: decoded.warnings
         )
       }
     }
     context.authenticator.reviewToken(token.text, for: token.audiences) { result in
       self.rejectingErrors { () throws(APIError) in
         let response = try review.response(to: decoded.object, about: result.get())
-        self.respond(201, self.form.answer(response), warnings: decoded.warnings)
+        self.respond(201, self.form.responseBody(response), warnings: decoded.warnings)
       }
     }
   }
@@ -76,7 +77,7 @@ extension KubernetesCall {
       response["metadata"] = .emptyObject
       response["items"] = .array([.object(component)])
     }
-    respond(200, form.answer(.object(response)))
+    respond(200, form.responseBody(.object(response)))
   }
 
   // MARK: Node proxy subresources

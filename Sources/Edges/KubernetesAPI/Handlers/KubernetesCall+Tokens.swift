@@ -30,7 +30,7 @@ extension KubernetesCall {
             throw .internalError("failed to generate token: \(error)")
           }
         }
-        self.respond(201, self.form.answer(response), warnings: decoded.warnings + warnings)
+        self.respond(201, self.form.responseBody(response), warnings: decoded.warnings + warnings)
       }
     }
   }

@@ -70,7 +70,7 @@ struct WriteHandler {
         call.rejectingErrors { () throws(APIError) in
           let (plan, revision) = try outcome.get()
           let writer = ResponseEncoder(type, version: version, form: call.form)
-          let body = try writer.answer(plan, at: revision)
+          let body = try writer.responseBody(plan, at: revision)
           call.respond(plan.status, body, warnings: warnings + plan.warnings)
         }
       }

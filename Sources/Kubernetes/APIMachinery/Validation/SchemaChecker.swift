@@ -73,7 +73,7 @@ public struct SchemaChecker {
   private mutating func reportUnknown(_ member: Node.Member, _ type: SchemaType) {
     let names = type.fields.map(\.name)
     let near = EditDistance.nearest(member.name, among: names)
-    let hint = OddSpace.hint(member.name)
+    let hint = UnusualWhitespace.hint(member.name)
     report(
       member.position,
       "\(title(type)) has no field \"\(member.name)\""

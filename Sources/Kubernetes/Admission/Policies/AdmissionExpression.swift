@@ -13,7 +13,7 @@ struct AdmissionExpression: Sendable {
     var hasAuthorizer = true
     var variables: [ObjectType.Field] = []
     /// Whether the `Object` and `JSONPatch` types are available.
-    var makesPatches = false
+    var allowsPatchTypes = false
   }
 
   let source: String
@@ -28,7 +28,7 @@ struct AdmissionExpression: Sendable {
     let variables = Self.variables(names)
     do throws(ExpressionIssues) {
       let code = try Expression(
-        source, variables: variables, makesPatches: names.makesPatches)
+        source, variables: variables, allowsPatchTypes: names.allowsPatchTypes)
       if code.uses("authorizer") {
         self.code = nil
         problem = Self.authorizer

@@ -22,7 +22,7 @@ struct MutatingPolicy: Sendable {
     let spec = policy["spec"] ?? .emptyObject
     base = PolicyBase(policy)
     var names = base.names
-    names.makesPatches = true
+    names.allowsPatchTypes = true
     mutations = spec.list("mutations").map { [names] mutation in
       let isConfiguration = mutation["patchType"] != "JSONPatch"
       let part = mutation[isConfiguration ? "applyConfiguration" : "jsonPatch"]

@@ -63,7 +63,8 @@ public struct WebhookCall: WebhookRequest {
   /// Encodes an object as JSON in the matched version.
   func shown(_ object: Value?) -> Bytes {
     guard let object else { return Bytes("null".utf8) }
-    return Bytes(ResponseFormat(.json).answer(request.converted(object, to: matched)).dropLast())
+    return Bytes(
+      ResponseFormat(.json).responseBody(request.converted(object, to: matched)).dropLast())
   }
 
   /// Appends an object with its members in the given order.

@@ -36,7 +36,7 @@ extension Compiler {
       }
     }
     let isForPatches = name == PatchFunctions.escapeKey
-    guard let candidates = Function.all[name], makesPatches || !isForPatches else {
+    guard let candidates = Function.all[name], allowsPatchTypes || !isForPatches else {
       let plain = name.hasPrefix(".") ? String(name.dropFirst()) : name
       return failure(
         "undeclared reference to '\(plain)' (in container '')", at: offset, missingFunction: plain)
@@ -166,7 +166,7 @@ extension Compiler {
   ) -> ExpressionType {
     guard let former else { return next }
     if let joined = solver.join(former, next) { return joined }
-    if wantsLikeElements {
+    if requiresHomogeneousLiterals {
       report("expected type '\(text(former))' but found '\(text(next))'", at: offset)
     }
     return .dyn

@@ -7,7 +7,7 @@ extension Compiler {
   /// Makes a part of an object whose type is its place, such as `Object.spec{replicas: 3}`, or a step of a JSON patch.
   mutating func message(_ name: String, _ fields: [Syntax.Field], at offset: Int) -> Part {
     let isStep = name == "JSONPatch"
-    guard makesPatches, isStep || name == "Object" || name.hasPrefix("Object.") else {
+    guard allowsPatchTypes, isStep || name == "Object" || name.hasPrefix("Object.") else {
       return failure("undeclared reference to '\(name)' (in container '')", at: offset)
     }
     var parts: [(name: String, value: Code, isOptional: Bool)] = []
@@ -15,19 +15,19 @@ extension Compiler {
       let value = part(field.value)
       var type = value.type
       if field.isOptional, case .optional(let inner) = solver.shape(type) { type = inner }
-      let place = field.value.offset
+      let index = field.value.offset
       if isStep {
         if let wanted = Self.stepFields[field.name] {
           if !solver.assign(type, to: wanted) {
             report(
               "expected type of field '\(field.name)' is '\(wanted.description)' but provided type is "
-                + "'\(text(type))'", at: place)
+                + "'\(text(type))'", at: index)
           }
         } else {
-          report("undefined field '\(field.name)'", at: place)
+          report("undefined field '\(field.name)'", at: index)
         }
       } else if let part = partName(type), part != "\(name).\(field.name)" {
-        report("unexpected type name \"\(part)\", expected \"\(name).\(field.name)\"", at: place)
+        report("unexpected type name \"\(part)\", expected \"\(name).\(field.name)\"", at: index)
       }
       parts.append((field.name, value.code, field.isOptional))
     }

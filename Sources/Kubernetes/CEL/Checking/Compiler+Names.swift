@@ -23,11 +23,11 @@ extension Compiler {
         return frame.locals[slot]
       }
     }
-    if let place = variables.firstIndex(where: { $0.name == name }) {
-      used.insert(place)
-      return Part(variables[place].type.seen) { frame in
+    if let position = variables.firstIndex(where: { $0.name == name }) {
+      used.insert(position)
+      return Part(variables[position].type.seen) { frame in
         try frame.charge(1)
-        guard let value = frame.inputs[place] else {
+        guard let value = frame.inputs[position] else {
           throw EvaluationError("no such attribute: \(name)")
         }
         return value
@@ -53,7 +53,7 @@ extension Compiler {
     let part = part(operand)
     let type = fieldType(part.type, field, at: syntax.offset)
     let code = part.code
-    let toll = Frame.toll(field)
+    let lookupCost = Frame.lookupCost(field)
     if isOptional {
       let result =
         if case .optional = solver.shape(part.type) { type } else {
@@ -61,14 +61,14 @@ extension Compiler {
         }
       return Part(result) { frame in
         try frame.charge(1)
-        try frame.traverse(toll)
+        try frame.traverse(lookupCost)
         return .optional(try Selection.optionalField(field, of: try code(&frame)))
       }
     }
     return Part(type) { frame in
       try frame.charge(1)
       let value = try code(&frame)
-      try frame.traverse(toll)
+      try frame.traverse(lookupCost)
       return try frame.read(Selection.field(field, of: value))
     }
   }
@@ -76,9 +76,9 @@ extension Compiler {
   mutating func presence(_ part: Part, _ field: String, at offset: Int) -> Part {
     _ = fieldType(part.type, field, at: offset)
     let code = part.code
-    let toll = Frame.toll(field)
+    let lookupCost = Frame.lookupCost(field)
     return Part(.bool) { frame in
-      try frame.traverse(toll)
+      try frame.traverse(lookupCost)
       return .bool(try Selection.optionalField(field, of: try code(&frame)) != nil)
     }
   }

@@ -27,9 +27,9 @@ struct Compiler {
 
   let variables: [ExpressionVariable]
   /// Whether lists and maps must hold values of one type.
-  let wantsLikeElements: Bool
+  let requiresHomogeneousLiterals: Bool
   /// Whether there are the types of which patches are made.
-  let makesPatches: Bool
+  let allowsPatchTypes: Bool
   var solver = TypeSolver()
   var locals: [Local] = []
   /// The most variables of macros at a time.
@@ -38,10 +38,13 @@ struct Compiler {
   /// The places of the variables that the expression names.
   var used: Set<Int> = []
 
-  init(variables: [ExpressionVariable], wantsLikeElements: Bool, makesPatches: Bool = false) {
+  init(
+    variables: [ExpressionVariable], requiresHomogeneousLiterals: Bool,
+    allowsPatchTypes: Bool = false
+  ) {
     self.variables = variables
-    self.wantsLikeElements = wantsLikeElements
-    self.makesPatches = makesPatches
+    self.requiresHomogeneousLiterals = requiresHomogeneousLiterals
+    self.allowsPatchTypes = allowsPatchTypes
   }
 
   /// Notes what is wrong. The expression gets code all the same, which says so when it runs.
@@ -176,7 +179,7 @@ struct Compiler {
 
   /// What a function gives for these arguments; nil if it does not take them.
   private mutating func fit(_ function: Function, _ arguments: [Part]) -> ExpressionType? {
-    let open = (0..<function.openTypes).map { _ in solver.open() }
+    let open = (0..<function.typeParameters).map { _ in solver.open() }
     let parameters = function.parameters.map { solver.instance($0, open) }
     guard solver.assign(arguments.map(\.type), to: parameters) else { return nil }
     return solver.resolved(solver.instance(function.result, open))

@@ -103,7 +103,9 @@ struct TypeSolver {
   }
 
   private mutating func fit(_ actual: ExpressionType, _ expected: ExpressionType) -> Bool {
-    if let fits = fitOpen(expected, with: actual) ?? fitOpen(actual, with: expected) { return fits }
+    if let fits = unifyParameter(expected, with: actual) ?? unifyParameter(actual, with: expected) {
+      return fits
+    }
     let (actual, expected) = (shape(actual), shape(expected))
     switch (actual, expected) {
     case (.dyn, _), (_, .dyn): return true
@@ -117,7 +119,7 @@ struct TypeSolver {
   }
 
   /// Fits a type to one that is open, or that a former use decided and that may become more general.
-  private mutating func fitOpen(
+  private mutating func unifyParameter(
     _ open: ExpressionType, with other: ExpressionType
   ) -> Bool? {
     guard case .parameter(let number) = open, number >= 0 else { return nil }

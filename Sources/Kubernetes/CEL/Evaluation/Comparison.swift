@@ -37,8 +37,10 @@ enum Comparison {
     _ left: ListValue, _ right: ListValue, _ frame: inout Frame
   ) throws -> Bool {
     if left.count != right.count { return false }
-    if left.identity != .place { return try ElementSet(left, &frame).isEqual(to: right, &frame) }
-    if right.identity != .place { return try ElementSet(right, &frame).isEqual(to: left, &frame) }
+    if left.identity != .position { return try ElementSet(left, &frame).isEqual(to: right, &frame) }
+    if right.identity != .position {
+      return try ElementSet(right, &frame).isEqual(to: left, &frame)
+    }
     for index in 0..<left.count {
       try frame.traverse(1)
       if try !areEqual(left.element(at: index), right.element(at: index), &frame) { return false }

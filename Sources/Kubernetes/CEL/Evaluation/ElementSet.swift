@@ -5,19 +5,19 @@
 struct ElementSet {
   private let identity: ElementIdentity
   private(set) var elements: [ExpressionValue]
-  private var places: [[MapKey?]: Int] = [:]
+  private var positions: [[MapKey?]: Int] = [:]
 
   init(_ list: ListValue, _ frame: inout Frame) throws {
     identity = list.identity
     elements = try list.elements(&frame)
     try frame.traverse(elements.count)
-    for (place, element) in elements.enumerated() { places[try key(element)] = place }
+    for (index, element) in elements.enumerated() { positions[try key(element)] = index }
   }
 
   private func key(_ element: ExpressionValue) throws -> [MapKey?] {
     guard case .keys(let names) = identity else {
       // Fractions, moments and bytes are no keys of maps; a set has values of one type, whose texts tell them apart.
-      return [MapKey(element) ?? (try? ValueText.text(element)).map(MapKey.string)]
+      return [MapKey(element) ?? (try? StringConversion.text(element)).map(MapKey.string)]
     }
     guard case .map(let map) = element else { throw EvaluationError.noOverload }
     var keys: [MapKey?] = []
@@ -30,8 +30,8 @@ struct ElementSet {
   func isEqual(to other: ListValue, _ frame: inout Frame) throws -> Bool {
     for element in try other.elements(&frame) {
       try frame.traverse(1)
-      guard let place = places[try key(element)],
-        try Comparison.areEqual(elements[place], element, &frame)
+      guard let index = positions[try key(element)],
+        try Comparison.areEqual(elements[index], element, &frame)
       else { return false }
     }
     return true
@@ -42,10 +42,10 @@ struct ElementSet {
     for element in try other.elements(&frame) {
       try frame.traverse(1)
       let key = try key(element)
-      if let place = places[key] {
-        elements[place] = element
+      if let index = positions[key] {
+        elements[index] = element
       } else {
-        places[key] = elements.count
+        positions[key] = elements.count
         elements.append(element)
       }
     }

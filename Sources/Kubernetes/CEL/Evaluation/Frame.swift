@@ -46,11 +46,11 @@ extension Frame {
 
   /// Takes what it costs to look for a key, or to keep it in a map.
   mutating func look(for key: ExpressionValue) throws {
-    if case .string(let text) = key { try traverse(Self.toll(text)) }
+    if case .string(let text) = key { try traverse(Self.lookupCost(text)) }
   }
 
   /// What a look for a key costs; nothing for one of a usual length.
-  static func toll(_ key: String) -> Int { key.utf8.count < 32 ? 0 : key.utf8.count / 4 }
+  static func lookupCost(_ key: String) -> Int { key.utf8.count < 32 ? 0 : key.utf8.count / 4 }
 
   /// Makes a map of entries.
   mutating func map(_ entries: [MapValue.Entry]) throws -> ExpressionValue {

@@ -18,7 +18,7 @@ struct Loop: Sendable {
         let value = try frame.read(list.element(at: index))
         if names == 2 { frame.locals[slot] = .int(Int64(index)) }
         frame.locals[slot + names - 1] = value
-        if try !isKept(&frame) { continue }
+        if try !passesFilter(&frame) { continue }
         if try !step(&frame) { return }
       }
     case .map(let map):
@@ -28,14 +28,14 @@ struct Loop: Sendable {
         _ = try frame.read(entry.value)
         frame.locals[slot] = entry.key
         if names == 2 { frame.locals[slot + 1] = entry.value }
-        if try !isKept(&frame) { continue }
+        if try !passesFilter(&frame) { continue }
         if try !step(&frame) { return }
       }
     default: throw EvaluationError.noOverload
     }
   }
 
-  private func isKept(_ frame: inout Frame) throws -> Bool {
+  private func passesFilter(_ frame: inout Frame) throws -> Bool {
     try filter.map { try Self.boolValue(try $0(&frame)) } ?? true
   }
 

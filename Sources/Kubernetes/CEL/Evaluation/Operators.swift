@@ -13,7 +13,7 @@ enum Operators {
     return { frame in
       try frame.charge(1)
       switch try operand(&frame) {
-      case .int(let number): return .int(try whole(Int64(0).subtractingReportingOverflow(number)))
+      case .int(let number): return .int(try checked(Int64(0).subtractingReportingOverflow(number)))
       case .double(let number): return .double(-number)
       default: throw EvaluationError.noOverload
       }
@@ -100,7 +100,7 @@ enum Operators {
     }
   }
 
-  private static func whole<Number>(_ result: (partialValue: Number, overflow: Bool)) throws
+  private static func checked<Number>(_ result: (partialValue: Number, overflow: Bool)) throws
     -> Number
   {
     if result.overflow { throw EvaluationError("integer overflow") }
@@ -112,9 +112,9 @@ enum Operators {
   ) throws -> ExpressionValue {
     switch (left, right) {
     case (.int(let left), .int(let right)):
-      return .int(try whole(left.addingReportingOverflow(right)))
+      return .int(try checked(left.addingReportingOverflow(right)))
     case (.uint(let left), .uint(let right)):
-      return .uint(try whole(left.addingReportingOverflow(right)))
+      return .uint(try checked(left.addingReportingOverflow(right)))
     case (.double(let left), .double(let right)): return .double(left + right)
     case (.string(let left), .string(let right)):
       try frame.traverse(left.utf8.count + right.utf8.count)
@@ -124,16 +124,16 @@ enum Operators {
       return .bytes(left + right)
     case (.list(let left), .list(let right)):
       try frame.traverse(left.count + right.count)
-      if left.identity != .place {
+      if left.identity != .position {
         var set = try ElementSet(left, &frame)
         return .list(try set.merge(right, &frame))
       }
       return .list(ListValue(try left.elements(&frame) + right.elements(&frame)))
     case (.duration(let left), .duration(let right)):
-      return .duration(try whole(left.addingReportingOverflow(right)))
-    case (.timestamp(let moment), .duration(let span)),
-      (.duration(let span), .timestamp(let moment)):
-      return .timestamp(try moment.adding(span))
+      return .duration(try checked(left.addingReportingOverflow(right)))
+    case (.timestamp(let timestamp), .duration(let span)),
+      (.duration(let span), .timestamp(let timestamp)):
+      return .timestamp(try timestamp.adding(span))
     default: throw EvaluationError.noOverload
     }
   }
@@ -143,14 +143,15 @@ enum Operators {
   ) throws -> ExpressionValue {
     switch (left, right) {
     case (.int(let left), .int(let right)):
-      return .int(try whole(left.subtractingReportingOverflow(right)))
+      return .int(try checked(left.subtractingReportingOverflow(right)))
     case (.uint(let left), .uint(let right)):
-      return .uint(try whole(left.subtractingReportingOverflow(right)))
+      return .uint(try checked(left.subtractingReportingOverflow(right)))
     case (.double(let left), .double(let right)): return .double(left - right)
     case (.duration(let left), .duration(let right)):
-      return .duration(try whole(left.subtractingReportingOverflow(right)))
-    case (.timestamp(let moment), .duration(let span)):
-      return .timestamp(try moment.adding(try whole(Int64(0).subtractingReportingOverflow(span))))
+      return .duration(try checked(left.subtractingReportingOverflow(right)))
+    case (.timestamp(let timestamp), .duration(let span)):
+      return .timestamp(
+        try timestamp.adding(try checked(Int64(0).subtractingReportingOverflow(span))))
     case (.timestamp(let left), .timestamp(let right)):
       return .duration(try left.nanoseconds(since: right))
     default: throw EvaluationError.noOverload
@@ -161,22 +162,22 @@ enum Operators {
     _ name: String, _ left: ExpressionValue, _ right: ExpressionValue
   ) throws -> ExpressionValue {
     switch (left, right) {
-    case (.int(let left), .int(let right)): return .int(try whole(name, left, right))
-    case (.uint(let left), .uint(let right)): return .uint(try whole(name, left, right))
+    case (.int(let left), .int(let right)): return .int(try checked(name, left, right))
+    case (.uint(let left), .uint(let right)): return .uint(try checked(name, left, right))
     case (.double(let left), .double(let right)) where name == "_*_": return .double(left * right)
     case (.double(let left), .double(let right)) where name == "_/_": return .double(left / right)
     default: throw EvaluationError.noOverload
     }
   }
 
-  private static func whole<Number: FixedWidthInteger>(
+  private static func checked<Number: FixedWidthInteger>(
     _ name: String, _ left: Number, _ right: Number
   ) throws -> Number {
-    if name == "_*_" { return try whole(left.multipliedReportingOverflow(by: right)) }
+    if name == "_*_" { return try checked(left.multipliedReportingOverflow(by: right)) }
     if right == 0 {
       throw EvaluationError(name == "_/_" ? "division by zero" : "modulus by zero")
     }
-    return try whole(
+    return try checked(
       name == "_/_"
         ? left.dividedReportingOverflow(by: right)
         : left.remainderReportingOverflow(dividingBy: right))

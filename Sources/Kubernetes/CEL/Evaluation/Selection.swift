@@ -27,9 +27,9 @@ enum Selection {
     if case .optional = value { return .optional(try optionalElement(key, of: value)) }
     if let found = try optionalElement(key, of: value) { return found }
     if case .list = value {
-      throw EvaluationError("index out of bounds: \(try ValueText.text(key))")
+      throw EvaluationError("index out of bounds: \(try StringConversion.text(key))")
     }
-    throw EvaluationError.noKey((try? ValueText.text(key)) ?? key.typeName)
+    throw EvaluationError.noKey((try? StringConversion.text(key)) ?? key.typeName)
   }
 
   /// `value[?key]`; nil if there is none.

@@ -32,7 +32,7 @@ enum ConversionFunctions {
   ].map { (type: String) -> Function in
     Function("string(\(type)) -> string") { values, frame in
       if case .bytes(let bytes) = values[0] { try frame.traverse(bytes.count) }
-      return .string(try ValueText.text(values[0]))
+      return .string(try StringConversion.text(values[0]))
     }
   }
 
@@ -54,16 +54,16 @@ enum ConversionFunctions {
       Function("timestamp(string) -> timestamp") { values, frame in
         let text = try values.string(0)
         try frame.traverse(text.utf8.count)
-        guard let moment = Timestamp(dateTime: text) else {
+        guard let timestamp = Timestamp(dateTime: text) else {
           throw conversion("string", "google.protobuf.Timestamp")
         }
-        return .timestamp(moment)
+        return .timestamp(timestamp)
       },
       Function("timestamp(int) -> timestamp") { values, _ in
-        guard let moment = Timestamp(validating: try values.int(0)) else {
+        guard let timestamp = Timestamp(validating: try values.int(0)) else {
           throw EvaluationError("timestamp overflow: out of range")
         }
-        return .timestamp(moment)
+        return .timestamp(timestamp)
       },
       Function("duration(string) -> duration") { values, frame in
         let text = try values.string(0)
@@ -82,7 +82,9 @@ enum ConversionFunctions {
       Function("base64.decode(string) -> bytes") { values, frame in
         let text = try values.string(0)
         try frame.traverse(text.utf8.count)
-        guard let bytes = Base64.decodedWithOptionalPadding(text) else { throw EvaluationError("illegal base64 data") }
+        guard let bytes = Base64.decodedWithOptionalPadding(text) else {
+          throw EvaluationError("illegal base64 data")
+        }
         return .bytes(bytes)
       },
     ]
@@ -120,7 +122,7 @@ enum ConversionFunctions {
       // The smallest number itself is refused, as doubles near it are.
       case .double(let number): number > -0x1p63 && number < 0x1p63 ? Int64(number) : nil
       case .string(let text): Int64(text)
-      case .timestamp(let moment): moment.seconds
+      case .timestamp(let timestamp): timestamp.seconds
       case .duration(let span): span
       default: throw EvaluationError.noOverload
       }

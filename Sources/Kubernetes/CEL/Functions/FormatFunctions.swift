@@ -7,7 +7,7 @@ enum FormatFunctions {
   private static let others: [Function] =
     [
       Function("format.named(string) -> optional(kubernetes.NamedFormat)") { values, _ in
-        .optional(TextFormat(try values.string(0)).map { .extended(.format($0)) })
+        .optional(NamedFormat(try values.string(0)).map { .extended(.format($0)) })
       },
       Function("(kubernetes.NamedFormat).validate(string) -> optional(list(string))") {
         values, frame in
@@ -23,9 +23,9 @@ enum FormatFunctions {
       },
     ]
 
-  private static let named: [Function] = TextFormat.names.compactMap {
+  private static let named: [Function] = NamedFormat.names.compactMap {
     (name: String) -> Function? in
-    guard let format = TextFormat(name) else { return nil }
+    guard let format = NamedFormat(name) else { return nil }
     return Function("format.\(name)() -> kubernetes.NamedFormat") { _, _ in
       .extended(.format(format))
     }

@@ -10,7 +10,7 @@ struct Function: Sendable {
   let parameters: [ExpressionType]
   let result: ExpressionType
   /// Open types that the signature names.
-  let openTypes: Int
+  let typeParameters: Int
   let body: Body
 
   /// Describes a function as `size(string) -> int`, and a method with its receiver in brackets:
@@ -18,7 +18,7 @@ struct Function: Sendable {
   init(_ signature: String, _ body: @escaping Body) {
     var reader = SignatureReader(signature)
     (name, parameters, result) = reader.read()
-    openTypes = reader.openTypes.count
+    typeParameters = reader.typeParameters.count
     self.body = body
   }
 
@@ -34,7 +34,7 @@ struct Function: Sendable {
   /// Every function by its name.
   static let all: [String: [Function]] = {
     let libraries: [[Function]] = [
-      ConversionFunctions.all, TextFunctions.all, TimeFunctions.all, OptionalFunctions.all,
+      ConversionFunctions.all, StringFunctions.all, TimeFunctions.all, OptionalFunctions.all,
       ListFunctions.all, SetFunctions.all, MathFunctions.all, PatternFunctions.all,
       AddressFunctions.all, URLFunctions.all, QuantityFunctions.all, VersionFunctions.all,
       FormatFunctions.all, PatchFunctions.all,
@@ -54,7 +54,7 @@ struct Function: Sendable {
 /// Reads what `Function.init` is given. A mistake there is one of ours, and ends the first test that runs.
 private struct SignatureReader {
   private var rest: Substring
-  private(set) var openTypes: [String] = []
+  private(set) var typeParameters: [String] = []
 
   init(_ signature: String) { rest = Substring(signature) }
 
@@ -110,9 +110,9 @@ private struct SignatureReader {
       invariant(take(")"), "a map's types do not end")
       return .map(key, value)
     case _ where name.count == 1:
-      if let place = openTypes.firstIndex(of: name) { return .parameter(-place - 1) }
-      openTypes.append(name)
-      return .parameter(-openTypes.count)
+      if let position = typeParameters.firstIndex(of: name) { return .parameter(-position - 1) }
+      typeParameters.append(name)
+      return .parameter(-typeParameters.count)
     default: return .extended(name)
     }
   }

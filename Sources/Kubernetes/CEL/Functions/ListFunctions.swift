@@ -30,11 +30,11 @@ enum ListFunctions {
     [
       Function("(list(A)).indexOf(A) -> int") { values, frame in
         let list = try values.list(0)
-        return try place(of: values[1], in: list, 0..<list.count, &frame)
+        return try findIndex(of: values[1], in: list, 0..<list.count, &frame)
       },
       Function("(list(A)).lastIndexOf(A) -> int") { values, frame in
         let list = try values.list(0)
-        return try place(of: values[1], in: list, (0..<list.count).reversed(), &frame)
+        return try findIndex(of: values[1], in: list, (0..<list.count).reversed(), &frame)
       },
       Function("(list(A)).slice(int, int) -> list(A)", slice),
       Function("(list(list(A))).flatten() -> list(A)") { values, frame in
@@ -106,14 +106,14 @@ enum ListFunctions {
     return sum
   }
 
-  private static func place(
-    of value: ExpressionValue, in list: ListValue, _ places: some Sequence<Int>,
+  private static func findIndex(
+    of value: ExpressionValue, in list: ListValue, _ positions: some Sequence<Int>,
     _ frame: inout Frame
   ) throws -> ExpressionValue {
-    for place in places {
+    for position in positions {
       try frame.charge(1)
-      if try Comparison.areEqual(list.element(at: place), value, &frame) {
-        return .int(Int64(place))
+      if try Comparison.areEqual(list.element(at: position), value, &frame) {
+        return .int(Int64(position))
       }
     }
     return .int(-1)

@@ -64,18 +64,18 @@ enum PatternFunctions {
     _ matcher: inout Matcher, limit: Int64, _ frame: inout Frame
   ) throws -> [ExpressionValue] {
     var found: [ExpressionValue] = []
-    var place = 0
+    var index = 0
     var end = -1
-    while limit < 0 || found.count < limit, place <= matcher.text.count,
+    while limit < 0 || found.count < limit, index <= matcher.text.count,
       let range = try matcher.search(
-        from: place, wantsEnd: true, charge: { try frame.traverse($0) })
+        from: index, wantsEnd: true, charge: { try frame.traverse($0) })
     {
       if !range.isEmpty || range.lowerBound != end {
         found.append(.string(matcher.part(range)))
         try frame.traverse(range.count + 1)
       }
       end = range.upperBound
-      place = range.isEmpty ? end + 1 : end
+      index = range.isEmpty ? end + 1 : end
     }
     return found
   }

@@ -20,7 +20,9 @@ enum QuantityFunctions {
       try frame.traverse(text.utf8.count)
       return .bool(Quantity(saturating: text) != nil)
     },
-    Function("sign(kubernetes.Quantity) -> int") { values, _ in .int(try Int64(quantity(values, 0).capped.signum())) },
+    Function("sign(kubernetes.Quantity) -> int") { values, _ in
+      .int(try Int64(quantity(values, 0).capped.signum()))
+    },
     Function("(kubernetes.Quantity).sign() -> int") { values, _ in
       .int(try Int64(quantity(values, 0).capped.signum()))
     },

@@ -4,12 +4,12 @@
 enum SetFunctions {
   static let all: [Function] = [
     Function("sets.contains(list(A), list(A)) -> bool") { values, frame in
-      .bool(try holdsAll(of: values.list(1), in: values.list(0), &frame))
+      .bool(try containsAll(of: values.list(1), in: values.list(0), &frame))
     },
     Function("sets.equivalent(list(A), list(A)) -> bool") { values, frame in
       let (left, right) = (try values.list(0), try values.list(1))
       return .bool(
-        try holdsAll(of: left, in: right, &frame) && holdsAll(of: right, in: left, &frame))
+        try containsAll(of: left, in: right, &frame) && containsAll(of: right, in: left, &frame))
     },
     Function("sets.intersects(list(A), list(A)) -> bool") { values, frame in
       let elements = try values.list(0).elements(&frame)
@@ -20,7 +20,7 @@ enum SetFunctions {
     },
   ]
 
-  private static func holdsAll(
+  private static func containsAll(
     of part: ListValue, in whole: ListValue, _ frame: inout Frame
   ) throws -> Bool {
     let elements = try whole.elements(&frame)

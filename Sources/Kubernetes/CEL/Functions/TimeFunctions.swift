@@ -18,10 +18,10 @@ enum TimeFunctions {
   private static let whole: [Function] =
     [
       Function("(timestamp).getMilliseconds() -> int") { values, _ in
-        .int(Int64(try moment(values).nanoseconds / 1_000_000))
+        .int(Int64(try timestamp(values).nanoseconds / 1_000_000))
       },
       Function("(timestamp).getMilliseconds(string) -> int") { values, _ in
-        .int(Int64(try moment(values).nanoseconds / 1_000_000))
+        .int(Int64(try timestamp(values).nanoseconds / 1_000_000))
       },
       Function("(duration).getHours() -> int") { values, _ in
         .int(try span(values) / 3_600_000_000_000)
@@ -42,10 +42,10 @@ enum TimeFunctions {
   ) -> [Function] {
     [
       Function("(timestamp).\(name)() -> int") { values, _ in
-        .int(Int64(part(CivilTime(seconds: try moment(values).seconds))))
+        .int(Int64(part(CivilTime(seconds: try timestamp(values).seconds))))
       },
       Function("(timestamp).\(name)(string) -> int") { values, frame in
-        let seconds = try moment(values).seconds
+        let seconds = try timestamp(values).seconds
         try frame.charge(10)
         let offset = try TimeZone.offset(values.string(1), at: seconds, frame.zones)
         return .int(Int64(part(CivilTime(seconds: seconds + offset))))
@@ -53,8 +53,8 @@ enum TimeFunctions {
     ]
   }
 
-  private static func moment(_ values: [ExpressionValue]) throws -> Timestamp {
-    if case .timestamp(let moment) = values[0] { return moment }
+  private static func timestamp(_ values: [ExpressionValue]) throws -> Timestamp {
+    if case .timestamp(let timestamp) = values[0] { return timestamp }
     throw EvaluationError.noOverload
   }
 

@@ -23,9 +23,9 @@ enum VersionFunctions {
     return left.compare(to: right)
   }
 
-  private static func number(_ name: String, _ place: Int) -> Function {
+  private static func number(_ name: String, _ position: Int) -> Function {
     Function("(kubernetes.Semver).\(name)() -> int") { values, _ in
-      .int(Int64(clamping: try own(values, 0).numbers[place]))
+      .int(Int64(clamping: try own(values, 0).numbers[position]))
     }
   }
 

@@ -99,7 +99,7 @@ public final class SchemaRules: Sendable {
     timeZones: TimeZoneSource? = nil
   ) -> [Violation] {
     var check = RuleCheck(budget: budget, timeZones: timeZones)
-    check.run(self, object, old, at: RulePath(), Sameness(nil, object, in: nil))
+    check.run(self, object, old, at: RulePath(), UnchangedCheck(nil, object, in: nil))
     budget = check.budget
     return check.violations
   }
@@ -109,7 +109,7 @@ public final class SchemaRules: Sendable {
     var budget: CostBudget
     let timeZones: TimeZoneSource?
     var violations: [Violation] = []
-    private var isOver = false
+    private var isFinished = false
 
     init(budget: CostBudget, timeZones: TimeZoneSource?) {
       self.budget = budget
@@ -119,28 +119,28 @@ public final class SchemaRules: Sendable {
     /// - Parameter around: about what the node lies in.
     mutating func run(
       _ schema: SchemaRules, _ node: any DataNode, _ old: (any DataNode)?, at path: RulePath,
-      _ around: Sameness
+      _ around: UnchangedCheck
     ) {
       // Rules are about values: whether there is one is for the rules of what is around it.
-      if isOver { return }
+      if isFinished { return }
       if case .null = node.form { return }
-      let sameness = Sameness(old, node, in: around)
-      evaluate(schema, node, old, at: path, sameness)
+      let unchanged = UnchangedCheck(old, node, in: around)
+      evaluate(schema, node, old, at: path, unchanged)
       switch node.form {
       case .map:
         for (name, rules) in schema.properties {
           guard let member = node.member(named: name) else { continue }
-          run(rules, member, old?[name], at: path.appending(.field(name)), sameness)
+          run(rules, member, old?[name], at: path.appending(.field(name)), unchanged)
         }
         guard let values = schema.values else { return }
         for (name, value) in node.members {
-          run(values, value, old?[name], at: path.appending(.key(name)), sameness)
+          run(values, value, old?[name], at: path.appending(.key(name)), unchanged)
         }
       case .list:
         guard let elements = schema.elements else { return }
         let former = KeyedElements(old, schema.type)
         for (index, element) in node.elements.enumerated() {
-          run(elements, element, former?[element], at: path.appending(.index(index)), sameness)
+          run(elements, element, former?[element], at: path.appending(.index(index)), unchanged)
         }
       default: return
       }
@@ -148,7 +148,7 @@ public final class SchemaRules: Sendable {
 
     private mutating func evaluate(
       _ schema: SchemaRules, _ node: any DataNode, _ old: (any DataNode)?, at path: RulePath,
-      _ sameness: Sameness
+      _ unchanged: UnchangedCheck
     ) {
       if schema.rules.isEmpty { return }
       func add(_ message: String, _ rule: ValidationRule?) {
@@ -156,20 +156,20 @@ public final class SchemaRules: Sendable {
           Violation(
             path: rule.map { path.appending($0.fieldPath) } ?? path, message: message,
             reason: rule?.reason ?? "FieldValueInvalid",
-            isUnchanged: rule.map { !$0.usesOldSelf && sameness.isSame } ?? false))
+            isUnchanged: rule.map { !$0.usesOldSelf && unchanged.isSame } ?? false))
       }
       do throws(EvaluationError) {
         let value = try ExpressionValue(node, as: schema.type)
         let former: ExpressionValue? =
           if let old { try ExpressionValue(old, as: schema.type) } else { nil }
         for rule in schema.rules {
-          let complaint = try rule.complaint(value, replacing: former, &budget, timeZones)
-          if let complaint { add(complaint.message, complaint.isError ? nil : rule) }
+          let failure = try rule.check(value, replacing: former, &budget, timeZones)
+          if let failure { add(failure.message, failure.isError ? nil : rule) }
         }
       } catch {
-        isOver = error.isOverBudget
+        isFinished = error.isOverBudget
         add(
-          isOver
+          isFinished
             ? "validation failed due to running out of cost budget, no further validation rules will be run"
             : error.message, nil)
       }
@@ -199,13 +199,13 @@ private struct KeyedElements {
 
 /// Whether a part of an object, or the nearest part around it that has a former value, is the same as before. It is found
 /// out once, however many of its elements ask.
-private final class Sameness {
+private final class UnchangedCheck {
   private let old: (any DataNode)?
   private let node: any DataNode
-  private let around: Sameness?
-  private(set) lazy var isSame: Bool = old.map { areSame($0, node) } ?? around?.isSame ?? false
+  private let around: UnchangedCheck?
+  private(set) lazy var isSame: Bool = old.map { areEqual($0, node) } ?? around?.isSame ?? false
 
-  init(_ old: (any DataNode)?, _ node: any DataNode, in around: Sameness?) {
+  init(_ old: (any DataNode)?, _ node: any DataNode, in around: UnchangedCheck?) {
     self.old = old
     self.node = node
     self.around = around
@@ -213,7 +213,7 @@ private final class Sameness {
 }
 
 /// Whether two parts of data are equal.
-private func areSame(_ left: any DataNode, _ right: any DataNode) -> Bool {
+private func areEqual(_ left: any DataNode, _ right: any DataNode) -> Bool {
   var frame = Frame(locals: 0, inputs: [], zones: nil, allowance: ExpressionLimits.objectCost)
   guard let left = try? ExpressionValue(left), let right = try? ExpressionValue(right) else {
     return false

@@ -7,7 +7,7 @@ struct ValidationRule: Sendable {
   let fieldPath: RulePath
   let reason: String
   /// Whether the rule also runs when there is no former value.
-  private let takesMissingOldSelf: Bool
+  private let hasOptionalOldSelf: Bool
 
   /// Bytes of a message that an expression gives. Beyond: the rule's other message.
   private static let messageBytes = 5 * 1024
@@ -20,10 +20,10 @@ struct ValidationRule: Sendable {
     report: (_ field: String, _ message: String, _ missingFunction: String?) -> Void
   ) {
     let text = node["rule"]?.text ?? ""
-    takesMissingOldSelf = node["optionalOldSelf"]?.boolValue == true
+    hasOptionalOldSelf = node["optionalOldSelf"]?.boolValue == true
     let variables = [
       ExpressionVariable("self", type),
-      ExpressionVariable("oldSelf", takesMissingOldSelf ? .optional(type.seen) : type),
+      ExpressionVariable("oldSelf", hasOptionalOldSelf ? .optional(type.seen) : type),
     ]
     func compiled(_ text: String, _ field: String, _ result: ExpressionType) -> Expression? {
       do throws(ExpressionIssues) {
@@ -54,19 +54,19 @@ struct ValidationRule: Sendable {
   }
 
   /// What is wrong with a value.
-  struct Complaint {
+  struct Failure {
     let message: String
     /// Whether the rule could not be computed: that is about the value itself, not about the rule's `fieldPath`.
     var isError = false
   }
 
   /// What is wrong with a value; nil if nothing is.
-  func complaint(
+  func check(
     _ value: ExpressionValue, replacing old: ExpressionValue?, _ budget: inout CostBudget,
     _ timeZones: TimeZoneSource?
-  ) throws(EvaluationError) -> Complaint? {
-    if usesOldSelf, old == nil, !takesMissingOldSelf { return nil }
-    let inputs = [value, takesMissingOldSelf ? .optional(old) : old]
+  ) throws(EvaluationError) -> Failure? {
+    if usesOldSelf, old == nil, !hasOptionalOldSelf { return nil }
+    let inputs = [value, hasOptionalOldSelf ? .optional(old) : old]
     let name = message.isEmpty ? Self.trimmed(rule.source) : message
     do throws(EvaluationError) {
       let result = try rule.evaluate(inputs, budget: &budget, timeZones: timeZones)
@@ -78,10 +78,10 @@ struct ValidationRule: Sendable {
         ? "'\(error.message)': call arguments did not match a supported operator, function or macro "
           + "signature for rule: \(name)"
         : "\(error.message) evaluating rule: \(name)"
-      return Complaint(message: message, isError: true)
+      return Failure(message: message, isError: true)
     }
     let text = try evaluatedMessage(inputs, &budget, timeZones)
-    return Complaint(message: text ?? (message.isEmpty ? "failed rule: \(name)" : message))
+    return Failure(message: text ?? (message.isEmpty ? "failed rule: \(name)" : message))
   }
 
   /// The message that an expression gives, if it gives one of a single line.

@@ -30,21 +30,21 @@ struct Matcher {
     work += seen.count / 16
     for index in seen.indices { seen[index] = -1 }
     var found: Range<Int>?
-    var place = start
+    var offset = start
     let isAnchored = if case .check(.textStart) = expression.steps[0] { true } else { false }
     while true {
       next.removeAll(keepingCapacity: true)
-      if threads.isEmpty, found != nil || (isAnchored && place > 0) { break }
-      if found == nil { follow(0, from: place, at: place, into: &threads) }
-      let scalar = place < text.count ? text[place] : nil
+      if threads.isEmpty, found != nil || (isAnchored && offset > 0) { break }
+      if found == nil { follow(0, from: offset, at: offset, into: &threads) }
+      let scalar = offset < text.count ? text[offset] : nil
       for thread in threads {
         work += 1
         switch expression.steps[thread.step] {
         case .take(let set):
           guard let scalar, set.contains(scalar) else { continue }
-          follow(thread.step + 1, from: thread.start, at: place + 1, into: &next)
+          follow(thread.step + 1, from: thread.start, at: offset + 1, into: &next)
         case .match:
-          found = thread.start..<place
+          found = thread.start..<offset
           if !wantsEnd { return found }
         default: continue
         }
@@ -57,7 +57,7 @@ struct Matcher {
       }
       if scalar == nil { break }
       swap(&threads, &next)
-      place += 1
+      offset += 1
     }
     try charge(work)
     work = 0
@@ -66,37 +66,37 @@ struct Matcher {
 
   /// Adds the steps that a thread reaches without a character, in their order of preference.
   private mutating func follow(
-    _ step: Int, from start: Int, at place: Int, into list: inout [Thread]
+    _ step: Int, from start: Int, at offset: Int, into list: inout [Thread]
   ) {
     pending.append(step)
     while let step = pending.popLast() {
-      if seen[step] == place { continue }
-      seen[step] = place
+      if seen[step] == offset { continue }
+      seen[step] = offset
       work += 1
       switch expression.steps[step] {
       case .jump(let target): pending.append(target)
       case .split(let first, let second):
         pending.append(second)
         pending.append(first)
-      case .check(let assertion): if holds(assertion, at: place) { pending.append(step + 1) }
+      case .check(let assertion): if holds(assertion, at: offset) { pending.append(step + 1) }
       case .take, .match: list.append(Thread(step: step, start: start))
       }
     }
   }
 
-  private func holds(_ assertion: Assertion, at place: Int) -> Bool {
+  private func holds(_ assertion: Assertion, at offset: Int) -> Bool {
     switch assertion {
-    case .textStart: place == 0
-    case .textEnd: place == text.count
-    case .lineStart: place == 0 || text[place - 1] == "\n"
-    case .lineEnd: place == text.count || text[place] == "\n"
-    case .wordBoundary: isWord(place - 1) != isWord(place)
-    case .noWordBoundary: isWord(place - 1) == isWord(place)
+    case .textStart: offset == 0
+    case .textEnd: offset == text.count
+    case .lineStart: offset == 0 || text[offset - 1] == "\n"
+    case .lineEnd: offset == text.count || text[offset] == "\n"
+    case .wordBoundary: isWord(offset - 1) != isWord(offset)
+    case .noWordBoundary: isWord(offset - 1) == isWord(offset)
     }
   }
 
-  private func isWord(_ place: Int) -> Bool {
-    guard text.indices.contains(place), text[place].value < 128 else { return false }
-    return isLetterOrDigit(UInt8(text[place].value)) || text[place] == "_"
+  private func isWord(_ offset: Int) -> Bool {
+    guard text.indices.contains(offset), text[offset].value < 128 else { return false }
+    return isLetterOrDigit(UInt8(text[offset].value)) || text[offset] == "_"
   }
 }

@@ -25,7 +25,7 @@ struct PatternParser {
   struct Flags {
     var ignoresCase = false
     var isMultiline = false
-    var dotTakesAll = false
+    var dotMatchesNewline = false
     var isLazy = false
   }
 
@@ -95,7 +95,7 @@ struct PatternParser {
     case "[": return .set(try bracket())
     case ".":
       var set = ScalarSet()
-      if !flags.dotTakesAll { set.insert(0x0a...0x0a) }
+      if !flags.dotMatchesNewline { set.insert(0x0a...0x0a) }
       set.finish(isNegated: true)
       return .set(set)
     case "^": return .assertion(flags.isMultiline ? .lineStart : .textStart)
@@ -161,7 +161,7 @@ struct PatternParser {
       switch flag {
       case "i": changed.ignoresCase = isOn
       case "m": changed.isMultiline = isOn
-      case "s": changed.dotTakesAll = isOn
+      case "s": changed.dotMatchesNewline = isOn
       case "U": changed.isLazy = isOn
       case "-" where isOn: isOn = false
       case ":", ")":

@@ -79,6 +79,6 @@ public struct RegularExpression: Sendable {
       try append(.jump(0))
       try add(pattern)
     }
-    for place in splits { steps[place] = split(place + 1, steps.count) }
+    for index in splits { steps[index] = split(index + 1, steps.count) }
   }
 }

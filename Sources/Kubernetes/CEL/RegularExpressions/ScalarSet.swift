@@ -156,8 +156,8 @@ struct Category: Sendable {
   /// Nil for what is no category, such as a script.
   init?(_ name: String) {
     bits = name == "Any" ? .max : 0
-    for (place, known) in Self.names.enumerated() where known == name || known.prefix(1) == name {
-      bits |= 1 << UInt32(place)
+    for (index, known) in Self.names.enumerated() where known == name || known.prefix(1) == name {
+      bits |= 1 << UInt32(index)
     }
     if bits == 0 { return nil }
   }
@@ -167,7 +167,7 @@ struct Category: Sendable {
   mutating func formUnion(_ other: Category) { bits |= other.bits }
 
   func contains(_ scalar: Unicode.Scalar) -> Bool {
-    bits != 0 && bits >> Self.place(of: scalar.properties.generalCategory) & 1 == 1
+    bits != 0 && bits >> Self.bitIndex(of: scalar.properties.generalCategory) & 1 == 1
   }
 
   /// By their places.
@@ -176,7 +176,7 @@ struct Category: Sendable {
     "Pf", "Po", "Sm", "Sc", "Sk", "So", "Zs", "Zl", "Zp", "Cc", "Cf", "Cs", "Co",
   ]
 
-  private static func place(of category: Unicode.GeneralCategory) -> UInt32 {
+  private static func bitIndex(of category: Unicode.GeneralCategory) -> UInt32 {
     switch category {
     case .uppercaseLetter: 0
     case .lowercaseLetter: 1

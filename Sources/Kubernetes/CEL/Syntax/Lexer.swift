@@ -88,7 +88,7 @@ struct Lexer {
     if current == UInt8(ascii: "0"), let mark = peek(), mark | 0x20 == UInt8(ascii: "x") {
       position += 2
       while let byte = current, hexadecimalValue(byte) != nil { position += 1 }
-      return try whole(start + 2, radix: 16, at: start)
+      return try integer(start + 2, radix: 16, at: start)
     }
     skipDigits()
     var isDouble = false
@@ -105,7 +105,7 @@ struct Lexer {
         skipDigits()
       }
     }
-    if !isDouble { return try whole(start, radix: 10, at: start) }
+    if !isDouble { return try integer(start, radix: 10, at: start) }
     let text = String(decoding: source[start..<position], as: UTF8.self)
     guard let number = Double(text) else { throw SyntaxError("invalid double literal", at: start) }
     return .double(number)
@@ -115,7 +115,8 @@ struct Lexer {
     while let byte = current, isDigit(byte) { position += 1 }
   }
 
-  private mutating func whole(_ first: Int, radix: Int, at start: Int) throws(SyntaxError) -> Token
+  private mutating func integer(_ first: Int, radix: Int, at start: Int) throws(SyntaxError)
+    -> Token
   {
     let digits = String(decoding: source[first..<position], as: UTF8.self)
     let number = UInt64(digits, radix: radix)

@@ -47,11 +47,11 @@ struct Parser {
       throw SyntaxError("more than \(ExpressionLimits.nesting) brackets in one another", at: offset)
     }
     let condition = try logical(["||", "&&"])
-    let place = offset
+    let start = offset
     guard try take("?") else { return condition }
     let first = try logical(["||", "&&"])
     try expect(":")
-    return try Syntax(.conditional(condition, first, try expression()), at: place)
+    return try Syntax(.conditional(condition, first, try expression()), at: start)
   }
 
   /// Terms between `||`, and within them those between `&&`: as many as there are, in one node.
@@ -59,10 +59,10 @@ struct Parser {
     guard let symbol = symbols.first else { return try binary(0) }
     let inner = Array(symbols.dropFirst())
     var terms = [try logical(inner)]
-    let place = offset
+    let start = offset
     while try take(symbol) { terms.append(try logical(inner)) }
     if terms.count == 1 { return terms[0] }
-    return try Syntax(symbol == "||" ? .or(terms) : .and(terms), at: place)
+    return try Syntax(symbol == "||" ? .or(terms) : .and(terms), at: start)
   }
 
   private static let operators: [String: Int] = [
@@ -81,22 +81,22 @@ struct Parser {
   private mutating func binary(_ least: Int) throws(SyntaxError) -> Syntax {
     var left = try unary()
     while let name = operatorHere(), let strength = Self.operators[name], strength >= least {
-      let place = offset
+      let start = offset
       try advance()
       let right = try binary(strength + 1)
-      left = try Syntax(.binary(name == "in" ? "@in" : "_\(name)_", left, right), at: place)
+      left = try Syntax(.binary(name == "in" ? "@in" : "_\(name)_", left, right), at: start)
     }
     return left
   }
 
   private mutating func unary() throws(SyntaxError) -> Syntax {
-    let place = offset
+    let start = offset
     guard isAt("!") || isAt("-") else { return try postfix(primary()) }
     let symbol = isAt("!") ? "!" : "-"
     var count = 0
     while try take(symbol) { count += 1 }
     var operand: Syntax
-    if symbol == "-", let number = try negativeNumber(at: place) {
+    if symbol == "-", let number = try negativeNumber(at: start) {
       count -= 1
       operand = try postfix(number)
     } else {
@@ -104,13 +104,13 @@ struct Parser {
     }
     // Pairs cancel each other, but the type must be one that has the operator.
     for _ in 0..<(count > 2 ? 2 - count % 2 : count) {
-      operand = try Syntax(.unary("\(symbol)_", operand), at: place)
+      operand = try Syntax(.unary("\(symbol)_", operand), at: start)
     }
     return operand
   }
 
   /// A literal behind a minus sign: the smallest number has no positive counterpart.
-  private mutating func negativeNumber(at place: Int) throws(SyntaxError) -> Syntax? {
+  private mutating func negativeNumber(at start: Int) throws(SyntaxError) -> Syntax? {
     let value: ExpressionValue
     switch token {
     case .int(let number): value = .int(Int64(truncatingIfNeeded: 0 &- number))
@@ -118,13 +118,13 @@ struct Parser {
     default: return nil
     }
     try advance()
-    return try Syntax(.constant(value), at: place)
+    return try Syntax(.constant(value), at: start)
   }
 
   private mutating func postfix(_ first: Syntax) throws(SyntaxError) -> Syntax {
     var operand = first
     while true {
-      let place = offset
+      let start = offset
       if try take(".") {
         let isOptional = try take("?")
         let name = try selector()
@@ -132,13 +132,13 @@ struct Parser {
           let call = offset
           operand = try Macros.call(name.text, on: operand, try arguments(), at: call)
         } else {
-          operand = try Syntax(.select(operand, name.text, isOptional: isOptional), at: place)
+          operand = try Syntax(.select(operand, name.text, isOptional: isOptional), at: start)
         }
       } else if try take("[") {
         let isOptional = try take("?")
         let index = try expression()
         try expect("]")
-        operand = try Syntax(.index(operand, index, isOptional: isOptional), at: place)
+        operand = try Syntax(.index(operand, index, isOptional: isOptional), at: start)
       } else if isAt("{"), let name = Self.qualifiedName(operand) {
         operand = try message(name)
       } else {
@@ -186,57 +186,57 @@ struct Parser {
   }
 
   private mutating func primary() throws(SyntaxError) -> Syntax {
-    let place = offset
+    let start = offset
     let first = token
     try advance()
     switch first {
     case .int(let number):
       guard let number = Int64(exactly: number) else {
-        throw SyntaxError("invalid int literal", at: place)
+        throw SyntaxError("invalid int literal", at: start)
       }
-      return try Syntax(.constant(.int(number)), at: place)
-    case .uint(let number): return try Syntax(.constant(.uint(number)), at: place)
-    case .double(let number): return try Syntax(.constant(.double(number)), at: place)
-    case .string(let text): return try Syntax(.constant(.string(text)), at: place)
-    case .bytes(let bytes): return try Syntax(.constant(.bytes(bytes)), at: place)
-    case .identifier(let name): return try identifier(name, isAbsolute: false, at: place)
+      return try Syntax(.constant(.int(number)), at: start)
+    case .uint(let number): return try Syntax(.constant(.uint(number)), at: start)
+    case .double(let number): return try Syntax(.constant(.double(number)), at: start)
+    case .string(let text): return try Syntax(.constant(.string(text)), at: start)
+    case .bytes(let bytes): return try Syntax(.constant(.bytes(bytes)), at: start)
+    case .identifier(let name): return try identifier(name, isAbsolute: false, at: start)
     case .symbol("."):
       guard case .identifier(let name) = token else {
         throw SyntaxError("expected a name, not \(token.description)", at: offset)
       }
       try advance()
-      return try identifier(name, isAbsolute: true, at: place)
+      return try identifier(name, isAbsolute: true, at: start)
     case .symbol("("):
       let inner = try expression()
       try expect(")")
       return inner
-    case .symbol("["): return try list(at: place)
-    case .symbol("{"): return try map(at: place)
+    case .symbol("["): return try list(at: start)
+    case .symbol("{"): return try map(at: start)
     default:
-      throw SyntaxError("expected an expression, not \(first.description)", at: place)
+      throw SyntaxError("expected an expression, not \(first.description)", at: start)
     }
   }
 
   private mutating func identifier(
-    _ name: String, isAbsolute: Bool, at place: Int
+    _ name: String, isAbsolute: Bool, at start: Int
   ) throws(SyntaxError) -> Syntax {
     switch name {
-    case "true": return try Syntax(.constant(.bool(true)), at: place)
-    case "false": return try Syntax(.constant(.bool(false)), at: place)
-    case "null": return try Syntax(.constant(.null), at: place)
+    case "true": return try Syntax(.constant(.bool(true)), at: start)
+    case "false": return try Syntax(.constant(.bool(false)), at: start)
+    case "null": return try Syntax(.constant(.null), at: start)
     default: break
     }
     guard !FieldName.reserved.contains(name) else {
-      throw SyntaxError("reserved identifier: \(name)", at: place)
+      throw SyntaxError("reserved identifier: \(name)", at: start)
     }
     if isAt("(") {
       let call = offset
       return try Macros.call(name, on: nil, try arguments(), at: call)
     }
-    return try Syntax(.identifier(name, isAbsolute: isAbsolute), at: place)
+    return try Syntax(.identifier(name, isAbsolute: isAbsolute), at: start)
   }
 
-  private mutating func list(at place: Int) throws(SyntaxError) -> Syntax {
+  private mutating func list(at start: Int) throws(SyntaxError) -> Syntax {
     var elements: [Syntax.Element] = []
     while !isAt("]") {
       let isOptional = try take("?")
@@ -244,10 +244,10 @@ struct Parser {
       if !isAt("]") { try expect(",") }
     }
     try advance()
-    return try Syntax(.list(elements), at: place)
+    return try Syntax(.list(elements), at: start)
   }
 
-  private mutating func map(at place: Int) throws(SyntaxError) -> Syntax {
+  private mutating func map(at start: Int) throws(SyntaxError) -> Syntax {
     var entries: [Syntax.Entry] = []
     while !isAt("}") {
       let isOptional = try take("?")
@@ -257,11 +257,11 @@ struct Parser {
       if !isAt("}") { try expect(",") }
     }
     try advance()
-    return try Syntax(.map(entries), at: place)
+    return try Syntax(.map(entries), at: start)
   }
 
   private mutating func message(_ name: String) throws(SyntaxError) -> Syntax {
-    let place = offset
+    let start = offset
     var fields: [Syntax.Field] = []
     try expect("{")
     while !isAt("}") {
@@ -273,6 +273,6 @@ struct Parser {
       if !isAt("}") { try expect(",") }
     }
     try advance()
-    return try Syntax(.message(name, fields), at: place)
+    return try Syntax(.message(name, fields), at: start)
   }
 }

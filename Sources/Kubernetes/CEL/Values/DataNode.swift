@@ -77,10 +77,10 @@ extension ExpressionValue {
   ) throws(EvaluationError) -> ExpressionValue {
     switch type {
     case .timestamp:
-      guard let moment = Timestamp(dateTime: text) ?? Timestamp(date: text) else {
+      guard let timestamp = Timestamp(dateTime: text) ?? Timestamp(date: text) else {
         throw EvaluationError("\(quoted(text)) is no date")
       }
-      return .timestamp(moment)
+      return .timestamp(timestamp)
     case .duration:
       guard let nanoseconds = DurationText.nanoseconds(text) else {
         throw EvaluationError("\(quoted(text)) is no duration")

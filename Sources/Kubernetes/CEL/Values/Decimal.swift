@@ -107,8 +107,8 @@ struct Decimal {
     let count = places ?? max(0, rounded.digits.count - rounded.point)
     if count > 0 {
       text += "."
-      for place in 0..<count {
-        text.append(rounded.digits.isEmpty ? "0" : rounded.digit(rounded.point + place))
+      for position in 0..<count {
+        text.append(rounded.digits.isEmpty ? "0" : rounded.digit(rounded.point + position))
       }
     }
     return text
@@ -123,7 +123,7 @@ struct Decimal {
     let count = places ?? max(0, rounded.digits.count - 1)
     if count > 0 {
       text += "."
-      for place in 1...count { text.append(rounded.digit(place)) }
+      for position in 1...count { text.append(rounded.digit(position)) }
     }
     let exponent = rounded.digits.isEmpty ? 0 : rounded.point - 1
     return text + (exponent < 0 ? "e-" : "e+") + (abs(exponent) < 10 ? "0" : "")

@@ -71,7 +71,7 @@ public enum ExpressionValue: Sendable {
     case .double(let number): number == 0
     case .string(let text): text.isEmpty
     case .bytes(let bytes): bytes.isEmpty
-    case .timestamp(let moment): moment == Timestamp.zero
+    case .timestamp(let timestamp): timestamp == Timestamp.zero
     case .duration(let nanoseconds): nanoseconds == 0
     case .list(let list): list.isEmpty
     case .map(let map): map.isEmpty
@@ -94,7 +94,7 @@ public enum ExtendedValue: Sendable {
   /// A semantic version.
   case version(SemanticVersion)
   /// A named format of texts.
-  case format(TextFormat)
+  case format(NamedFormat)
 
   var typeName: String {
     switch self {

@@ -15,7 +15,7 @@ public final class ListValue: Sendable {
   /// Makes a list. Cost: O(n).
   public init(_ values: [ExpressionValue]) {
     storage = .values(values)
-    identity = .place
+    identity = .position
     count = values.count
     var deepest = 0
     for value in values { deepest = max(deepest, value.depth) }
@@ -33,13 +33,13 @@ public final class ListValue: Sendable {
     switch type {
     case .list(let element):
       storage = .data(node, element: element)
-      identity = .place
+      identity = .position
     case .unordered(let element, let keys):
       storage = .data(node, element: element)
       identity = keys.isEmpty ? .value : .keys(keys)
     default:
       storage = .data(node, element: .dyn)
-      identity = .place
+      identity = .position
     }
     self.count = count
     depth = 1
@@ -69,7 +69,7 @@ public final class ListValue: Sendable {
 /// What makes two elements of a list the same one.
 enum ElementIdentity: Hashable, Sendable {
   /// Their place: a plain list.
-  case place
+  case position
   /// Their value: `x-kubernetes-list-type: set`.
   case value
   /// The members of these names: `x-kubernetes-list-type: map`.

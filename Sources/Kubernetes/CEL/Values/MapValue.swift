@@ -15,7 +15,7 @@ public final class MapValue: Sendable {
   }
 
   private enum Storage: Sendable {
-    case entries([Entry], places: [MapKey: Int])
+    case entries([Entry], positions: [MapKey: Int])
     case data(any DataNode, value: ExpressionType)
     case object(any DataNode, ObjectType)
     case deferred(any DeferredMembers, names: [String])
@@ -28,18 +28,18 @@ public final class MapValue: Sendable {
 
   /// Makes a map; an error if a key is of a type that has no keys, or comes twice. Cost: O(n).
   public init(_ entries: [Entry]) throws(EvaluationError) {
-    var places = [MapKey: Int](minimumCapacity: entries.count)
+    var positions = [MapKey: Int](minimumCapacity: entries.count)
     var deepest = 0
-    for (place, entry) in entries.enumerated() {
+    for (position, entry) in entries.enumerated() {
       guard let key = MapKey(literal: entry.key) else {
         throw EvaluationError("unsupported key type: \(entry.key.typeName)")
       }
-      guard places.updateValue(place, forKey: key) == nil else {
+      guard positions.updateValue(position, forKey: key) == nil else {
         throw EvaluationError("Failed with repeated key")
       }
       deepest = max(deepest, entry.value.depth)
     }
-    storage = .entries(entries, places: places)
+    storage = .entries(entries, positions: positions)
     depth = deepest + 1
     count = entries.count
   }
@@ -66,8 +66,8 @@ public final class MapValue: Sendable {
 
   /// What a key names; nil if nothing. Numbers find each other across their types.
   public func value(for key: ExpressionValue) throws(EvaluationError) -> ExpressionValue? {
-    if case .entries(let entries, let places) = storage {
-      return MapKey(key).flatMap { places[$0] }.map { entries[$0].value }
+    if case .entries(let entries, let positions) = storage {
+      return MapKey(key).flatMap { positions[$0] }.map { entries[$0].value }
     }
     guard case .string(let name) = key else { return nil }
     return try value(named: name)
@@ -76,7 +76,8 @@ public final class MapValue: Sendable {
   /// What a text names; nil if nothing.
   public func value(named name: String) throws(EvaluationError) -> ExpressionValue? {
     switch storage {
-    case .entries(let entries, let places): return places[.string(name)].map { entries[$0].value }
+    case .entries(let entries, let positions):
+      return positions[.string(name)].map { entries[$0].value }
     case .data(let node, let type):
       guard let value = node.member(named: name) else { return nil }
       return try ExpressionValue(value, as: type)

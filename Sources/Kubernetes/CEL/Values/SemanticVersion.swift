@@ -27,9 +27,9 @@ public struct SemanticVersion: Hashable, Sendable {
     guard parts.count == 3, numbers.count == 3 else { return nil }
     self.numbers = numbers
     var build: Substring?
-    if let place = rest.firstIndex(of: "+") {
-      build = rest[rest.index(after: place)...]
-      rest = rest[..<place]
+    if let position = rest.firstIndex(of: "+") {
+      build = rest[rest.index(after: position)...]
+      rest = rest[..<position]
     }
     let identifiers =
       rest.isEmpty ? [] : rest.dropFirst().split(separator: ".", omittingEmptySubsequences: false)

@@ -9,7 +9,7 @@ public typealias TimeZoneSource = @Sendable (_ name: String) -> [UInt8]?
 /// Source: RFC 9636, "The Time Zone Information Format (TZif)".
 struct TimeZone {
   private var transitions: [Int64] = []
-  private var places: [UInt8] = []
+  private var typeIndices: [UInt8] = []
   private var offsets: [Int64] = []
   private var rule: ZoneRule?
 
@@ -59,16 +59,16 @@ struct TimeZone {
     let types = times + new[3] * 9
     for index in 0..<new[3] {
       guard let time = number(times + 8 * index, 8),
-        let place = number(times + new[3] * 8 + index, 1)
+        let position = number(times + new[3] * 8 + index, 1)
       else { return nil }
       transitions.append(time)
-      places.append(UInt8(truncatingIfNeeded: place))
+      typeIndices.append(UInt8(truncatingIfNeeded: position))
     }
     for index in 0..<new[4] {
       guard let offset = number(types + 6 * index, 4) else { return nil }
       offsets.append(offset)
     }
-    guard !offsets.isEmpty, places.allSatisfy({ Int($0) < offsets.count }) else { return nil }
+    guard !offsets.isEmpty, typeIndices.allSatisfy({ Int($0) < offsets.count }) else { return nil }
     let footer = types + new[4] * 6 + new[5] + new[2] * 12 + new[1] + new[0]
     rule = ZoneRule(file.dropFirst(footer + 1).prefix { $0 != 0x0a })
   }
@@ -76,9 +76,9 @@ struct TimeZone {
   func offset(at seconds: Int64) -> Int64 {
     if let last = transitions.last, seconds < last {
       let next = transitions.firstIndex { $0 > seconds } ?? 0
-      return next == 0 ? offsets[0] : offsets[Int(places[next - 1])]
+      return next == 0 ? offsets[0] : offsets[Int(typeIndices[next - 1])]
     }
-    return rule?.offset(at: seconds) ?? places.last.map { offsets[Int($0)] } ?? offsets[0]
+    return rule?.offset(at: seconds) ?? typeIndices.last.map { offsets[Int($0)] } ?? offsets[0]
   }
 }
 

@@ -19,10 +19,10 @@ public struct URLParts: Hashable, Sendable {
   public init?(_ text: String) {
     guard !text.isEmpty, text.utf8.allSatisfy({ $0 > 0x1f && $0 != 0x7f }) else { return nil }
     var rest = Substring(text)
-    if let place = rest.firstIndex(of: "#") { rest = rest[..<place] }
-    if let place = rest.firstIndex(of: "?") {
-      query = String(rest[rest.index(after: place)...])
-      rest = rest[..<place]
+    if let position = rest.firstIndex(of: "#") { rest = rest[..<position] }
+    if let position = rest.firstIndex(of: "?") {
+      query = String(rest[rest.index(after: position)...])
+      rest = rest[..<position]
     } else {
       query = ""
     }
@@ -44,11 +44,11 @@ public struct URLParts: Hashable, Sendable {
       guard !scheme.isEmpty, !rest.isEmpty else { return nil }
       rest = ""
     }
-    if let place = authority.lastIndex(of: "@") {
-      let user = authority[..<place].utf8
+    if let position = authority.lastIndex(of: "@") {
+      let user = authority[..<position].utf8
       guard user.allSatisfy({ isLetterOrDigit($0) || "-._:~!$&'()*+,;=%@".utf8.contains($0) })
       else { return nil }
-      authority = authority[authority.index(after: place)...]
+      authority = authority[authority.index(after: position)...]
     }
     guard Self.isHost(authority), Percent.decode(rest, plusIsSpace: false) != nil else {
       return nil
@@ -62,8 +62,8 @@ public struct URLParts: Hashable, Sendable {
     if host.hasPrefix("[") {
       guard let end = host.lastIndex(of: "]") else { return false }
       name = host[...end]
-    } else if let place = host.lastIndex(of: ":") {
-      name = host[..<place]
+    } else if let position = host.lastIndex(of: ":") {
+      name = host[..<position]
       if name.contains(":") { return false }
     }
     let port = host.dropFirst(name.count)
@@ -83,8 +83,10 @@ public struct URLParts: Hashable, Sendable {
 
   /// Empty if there is none.
   var port: String {
-    guard let place = host.lastIndex(of: ":"), !host[place...].contains("]") else { return "" }
-    return String(host[host.index(after: place)...])
+    guard let position = host.lastIndex(of: ":"), !host[position...].contains("]") else {
+      return ""
+    }
+    return String(host[host.index(after: position)...])
   }
 
   /// The path, with all escaped that a path cannot have.
@@ -104,16 +106,16 @@ public struct URLParts: Hashable, Sendable {
   /// The names of the query with their values, in the order of their first use.
   var parameters: [(name: String, values: [String])] {
     var parameters: [(name: String, values: [String])] = []
-    var places: [MapKey: Int] = [:]
+    var positions: [MapKey: Int] = [:]
     for pair in query.split(separator: "&") where !pair.contains(";") {
       let parts = pair.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
       guard let name = Percent.decode(parts[0], plusIsSpace: true),
         let value = Percent.decode(parts.count > 1 ? parts[1] : "", plusIsSpace: true)
       else { continue }
-      if let place = places[.string(name)] {
-        parameters[place].values.append(value)
+      if let position = positions[.string(name)] {
+        parameters[position].values.append(value)
       } else {
-        places[.string(name)] = parameters.count
+        positions[.string(name)] = parameters.count
         parameters.append((name, [value]))
       }
     }

@@ -19,14 +19,14 @@ public struct SourceError: Error, Hashable, Sendable {
 /// Text in memory.
 public final class MemorySource: DocumentSource {
   public let bytes: Bytes
-  private var place = 0
+  private var offset = 0
 
   /// Hands these bytes out.
   public init(_ bytes: Bytes) { self.bytes = bytes }
 
   public func read(upTo count: Int) throws(SourceError) -> Bytes {
-    let part = Bytes(bytes[place..<min(bytes.count, place + count)])
-    place += part.count
+    let part = Bytes(bytes[offset..<min(bytes.count, offset + count)])
+    offset += part.count
     return part
   }
 }
@@ -34,7 +34,7 @@ public final class MemorySource: DocumentSource {
 /// Hands out what was read ahead, and then the rest.
 final class ResumedSource: DocumentSource {
   private var ahead: Bytes
-  private var place = 0
+  private var offset = 0
   private let rest: (any DocumentSource)?
 
   init(_ ahead: Bytes, then rest: (any DocumentSource)?) {
@@ -43,13 +43,13 @@ final class ResumedSource: DocumentSource {
   }
 
   func read(upTo count: Int) throws(SourceError) -> Bytes {
-    if place == ahead.count {
+    if offset == ahead.count {
       ahead = []
-      place = 0
+      offset = 0
       return try rest?.read(upTo: count) ?? []
     }
-    let part = Bytes(ahead[place..<min(ahead.count, place + count)])
-    place += part.count
+    let part = Bytes(ahead[offset..<min(ahead.count, offset + count)])
+    offset += part.count
     return part
   }
 }

@@ -28,7 +28,7 @@ struct ObjectList {
   /// What merge keys brought in.
   var merged: [Node.Member] = []
   /// Whether its objects were handed out one by one.
-  var isTakenApart = false
+  var isSplit = false
 
   init(at position: Position) { self.position = position }
 
@@ -41,7 +41,7 @@ struct ObjectList {
 
   /// Whether the first element shows that `items` are objects to hand out: the kind says so, or comes later and the
   /// element is an object that names its own.
-  func mayHold(_ element: Node) -> Bool {
+  func mayContain(_ element: Node) -> Bool {
     if let kind = text("kind") { return kind.hasSuffix("List") }
     return element["apiVersion"]?.text != nil && element["kind"]?.text != nil
       && element["metadata"]?.members != nil

@@ -3,14 +3,14 @@ public import Primitives
 /// What is wrong with a text that should be JSON, in the words of Go's reader, which clients of the Kubernetes API know.
 public struct JSONErrorMessage {
   private let bytes: Bytes
-  private var place = 0
+  private var offset = 0
   /// The braces and brackets that are open.
   private var open: [UInt8] = []
 
   /// Nil if the text is JSON. Cost: O(n).
   public static func text(_ bytes: Bytes) -> String? {
     var errorMessage = JSONErrorMessage(bytes)
-    do throws(Complaint) {
+    do throws(Failure) {
       try errorMessage.readDocument()
       return nil
     } catch {
@@ -18,25 +18,25 @@ public struct JSONErrorMessage {
     }
   }
 
-  private struct Complaint: Error {
+  private struct Failure: Error {
     var text: String
   }
 
   private init(_ bytes: Bytes) { self.bytes = bytes }
 
   /// The byte that comes next, behind spaces if `skipsSpace`.
-  private mutating func next(skipsSpace: Bool = true) throws(Complaint) -> UInt8 {
+  private mutating func next(skipsSpace: Bool = true) throws(Failure) -> UInt8 {
     if skipsSpace { skipSpace() }
-    guard place < bytes.count else { throw Complaint(text: "unexpected end of JSON input") }
-    return bytes[place]
+    guard offset < bytes.count else { throw Failure(text: "unexpected end of JSON input") }
+    return bytes[offset]
   }
 
   private mutating func skipSpace() {
-    while place < bytes.count, [0x20, 0x09, 0x0a, 0x0d].contains(bytes[place]) { place += 1 }
+    while offset < bytes.count, [0x20, 0x09, 0x0a, 0x0d].contains(bytes[offset]) { offset += 1 }
   }
 
-  private func failure(_ context: String) -> Complaint {
-    Complaint(text: "invalid character \(Self.quoted(bytes[place])) \(context)")
+  private func failure(_ context: String) -> Failure {
+    Failure(text: "invalid character \(Self.quoted(bytes[offset])) \(context)")
   }
 
   private static func quoted(_ byte: UInt8) -> String {
@@ -53,26 +53,26 @@ public struct JSONErrorMessage {
     }
   }
 
-  private mutating func readDocument() throws(Complaint) {
-    repeat { try readValue() } while try takesMore()
+  private mutating func readDocument() throws(Failure) {
+    repeat { try readValue() } while try advanceToNextValue()
   }
 
   /// Reads a scalar, or what opens a map or a list up to its first value.
-  private mutating func readValue() throws(Complaint) {
+  private mutating func readValue() throws(Failure) {
     while true {
       switch try next() {
       case UInt8(ascii: "{"):
-        place += 1
+        offset += 1
         if try next() == UInt8(ascii: "}") {
-          place += 1
+          offset += 1
           return
         }
         open.append(UInt8(ascii: "{"))
         try readName()
       case UInt8(ascii: "["):
-        place += 1
+        offset += 1
         if try next() == UInt8(ascii: "]") {
-          place += 1
+          offset += 1
           return
         }
         open.append(UInt8(ascii: "["))
@@ -87,88 +87,88 @@ public struct JSONErrorMessage {
   }
 
   /// Goes on behind a value; false at the end of the document.
-  private mutating func takesMore() throws(Complaint) -> Bool {
+  private mutating func advanceToNextValue() throws(Failure) -> Bool {
     while let container = open.last {
       let isObject = container == UInt8(ascii: "{")
       switch try next() {
       case UInt8(ascii: ","):
-        place += 1
+        offset += 1
         if isObject { try readName() }
         return true
       case UInt8(ascii: "}") where isObject, UInt8(ascii: "]") where !isObject:
-        place += 1
+        offset += 1
         open.removeLast()
       default: throw failure(isObject ? "after object key:value pair" : "after array element")
       }
     }
     skipSpace()
-    if place < bytes.count { throw failure("after top-level value") }
+    if offset < bytes.count { throw failure("after top-level value") }
     return false
   }
 
-  private mutating func readName() throws(Complaint) {
+  private mutating func readName() throws(Failure) {
     guard try next() == UInt8(ascii: "\"") else {
       throw failure("looking for beginning of object key string")
     }
     try readString()
     guard try next() == UInt8(ascii: ":") else { throw failure("after object key") }
-    place += 1
+    offset += 1
   }
 
-  private mutating func readString() throws(Complaint) {
-    place += 1
+  private mutating func readString() throws(Failure) {
+    offset += 1
     while true {
       switch try next(skipsSpace: false) {
       case UInt8(ascii: "\""):
-        place += 1
+        offset += 1
         return
       case UInt8(ascii: "\\"):
-        place += 1
+        offset += 1
         let mark = try next(skipsSpace: false)
         guard Bytes("\"\\/bfnrtu".utf8).contains(mark) else {
           throw failure("in string escape code")
         }
-        place += 1
+        offset += 1
         for _ in 0..<(mark == UInt8(ascii: "u") ? 4 : 0) {
           let digit = Character(UnicodeScalar(try next(skipsSpace: false)))
           guard digit.isHexDigit else { throw failure("in \\u hexadecimal character escape") }
-          place += 1
+          offset += 1
         }
       case 0..<0x20: throw failure("in string literal")
-      default: place += 1
+      default: offset += 1
       }
     }
   }
 
-  private mutating func readWord(_ word: String) throws(Complaint) {
+  private mutating func readWord(_ word: String) throws(Failure) {
     for letter in word.utf8 {
       guard try next(skipsSpace: false) == letter else {
         throw failure("in literal \(word) (expecting '\(Character(UnicodeScalar(letter)))')")
       }
-      place += 1
+      offset += 1
     }
   }
 
-  private mutating func readNumber() throws(Complaint) {
-    if bytes[place] == UInt8(ascii: "-") { place += 1 }
+  private mutating func readNumber() throws(Failure) {
+    if bytes[offset] == UInt8(ascii: "-") { offset += 1 }
     if try next(skipsSpace: false) == UInt8(ascii: "0") {
-      place += 1
+      offset += 1
     } else {
       try readDigits("in numeric literal")
     }
-    if place < bytes.count, bytes[place] == UInt8(ascii: ".") {
-      place += 1
+    if offset < bytes.count, bytes[offset] == UInt8(ascii: ".") {
+      offset += 1
       try readDigits("after decimal point in numeric literal")
     }
-    guard place < bytes.count, bytes[place] | 0x20 == UInt8(ascii: "e") else { return }
-    place += 1
+    guard offset < bytes.count, bytes[offset] | 0x20 == UInt8(ascii: "e") else { return }
+    offset += 1
     let sign = try next(skipsSpace: false)
-    if sign == UInt8(ascii: "+") || sign == UInt8(ascii: "-") { place += 1 }
+    if sign == UInt8(ascii: "+") || sign == UInt8(ascii: "-") { offset += 1 }
     try readDigits("in exponent of numeric literal")
   }
 
-  private mutating func readDigits(_ context: String) throws(Complaint) {
+  private mutating func readDigits(_ context: String) throws(Failure) {
     guard (0x30...0x39).contains(try next(skipsSpace: false)) else { throw failure(context) }
-    while place < bytes.count, (0x30...0x39).contains(bytes[place]) { place += 1 }
+    while offset < bytes.count, (0x30...0x39).contains(bytes[offset]) { offset += 1 }
   }
 }

@@ -16,7 +16,7 @@ struct JSONReader<Tree: DocumentTree> {
   /// Where more bytes come from; nil if there are none.
   private var source: (any DocumentSource)?
   private let limits: DocumentLimits
-  private(set) var place = 0
+  private(set) var cursor = 0
   /// Bytes that came before those in the window.
   private var released = 0
   private(set) var line = 1
@@ -45,34 +45,34 @@ struct JSONReader<Tree: DocumentTree> {
   mutating func readOnly() throws(SyntaxError) -> Tree {
     guard let tree = try readNext() else { throw error("the document is empty") }
     try skipSpace()
-    guard place == bytes.count else { throw error("there is text behind the document") }
+    guard cursor == bytes.count else { throw error("there is text behind the document") }
     return tree
   }
 
   /// The next of several documents that follow one another; nil at the end.
   mutating func readNext() throws(SyntaxError) -> Tree? {
     try skipSpace()
-    if place == bytes.count { return nil }
+    if cursor == bytes.count { return nil }
     startPart()
     return try readValue()
   }
 
   /// Bytes that have been read.
-  var bytesDone: Int { released + place }
+  var bytesRead: Int { released + cursor }
 
   /// Drops what has been read, and counts parts anew.
   mutating func startPart() {
     nodes = 0
-    guard place >= Self.windowBytes else { return }
-    bytes.removeFirst(place)
-    released += place
-    lineStart -= place
-    place = 0
+    guard cursor >= Self.windowBytes else { return }
+    bytes.removeFirst(cursor)
+    released += cursor
+    lineStart -= cursor
+    cursor = 0
   }
 
   /// What has not been read yet.
   mutating func rest() -> any DocumentSource {
-    ResumedSource(Bytes(bytes[place...]), then: source)
+    ResumedSource(Bytes(bytes[cursor...]), then: source)
   }
 
   /// Whether a line of dashes comes next, which begins a YAML document.
@@ -80,12 +80,12 @@ struct JSONReader<Tree: DocumentTree> {
     guard list == nil, source != nil else { return false }
     try skipSpace()
     guard try next() == UInt8(ascii: "-") else { return false }
-    while bytes.count < place + 3, try refill() {}
-    return place == lineStart && bytes[place...].starts(with: "---".utf8)
+    while bytes.count < cursor + 3, try refill() {}
+    return cursor == lineStart && bytes[cursor...].starts(with: "---".utf8)
   }
 
   var position: Position {
-    Position(line: line, column: place - lineStart - lineContinuations + 1)
+    Position(line: line, column: cursor - lineStart - lineContinuations + 1)
   }
 
   func error(_ message: String) -> SyntaxError { SyntaxError(position, message) }
@@ -109,20 +109,20 @@ struct JSONReader<Tree: DocumentTree> {
   /// The byte at which the reader stands; nil at the end.
   @inline(__always)
   mutating func next() throws(SyntaxError) -> UInt8? {
-    if place < bytes.count { return bytes[place] }
-    return try refill() ? bytes[place] : nil
+    if cursor < bytes.count { return bytes[cursor] }
+    return try refill() ? bytes[cursor] : nil
   }
 
-  mutating func skip() { place += 1 }
+  mutating func skip() { cursor += 1 }
 
   mutating func skipSpace() throws(SyntaxError) {
     while let byte = try next() {
       switch byte {
-      case 0x20, 0x09, 0x0d: place += 1
+      case 0x20, 0x09, 0x0d: cursor += 1
       case 0x0a:
-        place += 1
+        cursor += 1
         line += 1
-        lineStart = place
+        lineStart = cursor
         lineContinuations = 0
       default: return
       }
@@ -160,24 +160,24 @@ struct JSONReader<Tree: DocumentTree> {
     guard depth <= limits.depth else {
       throw error("maps and lists lie deeper than \(limits.depth) levels")
     }
-    place += 1
+    cursor += 1
     try skipSpace()
   }
 
   mutating func ascend() {
-    place += 1
+    cursor += 1
     depth -= 1
   }
 
   /// Takes what stands behind an element; false at the closing mark.
-  mutating func takesAnother(_ closing: Unicode.Scalar) throws(SyntaxError) -> Bool {
+  mutating func hasNextElement(_ closing: Unicode.Scalar) throws(SyntaxError) -> Bool {
     try skipSpace()
     switch try next() {
     case UInt8(ascii: closing):
       ascend()
       return false
     case UInt8(ascii: ","):
-      place += 1
+      cursor += 1
       try skipSpace()
       return true
     case nil: throw error("the document ends too early")
@@ -199,7 +199,7 @@ struct JSONReader<Tree: DocumentTree> {
 
   /// Reads up to the end of an array at an element of which the reader stands.
   mutating func readElements(into elements: inout [Tree]) throws(SyntaxError) {
-    repeat { elements.append(try readValue()) } while try takesAnother("]")
+    repeat { elements.append(try readValue()) } while try hasNextElement("]")
   }
 
   private mutating func readObject(at start: Position) throws(SyntaxError) -> Tree {
@@ -212,7 +212,7 @@ struct JSONReader<Tree: DocumentTree> {
         let position = position
         let name = try readName()
         members.append(Tree.member(name, at: position, try readValue()))
-      } while try takesAnother("}")
+      } while try hasNextElement("}")
     }
     return try Tree.object(members, at: start)
   }
@@ -223,90 +223,90 @@ struct JSONReader<Tree: DocumentTree> {
     let name = try readString()
     try skipSpace()
     guard try next() == UInt8(ascii: ":") else { throw error("expected ':' behind the name") }
-    place += 1
+    cursor += 1
     try skipSpace()
     return name
   }
 
   private mutating func readWord(_ word: String, _ value: Value) throws(SyntaxError) -> Value {
-    let start = place
+    let start = cursor
     while bytes.count < start + word.utf8.count, try refill() {}
     guard bytes[start...].starts(with: word.utf8) else {
       throw error("expected a value, found a word that JSON does not have")
     }
-    place += word.utf8.count
+    cursor += word.utf8.count
     return value
   }
 
   /// Takes digits; how many there were.
   private mutating func takeDigits() throws(SyntaxError) -> Int {
-    let start = place
+    let start = cursor
     while let byte = try next(), (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte) {
-      place += 1
+      cursor += 1
     }
-    return place - start
+    return cursor - start
   }
 
   private mutating func readNumber() throws(SyntaxError) -> Value {
-    let start = place
+    let start = cursor
     var isWhole = true
-    if try next() == UInt8(ascii: "-") { place += 1 }
+    if try next() == UInt8(ascii: "-") { cursor += 1 }
     let beginsWithZero = try next() == UInt8(ascii: "0")
-    let digitsPlace = place
+    let digitsStart = cursor
     let whole = try takeDigits()
     guard whole > 0, whole == 1 || !beginsWithZero else {
-      place = digitsPlace
+      cursor = digitsStart
       throw error("a number must not begin so")
     }
     if try next() == UInt8(ascii: ".") {
       isWhole = false
-      place += 1
+      cursor += 1
       guard try takeDigits() > 0 else { throw error("a number must not end so") }
     }
     if let mark = try next(), mark | 0x20 == UInt8(ascii: "e") {
       isWhole = false
-      place += 1
+      cursor += 1
       if let sign = try next(), sign == UInt8(ascii: "-") || sign == UInt8(ascii: "+") {
-        place += 1
+        cursor += 1
       }
       guard try takeDigits() > 0 else { throw error("a number must not end so") }
     }
-    let text = String(decoding: bytes[start..<place], as: UTF8.self)
+    let text = String(decoding: bytes[start..<cursor], as: UTF8.self)
     if isWhole, let number = Int64(text) { return .integer(number) }
     guard let number = Double(text), let value = Value.canonical(number) else {
       throw error("the number is too large")
     }
-    return Tree.mindsFractions && !isWhole ? .number(number) : value
+    return Tree.keepsFloatingPoint && !isWhole ? .number(number) : value
   }
 
   mutating func readString() throws(SyntaxError) -> String {
-    place += 1
-    let start = place
-    place = plainEnd(from: place)
-    while place == bytes.count, try refill() { place = plainEnd(from: place) }
+    cursor += 1
+    let start = cursor
+    cursor = plainEnd(from: cursor)
+    while cursor == bytes.count, try refill() { cursor = plainEnd(from: cursor) }
     // Most texts are as they stand there.
-    if place < bytes.count, bytes[place] == UInt8(ascii: "\""),
-      let (text, isASCII) = plainText(start..<place)
+    if cursor < bytes.count, bytes[cursor] == UInt8(ascii: "\""),
+      let (text, isASCII) = plainText(start..<cursor)
     {
-      if !isASCII { noteContinuations(start..<place) }
-      place += 1
+      if !isASCII { noteContinuations(start..<cursor) }
+      cursor += 1
       return text
     }
-    var text = Bytes(bytes[start..<place])
+    var text = Bytes(bytes[start..<cursor])
     while let byte = try next(), byte != UInt8(ascii: "\"") {
       guard byte >= 0x20 else { throw error("control characters must be escaped in a text") }
       if byte == UInt8(ascii: "\\") {
         text += String(try readEscape()).utf8
       } else {
         text.append(byte)
-        place += 1
+        cursor += 1
       }
     }
-    guard place < bytes.count else { throw error("a text is not closed") }
+    guard cursor < bytes.count else { throw error("a text is not closed") }
     let string = String(validating: text, as: UTF8.self)
-    if string == nil, !Tree.takesBrokenText { throw error("the text is not UTF-8") }
-    noteContinuations(start..<place)
-    place += 1
+    if string == nil, !Tree.repairsInvalidUnicode { throw error("the text is not UTF-8") }
+    noteContinuations(start..<cursor)
+    cursor += 1
     return string ?? String(repairing: text)
   }
 
@@ -324,33 +324,33 @@ struct JSONReader<Tree: DocumentTree> {
   private func plainEnd(from start: Int) -> Int { PlainBytes.end(in: bytes.span, from: start) }
 
   private mutating func readEscape() throws(SyntaxError) -> Unicode.Scalar {
-    place += 1
+    cursor += 1
     guard let byte = try next() else { throw error("a text is not closed") }
     if byte != UInt8(ascii: "u") {
       guard let scalar = Self.escapes[byte] else {
         throw error("JSON has no escape \(Self.name(of: byte))")
       }
-      place += 1
+      cursor += 1
       return scalar
     }
     let first = try readHexadecimal()
     if let scalar = Unicode.Scalar(first) { return scalar }
-    let end = place
-    if first < 0xdc00, let second = try readSecondHalf(),
+    let end = cursor
+    if first < 0xdc00, let second = try readLowSurrogate(),
       let scalar = Unicode.Scalar(0x10000 + (first - 0xd800) << 10 + (second - 0xdc00))
     {
       return scalar
     }
     // What follows stands for itself.
-    place = end
-    guard Tree.takesBrokenText else { throw error("an escape is half of a character") }
+    cursor = end
+    guard Tree.repairsInvalidUnicode else { throw error("an escape is half of a character") }
     return "\u{fffd}"
   }
 
   /// A character beyond U+FFFF is written as two halves; nil if no second one comes next.
-  private mutating func readSecondHalf() throws(SyntaxError) -> UInt32? {
+  private mutating func readLowSurrogate() throws(SyntaxError) -> UInt32? {
     guard try next() == UInt8(ascii: "\\") else { return nil }
-    place += 1
+    cursor += 1
     guard try next() == UInt8(ascii: "u") else { return nil }
     let half = try readHexadecimal()
     return (0xdc00..<0xe000).contains(half) ? half : nil
@@ -359,14 +359,14 @@ struct JSONReader<Tree: DocumentTree> {
   /// Reads the four digits behind the `u` at which the reader stands.
   private mutating func readHexadecimal() throws(SyntaxError) -> UInt32 {
     var number: UInt32 = 0
-    while bytes.count < place + 5, try refill() {}
+    while bytes.count < cursor + 5, try refill() {}
     for offset in 1...4 {
-      guard place + offset < bytes.count,
-        let digit = Character(UnicodeScalar(bytes[place + offset])).hexDigitValue
+      guard cursor + offset < bytes.count,
+        let digit = Character(UnicodeScalar(bytes[cursor + offset])).hexDigitValue
       else { throw error("an escape needs four hexadecimal digits") }
       number = number << 4 | UInt32(digit)
     }
-    place += 5
+    cursor += 5
     return number
   }
 

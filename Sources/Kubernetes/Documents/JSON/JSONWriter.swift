@@ -148,23 +148,23 @@ struct JSONWriter {
   /// Most text is written as it is, in one piece.
   private mutating func write(_ text: UnsafeBufferPointer<UInt8>) {
     var start = 0
-    var place = 0
-    while place < text.count {
-      if text.count - place >= 8 {
+    var offset = 0
+    while offset < text.count {
+      if text.count - offset >= 8 {
         let word = unsafe UnsafeRawBufferPointer(text)
-          .loadUnaligned(fromByteOffset: place, as: UInt64.self)
+          .loadUnaligned(fromByteOffset: offset, as: UInt64.self)
         let plain = PlainBytes.count(UInt64(littleEndian: word), orMarkup: escapesMarkup)
-        place += plain
+        offset += plain
         if plain == 8 { continue }
       }
-      guard unsafe isSpecial(text[place]), let escape = unsafe escape(text[place...]) else {
-        place += 1
+      guard unsafe isSpecial(text[offset]), let escape = unsafe escape(text[offset...]) else {
+        offset += 1
         continue
       }
-      unsafe bytes.append(contentsOf: text[start..<place])
+      unsafe bytes.append(contentsOf: text[start..<offset])
       bytes += escape.text.utf8
-      place += escape.length
-      start = place
+      offset += escape.length
+      start = offset
     }
     unsafe bytes.append(contentsOf: text[start...])
   }

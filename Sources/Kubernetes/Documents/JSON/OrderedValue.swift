@@ -103,8 +103,8 @@ extension OrderedValue: DocumentTree {
   }
 
   /// Clients of the API need not be more careful than with a kube-apiserver.
-  static var takesBrokenText: Bool { true }
-  static var mindsFractions: Bool { true }
+  static var repairsInvalidUnicode: Bool { true }
+  static var keepsFloatingPoint: Bool { true }
 }
 
 extension Value.Object {
@@ -118,9 +118,9 @@ extension Value.Object {
       isSame(members[$0].name, members[$1].name)
         ? $0 < $1 : isOrdered(members[$0].name, before: members[$1].name)
     }
-    let last = order.indices.filter { place in
-      place + 1 == order.count
-        || !isSame(members[order[place]].name, members[order[place + 1]].name)
+    let last = order.indices.filter { index in
+      index + 1 == order.count
+        || !isSame(members[order[index]].name, members[order[index + 1]].name)
     }
     guard let object = Value.Object(unordered: last.map { members[order[$0]] }) else {
       fatalError("a name is left twice")

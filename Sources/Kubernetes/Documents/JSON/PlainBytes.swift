@@ -7,13 +7,13 @@ public enum PlainBytes {
   @inline(__always)
   static func count(_ word: UInt64, orMarkup: Bool = false) -> Int {
     let each: UInt64 = 0x0101_0101_0101_0101
-    func places(of byte: UInt64) -> UInt64 {
+    func matches(of byte: UInt64) -> UInt64 {
       let difference = word ^ each * byte
       return (difference &- each) & ~difference
     }
-    var special = (word &- each * 0x20) & ~word | places(of: 0x22) | places(of: 0x5c)
+    var special = (word &- each * 0x20) & ~word | matches(of: 0x22) | matches(of: 0x5c)
     if orMarkup {
-      special |= places(of: 0x26) | places(of: 0x3c) | places(of: 0x3e) | places(of: 0xe2)
+      special |= matches(of: 0x26) | matches(of: 0x3c) | matches(of: 0x3e) | matches(of: 0xe2)
     }
     return (special & (each * 0x80)).trailingZeroBitCount >> 3
   }
@@ -21,20 +21,20 @@ public enum PlainBytes {
   /// Where the first byte stands from a place on that a text in JSON does not hold as it is; the end of the bytes if there is
   /// none.
   public static func end(in bytes: Span<UInt8>, from start: Int) -> Int {
-    var place = start
-    while place <= bytes.count - 16 {
+    var offset = start
+    while offset <= bytes.count - 16 {
       let block = unsafe bytes.bytes.unsafeLoadUnaligned(
-        fromByteOffset: place, as: SIMD16<UInt8>.self)
+        fromByteOffset: offset, as: SIMD16<UInt8>.self)
       let plain = count(block)
-      place += plain
-      if plain < 16 { return place }
+      offset += plain
+      if plain < 16 { return offset }
     }
-    while place < bytes.count, bytes[place] != UInt8(ascii: "\""),
-      bytes[place] != UInt8(ascii: "\\"), bytes[place] >= 0x20
+    while offset < bytes.count, bytes[offset] != UInt8(ascii: "\""),
+      bytes[offset] != UInt8(ascii: "\\"), bytes[offset] >= 0x20
     {
-      place += 1
+      offset += 1
     }
-    return place
+    return offset
   }
 
   /// How many of 16 bytes come before a quote, a backslash or a control character.

@@ -31,26 +31,26 @@ extension TextBuffer {
     _ bytes: Span<UInt8>, in range: Range<Int>, before next: UInt8
   ) {
     let opening = count &- 1
-    var place = range.lowerBound
+    var offset = range.lowerBound
     // Whole blocks are read and written, also behind the end of the text.
     let end = min(range.upperBound, bytes.count &- 15)
-    if place < end {
+    if offset < end {
       unsafe withRoom(for: range.count &+ 16) { memory in
         var isPlain = true
-        while isPlain, place < end {
-          let block = unsafe bytes.block(at: place)
-          unsafe UnsafeMutableRawPointer(memory + (place &- range.lowerBound))
+        while isPlain, offset < end {
+          let block = unsafe bytes.block(at: offset)
+          unsafe UnsafeMutableRawPointer(memory + (offset &- range.lowerBound))
             .storeBytes(of: block, as: SIMD16<Int8>.self)
           let plain = Self.plainCount(block)
           isPlain = plain == 16
-          place = min(place &+ plain, range.upperBound)
+          offset = min(offset &+ plain, range.upperBound)
         }
-        return place &- range.lowerBound
+        return offset &- range.lowerBound
       }
     }
     // Most texts have nothing to be escaped.
-    if place == range.upperBound { return append(UInt8(ascii: "\""), next) }
-    appendRest(bytes, from: place, in: range, opening, before: next)
+    if offset == range.upperBound { return append(UInt8(ascii: "\""), next) }
+    appendRest(bytes, from: offset, in: range, opening, before: next)
   }
 
   /// Appends what is left of a text that is not plain, or lies at the end of all bytes.
@@ -60,21 +60,21 @@ extension TextBuffer {
     _ bytes: Span<UInt8>, from start: Int, in range: Range<Int>, _ opening: Int,
     before next: UInt8
   ) {
-    var place = start
+    var offset = start
     var isChecked = false
-    while place < range.upperBound {
-      if place <= bytes.count - 8 {
-        let word = bytes.word(at: place)
+    while offset < range.upperBound {
+      if offset <= bytes.count - 8 {
+        let word = bytes.word(at: offset)
         let plain = min(
-          Self.plainCount(word, isBeyondASCII: isChecked), range.upperBound - place)
+          Self.plainCount(word, isBeyondASCII: isChecked), range.upperBound - offset)
         append(word, keeping: plain)
-        place += plain
-        if plain == 8 || place == range.upperBound { continue }
+        offset += plain
+        if plain == 8 || offset == range.upperBound { continue }
       }
-      let byte = bytes[place]
+      let byte = bytes[offset]
       if byte < 0x80 {
         if Self.isSpecial(byte) { appendEscape(byte) } else { append(byte) }
-        place += 1
+        offset += 1
       } else if !isChecked {
         let text = bytes.extracting(range)
         guard unsafe text.withUnsafeBufferPointer({ unsafe Self.isUnicode($0) }) else {
@@ -83,12 +83,12 @@ extension TextBuffer {
           return appendText(repaired.span, in: repaired.indices, before: next)
         }
         isChecked = true
-      } else if JSONText.isLineSeparator(bytes, at: place) {
-        appendLineEnd(bytes, at: place)
-        place += 3
+      } else if JSONText.isLineSeparator(bytes, at: offset) {
+        appendLineEnd(bytes, at: offset)
+        offset += 3
       } else {
         append(byte)
-        place += 1
+        offset += 1
       }
     }
     append(UInt8(ascii: "\""), next)
@@ -154,9 +154,9 @@ extension TextBuffer {
   }
 
   /// Appends the escape sequence of the U+2028 or U+2029 at an index.
-  public mutating func appendLineEnd(_ bytes: Span<UInt8>, at place: Int) {
+  public mutating func appendLineEnd(_ bytes: Span<UInt8>, at offset: Int) {
     append("\\u202")
-    append(bytes[place + 2] - 0x70)
+    append(bytes[offset + 2] - 0x70)
   }
 
   /// Appends a byte of ASCII in its escaped form.

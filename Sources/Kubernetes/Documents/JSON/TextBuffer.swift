@@ -171,10 +171,10 @@ public struct TextBuffer: ~Copyable {
     }
     if capacity - count < digitCount { grow(by: digitCount) }
     length += digitCount
-    var place = count
+    var index = count
     repeat {
-      place -= 1
-      unsafe memory[place] = UInt8(truncatingIfNeeded: rest % 10) + 0x30
+      index -= 1
+      unsafe memory[index] = UInt8(truncatingIfNeeded: rest % 10) + 0x30
       rest /= 10
     } while rest > 0
   }
@@ -198,13 +198,13 @@ extension Span<UInt8> {
 
   /// Sixteen bytes, which must be there.
   @inlinable @unsafe @inline(__always)
-  func block(at place: Int) -> SIMD16<Int8> {
-    unsafe bytes.unsafeLoadUnaligned(fromUncheckedByteOffset: place, as: SIMD16<Int8>.self)
+  func block(at index: Int) -> SIMD16<Int8> {
+    unsafe bytes.unsafeLoadUnaligned(fromUncheckedByteOffset: index, as: SIMD16<Int8>.self)
   }
 
   /// Eight bytes, of which the lowest is the first.
   @inlinable @inline(__always)
-  public func word(at place: Int) -> UInt64 {
-    UInt64(littleEndian: unsafe bytes.unsafeLoadUnaligned(fromByteOffset: place, as: UInt64.self))
+  public func word(at index: Int) -> UInt64 {
+    UInt64(littleEndian: unsafe bytes.unsafeLoadUnaligned(fromByteOffset: index, as: UInt64.self))
   }
 }

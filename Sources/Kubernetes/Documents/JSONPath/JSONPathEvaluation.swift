@@ -20,21 +20,21 @@ struct JSONPathEvaluation {
     _ nodes: ArraySlice<JSONPathNode>, in value: Value?, depth: Int, into found: inout [[Value]]
   ) throws(SelectionError) -> Int {
     guard depth <= Self.depthMax else { throw SelectionError("ranges are nested too deeply") }
-    var place = nodes.startIndex
-    while place < nodes.endIndex {
-      let node = nodes[place]
+    var index = nodes.startIndex
+    while index < nodes.endIndex {
+      let node = nodes[index]
       if Self.names(node, .end) {
         guard depth > 0 else { throw SelectionError("not in range, nothing to end") }
-        return place
+        return index
       }
       let results = try walk([node], from: value.map { [$0] } ?? [])
       guard Self.names(node, .range) else {
         found.append(results)
-        place += 1
+        index += 1
         continue
       }
       var end = nodes.endIndex
-      let body = nodes[(place + 1)...]
+      let body = nodes[(index + 1)...]
       if results.isEmpty {
         var nothing: [[Value]] = []
         end = try find(body, in: nil, depth: depth + 1, into: &nothing)
@@ -42,7 +42,7 @@ struct JSONPathEvaluation {
       for result in results {
         end = try find(body, in: result, depth: depth + 1, into: &found)
       }
-      place = end + 1
+      index = end + 1
     }
     return nodes.endIndex
   }

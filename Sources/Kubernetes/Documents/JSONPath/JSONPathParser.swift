@@ -8,7 +8,7 @@ struct JSONPathParser {
 
   private let input: [Unicode.Scalar]
   private let depth: Int
-  private var place = 0
+  private var offset = 0
   private var start = 0
 
   init(_ text: String, depth: Int = 0) {
@@ -20,13 +20,13 @@ struct JSONPathParser {
   mutating func template() throws(SelectionError) -> [JSONPathNode] {
     guard depth < Self.depthMax else { throw SelectionError("the path is nested too deeply") }
     var nodes: [JSONPathNode] = []
-    while place < input.count {
-      start = place
-      while place < input.count, input[place] != "{" { place += 1 }
-      if place > start { nodes.append(.text(consumed())) }
-      guard place < input.count else { break }
-      place += 1
-      start = place
+    while offset < input.count {
+      start = offset
+      while offset < input.count, input[offset] != "{" { offset += 1 }
+      if offset > start { nodes.append(.text(consumed())) }
+      guard offset < input.count else { break }
+      offset += 1
+      start = offset
       nodes.append(.list(try action()))
       guard nodes.count <= Self.nodesMax else {
         throw SelectionError("the path has more than \(Self.nodesMax) parts")
@@ -43,8 +43,8 @@ struct JSONPathParser {
         throw SelectionError("the path has more than \(Self.nodesMax) parts")
       }
       if isNext("}") {
-        place += 1
-        start = place
+        offset += 1
+        start = offset
         return nodes
       }
       if isNext("[?(") {
@@ -53,28 +53,28 @@ struct JSONPathParser {
       }
       if isNext("..") {
         if nodes.last == .descent { throw SelectionError("invalid multiple recursive descent") }
-        place += 2
-        start = place
+        offset += 2
+        start = offset
         nodes.append(.descent)
-        if place < input.count, Self.isWord(input[place]) { nodes.append(field()) }
+        if offset < input.count, Self.isWord(input[offset]) { nodes.append(field()) }
         continue
       }
       guard let next = take(), next != "\n", next != "\r" else {
         throw SelectionError("unclosed action")
       }
       switch next {
-      case " ", "@", "$": start = place
+      case " ", "@", "$": start = offset
       case "[": nodes += try array()
       case "\"", "'": nodes.append(.text(try quoted(next)))
       case ".": nodes.append(field())
       case "+", "-", "0"..."9":
-        place -= 1
+        offset -= 1
         nodes.append(try number())
       default:
         guard Self.isWord(next) else {
           throw SelectionError("unrecognized character in action: '\(next)'")
         }
-        place -= 1
+        offset -= 1
         nodes.append(word())
       }
     }
@@ -83,20 +83,20 @@ struct JSONPathParser {
   // MARK: Parts
 
   private mutating func field() -> JSONPathNode {
-    start = place
-    while place < input.count, !Self.isTerminator(input[place]) {
+    start = offset
+    while offset < input.count, !Self.isTerminator(input[offset]) {
       // What stands behind a backslash is part of the name.
-      place += input[place] == "\\" ? 2 : 1
+      offset += input[offset] == "\\" ? 2 : 1
     }
-    place = min(place, input.count)
+    offset = min(offset, input.count)
     let name = consumed()
     if name == "*" { return .wildcard }
     return .field(String(name.filter { $0 != "\\" }))
   }
 
   private mutating func word() -> JSONPathNode {
-    start = place
-    while place < input.count, !Self.isTerminator(input[place]) { place += 1 }
+    start = offset
+    while offset < input.count, !Self.isTerminator(input[offset]) { offset += 1 }
     switch consumed() {
     case "true": return .bool(true)
     case "false": return .bool(false)
@@ -107,10 +107,10 @@ struct JSONPathParser {
   }
 
   private mutating func number() throws(SelectionError) -> JSONPathNode {
-    start = place
-    if input[place] == "+" || input[place] == "-" { place += 1 }
-    while place < input.count, input[place] == "." || ("0"..."9").contains(input[place]) {
-      place += 1
+    start = offset
+    if input[offset] == "+" || input[offset] == "-" { offset += 1 }
+    while offset < input.count, input[offset] == "." || ("0"..."9").contains(input[offset]) {
+      offset += 1
     }
     let text = consumed()
     if let integer = Int64(text) { return .integer(integer) }
@@ -119,12 +119,12 @@ struct JSONPathParser {
   }
 
   private mutating func quoted(_ mark: Unicode.Scalar) throws(SelectionError) -> String {
-    start = place - 1
+    start = offset - 1
     while true {
       guard let next = take(), next != "\n" else {
         throw SelectionError("unterminated quoted string")
       }
-      if next == mark, input[place - 2] != "\\" || place - 2 == start { break }
+      if next == mark, input[offset - 2] != "\\" || offset - 2 == start { break }
     }
     let text = consumed()
     guard let plain = Self.unquoted(Array(text.unicodeScalars)) else {
@@ -135,7 +135,7 @@ struct JSONPathParser {
 
   /// What stands in brackets: names in quotes, indices, slices, or several of them.
   private mutating func array() throws(SelectionError) -> [JSONPathNode] {
-    start = place
+    start = offset
     while true {
       guard let next = take(), next != "\n" else { throw SelectionError("unterminated array") }
       if next == "]" { break }
@@ -183,8 +183,8 @@ struct JSONPathParser {
 
   /// `[?(LEFT OPERATOR RIGHT)]`, or `[?(PATH)]` for what exists.
   private mutating func filter() throws(SelectionError) -> JSONPathNode {
-    place += 3
-    start = place
+    offset += 3
+    start = offset
     var quote: Unicode.Scalar?
     var isClosed = false
     scan: while true {
@@ -193,7 +193,7 @@ struct JSONPathParser {
       case "\"", "'":
         if quote == nil {
           quote = next
-        } else if next == quote, input[place - 2] != "\\" {
+        } else if next == quote, input[offset - 2] != "\\" {
           isClosed = true
         }
       case ")":
@@ -233,18 +233,18 @@ struct JSONPathParser {
   // MARK: Characters
 
   private func isNext(_ text: String) -> Bool {
-    input[place...].starts(with: text.unicodeScalars)
+    input[offset...].starts(with: text.unicodeScalars)
   }
 
   private mutating func take() -> Unicode.Scalar? {
-    guard place < input.count else { return nil }
-    defer { place += 1 }
-    return input[place]
+    guard offset < input.count else { return nil }
+    defer { offset += 1 }
+    return input[offset]
   }
 
   private mutating func consumed() -> String {
-    defer { start = place }
-    return Self.string(input[start..<place])
+    defer { start = offset }
+    return Self.string(input[start..<offset])
   }
 
   private static func string(_ scalars: some Sequence<Unicode.Scalar>) -> String {
@@ -266,44 +266,44 @@ struct JSONPathParser {
     let mark = quoted[0]
     let text = quoted.dropFirst().dropLast()
     var bytes: [UInt8] = []
-    var place = text.startIndex
+    var offset = text.startIndex
     let letters: [Unicode.Scalar: UInt8] = [
       "a": 0x07, "b": 0x08, "f": 0x0c, "n": 0x0a, "r": 0x0d, "t": 0x09, "v": 0x0b,
       "\\": 0x5c,
     ]
     func number(_ count: Int, _ radix: Int) -> UInt32? {
-      guard text.endIndex - place >= count else { return nil }
-      let digits = string(text[place..<place + count])
+      guard text.endIndex - offset >= count else { return nil }
+      let digits = string(text[offset..<offset + count])
       guard digits.utf8.first != UInt8(ascii: "+"), digits.utf8.first != UInt8(ascii: "-") else {
         return nil
       }
       return UInt32(digits, radix: radix)
     }
-    while place < text.endIndex {
-      let scalar = text[place]
-      place += 1
+    while offset < text.endIndex {
+      let scalar = text[offset]
+      offset += 1
       guard scalar == "\\" else {
         if scalar == "\n" { return nil }
         bytes += String(scalar).utf8
         continue
       }
-      guard place < text.endIndex else { return nil }
-      let escape = text[place]
-      place += 1
+      guard offset < text.endIndex else { return nil }
+      let escape = text[offset]
+      offset += 1
       switch escape {
       case "x":
         guard let byte = number(2, 16) else { return nil }
-        place += 2
+        offset += 2
         bytes.append(UInt8(byte))
       case "u", "U":
         let width = escape == "u" ? 4 : 8
         guard let code = number(width, 16).flatMap(Unicode.Scalar.init) else { return nil }
-        place += width
+        offset += width
         bytes += String(code).utf8
       case "0"..."7":
-        place -= 1
+        offset -= 1
         guard let byte = number(3, 8), byte < 256 else { return nil }
-        place += 3
+        offset += 3
         bytes.append(UInt8(byte))
       default:
         if let byte = letters[escape] {

@@ -15,14 +15,15 @@ public struct HTTPSAddress: Hashable, Sendable {
   /// Reads a URL that begins so.
   public init(_ url: String) {
     let rest = url.dropFirst(Self.start.count)
-    let place = rest.prefix { $0 != "/" }
-    authority = String(place)
-    path = Self.escaped(String(rest.dropFirst(place.count)))
+    let hostAndPort = rest.prefix { $0 != "/" }
+    authority = String(hostAndPort)
+    path = Self.escaped(String(rest.dropFirst(hostAndPort.count)))
     // Colons are parts of an address that stands in brackets.
-    let end = place.lastIndex(of: "]").map { place.index(after: $0) } ?? place.startIndex
-    let colon = place[end...].firstIndex(of: ":")
-    host = place[..<(colon ?? place.endIndex)].filter { $0 != "[" && $0 != "]" }
-    port = colon.map { Self.port(Int64(place[$0...].dropFirst()) ?? 0) } ?? 443
+    let end =
+      hostAndPort.lastIndex(of: "]").map { hostAndPort.index(after: $0) } ?? hostAndPort.startIndex
+    let colon = hostAndPort[end...].firstIndex(of: ":")
+    host = hostAndPort[..<(colon ?? hostAndPort.endIndex)].filter { $0 != "[" && $0 != "]" }
+    port = colon.map { Self.port(Int64(hostAndPort[$0...].dropFirst()) ?? 0) } ?? 443
   }
 
   /// A port, or 0.

@@ -35,9 +35,9 @@ public struct IPAddress: Hashable, Sendable {
     let groups = (0..<8).map { UInt16(truncatingIfNeeded: bits >> UInt128(112 - 16 * $0)) }
     var longest = 0..<0
     var start = 0
-    for place in 0...8 where place == 8 || groups[place] != 0 {
-      if place - start > max(1, longest.count) { longest = start..<place }
-      start = place + 1
+    for position in 0...8 where position == 8 || groups[position] != 0 {
+      if position - start > max(1, longest.count) { longest = start..<position }
+      start = position + 1
     }
     func text(_ range: Range<Int>) -> String {
       groups[range].map { String($0, radix: 16) }.joined(separator: ":")
@@ -70,8 +70,8 @@ public struct IPAddress: Hashable, Sendable {
     for (index, half) in halves.enumerated() {
       let parts = half.isEmpty ? [] : half.split(separator: ":", omittingEmptySubsequences: false)
       var own: [UInt128] = []
-      for (place, part) in parts.enumerated() {
-        if index == halves.count - 1, place == parts.count - 1, let last = version4(part) {
+      for (position, part) in parts.enumerated() {
+        if index == halves.count - 1, position == parts.count - 1, let last = version4(part) {
           own += [last >> 16, last & 0xffff]
         } else if (1...4).contains(part.utf8.count), part.first != "+", part.first != "-",
           let group = UInt16(part, radix: 16)

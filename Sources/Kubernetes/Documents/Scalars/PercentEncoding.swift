@@ -19,21 +19,21 @@ public enum PercentEncoding {
     }
     var bytes: [UInt8] = []
     bytes.reserveCapacity(source.count)
-    var place = source.startIndex
-    while place < source.endIndex {
-      let byte = source[place]
-      let next = source.index(after: place)
+    var position = source.startIndex
+    while position < source.endIndex {
+      let byte = source[position]
+      let next = source.index(after: position)
       guard byte == UInt8(ascii: "%") else {
         bytes.append(plusIsSpace && byte == UInt8(ascii: "+") ? UInt8(ascii: " ") : byte)
-        place = next
+        position = next
         continue
       }
       let digits = source[next...].prefix(2)
       guard digits.count == 2, let high = value(digits.first), let low = value(digits.last) else {
-        throw .escape(String(decoding: source[place...].prefix(3), as: UTF8.self))
+        throw .escape(String(decoding: source[position...].prefix(3), as: UTF8.self))
       }
       bytes.append(high << 4 | low)
-      place = digits.endIndex
+      position = digits.endIndex
     }
     guard let decoded = String(validating: bytes, as: UTF8.self) else { throw .encoding }
     return decoded

@@ -76,7 +76,7 @@ public struct Quantity: Hashable, Sendable {
   /// The text as the API answers it; nil if it is no amount.
   public static func canonical(_ text: String) -> String? {
     guard let parts = QuantityText(text) else { return nil }
-    return parts.isKept ? text : Quantity(parts)?.canonical
+    return parts.isPreserved ? text : Quantity(parts)?.canonical
   }
 
   /// The one way in which the API writes this amount: no fraction, and the largest suffix that needs none.

@@ -31,34 +31,34 @@ struct QuantityText {
     guard let first = unsafe bytes.first else { return false }
     isNegative = first == UInt8(ascii: "-")
     let start = isNegative || first == UInt8(ascii: "+") ? 1 : 0
-    var place = unsafe takeDigits(bytes, from: start)
-    var count = place - start
+    var offset = unsafe takeDigits(bytes, from: start)
+    var count = offset - start
     isOneOrMore = number != 0
     isPlain = start == 0 && first != UInt8(ascii: "0")
-    if place < bytes.count, unsafe bytes[place] == UInt8(ascii: ".") {
+    if offset < bytes.count, unsafe bytes[offset] == UInt8(ascii: ".") {
       isPlain = false
-      let end = unsafe takeDigits(bytes, from: place + 1)
-      decimals = end - place - 1
+      let end = unsafe takeDigits(bytes, from: offset + 1)
+      decimals = end - offset - 1
       count += decimals
-      place = end
+      offset = end
     }
     isTooLong = count > 38
-    return unsafe count > 0 && readSuffix(bytes, from: place)
+    return unsafe count > 0 && readSuffix(bytes, from: offset)
   }
 
   /// - Returns: where the digits end.
   @inline(__always)
   private mutating func takeDigits(_ bytes: UnsafeBufferPointer<UInt8>, from start: Int) -> Int {
-    var place = start
+    var offset = start
     var number = number
-    while place < bytes.count {
-      let digit = unsafe bytes[place] &- 0x30
+    while offset < bytes.count {
+      let digit = unsafe bytes[offset] &- 0x30
       if digit > 9 { break }
       number = number &* 10 &+ Int128(digit)
-      place &+= 1
+      offset &+= 1
     }
     self.number = number
-    return place
+    return offset
   }
 
   private mutating func readSuffix(
@@ -179,7 +179,7 @@ struct QuantityText {
 
   /// Whether the API answers with the text as it is. It does so with texts that it would write itself, but also with others that
   /// differ from them in the sign, the point or zeros, such as `+5` and `1.250`.
-  var isKept: Bool {
+  var isPreserved: Bool {
     guard isOneOrMore, !isTooLong, number < 1_000_000_000_000_000_000 else { return false }
     let digits = Int64(truncatingIfNeeded: number)
     if power == 0 {

@@ -64,12 +64,12 @@ public enum TimeErrorMessage {
 
   /// The part of a time whose number is too large or too small. Go looks at the day last, as it depends on the others.
   private static func partOutOfRange(_ text: Bytes) -> String {
-    func number(_ place: Int) -> Int {
-      Int(text[place] &- 0x30) * 10 + Int(text[place + 1] &- 0x30)
+    func number(_ offset: Int) -> Int {
+      Int(text[offset] &- 0x30) * 10 + Int(text[offset + 1] &- 0x30)
     }
     if !(1...12).contains(number(5)) { return "month" }
-    for (name, place, most) in [("hour", 11, 23), ("minute", 14, 59), ("second", 17, 59)]
-    where number(place) > most { return name }
+    for (name, offset, most) in [("hour", 11, 23), ("minute", 14, 59), ("second", 17, 59)]
+    where number(offset) > most { return name }
     let zone = text.count - 6
     if text.last != UInt8(ascii: "Z") {
       if number(zone + 1) > 24 { return "time zone offset hour" }

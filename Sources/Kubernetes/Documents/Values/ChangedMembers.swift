@@ -12,27 +12,27 @@ public struct ChangedMembers {
   }
 
   /// Keeps the old member at a place.
-  @inlinable public mutating func keep(_ place: Int) { new?.append(old.members[place]) }
+  @inlinable public mutating func keep(_ index: Int) { new?.append(old.members[index]) }
 
   /// Leaves the old member at a place out.
-  public mutating func drop(_ place: Int) { begin(place) }
+  public mutating func drop(_ index: Int) { begin(index) }
 
   /// Puts another member of the same name at the place of an old one.
-  public mutating func replace(_ place: Int, with member: Value.Object.Member) {
-    insert(member, at: place)
+  public mutating func replace(_ index: Int, with member: Value.Object.Member) {
+    insert(member, at: index)
   }
 
   /// Adds a member in front of the old one at a place.
-  public mutating func insert(_ member: Value.Object.Member, at place: Int) {
-    begin(place)
+  public mutating func insert(_ member: Value.Object.Member, at index: Int) {
+    begin(index)
     new?.append(member)
   }
 
-  private mutating func begin(_ place: Int) {
+  private mutating func begin(_ index: Int) {
     if new != nil { return }
     var members: [Value.Object.Member] = []
     members.reserveCapacity(old.count + room)
-    members.append(contentsOf: old.members[..<place])
+    members.append(contentsOf: old.members[..<index])
     new = consume members
   }
 

@@ -91,14 +91,14 @@ protocol DocumentTree: Sendable {
     _ members: [ReadMember], at position: Position
   ) throws(SyntaxError) -> Self
   /// Whether U+FFFD stands for what is no character, as with Go's reader; else it is an error.
-  static var takesBrokenText: Bool { get }
+  static var repairsInvalidUnicode: Bool { get }
   /// Whether a whole number that has a fraction or an exponent, such as 1.0, is none, as with Go's reader.
-  static var mindsFractions: Bool { get }
+  static var keepsFloatingPoint: Bool { get }
 }
 
 extension DocumentTree {
-  static var takesBrokenText: Bool { false }
-  static var mindsFractions: Bool { false }
+  static var repairsInvalidUnicode: Bool { false }
+  static var keepsFloatingPoint: Bool { false }
 }
 
 extension SyntaxError {

@@ -1,7 +1,7 @@
 extension Quantity {
   /// An amount's text, rounded up to thousandths.
-  public static func inThousandths(_ value: Value) -> Value {
-    guard let text = value.text, hasSmallParts(text), let quantity = Quantity(text) else {
+  public static func roundedUpToMilli(_ value: Value) -> Value {
+    guard let text = value.text, mayHaveSubMilliPart(text), let quantity = Quantity(text) else {
       return value
     }
     let rounded = quantity.roundedUp(to: 1_000_000)
@@ -9,7 +9,7 @@ extension Quantity {
   }
 
   /// Whether something below a thousandth may follow from a suffix, a point or an exponent.
-  private static func hasSmallParts(_ text: String) -> Bool {
+  private static func mayHaveSubMilliPart(_ text: String) -> Bool {
     text.utf8.last == UInt8(ascii: "u") || text.utf8.last == UInt8(ascii: "n")
       || text.utf8.dropFirst().contains { $0 == UInt8(ascii: "-") || $0 == UInt8(ascii: ".") }
   }

@@ -220,7 +220,9 @@ public enum Value: Hashable, Sendable {
     }
 
     /// Changes the value of the member at a place.
-    public mutating func setValue(_ value: Value, at place: Int) { members[place].value = value }
+    public mutating func setValue(_ value: Value, at position: Int) {
+      members[position].value = value
+    }
 
     /// Whether these members are a copy of others of which neither has changed since: then they lie in the same memory.
     public func isCopy(of other: Object) -> Bool { members.isCopy(of: other.members) }

@@ -9,19 +9,19 @@ public struct DocumentReader {
     case unopened(any DocumentSource)
     case yaml(DocumentSplitter, YAMLReader?)
     case json(JSONReader<Node>)
-    case over
+    case finished
   }
 
   private var state: State
   private let limits: DocumentLimits
-  private let takesListsApart: Bool
+  private let splitsLists: Bool
   private let words: [StaticString]
   /// Bytes of the text that have been read.
-  public private(set) var bytesDone = 0
+  public private(set) var bytesRead = 0
 
   /// Reads from a source; nothing is read before the first document is asked for.
   public init(_ source: any DocumentSource, limits: DocumentLimits = DocumentLimits()) {
-    self.init(source, limits: limits, takesListsApart: false, mentioning: [])
+    self.init(source, limits: limits, splitsLists: false, mentioning: [])
   }
 
   /// Reads text in memory.
@@ -29,15 +29,15 @@ public struct DocumentReader {
     self.init(MemorySource(bytes), limits: limits)
   }
 
-  /// - Parameter takesListsApart: whether lists of objects are handed out object by object.
+  /// - Parameter splitsLists: whether lists of objects are handed out object by object.
   /// - Parameter words: if there are any, YAML documents in which none of them stands may be passed over.
   public init(
-    _ source: any DocumentSource, limits: DocumentLimits, takesListsApart: Bool,
+    _ source: any DocumentSource, limits: DocumentLimits, splitsLists: Bool,
     mentioning words: [StaticString]
   ) {
     state = .unopened(source)
     self.limits = limits
-    self.takesListsApart = takesListsApart
+    self.splitsLists = splitsLists
     self.words = words
   }
 
@@ -49,28 +49,28 @@ public struct DocumentReader {
   public mutating func nextPart() throws(SyntaxError) -> DocumentPart? {
     while true {
       switch state {
-      case .over: return nil
+      case .finished: return nil
       case .unopened(let source):
-        state = .over
+        state = .finished
         state = try open(source)
       case .json(var reader):
-        state = .over
-        defer { bytesDone = reader.bytesDone }
+        state = .finished
+        defer { bytesRead = reader.bytesRead }
         if try reader.isAtDashes() {
           // What follows a line of dashes is YAML.
           let line = reader.line
           state = .yaml(DocumentSplitter(reader.rest(), firstLine: line - 1), nil)
           continue
         }
-        let part = try reader.readPart(takesListsApart: takesListsApart)
+        let part = try reader.readPart(splitsLists: splitsLists)
         if part != nil { state = .json(reader) }
         return part
       case .yaml(let text, var reader):
-        defer { bytesDone = text.bytesDone }
+        defer { bytesRead = text.bytesRead }
         if reader == nil {
-          state = .over
+          state = .finished
           guard try beginDocument(of: text) else { return nil }
-          reader = YAMLReader(text, limits: limits, takesListsApart: takesListsApart)
+          reader = YAMLReader(text, limits: limits, splitsLists: splitsLists)
         }
         guard var reader else { return nil }
         state = .yaml(text, nil)
@@ -141,16 +141,16 @@ public func fuzzYAML(_ bytes: [UInt8]) {
   }
   // Taking lists apart finds its way through the same text.
   var parts = DocumentReader(
-    MemorySource(bytes), limits: limits, takesListsApart: true, mentioning: [])
+    MemorySource(bytes), limits: limits, splitsLists: true, mentioning: [])
   for _ in 0..<10_000 {
     if let part = try? parts.nextPart(), part.node.isNull { continue }
-    if parts.isOver { return }
+    if parts.isFinished { return }
   }
 }
 
 extension DocumentReader {
   /// Whether nothing more will come.
-  var isOver: Bool {
-    if case .over = state { true } else { false }
+  var isFinished: Bool {
+    if case .finished = state { true } else { false }
   }
 }

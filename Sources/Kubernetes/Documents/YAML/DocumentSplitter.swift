@@ -13,22 +13,22 @@ final class DocumentSplitter {
   private let source: any DocumentSource
   private var buffer: Bytes = []
   /// The next byte to hand out.
-  private var place = 0
+  private var offset = 0
   /// Up to here all bytes belong to the document at hand.
-  private var known = 0
-  /// Whether `known` stands inside a line.
+  private var scanned = 0
+  /// Whether `scanned` stands inside a line.
   private var isInLine = false
-  /// Whether the document at hand ends at `known`; in front of the first one, nothing does.
+  /// Whether the document at hand ends at `scanned`; in front of the first one, nothing does.
   private var isAtEnd = true
-  private var isSourceOver = false
+  private var isSourceExhausted = false
   /// Whether more than comments and directives has been seen of the document at hand.
   private var hasContent = false
   /// Whether the line before ended the document.
   private var sawDots = false
-  /// Lines in front of `known`.
+  /// Lines in front of `scanned`.
   private var lines = 0
   /// Bytes of the text that were handed out or passed over.
-  private(set) var bytesDone = 0
+  private(set) var bytesRead = 0
   /// Lines in front of the document at hand.
   private(set) var firstLine = 0
   /// Why the source cannot be read further; it stays.
@@ -41,9 +41,9 @@ final class DocumentSplitter {
 
   /// Goes to the next document, over what is left of the one at hand; false at the end of the text.
   func begin() throws(SourceError) -> Bool {
-    while !isAtEnd || place < known {
-      bytesDone += known - place
-      place = known
+    while !isAtEnd || offset < scanned {
+      bytesRead += scanned - offset
+      offset = scanned
       guard !isAtEnd, try fill() else { break }
     }
     hasContent = false
@@ -51,21 +51,21 @@ final class DocumentSplitter {
     isAtEnd = false
     firstLine = lines
     examine()
-    while !isAtEnd, buffer.count - place < Self.windowBytes, try fill() {}
-    return place < buffer.count
+    while !isAtEnd, buffer.count - offset < Self.windowBytes, try fill() {}
+    return offset < buffer.count
   }
 
   /// The next bytes of the document at hand; zero at its end.
   func read(into target: UnsafeMutableRawBufferPointer) throws(SourceError) -> Int {
-    while place == known {
+    while offset == scanned {
       guard !isAtEnd, try fill() else { return 0 }
     }
-    let count = min(target.count, known - place)
+    let count = min(target.count, scanned - offset)
     unsafe buffer.withUnsafeBytes {
-      unsafe target.copyMemory(from: UnsafeRawBufferPointer(rebasing: $0[place..<place + count]))
+      unsafe target.copyMemory(from: UnsafeRawBufferPointer(rebasing: $0[offset..<offset + count]))
     }
-    place += count
-    bytesDone += count
+    offset += count
+    bytesRead += count
     return count
   }
 
@@ -75,22 +75,22 @@ final class DocumentSplitter {
   /// Whether one of the words stands in the document at hand; true as well if it is too long to tell, or if the word may be
   /// written with escapes.
   func mayMention(_ words: [StaticString]) -> Bool {
-    guard isAtEnd || (isSourceOver && known == buffer.count) else { return true }
+    guard isAtEnd || (isSourceExhausted && scanned == buffer.count) else { return true }
     return unsafe buffer.withUnsafeBytes { bytes in
-      let document = unsafe UnsafeRawBufferPointer(rebasing: bytes[place..<known])
+      let document = unsafe UnsafeRawBufferPointer(rebasing: bytes[offset..<scanned])
       return (words + Self.escapes).contains { unsafe Self.find($0, in: document) }
     }
   }
 
   private static func find(_ word: StaticString, in text: UnsafeRawBufferPointer) -> Bool {
     let count = word.utf8CodeUnitCount
-    guard var place = text.baseAddress, text.count >= count else { return false }
-    let end = unsafe place + (text.count - count + 1)
-    while unsafe place < end,
-      let found = unsafe memchr(place, Int32(word.utf8Start[0]), end - place)
+    guard var offset = text.baseAddress, text.count >= count else { return false }
+    let end = unsafe offset + (text.count - count + 1)
+    while unsafe offset < end,
+      let found = unsafe memchr(offset, Int32(word.utf8Start[0]), end - offset)
     {
       if unsafe memcmp(found, word.utf8Start, count) == 0 { return true }
-      unsafe place = UnsafeRawPointer(found) + 1
+      unsafe offset = UnsafeRawPointer(found) + 1
     }
     return false
   }
@@ -98,15 +98,15 @@ final class DocumentSplitter {
   /// Reads more; false if there is no more.
   private func fill() throws(SourceError) -> Bool {
     if let failure { throw failure }
-    guard !isSourceOver else { return false }
-    if place > 0 {
-      buffer.removeFirst(place)
-      known -= place
-      place = 0
+    guard !isSourceExhausted else { return false }
+    if offset > 0 {
+      buffer.removeFirst(offset)
+      scanned -= offset
+      offset = 0
     }
     do throws(SourceError) {
       let more = try source.read(upTo: Self.windowBytes)
-      if more.isEmpty { isSourceOver = true } else { buffer += more }
+      if more.isEmpty { isSourceExhausted = true } else { buffer += more }
     } catch {
       failure = error
       throw error
@@ -115,26 +115,26 @@ final class DocumentSplitter {
     return true
   }
 
-  /// Moves `known` over what surely belongs to the document at hand.
+  /// Moves `scanned` over what surely belongs to the document at hand.
   private func examine() {
     unsafe buffer.withUnsafeBytes { bytes in
-      while !isAtEnd, known < bytes.count {
+      while !isAtEnd, scanned < bytes.count {
         if !isInLine {
           // A line's first four bytes tell what it is.
-          guard isSourceOver || bytes.count - known >= 4 else { return }
-          if unsafe endsHere(UnsafeRawBufferPointer(rebasing: bytes[known...])) {
+          guard isSourceExhausted || bytes.count - scanned >= 4 else { return }
+          if unsafe endsHere(UnsafeRawBufferPointer(rebasing: bytes[scanned...])) {
             isAtEnd = true
             return
           }
           isInLine = true
         }
         guard let base = bytes.baseAddress,
-          let newline = unsafe memchr(base + known, 0x0a, bytes.count - known)
+          let newline = unsafe memchr(base + scanned, 0x0a, bytes.count - scanned)
         else {
-          known = bytes.count
+          scanned = bytes.count
           return
         }
-        known = unsafe UnsafeRawPointer(newline) - base + 1
+        scanned = unsafe UnsafeRawPointer(newline) - base + 1
         isInLine = false
         lines += 1
       }

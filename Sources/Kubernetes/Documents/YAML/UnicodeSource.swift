@@ -25,12 +25,12 @@ final class UnicodeSource: DocumentSource {
   func read(upTo count: Int) throws(SourceError) -> Bytes {
     while true {
       let part = try source.read(upTo: count)
-      let isOver = part.isEmpty
+      let isFinished = part.isEmpty
       var bytes = pending.isEmpty ? part : pending + part
       pending = []
       if encoding == nil {
         // A mark of UTF-32 begins like one of UTF-16.
-        if bytes.count < 4, !isOver {
+        if bytes.count < 4, !isFinished {
           pending = bytes
           continue
         }
@@ -38,10 +38,10 @@ final class UnicodeSource: DocumentSource {
         if case .utf16? = encoding { bytes.removeFirst(2) }
       }
       if case .utf16(let isLittle)? = encoding {
-        bytes = try decoded(bytes, isLittle: isLittle, isOver: isOver)
+        bytes = try decoded(bytes, isLittle: isLittle, isFinished: isFinished)
       }
-      bytes = withoutMarks(bytes, isOver: isOver)
-      if isOver || !bytes.isEmpty { return bytes }
+      bytes = withoutMarks(bytes, isFinished: isFinished)
+      if isFinished || !bytes.isEmpty { return bytes }
     }
   }
 
@@ -55,61 +55,61 @@ final class UnicodeSource: DocumentSource {
   }
 
   private func decoded(
-    _ bytes: Bytes, isLittle: Bool, isOver: Bool
+    _ bytes: Bytes, isLittle: Bool, isFinished: Bool
   ) throws(SourceError) -> Bytes {
     var units: [UInt16] = []
     units.reserveCapacity(bytes.count / 2)
-    for place in stride(from: 0, to: bytes.count - 1, by: 2) {
-      let pair = (UInt16(bytes[place]), UInt16(bytes[place + 1]))
+    for offset in stride(from: 0, to: bytes.count - 1, by: 2) {
+      let pair = (UInt16(bytes[offset]), UInt16(bytes[offset + 1]))
       units.append(isLittle ? pair.1 << 8 | pair.0 : pair.0 << 8 | pair.1)
     }
     var count = units.count
     // The first half of a character waits for the second.
-    if !isOver, let last = units.last, (0xd800..<0xdc00).contains(last) { count -= 1 }
+    if !isFinished, let last = units.last, (0xd800..<0xdc00).contains(last) { count -= 1 }
     pending = Bytes(bytes[(2 * count)...])
-    if isOver { pending = [] }
+    if isFinished { pending = [] }
     guard let text = String(validating: units[..<count], as: UTF16.self),
-      !isOver || bytes.count % 2 == 0
+      !isFinished || bytes.count % 2 == 0
     else { throw SourceError("the text begins as UTF-16, but is none: save it as UTF-8") }
     return Bytes(text.utf8)
   }
 
-  private func withoutMarks(_ bytes: Bytes, isOver: Bool) -> Bytes {
+  private func withoutMarks(_ bytes: Bytes, isFinished: Bool) -> Bytes {
     let first = Self.mark[0]
-    let mayHold = unsafe bytes.withUnsafeBytes { buffer in
+    let mayContain = unsafe bytes.withUnsafeBytes { buffer in
       unsafe buffer.baseAddress.map { unsafe memchr($0, Int32(first), buffer.count) != nil }
         ?? false
     }
-    guard mayHold else {
+    guard mayContain else {
       if let last = bytes.last { isAtLineStart = last == 0x0a }
       return bytes
     }
     var result: Bytes = []
     result.reserveCapacity(bytes.count)
-    var place = 0
-    while place < bytes.count {
-      if isAtLineStart, bytes[place] == first {
-        let rest = bytes[place...].prefix(3)
+    var offset = 0
+    while offset < bytes.count {
+      if isAtLineStart, bytes[offset] == first {
+        let rest = bytes[offset...].prefix(3)
         if rest.elementsEqual(Self.mark) {
-          place += 3
+          offset += 3
           continue
         }
-        if !isOver, rest.count < 3, Self.mark.starts(with: rest) {
+        if !isFinished, rest.count < 3, Self.mark.starts(with: rest) {
           // In UTF-16 whole characters come out, so that only UTF-8 is cut here.
           pending = Bytes(rest)
           return result
         }
       }
-      isAtLineStart = bytes[place] == 0x0a
-      result.append(bytes[place])
-      place += 1
+      isAtLineStart = bytes[offset] == 0x0a
+      result.append(bytes[offset])
+      offset += 1
     }
     return result
   }
 }
 
 /// Spaces that look like plain ones, and that YAML takes for letters.
-public enum OddSpace {
+public enum UnusualWhitespace {
   private static let names: [(character: Unicode.Scalar, name: String)] = [
     ("\u{a0}", "a non-breaking space (U+00A0)"), ("\u{202f}", "a narrow space (U+202F)"),
     ("\u{2007}", "a figure space (U+2007)"), ("\u{3000}", "a wide space (U+3000)"),

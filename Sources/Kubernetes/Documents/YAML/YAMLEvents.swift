@@ -22,7 +22,7 @@ final class YAMLEventReader {
   private let feed: Feed
   /// Lines in front of the document.
   private let firstLine: Int
-  private var isOver = false
+  private var isFinished = false
 
   /// - Parameter documentBytesMax: where to stop reading a document.
   init(_ text: DocumentSplitter, documentBytesMax: Int) {
@@ -43,10 +43,10 @@ final class YAMLEventReader {
   /// The next event and the place where it begins.
   func next() throws(SyntaxError) -> (YAMLEvent, Position) {
     while true {
-      if isOver { return (.streamEnd, .start) }
+      if isFinished { return (.streamEnd, .start) }
       var event = unsafe yaml_event_t()
       guard unsafe yaml_parser_parse(parser, &event) == 1 else {
-        isOver = true
+        isFinished = true
         throw failure()
       }
       defer { unsafe yaml_event_delete(&event) }
@@ -57,7 +57,7 @@ final class YAMLEventReader {
         return (.documentStart, position)
       case YAML_DOCUMENT_END_EVENT: return (.documentEnd, position)
       case YAML_STREAM_END_EVENT:
-        isOver = true
+        isFinished = true
         return (.streamEnd, position)
       case YAML_ALIAS_EVENT:
         let name = unsafe Self.text(event.data.alias.anchor) ?? ""
@@ -116,7 +116,7 @@ final class YAMLEventReader {
       let hint =
         problem == "found character that cannot start any token"
         ? " (a tab cannot indent; text that begins with '@', '`' or '%' needs quotes)"
-        : feed.hasOddSpaces ? OddSpace.hint("\u{a0}") : ""
+        : feed.hasNonBreakingSpaces ? UnusualWhitespace.hint("\u{a0}") : ""
       return SyntaxError(mark, context + problem + hint)
     default: return SyntaxError(mark, problem)
     }
@@ -131,7 +131,7 @@ private final class Feed {
   private var fedAtDocumentStart = 0
   private(set) var failure: String?
   /// Whether there were non-breaking spaces.
-  private(set) var hasOddSpaces = false
+  private(set) var hasNonBreakingSpaces = false
 
   init(_ text: DocumentSplitter, documentBytesMax: Int) {
     self.text = text
@@ -140,13 +140,15 @@ private final class Feed {
 
   func startDocument() { fedAtDocumentStart = fed }
 
-  private static func hasOddSpaces(_ buffer: UnsafeMutableRawBufferPointer, _ count: Int) -> Bool {
-    guard var place = UnsafeRawPointer(buffer.baseAddress) else { return false }
-    let end = unsafe place + count
+  private static func hasNonBreakingSpaces(_ buffer: UnsafeMutableRawBufferPointer, _ count: Int)
+    -> Bool
+  {
+    guard var index = UnsafeRawPointer(buffer.baseAddress) else { return false }
+    let end = unsafe index + count
     // U+00A0 is C2 A0.
-    while unsafe place < end, let found = unsafe memchr(place, 0xc2, end - place) {
-      unsafe place = UnsafeRawPointer(found) + 1
-      if unsafe place < end && place.load(as: UInt8.self) == 0xa0 { return true }
+    while unsafe index < end, let found = unsafe memchr(index, 0xc2, end - index) {
+      unsafe index = UnsafeRawPointer(found) + 1
+      if unsafe index < end && index.load(as: UInt8.self) == 0xa0 { return true }
     }
     return false
   }
@@ -161,7 +163,9 @@ private final class Feed {
     do throws(SourceError) {
       let count = try unsafe text.read(into: buffer)
       fed += count
-      if !hasOddSpaces { hasOddSpaces = unsafe Self.hasOddSpaces(buffer, count) }
+      if !hasNonBreakingSpaces {
+        hasNonBreakingSpaces = unsafe Self.hasNonBreakingSpaces(buffer, count)
+      }
       return count
     } catch {
       failure = error.message

@@ -23,15 +23,15 @@ struct YAMLReader {
   }
 
   /// Whether lists of objects are handed out object by object.
-  private let takesListsApart: Bool
+  private let splitsLists: Bool
   /// The list whose objects are being handed out.
   private var list: ObjectList?
 
   /// Reads one document of a stream.
-  init(_ text: DocumentSplitter, limits: DocumentLimits, takesListsApart: Bool) {
+  init(_ text: DocumentSplitter, limits: DocumentLimits, splitsLists: Bool) {
     events = YAMLEventReader(text, documentBytesMax: limits.bytes)
     self.limits = limits
-    self.takesListsApart = takesListsApart
+    self.splitsLists = splitsLists
   }
 
   /// The next document or object; nil at the end. After an error nothing more can be read.
@@ -45,10 +45,10 @@ struct YAMLReader {
         anchors = [:]
         anchored = 0
         openAnchors = []
-        forgetWeights()
+        resetWeights()
         depth = 0
         let (first, position) = try events.next()
-        if takesListsApart, case .mappingStart(nil) = first {
+        if splitsLists, case .mappingStart(nil) = first {
           try descend(at: position)
           list = ObjectList(at: position)
           if let part = try readRoot() { return part }
@@ -62,7 +62,7 @@ struct YAMLReader {
     }
   }
 
-  private mutating func forgetWeights() {
+  private mutating func resetWeights() {
     weight = Weight()
     repeated = Weight()
   }
@@ -80,27 +80,27 @@ struct YAMLReader {
     guard var root = list else { return nil }
     list = nil
     while true {
-      let (event, place) = try events.next()
+      let (event, location) = try events.next()
       if case .mappingEnd = event { break }
       if case .scalar(let scalar, _) = event, scalar.isMergeKey {
         try readMerged(into: &root.merged)
         continue
       }
-      let name = try readName(event, at: place)
-      let (valueEvent, valuePlace) = try events.next()
-      guard name == "items", !root.isTakenApart, case .sequenceStart(nil) = valueEvent else {
-        let node = try readNode(valueEvent, at: valuePlace)
-        root.members.append(Node.Member(name: name, position: place, node: node))
+      let name = try readName(event, at: location)
+      let (valueEvent, valueLocation) = try events.next()
+      guard name == "items", !root.isSplit, case .sequenceStart(nil) = valueEvent else {
+        let node = try readNode(valueEvent, at: valueLocation)
+        root.members.append(Node.Member(name: name, position: location, node: node))
         continue
       }
-      try descend(at: valuePlace)
-      let (firstEvent, firstPlace) = try events.next()
+      try descend(at: valueLocation)
+      let (firstEvent, firstLocation) = try events.next()
       var elements: [Node] = []
       if case .sequenceEnd = firstEvent {
       } else {
-        let first = try readNode(firstEvent, at: firstPlace)
-        if root.mayHold(first) {
-          root.isTakenApart = true
+        let first = try readNode(firstEvent, at: firstLocation)
+        if root.mayContain(first) {
+          root.isSplit = true
           list = root
           return DocumentPart(node: first, list: root.header)
         }
@@ -109,12 +109,13 @@ struct YAMLReader {
       }
       depth -= 1
       root.members.append(
-        Node.Member(name: name, position: place, node: Node(.array(elements), at: valuePlace)))
+        Node.Member(name: name, position: location, node: Node(.array(elements), at: valueLocation))
+      )
     }
     depth -= 1
     let node = try Self.mapping(root.members, merged: root.merged, at: root.position)
     try readEnd()
-    if root.isTakenApart {
+    if root.isSplit {
       if let errorMessage = root.errorMessage { throw errorMessage }
       return nil
     }
@@ -123,13 +124,13 @@ struct YAMLReader {
 
   /// The next object of the list at hand; nil behind the last one, and behind the document.
   private mutating func readObjectOfList() throws(SyntaxError) -> DocumentPart? {
-    forgetWeights()
-    let (event, place) = try events.next()
+    resetWeights()
+    let (event, location) = try events.next()
     if case .sequenceEnd = event {
       depth -= 1
       return try readRoot()
     }
-    let node = try readNode(event, at: place)
+    let node = try readNode(event, at: location)
     return DocumentPart(node: node, list: list?.header)
   }
 
@@ -227,9 +228,9 @@ struct YAMLReader {
 
   private mutating func readElements(into elements: inout [Node]) throws(SyntaxError) {
     while true {
-      let (event, place) = try events.next()
+      let (event, location) = try events.next()
       if case .sequenceEnd = event { return }
-      elements.append(try readNode(event, at: place))
+      elements.append(try readNode(event, at: location))
     }
   }
 
@@ -239,25 +240,25 @@ struct YAMLReader {
     members.reserveCapacity(4)
     var merged: [Node.Member] = []
     while true {
-      let (event, place) = try events.next()
+      let (event, location) = try events.next()
       if case .mappingEnd = event { break }
       if case .scalar(let scalar, _) = event, scalar.isMergeKey {
         try readMerged(into: &merged)
         continue
       }
-      let name = try readName(event, at: place)
-      let (valueEvent, valuePlace) = try events.next()
-      let value = try readNode(valueEvent, at: valuePlace)
-      members.append(Node.Member(name: name, position: place, node: value))
+      let name = try readName(event, at: location)
+      let (valueEvent, valueLocation) = try events.next()
+      let value = try readNode(valueEvent, at: valueLocation)
+      members.append(Node.Member(name: name, position: location, node: value))
     }
     depth -= 1
     return try Self.mapping(members, merged: merged, at: position)
   }
 
   private mutating func readMerged(into merged: inout [Node.Member]) throws(SyntaxError) {
-    let (event, place) = try events.next()
-    let value = try readNode(event, at: place)
-    merged += try Self.mergedMembers(of: value, at: place)
+    let (event, location) = try events.next()
+    let value = try readNode(event, at: location)
+    merged += try Self.mergedMembers(of: value, at: location)
   }
 
   /// What stands in the map itself wins over what is merged in, and what is merged first over what follows.

@@ -115,8 +115,8 @@ struct YAMLScalar {
   /// Whether every underscore stands between two digits.
   private static func separatorsAreInside(_ text: String) -> Bool {
     let bytes = Bytes(text.utf8)
-    func isDigit(_ place: Int) -> Bool {
-      bytes.indices.contains(place) && (0x30...0x39).contains(bytes[place])
+    func isDigit(_ offset: Int) -> Bool {
+      bytes.indices.contains(offset) && (0x30...0x39).contains(bytes[offset])
     }
     return bytes.indices.allSatisfy {
       bytes[$0] != UInt8(ascii: "_") || (isDigit($0 - 1) && isDigit($0 + 1))

@@ -13,9 +13,10 @@ struct YAMLWriter {
 
   mutating func writeDocument(_ value: Value) {
     switch value {
-    case .object(let object) where !object.isEmpty: writeMembers(object, indent: 0, isBroken: true)
+    case .object(let object) where !object.isEmpty:
+      writeMembers(object, indent: 0, startsLine: true)
     case .array(let elements) where !elements.isEmpty:
-      writeElements(elements, indent: 0, isBroken: true)
+      writeElements(elements, indent: 0, startsLine: true)
     default:
       writeInline(value, indent: 0)
       bytes.append(UInt8(ascii: "\n"))
@@ -28,18 +29,18 @@ struct YAMLWriter {
     bytes.append(contentsOf: repeatElement(UInt8(ascii: " "), count: indent))
   }
 
-  /// - Parameter isBroken: whether a new line has begun, so that the first member needs its indentation.
-  private mutating func writeMembers(_ object: Value.Object, indent: Int, isBroken: Bool) {
+  /// - Parameter startsLine: whether a new line has begun, so that the first member needs its indentation.
+  private mutating func writeMembers(_ object: Value.Object, indent: Int, startsLine: Bool) {
     for (index, member) in object.members.enumerated() {
-      if index > 0 || isBroken { appendIndent(indent) }
+      if index > 0 || startsLine { appendIndent(indent) }
       writeName(member.name, indent: indent)
       switch member.value {
       case .object(let inner) where !inner.isEmpty:
         append("\n")
-        writeMembers(inner, indent: indent + 2, isBroken: true)
+        writeMembers(inner, indent: indent + 2, startsLine: true)
       case .array(let elements) where !elements.isEmpty:
         append("\n")
-        writeElements(elements, indent: indent, isBroken: true)
+        writeElements(elements, indent: indent, startsLine: true)
       default:
         append(" ")
         writeInline(member.value, indent: indent + 2)
@@ -48,15 +49,15 @@ struct YAMLWriter {
     }
   }
 
-  private mutating func writeElements(_ elements: [Value], indent: Int, isBroken: Bool) {
+  private mutating func writeElements(_ elements: [Value], indent: Int, startsLine: Bool) {
     for (index, element) in elements.enumerated() {
-      if index > 0 || isBroken { appendIndent(indent) }
+      if index > 0 || startsLine { appendIndent(indent) }
       append("- ")
       switch element {
       case .object(let inner) where !inner.isEmpty:
-        writeMembers(inner, indent: indent + 2, isBroken: false)
+        writeMembers(inner, indent: indent + 2, startsLine: false)
       case .array(let inner) where !inner.isEmpty:
-        writeElements(inner, indent: indent + 2, isBroken: false)
+        writeElements(inner, indent: indent + 2, startsLine: false)
       default:
         writeInline(element, indent: indent + 2)
         append("\n")
@@ -117,7 +118,7 @@ struct YAMLWriter {
   private mutating func writeQuoted(_ text: String) {
     // Double quotes where the text without quotes would be something else; so do other tools.
     if YAMLText.isPrintable(text), !text.utf8.contains(UInt8(ascii: "\n")),
-      !YAMLText.looksLikeOther(text)
+      !YAMLText.looksLikeNonString(text)
     {
       append("'")
       for byte in text.utf8 {
@@ -164,11 +165,11 @@ public enum YAMLText {
       if left == UInt8(ascii: ":"), right == 0x20 { return false }
       if left == 0x20, right == UInt8(ascii: "#") { return false }
     }
-    return text != "..." && !text.hasPrefix("... ") && !looksLikeOther(text)
+    return text != "..." && !text.hasPrefix("... ") && !looksLikeNonString(text)
   }
 
   /// Whether a text without quotes would be read as something else than text.
-  static func looksLikeOther(_ text: String) -> Bool {
+  static func looksLikeNonString(_ text: String) -> Bool {
     guard case .string? = try? YAMLScalar.plain(text) else { return true }
     return looksLikeDateOrTime(Array(text.utf8))
   }

@@ -22,7 +22,7 @@ public struct APIDocuments: Sendable {
   /// One document.
   /// - Parameter accept: the request's header; empty if there is none.
   /// - Throws: if there is none at that place, or not in a form that the client takes.
-  public func answer(
+  public func response(
     _ document: APIDocument, accept: String = ""
   ) throws(APIError) -> DocumentResponse {
     let documents = DiscoveryDocuments(table: table, serverAddress: serverAddress)
@@ -34,7 +34,7 @@ public struct APIDocuments: Sendable {
       if let apiVersion = Self.aggregatedVersion(accept) {
         let parts = apiVersion.split(separator: "/")
         return DocumentResponse(
-          documents.everything(isCore: isCore, apiVersion: apiVersion).goJSON + Self.end,
+          documents.aggregated(isCore: isCore, apiVersion: apiVersion).goJSON + Self.end,
           contentType: "application/json;g=\(parts[0]);v=\(parts[1]);as=APIGroupDiscoveryList")
       }
       return try negotiated(isCore ? documents.coreVersions : documents.groups, accept)

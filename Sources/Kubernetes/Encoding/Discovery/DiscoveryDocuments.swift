@@ -94,7 +94,7 @@ struct DiscoveryDocuments {
 
   /// `/api` and `/apis` with all resources in one document.
   /// - Parameter apiVersion: the version of the document's kind.
-  func everything(isCore: Bool, apiVersion: String) -> OrderedValue {
+  func aggregated(isCore: Bool, apiVersion: String) -> OrderedValue {
     let groups = isCore ? [(name: "", versions: ["v1"])] : table.servedGroups
     return .members([
       ("kind", "APIGroupDiscoveryList"), ("apiVersion", .scalar(.string(apiVersion))),

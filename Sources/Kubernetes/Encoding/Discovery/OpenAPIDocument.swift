@@ -6,7 +6,7 @@ internal import Requests
 
 /// Puts a document in one of the forms of OpenAPI together.
 struct OpenAPIDocument {
-  private let edition: OpenAPISchemas.Edition
+  private let specVersion: OpenAPISchemas.SpecVersion
   private let table: ResourceTable
   private var schemas: OpenAPISchemas
   private var paths: [Value.Object.Member] = []
@@ -15,10 +15,10 @@ struct OpenAPIDocument {
   private static let media = ["application/json", "application/yaml"]
   private static let protobuf = "application/vnd.kubernetes.protobuf"
 
-  init(_ edition: OpenAPISchemas.Edition, _ table: ResourceTable) {
-    self.edition = edition
+  init(_ specVersion: OpenAPISchemas.SpecVersion, _ table: ResourceTable) {
+    self.specVersion = specVersion
     self.table = table
-    schemas = OpenAPISchemas(edition)
+    schemas = OpenAPISchemas(specVersion)
   }
 
   /// Adds a document about the API itself.
@@ -31,7 +31,7 @@ struct OpenAPIDocument {
       "operationId": .string(identifier), "tags": .array([.string(tag)]),
     ]
     operation["responses"] = responses(["200"], schemas.reference(named: type), media)
-    if edition == .v2 { operation["produces"] = .array(media.map(Value.string)) }
+    if specVersion == .v2 { operation["produces"] = .array(media.map(Value.string)) }
     paths.append(.init(path, .object(["get": .object(operation)])))
   }
 
@@ -46,7 +46,7 @@ struct OpenAPIDocument {
       identifier: "get\(name.joined())APIResources")
     for entry in entries {
       var item: Value.Object = [
-        "parameters": .array(entry.parameters.map { $0.value(edition) })
+        "parameters": .array(entry.parameters.map { $0.value(specVersion) })
       ]
       for operation in entry.operations { item[operation.method] = value(operation, entry) }
       paths.append(.init(entry.path, .object(item)))
@@ -62,7 +62,7 @@ struct OpenAPIDocument {
       "x-kubernetes-group-version-kind": OpenAPISchemas.identity(entry.resource.kind),
     ]
     var parameters = operation.parameters.filter { !entry.parameters.contains($0) }
-      .map { $0.value(edition) }
+      .map { $0.value(specVersion) }
     if let content = operation.body {
       let media =
         content == .common("Patch")
@@ -75,7 +75,7 @@ struct OpenAPIDocument {
         : ["*/*"]
       let schema = schema(content, entry)
       let isRequired = content != .common("DeleteOptions")
-      if edition == .v2 {
+      if specVersion == .v2 {
         var body: Value.Object = ["in": "body", "name": "body", "schema": schema]
         if isRequired { body["required"] = true }
         parameters.insert(.object(body), at: 0)
@@ -88,18 +88,19 @@ struct OpenAPIDocument {
     }
     if !parameters.isEmpty { value["parameters"] = .array(parameters) }
     var media = Self.media + (entry.resource.type?.isCustom == true ? [] : [Self.protobuf])
-    if operation.answer == .text {
+    if operation.response == .text {
       media = operation.action == "connect" ? ["*/*"] : media + ["text/plain"]
     }
-    if operation.answer == .list || operation.answer == .common("WatchEvent") {
+    if operation.response == .list || operation.response == .common("WatchEvent") {
       media += media.filter { $0 != "application/yaml" }.map { $0 + ";stream=watch" }
     }
-    if edition == .v2 { value["produces"] = .array(media.map(Value.string)) }
+    if specVersion == .v2 { value["produces"] = .array(media.map(Value.string)) }
     let returnsDeleted =
       operation.action == "delete"
       && entry.resource.type?.strategy.returnsDeletedObject == true
     value["responses"] = responses(
-      ["200"] + operation.statuses, schema(returnsDeleted ? .kind : operation.answer, entry), media)
+      ["200"] + operation.statuses, schema(returnsDeleted ? .kind : operation.response, entry),
+      media)
     return .object(value)
   }
 
@@ -134,7 +135,7 @@ struct OpenAPIDocument {
     var responses: Value.Object = ["401": .object(["description": "Unauthorized"])]
     for status in statuses {
       var response: Value.Object = ["description": .string(Self.descriptions[status] ?? "")]
-      if edition == .v2 {
+      if specVersion == .v2 {
         response["schema"] = schema
       } else {
         response["content"] = Self.content(schema, media)
@@ -154,7 +155,7 @@ struct OpenAPIDocument {
       "info": .object(["title": "Kubernetes", "version": .string(release)]),
       "paths": Value.Object(unordered: paths).map(Value.object) ?? .emptyObject,
     ]
-    if edition == .v2 {
+    if specVersion == .v2 {
       document["swagger"] = "2.0"
       document["definitions"] = schemas.finish()
       document["security"] = .array([.object(["BearerToken": .array([])])])

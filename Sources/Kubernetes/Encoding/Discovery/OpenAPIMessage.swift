@@ -11,7 +11,7 @@ enum OpenAPIMessage {
     case text(UInt8)
     case texts(UInt8)
     case boolValue(UInt8)
-    case whole(UInt8)
+    case integer(UInt8)
     case number(UInt8)
     /// Anything, as text.
     case any(UInt8)
@@ -86,7 +86,7 @@ enum OpenAPIMessage {
       }
     case .boolValue(let number):
       if value == true { output += tag(number, 0) + [1] }
-    case .whole(let number):
+    case .integer(let number):
       output += tag(number, 0)
       output.appendVarint(UInt64(bitPattern: value.integerValue ?? 0))
     case .number(let number):
@@ -201,9 +201,10 @@ enum OpenAPIMessage {
     "$ref": .text(1), "format": .text(2), "title": .text(3), "description": .text(4),
     "default": .any(5), "multipleOf": .number(6), "maximum": .number(7),
     "exclusiveMaximum": .boolValue(8), "minimum": .number(9), "exclusiveMinimum": .boolValue(10),
-    "maxLength": .whole(11), "minLength": .whole(12), "pattern": .text(13), "maxItems": .whole(14),
-    "minItems": .whole(15), "uniqueItems": .boolValue(16), "maxProperties": .whole(17),
-    "minProperties": .whole(18), "required": .texts(19), "enum": .anys(20),
+    "maxLength": .integer(11), "minLength": .integer(12), "pattern": .text(13),
+    "maxItems": .integer(14),
+    "minItems": .integer(15), "uniqueItems": .boolValue(16), "maxProperties": .integer(17),
+    "minProperties": .integer(18), "required": .texts(19), "enum": .anys(20),
     "additionalProperties": .message(21, .additional), "type": .type(22),
     "items": .message(23, .items), "allOf": .messages(24, .schema),
     "properties": .named(25, 1, .schema), "example": .any(30),

@@ -19,7 +19,7 @@ struct OpenAPIOperation {
   var word: String
   var parameters: [OpenAPIParameter] = []
   var body: Content?
-  var answer = Content.kind
+  var response = Content.kind
   /// Further statuses besides 200 that come with the same answer.
   var statuses: [String] = []
 
@@ -33,7 +33,7 @@ struct OpenAPIOperation {
   ]
 
   static let list = OpenAPIOperation(
-    method: "get", action: "list", word: "list", parameters: OpenAPIParameter.list, answer: .list)
+    method: "get", action: "list", word: "list", parameters: OpenAPIParameter.list, response: .list)
 
   private static let create = OpenAPIOperation(
     method: "post", action: "post", word: "create", parameters: changes, body: .kind,
@@ -45,7 +45,7 @@ struct OpenAPIOperation {
       !["allowWatchBookmarks", "watch"].contains($0.name)
     }
       + deletions).sorted { $0.name < $1.name },
-    body: .common("DeleteOptions"), answer: .common("Status"))
+    body: .common("DeleteOptions"), response: .common("Status"))
 
   private static let single = [
     OpenAPIOperation(method: "get", action: "get", word: "read"),
@@ -54,7 +54,7 @@ struct OpenAPIOperation {
       statuses: ["201"]),
     OpenAPIOperation(
       method: "delete", action: "delete", word: "delete", parameters: deletions,
-      body: .common("DeleteOptions"), answer: .common("Status"), statuses: ["202"]),
+      body: .common("DeleteOptions"), response: .common("Status"), statuses: ["202"]),
     OpenAPIOperation(
       method: "patch", action: "patch", word: "patch",
       parameters: changes + [.init("force", "boolean")], body: .common("Patch"),
@@ -68,10 +68,10 @@ struct OpenAPIOperation {
   }
 
   /// What can be done with one object, or a part of it.
-  static func object(_ verbs: [String], isPart: Bool) -> [OpenAPIOperation] {
+  static func object(_ verbs: [String], isSubresource: Bool) -> [OpenAPIOperation] {
     let verb = ["get": "get", "put": "update", "delete": "delete", "patch": "patch"]
     let known = single.filter { verbs.contains(verb[$0.method] ?? "") }
-    return isPart && verbs.contains("create") ? known + [create] : known
+    return isSubresource && verbs.contains("create") ? known + [create] : known
   }
 
   /// What a part does that leads to a container, a server or a log; nil for other parts.
@@ -80,7 +80,7 @@ struct OpenAPIOperation {
     if part == "log" {
       return [
         OpenAPIOperation(
-          method: "get", action: "get", word: "read", parameters: parameters, answer: .text)
+          method: "get", action: "get", word: "read", parameters: parameters, response: .text)
       ]
     }
     let methods =
@@ -88,7 +88,7 @@ struct OpenAPIOperation {
       ? ["get", "post", "put", "delete", "options", "head", "patch"] : ["get", "post"]
     return methods.map {
       OpenAPIOperation(
-        method: $0, action: "connect", word: "connect", parameters: parameters, answer: .text)
+        method: $0, action: "connect", word: "connect", parameters: parameters, response: .text)
     }
   }
 
@@ -96,7 +96,7 @@ struct OpenAPIOperation {
   static func watch(isList: Bool) -> OpenAPIOperation {
     OpenAPIOperation(
       method: "get", action: isList ? "watchlist" : "watch", word: "watch",
-      parameters: OpenAPIParameter.list, answer: .common("WatchEvent"))
+      parameters: OpenAPIParameter.list, response: .common("WatchEvent"))
   }
 }
 
@@ -143,12 +143,12 @@ struct OpenAPIParameter: Hashable {
       .map { OpenAPIParameter($0, isInPath: true) }
   }
 
-  func value(_ edition: OpenAPISchemas.Edition) -> Value {
+  func value(_ specVersion: OpenAPISchemas.SpecVersion) -> Value {
     var value: Value.Object = [
       "in": isInPath ? "path" : "query", "name": .string(name),
     ]
     if isInPath { value["required"] = true }
-    if edition == .v2 {
+    if specVersion == .v2 {
       value["type"] = .string(type)
       value["uniqueItems"] = true
     } else {

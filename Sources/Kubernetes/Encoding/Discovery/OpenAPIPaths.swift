@@ -33,7 +33,7 @@ struct OpenAPIPaths {
 
   private func entries(_ resource: ServedResource) -> [Entry] {
     let name = resource.name
-    let place = resource.isNamespaced ? "namespaces/{namespace}/\(name)" : name
+    let collectionPath = resource.isNamespaced ? "namespaces/{namespace}/\(name)" : name
     var entries: [Entry] = []
     func add(
       _ path: String, _ operations: [OpenAPIOperation], _ suffix: String = "",
@@ -48,28 +48,29 @@ struct OpenAPIPaths {
     if resource.isNamespaced, resource.verbs.contains("list") {
       add(name, [.list], "ForAllNamespaces", isNamespaced: false)
     }
-    add(place, OpenAPIOperation.collection(resource.verbs))
+    add(collectionPath, OpenAPIOperation.collection(resource.verbs))
     // What is asked and never stored has no objects with names, but for the state of components.
     if resource.verbs.contains("get") {
-      add("\(place)/{name}", OpenAPIOperation.object(resource.verbs, isPart: false))
+      add("\(collectionPath)/{name}", OpenAPIOperation.object(resource.verbs, isSubresource: false))
     }
     guard resource.verbs.contains("watch") else { return entries }
     if resource.isNamespaced {
       add(
         "watch/\(name)", [.watch(isList: true)], "ListForAllNamespaces", isNamespaced: false)
     }
-    add("watch/\(place)", [.watch(isList: true)], "List")
-    add("watch/\(place)/{name}", [.watch(isList: false)])
+    add("watch/\(collectionPath)", [.watch(isList: true)], "List")
+    add("watch/\(collectionPath)/{name}", [.watch(isList: false)])
     return entries
   }
 
   private func part(of resource: ServedResource, _ part: ServedResource) -> [Entry] {
     let word = String(part.name.dropFirst(resource.name.count + 1))
-    let place = resource.isNamespaced ? "namespaces/{namespace}/\(resource.name)" : resource.name
+    let collectionPath =
+      resource.isNamespaced ? "namespaces/{namespace}/\(resource.name)" : resource.name
     var entry = Entry(
-      path: "\(root)/\(place)/{name}/\(word)", resource: part,
+      path: "\(root)/\(collectionPath)/{name}/\(word)", resource: part,
       operations: OpenAPIOperation.connection(word, part.verbs)
-        ?? OpenAPIOperation.object(part.verbs, isPart: true),
+        ?? OpenAPIOperation.object(part.verbs, isSubresource: true),
       suffix: word.prefix(1).uppercased() + word.dropFirst(), isNamespaced: resource.isNamespaced)
     guard word == "proxy" else { return [entry] }
     let first = entry

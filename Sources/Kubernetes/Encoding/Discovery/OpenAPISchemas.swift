@@ -5,7 +5,7 @@ internal import Primitives
 /// Tells in OpenAPI what objects are made of, as far as the schema knows it, and what the most used fields are for.
 struct OpenAPISchemas {
   /// The two forms of documents, which differ in a few words.
-  enum Edition {
+  enum SpecVersion {
     case v2, v3
 
     /// What stands in front of the name of a schema.
@@ -17,7 +17,7 @@ struct OpenAPISchemas {
     }
   }
 
-  let edition: Edition
+  let specVersion: SpecVersion
   /// The schemas by their names; null for those that are still to come.
   private var members: [String: Value] = [:]
   /// Names that have been referred to, and whose schemas are still to come.
@@ -27,7 +27,7 @@ struct OpenAPISchemas {
   private static let definitions =
     "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1."
 
-  init(_ edition: Edition) { self.edition = edition }
+  init(_ specVersion: SpecVersion) { self.specVersion = specVersion }
 
   /// A reference to the schema of a type, which comes into the document with it.
   mutating func reference(_ type: SchemaType) -> Value {
@@ -36,20 +36,20 @@ struct OpenAPISchemas {
       members[name] = .null
       pending.append(type)
     }
-    return .object(["$ref": .string(edition.prefix + name)])
+    return .object(["$ref": .string(specVersion.prefix + name)])
   }
 
   /// A reference to one of Kubernetes' types by its name.
   mutating func reference(named name: String) -> Value {
     if let type = Schema.type(named: name) { return reference(type) }
     if members[name] == nil { members[name] = special(name) }
-    return .object(["$ref": .string(edition.prefix + name)])
+    return .object(["$ref": .string(specVersion.prefix + name)])
   }
 
   /// A reference to a schema that is given.
   mutating func reference(_ name: String, _ schema: Value) -> Value {
     members[name] = schema
-    return .object(["$ref": .string(edition.prefix + name)])
+    return .object(["$ref": .string(specVersion.prefix + name)])
   }
 
   /// All schemas that have been referred to, directly or not.
@@ -63,12 +63,12 @@ struct OpenAPISchemas {
   private func special(_ name: String) -> Value {
     switch name.split(separator: ".").last {
     case "IntOrString":
-      return edition == .v2
+      return specVersion == .v2
         ? .object(["format": "int-or-string", "type": "string"])
         : .object(["format": "int-or-string", "oneOf": Self.oneOf("integer", "string")])
     case "Quantity":
       return .object(
-        edition == .v2 ? ["type": "string"] : ["oneOf": Self.oneOf("string", "number")])
+        specVersion == .v2 ? ["type": "string"] : ["oneOf": Self.oneOf("string", "number")])
     case "Time", "MicroTime": return .object(["format": "date-time", "type": "string"])
     case "FieldsV1", "RawExtension", "Patch": return .object(["type": "object"])
     default: return .emptyObject
@@ -117,8 +117,8 @@ struct OpenAPISchemas {
   private mutating func property(_ field: SchemaField, of type: SchemaType) -> Value {
     var schema = value(field.type, field, of: type).object ?? Value.Object()
     // In the newer form nothing may stand beside a reference.
-    if edition == .v3, schema["$ref"] != nil { schema = ["allOf": .array([.object(schema)])] }
-    if edition == .v3, let value = field.defaultValue { schema["default"] = value }
+    if specVersion == .v3, schema["$ref"] != nil { schema = ["allOf": .array([.object(schema)])] }
+    if specVersion == .v3, let value = field.defaultValue { schema["default"] = value }
     if !field.enumeration.isEmpty { schema["enum"] = .array(field.enumeration.map(Value.string)) }
     switch field.listType {
     case .atomic?: schema["x-kubernetes-list-type"] = "atomic"
@@ -192,7 +192,7 @@ extension OpenAPISchemas {
     let name =
       (type.group.split(separator: ".").reversed().map(String.init) + [version, kind.kind])
       .joined(separator: ".")
-    if members[name] != nil { return .object(["$ref": .string(edition.prefix + name)]) }
+    if members[name] != nil { return .object(["$ref": .string(specVersion.prefix + name)]) }
     members[name] = .null
     var properties: Value.Object
     var own: Value.Object
@@ -218,11 +218,11 @@ extension OpenAPISchemas {
     }
     own["properties"] = .object(properties)
     own["x-kubernetes-group-version-kind"] = .array([Self.identity(kind)])
-    return reference(name, edition == .v2 ? Self.older(.object(own)) : .object(own))
+    return reference(name, specVersion == .v2 ? Self.older(.object(own)) : .object(own))
   }
 
   private func whole(_ reference: Value) -> Value {
-    edition == .v2 ? reference : .object(["allOf": .array([reference])])
+    specVersion == .v2 ? reference : .object(["allOf": .array([reference])])
   }
 
   /// The older form knows fewer words: what it could not say is left out.

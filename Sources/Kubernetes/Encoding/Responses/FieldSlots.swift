@@ -35,20 +35,20 @@ struct FieldSlots: ~Copyable {
   @inline(__always)
   mutating func close(_ first: Int) { count = first }
 
-  subscript(place: Int) -> Slot {
+  subscript(index: Int) -> Slot {
     @inline(__always) get {
-      if place >= count { Self.missing(place) }
-      return unsafe memory[place]
+      if index >= count { Self.missing(index) }
+      return unsafe memory[index]
     }
     @inline(__always) set {
-      if place >= count { Self.missing(place) }
-      unsafe memory[place] = newValue
+      if index >= count { Self.missing(index) }
+      unsafe memory[index] = newValue
     }
   }
 
   @inline(never)
-  private static func missing(_ place: Int) -> Never {
-    fatalError("invariant violated: no message that is being written has a field at \(place)")
+  private static func missing(_ index: Int) -> Never {
+    fatalError("invariant violated: no message that is being written has a field at \(index)")
   }
 
   @inline(never)

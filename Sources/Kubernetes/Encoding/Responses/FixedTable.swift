@@ -8,27 +8,27 @@ struct FixedTable<Element: Sendable>: @unchecked Sendable {
   init(_ elements: [Element]) {
     count = elements.count
     unsafe memory = .allocate(capacity: max(elements.count, 1))
-    for (place, element) in elements.enumerated() {
-      unsafe (memory + place).initialize(to: element)
+    for (index, element) in elements.enumerated() {
+      unsafe (memory + index).initialize(to: element)
     }
   }
 
-  subscript(place: Int) -> Element {
+  subscript(index: Int) -> Element {
     @inline(__always) get {
       // One comparison for both ends.
-      if UInt(bitPattern: place) >= UInt(bitPattern: count) { missing(place) }
-      return unsafe memory[place]
+      if UInt(bitPattern: index) >= UInt(bitPattern: count) { missing(index) }
+      return unsafe memory[index]
     }
   }
 
   /// The same for a place that follows from the table itself.
   @unsafe
-  subscript(unchecked place: Int) -> Element {
-    @inline(__always) get { unsafe memory[place] }
+  subscript(unchecked index: Int) -> Element {
+    @inline(__always) get { unsafe memory[index] }
   }
 
   @inline(never)
-  private func missing(_ place: Int) -> Never {
-    fatalError("invariant violated: a table of \(count) elements has none at \(place)")
+  private func missing(_ index: Int) -> Never {
+    fatalError("invariant violated: a table of \(count) elements has none at \(index)")
   }
 }

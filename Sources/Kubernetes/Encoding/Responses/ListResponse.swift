@@ -120,7 +120,7 @@ public struct ListResponse: Sendable {
       message.append(to: &output)
     } else {
       var item: Bytes = []
-      try writer.appendJSON(record, hasIdentity: false, to: &item)
+      try writer.appendJSON(record, includesTypeMeta: false, to: &item)
       if writer.form.encoding == .yaml {
         Self.appendYAML(item, to: &output)
       } else {

@@ -66,7 +66,7 @@ extension ResponseEncoder {
   public func appendError(_ error: APIError, to output: inout Bytes) {
     var form = ResponseFormat(form.encoding)
     form.isPretty = false
-    var status = error.answer(form)
+    var status = error.responseBody(form)
     if form.encoding == .json { status.removeLast() }
     appendEvent(.error, status, to: &output)
   }
@@ -76,9 +76,9 @@ extension ResponseEncoder {
     if form.encoding == .protobuf {
       return (try? ObjectCodec.encode(object, as: .protobuf).bytes) ?? []
     }
-    guard let place else { return object.goJSON }
+    guard let typeIndex else { return object.goJSON }
     var output = TextBuffer()
-    ValueJSON.appendObject(object, place, hasIdentity: true, to: &output)
+    ValueJSON.appendObject(object, typeIndex, includesTypeMeta: true, to: &output)
     return output.bytes
   }
 

@@ -26,20 +26,21 @@ extension ResponseEncoder {
   }
 
   /// The parts of a stored message that is answered whole, as protobuf and with its revision; nil for any other answer.
-  func parts(of value: Span<UInt8>, at revision: Revision) -> RevisedParts? {
-    guard form.encoding == .protobuf, form.shape == .whole, let stored, stored.place == place,
+  func parts(of value: Span<UInt8>, at revision: Revision) -> VersionedMessageLayout? {
+    guard form.encoding == .protobuf, form.shape == .whole, let stored,
+      stored.typeIndex == typeIndex,
       let content = stored.content(of: value)
     else { return nil }
-    return try? RevisedParts(value, content, revision: revision)
+    return try? VersionedMessageLayout(value, content, revision: revision)
   }
 
   /// An object's message with its revision, or the part of it that was asked for.
   func message(_ record: StoredRecord) throws(APIError) -> ResponseMessage {
     let isWhole = metadataVersion == nil
     let revision = record.modRevision
-    if let stored, stored.place == place || !isWhole,
+    if let stored, stored.typeIndex == typeIndex || !isWhole,
       let content = stored.content(of: record.value.span),
-      let revised = try? RevisedMessage(record.value, content, revision: revision)
+      let revised = try? VersionedMessage(record.value, content, revision: revision)
     {
       return ResponseMessage(message: revised, isWhole: isWhole)
     }
@@ -47,7 +48,7 @@ extension ResponseEncoder {
     do throws(CodecError) {
       let encoded = try ObjectCodec.encode(value, as: .protobuf).bytes
       let content = try StorageEnvelope(encoded).content
-      if let revised = try? RevisedMessage(encoded, content, revision: revision) {
+      if let revised = try? VersionedMessage(encoded, content, revision: revision) {
         return ResponseMessage(message: revised, isWhole: isWhole)
       }
     } catch {
@@ -59,7 +60,7 @@ extension ResponseEncoder {
 
 /// A message that is ready to be written, or its metadata as the only field.
 struct ResponseMessage {
-  let message: RevisedMessage
+  let message: VersionedMessage
   let isWhole: Bool
 
   /// The length.

@@ -20,7 +20,7 @@ public struct ResponseEncoder: Sendable {
   /// The form.
   public let form: ResponseFormat
   /// The place of the kind's type in the schema; nil for kinds that stored definitions make.
-  public let place: Int?
+  public let typeIndex: Int?
   /// How the objects lie in the store; nil if they do not as protobuf.
   public let stored: StoredForm?
   /// The columns, if a table is asked for.
@@ -40,17 +40,17 @@ public struct ResponseEncoder: Sendable {
     apiVersion = type.apiVersion(version)
     stored = StoredForm(type)
     if type.isCustom {
-      place = nil
+      typeIndex = nil
     } else if apiVersion == type.storageVersion {
-      place = type.storageSchema?.builtInIndex
+      typeIndex = type.storageSchema?.builtInIndex
     } else {
-      place = Schema.kubernetes.type(apiVersion: apiVersion, kind: type.kind)?.builtInIndex
+      typeIndex = Schema.kubernetes.type(apiVersion: apiVersion, kind: type.kind)?.builtInIndex
     }
   }
 
   /// The answer that is one stored object.
   /// - Throws: if what is stored cannot be read.
-  public func answer(_ record: StoredRecord) throws(APIError) -> Bytes {
+  public func responseBody(_ record: StoredRecord) throws(APIError) -> Bytes {
     var output: Bytes = []
     switch form.encoding {
     case .protobuf: try appendProtobuf(record, to: &output)
@@ -64,11 +64,11 @@ public struct ResponseEncoder: Sendable {
 
   /// The answer that is a part of one stored object.
   /// - Parameter part: the one that the path names. Most are answered as the whole object.
-  public func answer(_ record: StoredRecord, part: String?) throws(APIError) -> Bytes {
+  public func responseBody(_ record: StoredRecord, part: String?) throws(APIError) -> Bytes {
     guard part == "scale", let paths = type.scalePaths(in: version) else {
-      return try answer(record)
+      return try responseBody(record)
     }
-    return try answer(Scale.of(value(record), paths))
+    return try responseBody(Scale.of(value(record), paths))
   }
 
   /// Appends the answer about one object as compact JSON: a table with one row, if that was asked for.
@@ -76,24 +76,24 @@ public struct ResponseEncoder: Sendable {
   func appendResponse(
     _ record: StoredRecord, hasColumns: Bool, to output: inout Bytes
   ) throws(APIError) {
-    guard let table else { return try appendJSON(record, hasIdentity: true, to: &output) }
+    guard let table else { return try appendJSON(record, includesTypeMeta: true, to: &output) }
     output.append(
       contentsOf: #"{"kind":"Table","apiVersion":"\#(listKind.apiVersion)","metadata":"#.utf8)
     output.append(contentsOf: ListPage(revision: record.modRevision).json(isCustom: false))
     output.append(contentsOf: #","columnDefinitions":"#.utf8)
     output.append(contentsOf: hasColumns ? table.definitions : Bytes("null".utf8))
     output.append(contentsOf: #","rows":["#.utf8)
-    try appendJSON(record, hasIdentity: true, to: &output)
+    try appendJSON(record, includesTypeMeta: true, to: &output)
     output.append(contentsOf: "]}".utf8)
   }
 
   /// Appends an object as compact JSON, in the shape that was asked for: for a table it is a row.
-  /// - Parameter hasIdentity: whether it says its kind, if it is one of Kubernetes' own and is answered whole.
+  /// - Parameter includesTypeMeta: whether it says its kind, if it is one of Kubernetes' own and is answered whole.
   func appendJSON(
-    _ record: StoredRecord, hasIdentity: Bool, to output: inout Bytes
+    _ record: StoredRecord, includesTypeMeta: Bool, to output: inout Bytes
   ) throws(APIError) {
     switch form.shape {
-    case .whole: try appendWhole(record, hasIdentity: hasIdentity, to: &output)
+    case .whole: try appendWhole(record, includesTypeMeta: includesTypeMeta, to: &output)
     case .metadata(let apiVersion), .metadataList(let apiVersion):
       try appendMetadata(record, apiVersion: apiVersion, to: &output)
     case .table(let apiVersion):
@@ -103,18 +103,19 @@ public struct ResponseEncoder: Sendable {
       switch form.rowObject {
       case .none: output.append(contentsOf: "null".utf8)
       case .metadata: try appendMetadata(record, apiVersion: apiVersion, to: &output)
-      case .whole: try appendWhole(record, hasIdentity: true, to: &output)
+      case .whole: try appendWhole(record, includesTypeMeta: true, to: &output)
       }
       output.append(UInt8(ascii: "}"))
     }
   }
 
   func appendWhole(
-    _ record: StoredRecord, hasIdentity: Bool, to output: inout Bytes
+    _ record: StoredRecord, includesTypeMeta: Bool, to output: inout Bytes
   ) throws(APIError) {
-    if let place {
+    if let typeIndex {
       var json = MessageJSON(capacity: 2 * record.value.count + 512)
-      try append(record, record.value.span, place, hasIdentity: hasIdentity, to: &json)
+      try append(
+        record, record.value.span, typeIndex, includesTypeMeta: includesTypeMeta, to: &json)
       return json.text.append(to: &output)
     }
     var text = TextBuffer(capacity: record.value.count + 512)
@@ -130,28 +131,30 @@ public struct ResponseEncoder: Sendable {
   /// Appends an object of one of Kubernetes' own kinds.
   /// - Parameter bytes: hold what is stored, from `offset` on.
   private func append(
-    _ record: StoredRecord, _ bytes: Span<UInt8>, from offset: Int = 0, _ place: Int,
-    hasIdentity: Bool, to json: inout MessageJSON
+    _ record: StoredRecord, _ bytes: Span<UInt8>, from offset: Int = 0, _ typeIndex: Int,
+    includesTypeMeta: Bool, to json: inout MessageJSON
   ) throws(APIError) {
-    if let stored, stored.place == place, let content = stored.content(of: record.value.span) {
+    if let stored, stored.typeIndex == typeIndex,
+      let content = stored.content(of: record.value.span)
+    {
       do throws(TranscodingError) {
         return try json.append(
-          place, bytes, in: offset + content.lowerBound..<offset + content.upperBound,
-          revision: record.modRevision, hasIdentity: hasIdentity)
+          typeIndex, bytes, in: offset + content.lowerBound..<offset + content.upperBound,
+          revision: record.modRevision, includesTypeMeta: includesTypeMeta)
       } catch {
         // The slow way can do more, or says what is wrong.
       }
     }
     ValueJSON.appendObject(
-      try value(record), place, hasIdentity: hasIdentity, to: &json.text)
+      try value(record), typeIndex, includesTypeMeta: includesTypeMeta, to: &json.text)
   }
 
   /// Appends objects of a list as compact JSON, in the shape that was asked for, with commas between them.
   func appendItems(_ records: [StoredRecord], to output: inout Bytes) throws(APIError) {
-    guard form.shape == .whole, let place else {
+    guard form.shape == .whole, let typeIndex else {
       for (index, record) in records.enumerated() {
         if index > 0 { output.append(UInt8(ascii: ",")) }
-        try appendJSON(record, hasIdentity: false, to: &output)
+        try appendJSON(record, includesTypeMeta: false, to: &output)
       }
       return
     }
@@ -159,11 +162,11 @@ public struct ResponseEncoder: Sendable {
     var bytes: Bytes = []
     bytes.reserveCapacity(records.reduce(0) { $0 + $1.value.count })
     for record in records { bytes += record.value }
-    var json = MessageJSON(capacity: 2 * bytes.count + 512, hasMany: true)
+    var json = MessageJSON(capacity: 2 * bytes.count + 512, isList: true)
     var offset = 0
     for (index, record) in records.enumerated() {
       if index > 0 { json.text.append(UInt8(ascii: ",")) }
-      try append(record, bytes.span, from: offset, place, hasIdentity: false, to: &json)
+      try append(record, bytes.span, from: offset, typeIndex, includesTypeMeta: false, to: &json)
       offset += record.value.count
     }
     json.text.append(to: &output)
@@ -196,7 +199,7 @@ public struct ResponseEncoder: Sendable {
     }
     ValueJSON.appendObject(
       try value(record)["metadata"] ?? .emptyObject, ResponseLayout.metadataType,
-      hasIdentity: false, to: &json.text)
+      includesTypeMeta: false, to: &json.text)
   }
 
   /// The object of a record in the version that was asked for, with its revision, and with what its definition has come to

@@ -8,16 +8,16 @@ extension ResponseFormat {
   /// The answer that is one object which does not lie in the store: a refusal, a question with its answer, or what a write
   /// has made.
   /// - Parameter object: with its kind; it is answered whole.
-  public func answer(_ object: Value) -> Bytes {
+  public func responseBody(_ object: Value) -> Bytes {
     if encoding == .protobuf, let encoded = try? ObjectCodec.encode(object, as: .protobuf) {
       return encoded.bytes
     }
     let kind = GroupVersionKind(
       apiVersion: object["apiVersion"]?.text ?? "", kind: object["kind"]?.text ?? "")
     var output: Bytes = []
-    if let place = Schema.kubernetes.type(kind)?.builtInIndex {
+    if let typeIndex = Schema.kubernetes.type(kind)?.builtInIndex {
       var text = TextBuffer(capacity: 4_096)
-      ValueJSON.appendObject(object, place, hasIdentity: true, to: &text)
+      ValueJSON.appendObject(object, typeIndex, includesTypeMeta: true, to: &text)
       output = text.bytes
     } else {
       output = object.goJSON
@@ -29,10 +29,10 @@ extension ResponseFormat {
   /// What has been written as JSON, so that it can be written in another way.
   ///
   /// Stored objects may hold names that occur twice, and parts that are as deep as a whole document.
-  public static func value(_ answer: Bytes) -> Value {
+  public static func value(_ json: Bytes) -> Value {
     var limits = DocumentLimits()
     limits.depth *= 3
-    guard let document = try? OrderedValue(json: answer, limits: limits) else {
+    guard let document = try? OrderedValue(json: json, limits: limits) else {
       fatalError("an answer is no JSON")
     }
     return document.value
@@ -58,8 +58,10 @@ extension ResponseEncoder {
   /// The answer that is a value and not a record, such as what `WritePlan` has.
   /// - Parameter object: an object of the kind, in the version that was asked for, which can be had in every shape; or
   ///   something else, such as a `Status`, which is answered whole.
-  public func answer(_ object: Value) throws(APIError) -> Bytes {
-    if form.shape == .whole || object["kind"]?.text != type.kind { return form.answer(object) }
+  public func responseBody(_ object: Value) throws(APIError) -> Bytes {
+    if form.shape == .whole || object["kind"]?.text != type.kind {
+      return form.responseBody(object)
+    }
     let revision = Int64(object["metadata"]?["resourceVersion"]?.text ?? "") ?? 0
     let stored: Bytes
     do throws(CodecError) {
@@ -67,6 +69,6 @@ extension ResponseEncoder {
     } catch {
       throw .internalError(error.description)
     }
-    return try answer(StoredRecord(key: [], value: stored, modRevision: Revision(revision)))
+    return try responseBody(StoredRecord(key: [], value: stored, modRevision: Revision(revision)))
   }
 }

@@ -95,7 +95,7 @@ public struct ResponseFormat: Hashable, Sendable {
       let isKnown = MediaRange.ranges(accept).contains { range in
         encodings.contains(where: range.accepts)
       }
-      throw Self.refusal(encodings, target, isKnown: isKnown || isCustom)
+      throw Self.notAcceptable(encodings, target, isKnown: isKnown || isCustom)
     }
     form.isStream = target == .watch
     form.isPretty = form.isPretty || Self.isPretty(query, userAgent)
@@ -172,7 +172,7 @@ public struct ResponseFormat: Hashable, Sendable {
   private static let readers = ["curl", "Wget", "Mozilla/5.0"]
 
   /// - Parameter isKnown: whether the client takes one of the forms, but not with what it asks besides.
-  private static func refusal(
+  private static func notAcceptable(
     _ encodings: [ObjectEncoding], _ target: Target, isKnown: Bool
   ) -> APIError {
     let plain = encodings.map(\.mediaType)

@@ -9,20 +9,21 @@ extension ResponseLayout {
   /// - Parameter type: the place of its type.
   @inline(never)
   func append(
-    _ type: Int, _ bytes: Span<UInt8>, in range: Range<Int>, hasIdentity: Bool,
+    _ type: Int, _ bytes: Span<UInt8>, in range: Range<Int>, includesTypeMeta: Bool,
     to json: inout MessageJSON
   ) throws(TranscodingError) {
     let structure = structures[type]
     json.depth &+= 1
     guard json.depth <= depthMax else { throw .damaged }
     json.text.append(UInt8(ascii: "{"))
-    if hasIdentity { append(structure.identity, to: &json.text) }
+    if includesTypeMeta { append(structure.identity, to: &json.text) }
     // A bit for each field that is yet to be written though it may be absent.
-    var rest = structure.lasting
+    var rest = structure.alwaysPresent
     if structure.isAscending {
-      var place = structure.fields.lowerBound
+      var fieldIndex = structure.fields.lowerBound
       try appendAscending(
-        structure.table, bytes, in: range, structure.fields.lowerBound, &place, &rest, to: &json)
+        structure.table, bytes, in: range, structure.fields.lowerBound, &fieldIndex, &rest,
+        to: &json)
       try appendAbsences(rest, structure.fields.lowerBound, bytes, to: &json)
     } else {
       let slot = json.slots.open(structure.fields.count)
@@ -34,11 +35,11 @@ extension ResponseLayout {
       while rest != 0 {
         let index = rest.trailingZeroBitCount
         rest &= rest &- 1
-        let place = structure.fields.lowerBound &+ index
+        let fieldIndex = structure.fields.lowerBound &+ index
         if found & (1 &<< UInt64(index)) != 0 {
-          try append(place, json.slots[slot &+ index], bytes, to: &json)
+          try append(fieldIndex, json.slots[slot &+ index], bytes, to: &json)
         } else {
-          try appendAbsence(place, bytes, to: &json)
+          try appendAbsence(fieldIndex, bytes, to: &json)
         }
       }
       json.slots.close(slot)
@@ -50,15 +51,15 @@ extension ResponseLayout {
   /// Appends the fields of a message as they come, and the absent ones between them.
   /// - Parameter first: the place of the type's first field.
   /// - Parameter next: the place of the first field that may come.
-  /// - Parameter lasting: a bit for each field that is yet to be written though it may be absent.
+  /// - Parameter alwaysPresent: a bit for each field that is yet to be written though it may be absent.
   /// - Throws: `unsupported` also for another order, in which only strange programs write them.
   private func appendAscending(
     _ table: Int, _ bytes: Span<UInt8>, in range: Range<Int>, _ first: Int, _ next: inout Int,
-    _ lasting: inout UInt64, to json: inout MessageJSON
+    _ alwaysPresent: inout UInt64, to json: inout MessageJSON
   ) throws(TranscodingError) {
     let (numbers, count) = (tables[table].lowerBound, UInt64(tables[table].count))
     // Not looked up in memory for each field.
-    var (least, rest) = (next, lasting)
+    var (least, rest) = (next, alwaysPresent)
     var position = range.lowerBound
     while position < range.upperBound {
       let start = position
@@ -67,13 +68,13 @@ extension ResponseLayout {
       case .unknown: continue
       case .embedded(let inner):
         guard tag & 7 == 2 else { throw .damaged }
-        (next, lasting) = (least, rest)
-        try appendAscending(Int(inner), bytes, in: content, first, &next, &lasting, to: &json)
-        (least, rest) = (next, lasting)
+        (next, alwaysPresent) = (least, rest)
+        try appendAscending(Int(inner), bytes, in: content, first, &next, &alwaysPresent, to: &json)
+        (least, rest) = (next, alwaysPresent)
       case .field(let index):
-        let place = first &+ Int(index)
-        guard place >= least else { throw .unsupported }
-        least = place &+ 1
+        let fieldIndex = first &+ Int(index)
+        guard fieldIndex >= least else { throw .unsupported }
+        least = fieldIndex &+ 1
         // Those up to this one.
         let passed = rest & ((2 &<< UInt64(truncatingIfNeeded: index)) &- 1)
         if passed != 0 {
@@ -81,8 +82,8 @@ extension ResponseLayout {
           let earlier = passed & ((1 &<< UInt64(truncatingIfNeeded: index)) &- 1)
           try appendAbsences(earlier, first, bytes, to: &json)
         }
-        let field = unsafe fields[unchecked: place]
-        if case .text = field.way, tag & 7 == 2, !content.isEmpty {
+        let field = unsafe fields[unchecked: fieldIndex]
+        if case .text = field.strategy, tag & 7 == 2, !content.isEmpty {
           // As most fields are.
           json.text.appendText(
             bytes, in: content, behind: field.labelStart, field.labelCount &+ 1)
@@ -94,10 +95,10 @@ extension ResponseLayout {
         let slot = FieldSlots.Slot(
           start: start, end: position, contentStart: content.lowerBound,
           wireType: UInt8(truncatingIfNeeded: tag & 7))
-        try append(place, slot, bytes, to: &json)
+        try append(fieldIndex, slot, bytes, to: &json)
       }
     }
-    (next, lasting) = (least, rest)
+    (next, alwaysPresent) = (least, rest)
   }
 
   /// Appends what stands for fields that are absent.
@@ -156,49 +157,53 @@ extension ResponseLayout {
   // MARK: Fields
 
   private func append(
-    _ place: Int, _ slot: FieldSlots.Slot, _ bytes: Span<UInt8>, to json: inout MessageJSON
+    _ fieldIndex: Int, _ slot: FieldSlots.Slot, _ bytes: Span<UInt8>, to json: inout MessageJSON
   ) throws(TranscodingError) {
-    let field = fields[place]
-    switch field.way {
+    let field = fields[fieldIndex]
+    switch field.strategy {
     case .text, .revision:
       guard slot.wireType == 2 else { throw .damaged }
       // Objects have their metadata in the first field, and the revision in that.
-      if case .revision = field.way, json.depth == 2 { return appendRevision(place, to: &json) }
+      if case .revision = field.strategy, json.depth == 2 {
+        return appendRevision(fieldIndex, to: &json)
+      }
       if slot.content.isEmpty, !field.showsZero {
-        return try appendAbsence(place, bytes, to: &json)
+        return try appendAbsence(fieldIndex, bytes, to: &json)
       }
       json.text.appendText(
         bytes, in: slot.content, behind: field.labelStart, field.labelCount &+ 1)
     case .structure(let type):
       guard slot.wireType == 2 else { throw .damaged }
-      appendLabel(place, to: &json.text)
+      appendLabel(fieldIndex, to: &json.text)
       try appendPart(Int(type), bytes, in: slot.content, to: &json)
-    case .number: try appendNumber(place, slot, bytes, to: &json)
-    case .single: try appendSingle(place, slot, bytes, to: &json)
-    case .list: try appendList(place, slot, bytes, to: &json)
-    case .map: try appendEntries(place, isOfLists: false, slot, bytes, to: &json)
-    case .mapOfLists: try appendEntries(place, isOfLists: true, slot, bytes, to: &json)
+    case .number: try appendNumber(fieldIndex, slot, bytes, to: &json)
+    case .single: try appendSingle(fieldIndex, slot, bytes, to: &json)
+    case .list: try appendList(fieldIndex, slot, bytes, to: &json)
+    case .map: try appendEntries(fieldIndex, isOfLists: false, slot, bytes, to: &json)
+    case .mapOfLists: try appendEntries(fieldIndex, isOfLists: true, slot, bytes, to: &json)
     }
   }
 
   private func appendAbsence(
-    _ place: Int, _ bytes: Span<UInt8>, to json: inout MessageJSON
+    _ fieldIndex: Int, _ bytes: Span<UInt8>, to json: inout MessageJSON
   ) throws(TranscodingError) {
-    let field = fields[place]
-    if case .revision = field.way, json.depth == 2 { return appendRevision(place, to: &json) }
+    let field = fields[fieldIndex]
+    if case .revision = field.strategy, json.depth == 2 {
+      return appendRevision(fieldIndex, to: &json)
+    }
     guard field.absence == .emptyStructure, case .structure(let type) = field.element else {
       return append(field.absentText, to: &json.text)
     }
-    appendLabel(place, to: &json.text)
+    appendLabel(fieldIndex, to: &json.text)
     // An object that lacks its metadata does not get a revision either.
     let depth = json.depth
     json.depth = max(depth, 2)
-    try append(Int(type), bytes, in: 0..<0, hasIdentity: false, to: &json)
+    try append(Int(type), bytes, in: 0..<0, includesTypeMeta: false, to: &json)
     json.depth = depth
   }
 
-  private func appendRevision(_ place: Int, to json: inout MessageJSON) {
-    appendLabel(place, to: &json.text)
+  private func appendRevision(_ fieldIndex: Int, to json: inout MessageJSON) {
+    appendLabel(fieldIndex, to: &json.text)
     json.text.append(UInt8(ascii: "\""))
     json.text.append(number: json.revision.rawValue)
     json.text.append(UInt8(ascii: "\""), UInt8(ascii: ","))
@@ -206,22 +211,22 @@ extension ResponseLayout {
 
   /// Appends a number or a truth value, unless it says no more than its absence: then Go leaves it out.
   private func appendNumber(
-    _ place: Int, _ slot: FieldSlots.Slot, _ bytes: Span<UInt8>, to json: inout MessageJSON
+    _ fieldIndex: Int, _ slot: FieldSlots.Slot, _ bytes: Span<UInt8>, to json: inout MessageJSON
   ) throws(TranscodingError) {
-    let field = fields[place]
+    let field = fields[fieldIndex]
     let number = try Self.number(field.element, bytes, in: slot.content, slot.wireType)
-    if number == 0, !field.showsZero { return try appendAbsence(place, bytes, to: &json) }
-    appendLabel(place, to: &json.text)
+    if number == 0, !field.showsZero { return try appendAbsence(fieldIndex, bytes, to: &json) }
+    appendLabel(fieldIndex, to: &json.text)
     Self.append(number, field.element, to: &json.text)
   }
 
   /// The same for other values.
   private func appendSingle(
-    _ place: Int, _ slot: FieldSlots.Slot, _ bytes: Span<UInt8>, to json: inout MessageJSON
+    _ fieldIndex: Int, _ slot: FieldSlots.Slot, _ bytes: Span<UInt8>, to json: inout MessageJSON
   ) throws(TranscodingError) {
-    let field = fields[place]
+    let field = fields[fieldIndex]
     let start = json.text.count
-    appendLabel(place, to: &json.text)
+    appendLabel(fieldIndex, to: &json.text)
     let value = json.text.count
     let isThere = try appendValue(
       field.element, bytes, in: slot.content, slot.wireType, to: &json)
@@ -233,35 +238,35 @@ extension ResponseLayout {
       }
     if isThere, !isZero || field.showsZero { return }
     json.text.truncate(to: start)
-    try appendAbsence(place, bytes, to: &json)
+    try appendAbsence(fieldIndex, bytes, to: &json)
   }
 
   /// Appends a message inside another: if there was the same one before, its text.
   func appendPart(
     _ type: Int, _ bytes: Span<UInt8>, in range: Range<Int>, to json: inout MessageJSON
   ) throws(TranscodingError) {
-    if json.appendAgain(type, bytes, in: range) { return }
+    if json.appendCached(type, bytes, in: range) { return }
     let start = json.text.count
     try append(
-      type, bytes, in: range, hasIdentity: !structures[type].identity.isEmpty, to: &json)
+      type, bytes, in: range, includesTypeMeta: !structures[type].identity.isEmpty, to: &json)
     json.note(type, in: range, since: start)
   }
 
   // MARK: Lists
 
   private func appendList(
-    _ place: Int, _ slot: FieldSlots.Slot, _ bytes: Span<UInt8>, to json: inout MessageJSON
+    _ fieldIndex: Int, _ slot: FieldSlots.Slot, _ bytes: Span<UInt8>, to json: inout MessageJSON
   ) throws(TranscodingError) {
-    let field = fields[place]
+    let field = fields[fieldIndex]
     let start = json.text.count
-    appendLabel(place, to: &json.text)
+    appendLabel(fieldIndex, to: &json.text)
     json.text.append(UInt8(ascii: "["))
     let opening = json.text.count
     let range = field.isWrapped ? slot.content : slot.start..<slot.end
     try appendElements(field.element, bytes, in: range, field.isWrapped ? 1 : nil, to: &json)
     if json.text.count == opening {
       json.text.truncate(to: start)
-      return try appendAbsence(place, bytes, to: &json)
+      return try appendAbsence(fieldIndex, bytes, to: &json)
     }
     json.text.close(UInt8(ascii: "]"))
   }
@@ -279,11 +284,11 @@ extension ResponseLayout {
       guard tag >> 3 == wanted else { continue }
       if tag & 7 == 2, element.isVarint {
         // Numbers may come in one piece.
-        var place = content.lowerBound
-        while place < content.upperBound {
-          let start = place
-          _ = try bytes.varint(&place, until: content.upperBound)
-          _ = try appendValue(element, bytes, in: start..<place, 0, to: &json)
+        var fieldIndex = content.lowerBound
+        while fieldIndex < content.upperBound {
+          let start = fieldIndex
+          _ = try bytes.varint(&fieldIndex, until: content.upperBound)
+          _ = try appendValue(element, bytes, in: start..<fieldIndex, 0, to: &json)
         }
         continue
       }
@@ -304,18 +309,18 @@ extension ResponseLayout {
   }
 
   private func appendEntries(
-    _ place: Int, isOfLists: Bool, _ slot: FieldSlots.Slot, _ bytes: Span<UInt8>,
+    _ fieldIndex: Int, isOfLists: Bool, _ slot: FieldSlots.Slot, _ bytes: Span<UInt8>,
     to json: inout MessageJSON
   ) throws(TranscodingError) {
-    let element = fields[place].element
-    appendLabel(place, to: &json.text)
+    let element = fields[fieldIndex].element
+    appendLabel(fieldIndex, to: &json.text)
     let start = json.text.count
     json.text.append(UInt8(ascii: "{"))
     var previous: Range<Int>?
     var position = slot.start
     while let entry = try Self.nextEntry(of: bytes, &position, slot) {
       if let previous, !Self.isOrdered(bytes, previous, before: entry.key) {
-        json.takeBack(to: start)
+        json.rollBack(to: start)
         return try appendUnordered(isOfLists: isOfLists, element, slot, bytes, to: &json)
       }
       previous = entry.key
@@ -339,8 +344,9 @@ extension ResponseLayout {
         ? $0 < $1 : entries[$0].key.lexicographicallyPrecedes(entries[$1].key)
     }
     json.text.append(UInt8(ascii: "{"))
-    for (place, index) in order.enumerated()
-    where place + 1 == order.count || entries[index].key != entries[order[place + 1]].key {
+    for (fieldIndex, index) in order.enumerated()
+    where fieldIndex + 1 == order.count || entries[index].key != entries[order[fieldIndex + 1]].key
+    {
       try append(entries[index].entry, isOfLists: isOfLists, element, bytes, to: &json)
     }
     json.text.close(UInt8(ascii: "}"))
@@ -365,16 +371,16 @@ extension ResponseLayout {
   private static func nextEntry(
     of bytes: Span<UInt8>, _ position: inout Int, _ slot: FieldSlots.Slot
   ) throws(TranscodingError) -> Entry? {
-    var place = slot.start
-    let number = try bytes.varint(&place, until: slot.end) >> 3
+    var fieldIndex = slot.start
+    let number = try bytes.varint(&fieldIndex, until: slot.end) >> 3
     while position < slot.end {
       let (tag, content) = try bytes.field(&position, until: slot.end)
       guard tag >> 3 == number else { continue }
       guard tag & 7 == 2 else { throw .damaged }
       var entry = Entry()
-      var place = content.lowerBound
-      while place < content.upperBound {
-        let (tag, part) = try bytes.field(&place, until: content.upperBound)
+      var fieldIndex = content.lowerBound
+      while fieldIndex < content.upperBound {
+        let (tag, part) = try bytes.field(&fieldIndex, until: content.upperBound)
         if tag >> 3 == 1 {
           guard tag & 7 == 2 else { throw .damaged }
           entry.key = part

@@ -23,7 +23,7 @@ extension ResponseLayout {
     case .double:
       guard wireType == 1 else { throw .damaged }
       var bits: UInt64 = 0
-      for place in content.reversed() { bits = bits << 8 | UInt64(bytes[place]) }
+      for offset in content.reversed() { bits = bits << 8 | UInt64(bytes[offset]) }
       guard let value = Value.canonical(Double(bitPattern: bits)) else { return false }
       json.text.append(value.json)
       json.text.append(UInt8(ascii: ","))
@@ -85,7 +85,7 @@ extension ResponseLayout {
     case .any:
       let text = try Self.parts(bytes, in: content).firstText
       if text.isEmpty { return false }
-      if json.isPlainSet(bytes, in: text) {
+      if json.isCanonicalFieldSet(bytes, in: text) {
         json.text.append(bytes.extracting(text))
         return true
       }

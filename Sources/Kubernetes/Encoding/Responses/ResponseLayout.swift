@@ -24,7 +24,7 @@ final class ResponseLayout: Sendable {
   }
 
   /// How a message's field is written. The most frequent kinds of fields have ways of their own.
-  enum Way: Sendable {
+  enum Strategy: Sendable {
     /// A text, whose name has room in `labelStart`, with the quote behind it.
     case text
     /// The same that says at which revision an object was written, which is not stored with it.
@@ -53,7 +53,7 @@ final class ResponseLayout: Sendable {
     /// The same as a part of `text`, without the quote, and its length.
     let label: Range<Int32>
     let labelCount: Int
-    let way: Way
+    let strategy: Strategy
     /// The same with what stands where an object has nothing, and a comma; empty if nothing does, or no text.
     let absentText: Range<Int32>
     let element: Element
@@ -81,7 +81,7 @@ final class ResponseLayout: Sendable {
     /// The places of its fields, in the order in which they are written; without `kind` and `apiVersion`.
     let fields: Range<Int>
     /// A bit for each field that stands in every answer.
-    let lasting: UInt64
+    let alwaysPresent: UInt64
     /// The place of the table for its message.
     let table: Int
     /// Whether the numbers of its message's fields rise in that order, so that they come in it.
@@ -109,10 +109,10 @@ final class ResponseLayout: Sendable {
   /// The place of the type of metadata.
   static let metadataType: Int = {
     guard
-      let place = Schema.type(named: "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta")?
+      let position = Schema.type(named: "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta")?
         .builtInIndex
     else { fatalError("the schema has no ObjectMeta") }
-    return place
+    return position
   }()
 
   /// The layout of Kubernetes' types, made when the first object is answered. Cost: about 2 ms.
@@ -125,19 +125,19 @@ final class ResponseLayout: Sendable {
     var tables: [Range<Int>] = []
     var targets: [Target] = []
     var all: [SchemaField] = []
-    for (place, type) in Schema.types.enumerated() {
+    for (position, type) in Schema.types.enumerated() {
       let written = type.writtenFields.filter {
         type.kind == nil || !["apiVersion", "kind"].contains($0.name)
       }
       invariant(written.count <= 64, "\(type.name) has \(written.count) fields, more than bits")
-      let nulls = ResponseForm.nullFields(place)
+      let nulls = ResponseForm.nullFields(position)
       let start = fields.count
-      var lasting: UInt64 = 0
+      var alwaysPresent: UInt64 = 0
       for (index, field) in written.enumerated() {
-        let isRevision = place == Self.metadataType && field.name == "resourceVersion"
+        let isRevision = position == Self.metadataType && field.name == "resourceVersion"
         fields.append(
           Field(field, isNull: nulls.contains(field.name), isRevision: isRevision, &text))
-        if isRevision || fields[start + index].absence != .nothing { lasting |= 1 << index }
+        if isRevision || fields[start + index].absence != .nothing { alwaysPresent |= 1 << index }
       }
       let identity = Int32(text.count)
       if let kind = type.kind {
@@ -145,7 +145,7 @@ final class ResponseLayout: Sendable {
       }
       structures.append(
         Structure(
-          fields: start..<fields.count, lasting: lasting, table: tables.count,
+          fields: start..<fields.count, alwaysPresent: alwaysPresent, table: tables.count,
           isAscending: Self.isAscending(written.compactMap(\.wire?.path)),
           identity: identity..<Int32(text.count), isList: type.kind?.kind.hasSuffix("List") == true)
       )
@@ -174,13 +174,13 @@ final class ResponseLayout: Sendable {
   /// - Parameter first: the place of the first table.
   private static func tables(_ paths: [[UInt32]], behind first: Int) -> [[Target]] {
     var tables: [[Target]] = [[]]
-    for (place, path) in paths.enumerated() {
+    for (position, path) in paths.enumerated() {
       var table = 0
       for (depth, number) in path.enumerated() {
         let number = Int(number)
         while tables[table].count <= number { tables[table].append(.unknown) }
         if depth == path.count - 1 {
-          tables[table][number] = .field(Int32(place))
+          tables[table][number] = .field(Int32(position))
         } else if case .embedded(let next) = tables[table][number] {
           table = Int(next) - first
         } else {
@@ -221,8 +221,8 @@ extension ResponseLayout.Field {
     self.label = start..<Int32(text.count)
     labelCount = label.count
     var labelStart = SIMD32<UInt8>()
-    for (place, byte) in (label + [UInt8(ascii: "\"")]).prefix(32).enumerated() {
-      labelStart[place] = byte
+    for (position, byte) in (label + [UInt8(ascii: "\"")]).prefix(32).enumerated() {
+      labelStart[position] = byte
     }
     self.labelStart = labelStart
     isWrapped = field.wire?.isWrapped == true
@@ -234,7 +234,7 @@ extension ResponseLayout.Field {
     case let single: (shape, element) = (.single, .init(single))
     }
     isRepeated = shape != .single && !isWrapped
-    way = isRevision ? .revision : .init(shape, element, hasShortLabel: label.count < 32)
+    strategy = isRevision ? .revision : .init(shape, element, hasShortLabel: label.count < 32)
     var absent = field.defaultValue?.goJSON
     var isStructure = false
     if isNull {
@@ -250,7 +250,7 @@ extension ResponseLayout.Field {
   }
 }
 
-extension ResponseLayout.Way {
+extension ResponseLayout.Strategy {
   /// - Parameter hasShortLabel: whether the name has room in a register, with a quote behind it.
   fileprivate init(
     _ shape: ResponseLayout.Shape, _ element: ResponseLayout.Element, hasShortLabel: Bool

@@ -26,19 +26,19 @@ enum StoredJSON {
     _ range: Range<Int>, of bytes: Bytes, hasMarkup: Bool, to output: inout TextBuffer
   ) {
     guard hasMarkup else { return output.append(bytes.span.extracting(range)) }
-    var place = range.lowerBound
-    while place < range.upperBound {
-      if JSONText.isLineSeparator(bytes.span, at: place) {
-        output.appendLineEnd(bytes.span, at: place)
-        place += 3
+    var cursor = range.lowerBound
+    while cursor < range.upperBound {
+      if JSONText.isLineSeparator(bytes.span, at: cursor) {
+        output.appendLineEnd(bytes.span, at: cursor)
+        cursor += 3
         continue
       }
-      if JSONText.isMarkup(bytes[place]) {
-        output.appendEscape(bytes[place])
+      if JSONText.isMarkup(bytes[cursor]) {
+        output.appendEscape(bytes[cursor])
       } else {
-        output.append(bytes[place])
+        output.append(bytes[cursor])
       }
-      place += 1
+      cursor += 1
     }
   }
 
@@ -52,7 +52,7 @@ enum StoredJSON {
     var edits: [(range: Range<Int>, text: Bytes)] = []
     var scanner = JSONScanner(bytes, in: bytes.indices)
     let isObject = scanner.skipMembers { scanner, name in
-      let start = scanner.place
+      let start = scanner.offset
       if bytes[name].elementsEqual("metadata".utf8) {
         guard let edit = edit(&scanner, bytes, revision) else { return false }
         edits.append(edit)
@@ -60,7 +60,7 @@ enum StoredJSON {
       }
       guard scanner.skipValue() else { return false }
       if bytes[name].elementsEqual("apiVersion".utf8) {
-        edits.append((start..<scanner.place, Value.string(apiVersion).goJSON))
+        edits.append((start..<scanner.offset, Value.string(apiVersion).goJSON))
       }
       return true
     }
@@ -94,11 +94,11 @@ enum StoredJSON {
         edit = (other.lowerBound - 1..<other.lowerBound - 1, member + [UInt8(ascii: ",")])
       }
       guard scanner.skipValue() else { return false }
-      if isSame { edit = (other.lowerBound - 1..<scanner.place, member) }
+      if isSame { edit = (other.lowerBound - 1..<scanner.offset, member) }
       return true
     }
     guard isObject else { return nil }
-    let last = scanner.place - 1
+    let last = scanner.offset - 1
     return edit ?? (last..<last, (isEmpty ? [] : [UInt8(ascii: ",")]) + member)
   }
 }

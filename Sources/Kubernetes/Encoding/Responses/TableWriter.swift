@@ -9,7 +9,7 @@ struct TableWriter: Sendable {
   private let context: CellContext
   private let isCustom: Bool
   /// Whether rows say that a pod has ended.
-  private let isAboutPods: Bool
+  private let marksCompletedRows: Bool
   /// What the table says of its columns, as JSON.
   let definitions: Bytes
 
@@ -17,7 +17,7 @@ struct TableWriter: Sendable {
     let columns = TableColumns.definitions(type, version: version)
     self.columns = columns.map { ($0, TableColumns.cell(of: $0, type)) }
     isCustom = type.isCustom
-    isAboutPods = type.strategy.marksCompletedRows
+    marksCompletedRows = type.strategy.marksCompletedRows
     // Clients cut off what they have no room for.
     context = CellContext(now: now, isWide: true)
     definitions =
@@ -46,7 +46,7 @@ struct TableWriter: Sendable {
       output.append(contentsOf: value(cell(object, context), column).goJSON)
     }
     output.append(UInt8(ascii: "]"))
-    guard isAboutPods, let phase = object[path: "status", "phase"]?.text,
+    guard marksCompletedRows, let phase = object[path: "status", "phase"]?.text,
       ["Failed", "Succeeded"].contains(phase)
     else { return }
     output.append(
@@ -63,7 +63,7 @@ struct TableWriter: Sendable {
     case .boolean: return Bool(text).map(Value.bool) ?? .string(text)
     case .string where !isCustom && Self.counts.contains(column.name):
       return Int64(text).map(Value.integer) ?? .string(text)
-    case .string where !isCustom && Self.truths.contains(column.name):
+    case .string where !isCustom && Self.booleanColumns.contains(column.name):
       return Bool(text).map(Value.bool) ?? .string(text)
     case .string, .date: return .string(text)
     }
@@ -78,5 +78,5 @@ struct TableWriter: Sendable {
   ]
 
   /// The same for truth values.
-  private static let truths: Set<String> = ["AllowVolumeExpansion", "RequiresRepublish"]
+  private static let booleanColumns: Set<String> = ["AllowVolumeExpansion", "RequiresRepublish"]
 }

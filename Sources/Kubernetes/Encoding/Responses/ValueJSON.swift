@@ -8,11 +8,11 @@ internal import Primitives
 /// For what is not stored as it is answered; stored protobuf goes through `MessageJSON`.
 public enum ValueJSON {
   /// Appends an object of one of Kubernetes' types.
-  /// - Parameter place: the place of its type.
-  /// - Parameter hasIdentity: whether it says its kind: the items of lists do not.
+  /// - Parameter fieldIndex: the place of its type.
+  /// - Parameter includesTypeMeta: whether it says its kind: the items of lists do not.
   /// - Parameter revision: the revision that stands in its metadata; nil for the one that it says.
   static func appendObject(
-    _ object: Value, _ place: Int, hasIdentity: Bool, revision: Revision? = nil,
+    _ object: Value, _ fieldIndex: Int, includesTypeMeta: Bool, revision: Revision? = nil,
     to output: inout TextBuffer
   ) {
     var object = object
@@ -22,21 +22,24 @@ public enum ValueJSON {
       members["metadata"] = .object(metadata)
       object = .object(members)
     }
-    append(object.object ?? Value.Object(), place, hasIdentity: hasIdentity, to: &output)
+    append(
+      object.object ?? Value.Object(), fieldIndex, includesTypeMeta: includesTypeMeta, to: &output)
   }
 
   private static func append(
-    _ object: Value.Object, _ place: Int, hasIdentity: Bool, to output: inout TextBuffer
+    _ object: Value.Object, _ fieldIndex: Int, includesTypeMeta: Bool, to output: inout TextBuffer
   ) {
     let layout = ResponseLayout.kubernetes
-    let structure = layout.structures[place]
+    let structure = layout.structures[fieldIndex]
     output.append(UInt8(ascii: "{"))
-    if hasIdentity { layout.append(structure.identity, to: &output) }
-    for place in structure.fields {
-      let field = layout.fields[place]
-      if let value = object[layout.names[place]], !field.isOmitted(value, layout.types[place]) {
-        layout.appendLabel(place, to: &output)
-        append(value, layout.types[place], isOfList: structure.isList, to: &output)
+    if includesTypeMeta { layout.append(structure.identity, to: &output) }
+    for fieldIndex in structure.fields {
+      let field = layout.fields[fieldIndex]
+      if let value = object[layout.names[fieldIndex]],
+        !field.isOmitted(value, layout.types[fieldIndex])
+      {
+        layout.appendLabel(fieldIndex, to: &output)
+        append(value, layout.types[fieldIndex], isOfList: structure.isList, to: &output)
         output.append(UInt8(ascii: ","))
         continue
       }
@@ -44,8 +47,8 @@ public enum ValueJSON {
       case .nothing: continue
       case .text: layout.append(field.absentText, to: &output)
       case .emptyStructure:
-        layout.appendLabel(place, to: &output)
-        append(.emptyObject, layout.types[place], to: &output)
+        layout.appendLabel(fieldIndex, to: &output)
+        append(.emptyObject, layout.types[fieldIndex], to: &output)
         output.append(UInt8(ascii: ","))
       }
     }
@@ -93,8 +96,8 @@ public enum ValueJSON {
   ) {
     switch (type, value) {
     case (.structure(let type), .object(let object)):
-      if let place = type.builtInIndex {
-        append(object, place, hasIdentity: type.kind != nil && !isOfList, to: &output)
+      if let fieldIndex = type.builtInIndex {
+        append(object, fieldIndex, includesTypeMeta: type.kind != nil && !isOfList, to: &output)
       } else {
         output.append(value.goJSON)
       }

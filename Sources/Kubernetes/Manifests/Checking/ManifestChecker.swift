@@ -50,7 +50,7 @@ public struct ManifestChecker: Sendable {
       ManifestError(file: file, position: position, message: message)
     }
     guard let members = node.members else {
-      let hint = OddSpace.hint(node.text ?? "")
+      let hint = UnusualWhitespace.hint(node.text ?? "")
       return [
         .errors(
           [failure(node.position, "expected an object, found \(node.kindName)\(hint)")], of: nil)
@@ -60,7 +60,7 @@ public struct ManifestChecker: Sendable {
     func text(_ name: String, assumed: String?, _ example: String) -> String? {
       guard let field = node[name], !field.isNull else {
         if let assumed { return assumed }
-        let hint = members.lazy.map { OddSpace.hint($0.name) }.first { !$0.isEmpty } ?? ""
+        let hint = members.lazy.map { UnusualWhitespace.hint($0.name) }.first { !$0.isEmpty } ?? ""
         errors.append(
           failure(node.position, "the object has no \(name), such as \(example)\(hint)"))
         return nil

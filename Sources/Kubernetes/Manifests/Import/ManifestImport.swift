@@ -69,7 +69,7 @@ public struct ManifestImport<Store: WritableObjectStore> {
   private var applied: AppliedSet?
   private var summary = Summary()
   private var hasLoadedCRDs = false
-  private var bytesDone = 0
+  private var bytesRead = 0
   private var failure: StoreFailure?
 
   /// `now` returns seconds since 1970, and `random` supplies the bits of UIDs.
@@ -128,12 +128,12 @@ public struct ManifestImport<Store: WritableObjectStore> {
     var reader: DocumentReader
     do throws(SourceError) {
       reader = DocumentReader(
-        try file.open(), limits: options.limits, takesListsApart: true,
+        try file.open(), limits: options.limits, splitsLists: true,
         mentioning: pass.keywords)
     } catch {
       return fail(nil, error.message)
     }
-    let before = bytesDone
+    let before = bytesRead
     while failure == nil {
       do throws(SyntaxError) {
         guard let part = try reader.nextPart() else { break }
@@ -148,10 +148,10 @@ public struct ManifestImport<Store: WritableObjectStore> {
         fail(error.position, error.message)
       }
       settleNext(&queue, report)
-      if bytesDone / 65_536 != (before + reader.bytesDone) / 65_536 {
-        report(.progressed(bytes: before + reader.bytesDone))
+      if bytesRead / 65_536 != (before + reader.bytesRead) / 65_536 {
+        report(.progressed(bytes: before + reader.bytesRead))
       }
-      bytesDone = before + reader.bytesDone
+      bytesRead = before + reader.bytesRead
     }
   }
 

@@ -199,7 +199,7 @@ public struct FieldReader {
       return written.value
     case (.int32, .integer(let number)) where Int32(exactly: number) != nil: return value
     case (.bytes, .string(let text)):
-      if firstMismatch == nil, let fault = Base64.firstFault(in: text) {
+      if firstMismatch == nil, let fault = Base64.firstInvalidOffset(in: text) {
         firstMismatch = "illegal base64 data at input byte \(fault)"
       }
       return value

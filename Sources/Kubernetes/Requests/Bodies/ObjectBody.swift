@@ -35,7 +35,7 @@ public struct ObjectBody: Hashable, Sendable {
     let plain: Value? =
       switch encoding {
       case .json: Self.plain(bytes, as: kind, kinds)
-      case .protobuf: Value(protobuf: bytes, plainly: kind)
+      case .protobuf: Value(protobuf: bytes, fastPath: kind)
       case .yaml: nil
       }
     if let plain {
@@ -85,7 +85,7 @@ public struct ObjectBody: Hashable, Sendable {
     _ bytes: Bytes, as kind: GroupVersionKind, _ kinds: ResourceTable
   ) -> Value? {
     guard let type = kinds.schema.type(kind),
-      case .object(var members)? = Value(json: bytes, plainly: type)
+      case .object(var members)? = Value(json: bytes, fastPath: type)
     else { return nil }
     for (name, wanted) in [("apiVersion", kind.apiVersion), ("kind", kind.kind)] {
       switch members[name] {

@@ -76,7 +76,8 @@ public struct ContinueToken: Hashable, Sendable {
     let plain = String(decoding: digits, as: UTF8.self) + padding
     guard let bytes = Base64.decoded(plain) else {
       throw invalid(
-        ": illegal base64 data at input byte \(Base64.firstFault(in: plain) ?? digits.count)")
+        ": illegal base64 data at input byte \(Base64.firstInvalidOffset(in: plain) ?? digits.count)"
+      )
     }
     return bytes
   }

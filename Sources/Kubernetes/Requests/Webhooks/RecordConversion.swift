@@ -82,11 +82,11 @@ public struct RecordConversion: Sendable {
     var scanner = JSONScanner(value, in: value.indices)
     var isInTargetVersion = false
     _ = scanner.skipMembers { scanner, member in
-      let start = scanner.place
+      let start = scanner.offset
       guard scanner.skipValue() else { return false }
       // It comes first as a rule.
       guard value[member].elementsEqual("apiVersion".utf8) else { return true }
-      isInTargetVersion = value[start..<scanner.place] == name[...]
+      isInTargetVersion = value[start..<scanner.offset] == name[...]
       return false
     }
     return isInTargetVersion

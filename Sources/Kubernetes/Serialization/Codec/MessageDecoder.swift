@@ -46,9 +46,9 @@ struct MessageDecoder {
     for range in rest { try read(layout, type, contents, range, into: &slots) }
     var members: [Value.Object.Member] = []
     members.reserveCapacity(slots.count { if case .empty = $0 { false } else { true } } + 2)
-    for place in slots.indices {
-      guard let value = try value(of: slots[place], at: place, contents) else { continue }
-      members.append(contents.member(at: place, value))
+    for fieldIndex in slots.indices {
+      guard let value = try value(of: slots[fieldIndex], at: fieldIndex, contents) else { continue }
+      members.append(contents.member(at: fieldIndex, value))
     }
     if depth > 1, let kind = type.kind {
       members.insert(.init("apiVersion", .string(kind.apiVersion)), at: 0)
@@ -62,12 +62,12 @@ struct MessageDecoder {
 
   /// What a field holds. A message inside is read only here, when all of it has been found.
   private mutating func value(
-    of slot: Slot, at place: Int, _ contents: SchemaFields
+    of slot: Slot, at fieldIndex: Int, _ contents: SchemaFields
   ) throws(CodecError) -> Value? {
     guard case .message(let range, let rest) = slot,
-      case .structure(let type) = contents.fields[place].type
+      case .structure(let type) = contents.fields[fieldIndex].type
     else { return slot.value }
-    path.push(.field(contents.fields[place].name))
+    path.push(.field(contents.fields[fieldIndex].name))
     defer { path.pop() }
     return .object(try object(type, in: range, and: rest))
   }
@@ -93,15 +93,15 @@ struct MessageDecoder {
             + "bytes are left out")
       case .embedded(let inner):
         try read(inner, type, contents, try content(&reader, wireType), into: &slots)
-      case .field(let place):
-        let type = contents.fields[place].type
-        path.push(.field(contents.fields[place].name))
-        if contents.isWrapped(place) {
+      case .field(let fieldIndex):
+        let type = contents.fields[fieldIndex].type
+        path.push(.field(contents.fields[fieldIndex].name))
+        if contents.isWrapped(fieldIndex) {
           var inner = ByteReader(bytes, in: try content(&reader, wireType))
-          try readWrapped(&inner, type, into: &slots[place])
+          try readWrapped(&inner, type, into: &slots[fieldIndex])
         } else {
-          let showsZero = contents.showsZero(place)
-          try read(&reader, wireType, type, showsZero: showsZero, into: &slots[place])
+          let showsZero = contents.showsZero(fieldIndex)
+          try read(&reader, wireType, type, showsZero: showsZero, into: &slots[fieldIndex])
         }
         path.pop()
       }

@@ -16,19 +16,19 @@ struct MessageEncoder: ~Copyable {
   private var path = ValuePath()
   /// Where the fields' values lie among the members of the objects that are being written, one object behind the other, each in
   /// the order in which its fields are written.
-  private var places: [Int32] = []
-  private var placeCount = 0
+  private var memberIndices: [Int32] = []
+  private var memberIndexCount = 0
   /// The JSON that stands for the fields of the object's only manager; nil: the object has them.
   private let creatorFields: Bytes?
   /// Whether parts are known whose messages need not be written anew.
-  private let knowsParts: Bool
+  private let usesFixedParts: Bool
   private let types = KubernetesSchema.shared.types
   private let forms = FlatFieldTypes.kubernetes
   private let order = MessageOrder.kubernetes
 
-  init(creatorFields: Bytes? = nil, knowsParts: Bool = true) {
+  init(creatorFields: Bytes? = nil, usesFixedParts: Bool = true) {
     self.creatorFields = creatorFields
-    self.knowsParts = knowsParts
+    self.usesFixedParts = usesFixedParts
   }
 
   /// Writes an object in the form in which it is stored.
@@ -54,8 +54,8 @@ struct MessageEncoder: ~Copyable {
     _ value: Value, as type: SchemaType, isWhole: Bool
   ) throws(CodecError) {
     root = value
-    guard let place = type.builtInIndex else { throw missing(type) }
-    try write(value, place, isWhole: isWhole)
+    guard let fieldIndex = type.builtInIndex else { throw missing(type) }
+    try write(value, fieldIndex, isWhole: isWhole)
   }
 
   // MARK: Messages
@@ -69,12 +69,12 @@ struct MessageEncoder: ~Copyable {
     guard contents.hasMessage else { throw missing(SchemaType(kubernetes: type)) }
     let members = object.members
     let start = Int(forms.starts[type])
-    let base = placeCount
-    placeCount += contents.fields.count
-    if places.count < placeCount {
-      places += repeatElement(0, count: placeCount + 64 - places.count)
+    let base = memberIndexCount
+    memberIndexCount += contents.fields.count
+    if memberIndices.count < memberIndexCount {
+      memberIndices += repeatElement(0, count: memberIndexCount + 64 - memberIndices.count)
     }
-    var rest = findPlaces(members, contents, start, base, isWhole: isWhole)
+    var rest = locateFields(members, contents, start, base, isWhole: isWhole)
     var group = 0
     var ends = InlineArray<4, Int>(repeating: 0)
     while rest != 0 {
@@ -82,7 +82,7 @@ struct MessageEncoder: ~Copyable {
       rest &= rest &- 1
       let step = order.steps[start + rank]
       if step.group != group { leave(&group, for: step.group, &ends) }
-      let member = Int(places[base + rank])
+      let member = Int(memberIndices[base + rank])
       path.push(.part(member))
       if step.isWrapped {
         try writeWrapped(step.number, members[member].value, step.form)
@@ -92,28 +92,28 @@ struct MessageEncoder: ~Copyable {
       path.pop()
     }
     if group != 0 { leave(&group, for: 0, &ends) }
-    placeCount = base
+    memberIndexCount = base
   }
 
   /// Notes where the values of fields lie that are to be written.
   /// - Parameter start: where the fields of the type begin among all.
   /// - Returns: a bit for each of them, the lowest for what is written first.
-  private mutating func findPlaces(
+  private mutating func locateFields(
     _ members: [Value.Object.Member], _ contents: SchemaFields, _ start: Int, _ base: Int,
     isWhole: Bool
   ) -> UInt64 {
     var found: UInt64 = 0
     var next = 0
     for index in members.indices {
-      guard let place = contents.fieldIndex(of: members, at: index, from: &next) else {
+      guard let fieldIndex = contents.fieldIndex(of: members, at: index, from: &next) else {
         note(index, "the type \(contents.shortName) has no such field")
         continue
       }
-      let rank = order.ranks[start + place]
+      let rank = order.ranks[start + fieldIndex]
       if rank == MessageOrder.none {
         if !isWhole { dropKind(members[index], at: index, contents) }
       } else if !members[index].value.isNull {
-        places[base + Int(rank)] = Int32(index)
+        memberIndices[base + Int(rank)] = Int32(index)
         found |= 1 &<< UInt64(rank)
       }
     }
@@ -186,11 +186,11 @@ struct MessageEncoder: ~Copyable {
       guard case .bool(let boolValue) = value else { throw mismatch(value, "true or false") }
       writer.prependVarintField(number, boolValue ? 1 : 0)
     case .int32, .int64:
-      writer.prependVarintField(number, UInt64(bitPattern: try whole(value, form.kind)))
+      writer.prependVarintField(number, UInt64(bitPattern: try integerValue(value, form.kind)))
     case .double:
       let double: Double
       switch value {
-      case .integer(let whole): double = Double(whole)
+      case .integer(let integer): double = Double(integer)
       case .number(let number): double = number
       default: throw mismatch(value, "a number")
       }
@@ -222,7 +222,8 @@ struct MessageEncoder: ~Copyable {
     }
   }
 
-  private func whole(_ value: Value, _ kind: FlatFieldType.Kind) throws(CodecError) -> Int64 {
+  private func integerValue(_ value: Value, _ kind: FlatFieldType.Kind) throws(CodecError) -> Int64
+  {
     guard case .integer(let number) = value else { throw mismatch(value, "a whole number") }
     guard kind == .int64 || Int32(exactly: number) != nil else {
       throw failure("must lie between -2147483648 and 2147483647, not \(number)")
@@ -234,7 +235,7 @@ struct MessageEncoder: ~Copyable {
   private mutating func writeContent(_ value: Value, _ form: FlatFieldType) throws(CodecError) {
     switch form.kind {
     case .structure:
-      if knowsParts, case .object(let object) = value,
+      if usesFixedParts, case .object(let object) = value,
         let part = InjectedValue.find(object, Int(form.inner))
       {
         writer.prepend(part.message)
@@ -279,7 +280,7 @@ struct MessageEncoder: ~Copyable {
       writer.prependVarintField(1, 1)
     case .integer:
       writer.prependField(3, "")
-      writer.prependVarintField(2, UInt64(bitPattern: try whole(value, .int32)))
+      writer.prependVarintField(2, UInt64(bitPattern: try integerValue(value, .int32)))
       writer.prependVarintField(1, 0)
     default: throw mismatch(value, "a whole number or text")
     }

@@ -36,8 +36,8 @@ struct MessageOrder: Sendable {
 
   private init() {
     let forms = FlatFieldTypes.kubernetes
-    for (place, type) in KubernetesSchema.shared.types.enumerated() {
-      let start = Int(forms.starts[place])
+    for (fieldIndex, type) in KubernetesSchema.shared.types.enumerated() {
+      let start = Int(forms.starts[fieldIndex])
       let count = type.fields.count
       ranks += repeatElement(Self.none, count: count)
       let own = forms.all[start..<start + count].map {
@@ -45,7 +45,7 @@ struct MessageOrder: Sendable {
       }
       steps += own
       var rank: UInt8 = 0
-      add(ProtobufLayout.kubernetes[place], of: type, start, in: 0, &rank)
+      add(ProtobufLayout.kubernetes[fieldIndex], of: type, start, in: 0, &rank)
       invariant(rank <= 64, "\(type.name) has \(rank) fields, more than bits")
     }
   }
@@ -56,11 +56,11 @@ struct MessageOrder: Sendable {
   ) {
     for entry in layout.entries.reversed() {
       switch entry.target {
-      case .field(let place):
-        ranks[start + place] = rank
+      case .field(let fieldIndex):
+        ranks[start + fieldIndex] = rank
         steps[start + Int(rank)] = Step(
-          number: entry.number, isWrapped: type.isWrapped(place),
-          form: FlatFieldTypes.kubernetes.all[start + place], group: group)
+          number: entry.number, isWrapped: type.isWrapped(fieldIndex),
+          form: FlatFieldTypes.kubernetes.all[start + fieldIndex], group: group)
         rank += 1
       case .embedded(let inner):
         let depth = groups[group].depth + 1

@@ -66,8 +66,8 @@ public enum ObjectCodec {
     }
     var object: Value.Object
     var issues: [FieldIssue] = []
-    var reader = PlainMessageReader(bytes)
-    if depthMax >= PlainMessageReader.depthMax,
+    var reader = FastProtobufReader(bytes)
+    if depthMax >= FastProtobufReader.depthMax,
       let plain = reader.object(type, in: envelope.content)
     {
       object = plain

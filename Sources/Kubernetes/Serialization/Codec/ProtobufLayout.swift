@@ -21,18 +21,18 @@ struct ProtobufLayout: Sendable {
 
   init(_ fields: [SchemaField]) {
     self.init(
-      fields.enumerated().compactMap { place, field in
-        field.wire.map { (path: $0.path[...], place: place) }
+      fields.enumerated().compactMap { index, field in
+        field.wire.map { (path: $0.path[...], index: index) }
       })
   }
 
-  private init(_ fields: [(path: ArraySlice<UInt32>, place: Int)]) {
+  private init(_ fields: [(path: ArraySlice<UInt32>, index: Int)]) {
     let groups = Dictionary(grouping: fields) { $0.path.first ?? 0 }
     for (number, members) in groups {
       let target: Target =
         members.count == 1 && members[0].path.count == 1
-        ? .field(members[0].place)
-        : .embedded(ProtobufLayout(members.map { ($0.path.dropFirst(), $0.place) }))
+        ? .field(members[0].index)
+        : .embedded(ProtobufLayout(members.map { ($0.path.dropFirst(), $0.index) }))
       entries.append(Entry(number: number, target: target))
     }
     entries.sort { $0.number < $1.number }

@@ -11,16 +11,16 @@ public enum ResponseForm {
   private static func completed(_ value: Value, _ type: FieldType) -> Value {
     switch (type, value) {
     case (.structure(let type), .object(var object)):
-      guard let place = type.builtInIndex, reaches[place] else { return value }
+      guard let position = type.builtInIndex, reaches[position] else { return value }
       let contents = type.contents
       for index in object.members.indices {
         guard let field = contents.fieldIndex(of: object.members[index].name),
-          reachingFields[place][field]
+          reachingFields[position][field]
         else { continue }
         object.setValue(
           completed(object.members[index].value, contents.fields[field].type), at: index)
       }
-      for name in nullFields[place] where object[name] == nil { object[name] = .null }
+      for name in nullFields[position] where object[name] == nil { object[name] = .null }
       return .object(object)
     case (.list(let element), .array(let elements)):
       return .array(elements.map { completed($0, element) })
@@ -29,8 +29,8 @@ public enum ResponseForm {
   }
 
   /// The fields of a type that are null where an object has nothing.
-  /// - Parameter place: the place of the type in the schema.
-  public static func nullFields(_ place: Int) -> [String] { nullFields[place] }
+  /// - Parameter position: the place of the type in the schema.
+  public static func nullFields(_ position: Int) -> [String] { nullFields[position] }
 
   /// The fields of each type that are null where an object has nothing, in the order of the schema's types.
   private static let nullFields: [[String]] = KubernetesSchema.shared.types.map { type in
@@ -60,8 +60,8 @@ public enum ResponseForm {
 
   @inline(never)
   private static func isReaching(_ type: FieldType) -> Bool {
-    guard let place = type.innermostStructure?.builtInIndex else { return false }
-    return reaches[place]
+    guard let position = type.innermostStructure?.builtInIndex else { return false }
+    return reaches[position]
   }
 
   /// Fields that the schema does not require, and that are null in an answer nevertheless.

@@ -63,14 +63,14 @@ struct ReverseWriter: ~Copyable {
     let length = (70 - number.leadingZeroBitCount) / 7
     makeRoom(length)
     start -= length
-    var place = start
+    var index = start
     var rest = number
     while rest >= 0x80 {
-      unsafe memory[place] = UInt8(truncatingIfNeeded: rest) | 0x80
+      unsafe memory[index] = UInt8(truncatingIfNeeded: rest) | 0x80
       rest >>= 7
-      place &+= 1
+      index &+= 1
     }
-    unsafe memory[place] = UInt8(truncatingIfNeeded: rest)
+    unsafe memory[index] = UInt8(truncatingIfNeeded: rest)
   }
 
   mutating func prependTag(_ field: UInt32, wireType: UInt64) {

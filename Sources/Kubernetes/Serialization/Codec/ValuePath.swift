@@ -8,10 +8,12 @@ struct ValuePath: Sendable {
     fileprivate var number: Int32
 
     /// The field that is the member at a place, or the element of a list there.
-    static func part(_ place: Int) -> Step { Step(number: Int32(truncatingIfNeeded: place)) }
+    static func part(_ position: Int) -> Step { Step(number: Int32(truncatingIfNeeded: position)) }
 
     /// The entry of a map that is the member at a place.
-    static func entry(_ place: Int) -> Step { Step(number: ~Int32(truncatingIfNeeded: place)) }
+    static func entry(_ position: Int) -> Step {
+      Step(number: ~Int32(truncatingIfNeeded: position))
+    }
   }
 
   /// Nothing that is read is deeper. Beyond: the names end early.
@@ -41,15 +43,15 @@ struct ValuePath: Sendable {
     var value = root
     for index in 0..<min(depth, Self.depthMax) {
       let isEntry = steps[index] < 0
-      let place = Int(isEntry ? ~steps[index] : steps[index])
+      let position = Int(isEntry ? ~steps[index] : steps[index])
       switch value {
       case .object(let object):
-        let name = object.members[place].name
+        let name = object.members[position].name
         path.push(isEntry ? .key(name) : .field(name))
-        value = object.members[place].value
+        value = object.members[position].value
       case .array(let elements):
-        path.push(.element(place))
-        value = elements[place]
+        path.push(.element(position))
+        value = elements[position]
       default: return path
       }
     }

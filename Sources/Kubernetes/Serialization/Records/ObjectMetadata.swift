@@ -47,15 +47,15 @@ public struct ObjectMetadata: Hashable, Sendable {
   /// Whether an object may have owners or finalizers, or be about to go: most have nothing of that, which is seen without
   /// reading anything.
   /// - Parameter value: what lies under an object's key.
-  public static func mayDecide(_ value: Bytes) -> Bool {
-    if value.first == UInt8(ascii: "{") { return mayDecide(json: value) }
+  public static func mayAffectDeletion(_ value: Bytes) -> Bool {
+    if value.first == UInt8(ascii: "{") { return mayAffectDeletion(json: value) }
     guard value.starts(with: StorageEnvelope.prefix) else { return true }
     let bytes = value.span
     var position = StorageEnvelope.prefix.count
     do throws(TranscodingError) {
       while position < bytes.count {
         let (tag, content) = try bytes.field(&position, until: bytes.count)
-        if tag == 2 << 3 | 2, try mayDecide(bytes, object: content) { return true }
+        if tag == 2 << 3 | 2, try mayAffectDeletion(bytes, object: content) { return true }
         // It is compressed, or no protobuf.
         if tag > 2 << 3 | 2, !content.isEmpty { return true }
       }
@@ -65,7 +65,7 @@ public struct ObjectMetadata: Hashable, Sendable {
     }
   }
 
-  private static func mayDecide(
+  private static func mayAffectDeletion(
     _ bytes: Span<UInt8>, object: Range<Int>
   ) throws(TranscodingError) -> Bool {
     var position = object.lowerBound
@@ -84,7 +84,7 @@ public struct ObjectMetadata: Hashable, Sendable {
     return false
   }
 
-  private static func mayDecide(json bytes: Bytes) -> Bool {
+  private static func mayAffectDeletion(json bytes: Bytes) -> Bool {
     // Names with escapes are left to those who read them.
     func isPlain(_ name: Range<Int>) -> Bool { !bytes[name].contains(UInt8(ascii: "\\")) }
     var scanner = JSONScanner(bytes, in: bytes.indices)
@@ -108,10 +108,10 @@ public struct ObjectMetadata: Hashable, Sendable {
     var scanner = JSONScanner(bytes, in: bytes.indices)
     var found: Range<Int>?
     _ = scanner.skipMembers { scanner, name in
-      let start = scanner.place
+      let start = scanner.offset
       guard scanner.skipValue() else { return false }
       guard bytes[name].elementsEqual("metadata".utf8) else { return true }
-      found = start..<scanner.place
+      found = start..<scanner.offset
       return false
     }
     return found.flatMap { try? Value(json: Bytes(bytes[$0])) }

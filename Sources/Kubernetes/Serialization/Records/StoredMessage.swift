@@ -6,16 +6,16 @@ public import Primitives
 /// their first bytes.
 public struct StoredForm: Hashable, Sendable {
   /// The place of the message's type in the schema.
-  public let place: Int
+  public let typeIndex: Int
   /// What stands in front of the message's length.
   private let head: Bytes
 
   /// Nil if the kind has no message, or not in the version that it is stored in.
   public init?(_ type: ResourceType) {
-    guard let schema = type.storageSchema, schema.hasMessage, let place = schema.builtInIndex,
-      let head = Self.heads[place]
+    guard let schema = type.storageSchema, schema.hasMessage, let typeIndex = schema.builtInIndex,
+      let head = Self.heads[typeIndex]
     else { return nil }
-    self.place = place
+    self.typeIndex = typeIndex
     self.head = head
   }
 
@@ -25,7 +25,8 @@ public struct StoredForm: Hashable, Sendable {
     let apiVersion = type.apiVersion(version)
     guard
       apiVersion == type.storageVersion
-        || Schema.kubernetes.type(apiVersion: apiVersion, kind: type.kind)?.builtInIndex == place
+        || Schema.kubernetes.type(apiVersion: apiVersion, kind: type.kind)?.builtInIndex
+          == typeIndex
     else { return nil }
   }
 
@@ -44,15 +45,15 @@ public struct StoredForm: Hashable, Sendable {
     let words = head.count / 8
     for word in 0..<words
     where bytes.word(at: 8 * word) != head.span.word(at: 8 * word) { return nil }
-    for place in 8 * words..<head.count where bytes[place] != head[place] { return nil }
+    for index in 8 * words..<head.count where bytes[index] != head[index] { return nil }
     var position = head.count
     let end = bytes.count - ProtobufEnvelope.end.count
     guard let length = try? bytes.varint(&position, until: end),
       length == UInt64(end - position)
     else { return nil }
     // Another end would say that the message is compressed, or none.
-    for place in ProtobufEnvelope.end.indices
-    where bytes[end + place] != ProtobufEnvelope.end[place] { return nil }
+    for index in ProtobufEnvelope.end.indices
+    where bytes[end + index] != ProtobufEnvelope.end[index] { return nil }
     return position..<end
   }
 }
@@ -113,9 +114,9 @@ public struct StoredMessage {
       }
       let entry = try reader.readLengthDelimited()
       var texts = ["", ""]
-      for place in 0...1 {
-        if case .bytes(let range)? = try field(UInt32(place + 1), in: entry) {
-          texts[place] = String(decoding: bytes[range], as: UTF8.self)
+      for index in 0...1 {
+        if case .bytes(let range)? = try field(UInt32(index + 1), in: entry) {
+          texts[index] = String(decoding: bytes[range], as: UTF8.self)
         }
       }
       labels[texts[0]] = .string(texts[1])

@@ -12,7 +12,7 @@ final class ApplyReport {
   private var lastProgress: Int64 = 0
   private var isProgressShown = false
   private var objects = 0
-  private var bytesDone = 0
+  private var bytesRead = 0
   private var lines: [UInt8] = []
 
   /// The size of the output buffer. Output to a terminal is not buffered.
@@ -53,7 +53,7 @@ final class ApplyReport {
       hideProgress()
       Output.writeError("Warning: \(warning)\n")
     case .progressed(let bytes):
-      bytesDone = bytes
+      bytesRead = bytes
       showProgress()
     }
   }
@@ -84,7 +84,7 @@ final class ApplyReport {
     let rate = objects / Int(max(1, now - start))
     var text = "\(objects) objects, \(rate) a second"
     if let totalBytes, totalBytes > 0 {
-      let share = min(100, bytesDone * 100 / totalBytes)
+      let share = min(100, bytesRead * 100 / totalBytes)
       let filled = share * 30 / 100
       text =
         "[" + String(repeating: "=", count: filled) + String(repeating: " ", count: 30 - filled)

@@ -1,5 +1,5 @@
 /// Looks for a part in a text, in time that grows with both lengths but not with their product (Knuth, Morris, Pratt).
-struct TextSearch {
+struct SubstringSearch {
   private let part: [Unicode.Scalar]
   /// For each length that fits: the longest shorter one that fits at the same place.
   private var shorter: [Int]
@@ -18,20 +18,20 @@ struct TextSearch {
   var count: Int { part.count }
 
   /// The places at which the part begins, in order; `isOverlapping` also gives those within the one before.
-  func places(
+  func positions(
     in text: [Unicode.Scalar], from start: Int = 0, isOverlapping: Bool = false, limit: Int = .max
   ) -> [Int] {
     if part.isEmpty { return Array((start...text.count).prefix(max(0, limit))) }
-    var places: [Int] = []
+    var positions: [Int] = []
     var length = 0
-    for index in text.indices.dropFirst(start) where places.count < limit {
+    for index in text.indices.dropFirst(start) where positions.count < limit {
       while length > 0, text[index] != part[length] { length = shorter[length - 1] }
       if text[index] == part[length] { length += 1 }
       if length == part.count {
-        places.append(index + 1 - length)
+        positions.append(index + 1 - length)
         length = isOverlapping ? shorter[length - 1] : 0
       }
     }
-    return places
+    return positions
   }
 }

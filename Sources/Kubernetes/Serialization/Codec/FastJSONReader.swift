@@ -6,28 +6,28 @@ extension Value {
   /// Reads an object of one of Kubernetes' own kinds that is written as nearly all are: with fields of its kind alone, each once
   /// and of its type. It takes one pass over the text, and nothing is made that is not a part of the object.
   /// - Returns: the object without its nulls; nil for all that takes a reader that can complain, or be lenient.
-  public init?(json bytes: Bytes, plainly type: SchemaType) {
-    guard let place = type.builtInIndex else { return nil }
-    var reader = PlainObjectReader(bytes)
-    guard let object = try? reader.readOnly(place) else { return nil }
+  public init?(json bytes: Bytes, fastPath type: SchemaType) {
+    guard let offset = type.builtInIndex else { return nil }
+    var reader = FastJSONReader(bytes)
+    guard let object = try? reader.readOnly(offset) else { return nil }
     self = .object(object)
   }
 
   /// Reads any value that is written plainly; nil for all that takes a reader that can complain, or be lenient.
   init?(plainJSON bytes: Bytes) {
-    var reader = PlainObjectReader(bytes)
+    var reader = FastJSONReader(bytes)
     guard let value = try? reader.readOnlyValue() else { return nil }
     self = value
   }
 }
 
 /// Reads the text of an object by the types of its fields.
-private struct PlainObjectReader {
+private struct FastJSONReader {
   /// Something is written otherwise, which need not be wrong.
-  struct Peculiarity: Error {}
+  struct NeedsSlowPath: Error {}
 
   private let bytes: Bytes
-  private var place = 0
+  private var offset = 0
   private var depth = 0
   private let types = KubernetesSchema.shared.types
   private let forms = FlatFieldTypes.kubernetes
@@ -38,20 +38,20 @@ private struct PlainObjectReader {
   init(_ bytes: Bytes) { self.bytes = bytes }
 
   /// The one object that the text holds.
-  mutating func readOnly(_ type: Int) throws(Peculiarity) -> Value.Object {
+  mutating func readOnly(_ type: Int) throws(NeedsSlowPath) -> Value.Object {
     skipSpace()
     let object = try readStructure(type)
     skipSpace()
-    guard place == bytes.count else { throw Peculiarity() }
+    guard offset == bytes.count else { throw NeedsSlowPath() }
     return object
   }
 
   /// The one value that the text holds, whatever it is.
-  mutating func readOnlyValue() throws(Peculiarity) -> Value {
+  mutating func readOnlyValue() throws(NeedsSlowPath) -> Value {
     skipSpace()
     let value = try readValue(FlatFieldType(kind: .any, inner: 0))
     skipSpace()
-    guard place == bytes.count else { throw Peculiarity() }
+    guard offset == bytes.count else { throw NeedsSlowPath() }
     return value
   }
 
@@ -59,25 +59,25 @@ private struct PlainObjectReader {
 
   /// The byte at which the reader stands; zero, which no text has between its parts, at the end.
   @inline(__always)
-  private var next: UInt8 { place < bytes.count ? bytes[place] : 0 }
+  private var next: UInt8 { offset < bytes.count ? bytes[offset] : 0 }
 
   @inline(__always)
   private mutating func skipSpace() {
-    while next <= 0x20, next == 0x20 || next == 0x0a || next == 0x0d || next == 0x09 { place += 1 }
+    while next <= 0x20, next == 0x20 || next == 0x0a || next == 0x0d || next == 0x09 { offset += 1 }
   }
 
   /// Takes a mark and the space behind it.
   @inline(__always)
-  private mutating func take(_ mark: UInt8) throws(Peculiarity) {
-    guard next == mark else { throw Peculiarity() }
-    place += 1
+  private mutating func take(_ mark: UInt8) throws(NeedsSlowPath) {
+    guard next == mark else { throw NeedsSlowPath() }
+    offset += 1
     skipSpace()
   }
 
   /// Takes what opens a map or a list; false if it is closed at once.
-  private mutating func begin(_ opening: UInt8, _ closing: UInt8) throws(Peculiarity) -> Bool {
+  private mutating func begin(_ opening: UInt8, _ closing: UInt8) throws(NeedsSlowPath) -> Bool {
     depth += 1
-    guard depth <= Self.depthMax else { throw Peculiarity() }
+    guard depth <= Self.depthMax else { throw NeedsSlowPath() }
     try take(opening)
     if next != closing { return true }
     end()
@@ -86,7 +86,7 @@ private struct PlainObjectReader {
 
   /// Takes what stands behind a part of a map or a list; false at its end.
   @inline(__always)
-  private mutating func goesOn(until closing: UInt8) throws(Peculiarity) -> Bool {
+  private mutating func hasNext(until closing: UInt8) throws(NeedsSlowPath) -> Bool {
     skipSpace()
     if next == closing {
       end()
@@ -97,23 +97,23 @@ private struct PlainObjectReader {
   }
 
   private mutating func end() {
-    place += 1
+    offset += 1
     depth -= 1
   }
 
-  private mutating func take(word: String) throws(Peculiarity) {
+  private mutating func take(word: String) throws(NeedsSlowPath) {
     for letter in word.utf8 {
-      guard next == letter else { throw Peculiarity() }
-      place += 1
+      guard next == letter else { throw NeedsSlowPath() }
+      offset += 1
     }
   }
 
   // MARK: Maps
 
-  private mutating func readStructure(_ type: Int) throws(Peculiarity) -> Value.Object {
+  private mutating func readStructure(_ type: Int) throws(NeedsSlowPath) -> Value.Object {
     let fields = types[type]
     let start = Int(forms.starts[type])
-    guard fields.fields.count <= 64 else { throw Peculiarity() }
+    guard fields.fields.count <= 64 else { throw NeedsSlowPath() }
     guard try begin(UInt8(ascii: "{"), UInt8(ascii: "}")) else { return Value.Object() }
     var members: [Value.Object.Member] = []
     members.reserveCapacity(min(fields.fields.count, 8))
@@ -122,9 +122,9 @@ private struct PlainObjectReader {
     var present: UInt64 = 0
     repeat {
       let name = try readPlainName()
-      guard let field = fields.fieldIndex(of: name, in: bytes.span) else { throw Peculiarity() }
+      guard let field = fields.fieldIndex(of: name, in: bytes.span) else { throw NeedsSlowPath() }
       let bit: UInt64 = 1 &<< UInt64(field)
-      guard named & bit == 0 else { throw Peculiarity() }
+      guard named & bit == 0 else { throw NeedsSlowPath() }
       named |= bit
       if next == UInt8(ascii: "n") {
         try take(word: "null")
@@ -138,80 +138,80 @@ private struct PlainObjectReader {
         members.insert(member, at: (present & (bit &- 1)).nonzeroBitCount)
       }
       present |= bit
-    } while try goesOn(until: UInt8(ascii: "}"))
+    } while try hasNext(until: UInt8(ascii: "}"))
     return Value.Object(inOrder: members)
   }
 
   /// Passes the name of a field and the colon behind it.
   /// - Returns: where the name lies.
-  private mutating func readPlainName() throws(Peculiarity) -> Range<Int> {
-    guard next == UInt8(ascii: "\"") else { throw Peculiarity() }
-    let start = place + 1
+  private mutating func readPlainName() throws(NeedsSlowPath) -> Range<Int> {
+    guard next == UInt8(ascii: "\"") else { throw NeedsSlowPath() }
+    let start = offset + 1
     let end = PlainBytes.end(in: bytes.span, from: start)
-    place = end
-    guard next == UInt8(ascii: "\"") else { throw Peculiarity() }
-    place += 1
-    try passColon()
+    offset = end
+    guard next == UInt8(ascii: "\"") else { throw NeedsSlowPath() }
+    offset += 1
+    try skipColon()
     return start..<end
   }
 
-  private mutating func passColon() throws(Peculiarity) {
+  private mutating func skipColon() throws(NeedsSlowPath) {
     skipSpace()
     try take(UInt8(ascii: ":"))
   }
 
   /// - Parameter form: that of the values.
-  private mutating func readMap(_ form: FlatFieldType) throws(Peculiarity) -> Value {
+  private mutating func readMap(_ form: FlatFieldType) throws(NeedsSlowPath) -> Value {
     guard try begin(UInt8(ascii: "{"), UInt8(ascii: "}")) else { return .emptyObject }
     var members: [Value.Object.Member] = []
     repeat {
       let name = try readText()
-      try passColon()
+      try skipColon()
       members.append(Value.Object.Member(name, try readValue(form)))
-    } while try goesOn(until: UInt8(ascii: "}"))
-    guard let object = Value.Object(unordered: members) else { throw Peculiarity() }
+    } while try hasNext(until: UInt8(ascii: "}"))
+    guard let object = Value.Object(unordered: members) else { throw NeedsSlowPath() }
     return .object(object)
   }
 
   // MARK: Values
 
-  private mutating func readValue(_ form: FlatFieldType) throws(Peculiarity) -> Value {
+  private mutating func readValue(_ form: FlatFieldType) throws(NeedsSlowPath) -> Value {
     switch form.kind {
     case .string: return .string(try readText())
-    case .boolean: return try readTruth()
-    case .int32: return .integer(try readShortNumber())
+    case .boolean: return try readBoolean()
+    case .int32: return .integer(try readInt32())
     case .int64, .double: return .integer(try readNumber())
     case .intOrString where next == UInt8(ascii: "\""): return .string(try readText())
-    case .intOrString: return .integer(try readShortNumber())
+    case .intOrString: return .integer(try readInt32())
     case .structure: return .object(try readStructure(Int(form.inner)))
     case .list: return try readList(forms.all[Int(form.inner)])
     case .map: return try readMap(forms.all[Int(form.inner)])
     case .quantity where next != UInt8(ascii: "\""): return .integer(try readNumber())
     case .quantity:
       let text = try readText()
-      guard Quantity(text) != nil else { throw Peculiarity() }
+      guard Quantity(text) != nil else { throw NeedsSlowPath() }
       return .string(text)
     case .bytes:
       let text = try readText()
-      guard Base64.firstFault(in: text) == nil else { throw Peculiarity() }
+      guard Base64.firstInvalidOffset(in: text) == nil else { throw NeedsSlowPath() }
       return .string(text)
     case .time, .microTime:
       let text = try readText()
       guard Timestamp.isPlain(text, hasMicroseconds: form.kind == .microTime) else {
-        throw Peculiarity()
+        throw NeedsSlowPath()
       }
       return .string(text)
-    case .any: return try readAnything(form)
-    case .either: throw Peculiarity()
+    case .any: return try readAny(form)
+    case .either: throw NeedsSlowPath()
     }
   }
 
-  private mutating func readAnything(_ form: FlatFieldType) throws(Peculiarity) -> Value {
+  private mutating func readAny(_ form: FlatFieldType) throws(NeedsSlowPath) -> Value {
     switch next {
     case UInt8(ascii: "{"): return try readMap(form)
     case UInt8(ascii: "["): return try readList(form)
     case UInt8(ascii: "\""): return .string(try readText())
-    case UInt8(ascii: "t"), UInt8(ascii: "f"): return try readTruth()
+    case UInt8(ascii: "t"), UInt8(ascii: "f"): return try readBoolean()
     case UInt8(ascii: "n"):
       try take(word: "null")
       return .null
@@ -219,54 +219,54 @@ private struct PlainObjectReader {
     }
   }
 
-  private mutating func readList(_ form: FlatFieldType) throws(Peculiarity) -> Value {
+  private mutating func readList(_ form: FlatFieldType) throws(NeedsSlowPath) -> Value {
     guard try begin(UInt8(ascii: "["), UInt8(ascii: "]")) else { return .array([]) }
     var elements: [Value] = []
-    repeat { elements.append(try readValue(form)) } while try goesOn(until: UInt8(ascii: "]"))
+    repeat { elements.append(try readValue(form)) } while try hasNext(until: UInt8(ascii: "]"))
     return .array(elements)
   }
 
-  private mutating func readTruth() throws(Peculiarity) -> Value {
+  private mutating func readBoolean() throws(NeedsSlowPath) -> Value {
     let boolValue = next == UInt8(ascii: "t")
     try take(word: boolValue ? "true" : "false")
     return .bool(boolValue)
   }
 
   /// A whole number of 32 bits.
-  private mutating func readShortNumber() throws(Peculiarity) -> Int64 {
+  private mutating func readInt32() throws(NeedsSlowPath) -> Int64 {
     let number = try readNumber()
-    guard Int32(exactly: number) != nil else { throw Peculiarity() }
+    guard Int32(exactly: number) != nil else { throw NeedsSlowPath() }
     return number
   }
 
   /// A whole number without a fraction or an exponent, which no overflow is near.
-  private mutating func readNumber() throws(Peculiarity) -> Int64 {
+  private mutating func readNumber() throws(NeedsSlowPath) -> Int64 {
     let isNegative = next == UInt8(ascii: "-")
-    if isNegative { place += 1 }
-    let start = place
+    if isNegative { offset += 1 }
+    let start = offset
     var number: Int64 = 0
     while next &- 0x30 < 10 {
       number = number &* 10 &+ Int64(next &- 0x30)
-      place += 1
+      offset += 1
     }
-    let count = place - start
+    let count = offset - start
     guard (1...18).contains(count), count == 1 || bytes[start] != UInt8(ascii: "0"),
       next != UInt8(ascii: "."), next | 0x20 != UInt8(ascii: "e")
-    else { throw Peculiarity() }
+    else { throw NeedsSlowPath() }
     return isNegative ? -number : number
   }
 
   // MARK: Texts
 
-  private mutating func readText() throws(Peculiarity) -> String {
-    guard next == UInt8(ascii: "\"") else { throw Peculiarity() }
-    let start = place + 1
-    place = PlainBytes.end(in: bytes.span, from: start)
+  private mutating func readText() throws(NeedsSlowPath) -> String {
+    guard next == UInt8(ascii: "\"") else { throw NeedsSlowPath() }
+    let start = offset + 1
+    offset = PlainBytes.end(in: bytes.span, from: start)
     if next == UInt8(ascii: "\\") { return try readEscapedText(from: start) }
-    guard next == UInt8(ascii: "\""), let text = text(in: start..<place) else {
-      throw Peculiarity()
+    guard next == UInt8(ascii: "\""), let text = text(in: start..<offset) else {
+      throw NeedsSlowPath()
     }
-    place += 1
+    offset += 1
     return text
   }
 
@@ -277,45 +277,45 @@ private struct PlainObjectReader {
   }
 
   /// - Parameter start: where the text begins in whose first escape the reader stands.
-  private mutating func readEscapedText(from start: Int) throws(Peculiarity) -> String {
-    var text = Bytes(bytes[start..<place])
+  private mutating func readEscapedText(from start: Int) throws(NeedsSlowPath) -> String {
+    var text = Bytes(bytes[start..<offset])
     while next == UInt8(ascii: "\\") {
-      place += 1
+      offset += 1
       let mark = next
-      place += 1
+      offset += 1
       switch mark {
       case UInt8(ascii: "n"): text.append(0x0a)
       case UInt8(ascii: "\""), UInt8(ascii: "\\"), UInt8(ascii: "/"): text.append(mark)
       case UInt8(ascii: "t"): text.append(0x09)
       case UInt8(ascii: "r"): text.append(0x0d)
       case UInt8(ascii: "u"): text += String(try readCharacter()).utf8
-      default: throw Peculiarity()
+      default: throw NeedsSlowPath()
       }
-      let rest = place
-      place = PlainBytes.end(in: bytes.span, from: place)
-      text += bytes[rest..<place]
+      let rest = offset
+      offset = PlainBytes.end(in: bytes.span, from: offset)
+      text += bytes[rest..<offset]
     }
     guard next == UInt8(ascii: "\""), let text = String(validating: text, as: UTF8.self) else {
-      throw Peculiarity()
+      throw NeedsSlowPath()
     }
-    place += 1
+    offset += 1
     return text
   }
 
   /// The character of four hexadecimal digits; of those that take two escapes each half is peculiar.
-  private mutating func readCharacter() throws(Peculiarity) -> Unicode.Scalar {
+  private mutating func readCharacter() throws(NeedsSlowPath) -> Unicode.Scalar {
     var number: UInt32 = 0
     for _ in 0..<4 {
       let digit =
         switch next {
         case 0x30...0x39: next - 0x30
         case 0x41...0x46, 0x61...0x66: (next | 0x20) - 0x57
-        default: throw Peculiarity()
+        default: throw NeedsSlowPath()
         }
       number = number << 4 | UInt32(digit)
-      place += 1
+      offset += 1
     }
-    guard let character = Unicode.Scalar(number) else { throw Peculiarity() }
+    guard let character = Unicode.Scalar(number) else { throw NeedsSlowPath() }
     return character
   }
 }

@@ -1,7 +1,7 @@
 /// Functions of texts; places and lengths are in code points.
 ///
 /// Source: https://pkg.go.dev/github.com/google/cel-go/ext#Strings.
-enum TextFunctions {
+enum StringFunctions {
   static let all: [Function] = [
     Function("(string).startsWith(string) -> bool") { values, frame in
       let (text, part) = (try values.string(0), try values.string(1))
@@ -17,12 +17,13 @@ enum TextFunctions {
       let (text, part) = (try values.string(0), try values.string(1))
       try frame.traverse(text.utf8.count + part.utf8.count)
       if text.utf8.count < part.utf8.count { return .bool(false) }
-      return .bool(!TextSearch(part).places(in: Array(text.unicodeScalars), limit: 1).isEmpty)
+      return .bool(
+        !SubstringSearch(part).positions(in: Array(text.unicodeScalars), limit: 1).isEmpty)
     },
     Function("(string).charAt(int) -> string") { values, frame in
       let text = try scalars(values, &frame)
-      let place = try place(values.int(1), in: 0...text.count)
-      return string(text[place...].prefix(1))
+      let offset = try checkedIndex(values.int(1), in: 0...text.count)
+      return string(text[offset...].prefix(1))
     },
     Function("(string).indexOf(string) -> int") { try index($0, isLast: false, &$1) },
     Function("(string).indexOf(string, int) -> int") { try index($0, isLast: false, &$1) },
@@ -42,13 +43,13 @@ enum TextFunctions {
     },
     Function("(string).substring(int) -> string") { values, frame in
       let text = try scalars(values, &frame)
-      return string(text[try place(values.int(1), in: 0...text.count)...])
+      return string(text[try checkedIndex(values.int(1), in: 0...text.count)...])
     },
     Function("(string).substring(int, int) -> string") { values, frame in
       let text = try scalars(values, &frame)
       let (start, end) = (try values.int(1), try values.int(2))
-      _ = try place(start, in: 0...text.count)
-      _ = try place(end, in: 0...text.count)
+      _ = try checkedIndex(start, in: 0...text.count)
+      _ = try checkedIndex(end, in: 0...text.count)
       guard start <= end else {
         throw EvaluationError("invalid substring range. start: \(start), end: \(end)")
       }
@@ -65,7 +66,7 @@ enum TextFunctions {
       return .string("\"" + text.map { quotes[$0] ?? String($0) }.joined() + "\"")
     },
     Function("(string).format(list(dyn)) -> string") { values, frame in
-      .string(try TextTemplate.fill(values.string(0), with: values.list(1), &frame))
+      .string(try StringFormatter.fill(values.string(0), with: values.list(1), &frame))
     },
   ]
 
@@ -92,11 +93,11 @@ enum TextFunctions {
     return Array(text.unicodeScalars)
   }
 
-  private static func place(_ place: Int64, in range: ClosedRange<Int>) throws -> Int {
-    guard let place = Int(exactly: place), range.contains(place) else {
-      throw EvaluationError("index out of range: \(place)")
+  private static func checkedIndex(_ offset: Int64, in range: ClosedRange<Int>) throws -> Int {
+    guard let offset = Int(exactly: offset), range.contains(offset) else {
+      throw EvaluationError("index out of range: \(offset)")
     }
-    return place
+    return offset
   }
 
   private static func index(
@@ -105,15 +106,15 @@ enum TextFunctions {
     let text = try scalars(values, &frame)
     let part = try values.string(1)
     try frame.traverse(part.utf8.count)
-    let search = TextSearch(part)
-    let bound = values.count > 2 ? try place(values.int(2), in: 0...text.count) : nil
+    let search = SubstringSearch(part)
+    let bound = values.count > 2 ? try checkedIndex(values.int(2), in: 0...text.count) : nil
     if isLast {
       let last = min(bound ?? text.count, text.count - search.count)
       if search.count == 0 { return .int(Int64(last)) }
       return .int(
-        Int64(search.places(in: text, isOverlapping: true).last { $0 <= last } ?? -1))
+        Int64(search.positions(in: text, isOverlapping: true).last { $0 <= last } ?? -1))
     }
-    return .int(Int64(search.places(in: text, from: bound ?? 0, limit: 1).first ?? -1))
+    return .int(Int64(search.positions(in: text, from: bound ?? 0, limit: 1).first ?? -1))
   }
 
   private static func replace(
@@ -122,16 +123,16 @@ enum TextFunctions {
     let text = try scalars(values, &frame)
     let (part, other) = (try values.string(1), try values.string(2))
     let limit = values.count > 3 ? Int(clamping: try values.int(3)) : -1
-    let search = TextSearch(part)
-    let places = search.places(in: text, limit: limit < 0 ? .max : limit)
-    let (added, overflows) = places.count.multipliedReportingOverflow(by: other.utf8.count)
+    let search = SubstringSearch(part)
+    let positions = search.positions(in: text, limit: limit < 0 ? .max : limit)
+    let (added, overflows) = positions.count.multipliedReportingOverflow(by: other.utf8.count)
     try frame.traverse(overflows ? .max : added)
     var result = ""
     var end = 0
-    for place in places {
-      result.unicodeScalars.append(contentsOf: text[end..<place])
+    for offset in positions {
+      result.unicodeScalars.append(contentsOf: text[end..<offset])
       result += other
-      end = place + search.count
+      end = offset + search.count
     }
     result.unicodeScalars.append(contentsOf: text[end...])
     return .string(result)
@@ -144,20 +145,20 @@ enum TextFunctions {
     let separator = try values.string(1)
     let limit = values.count > 2 ? Int(clamping: try values.int(2)) : -1
     if limit == 0 { return .list(ListValue([])) }
-    let search = TextSearch(separator)
-    var places = search.places(in: text, limit: limit < 0 ? .max : limit)
+    let search = SubstringSearch(separator)
+    var positions = search.positions(in: text, limit: limit < 0 ? .max : limit)
     if separator.isEmpty {
       // Between characters, not before the first or behind the last.
       if text.isEmpty { return .list(ListValue([])) }
-      places = Array(places.filter { $0 > 0 && $0 < text.count })
+      positions = Array(positions.filter { $0 > 0 && $0 < text.count })
     }
-    if limit > 0 { places = Array(places.prefix(limit - 1)) }
-    try frame.charge(places.count)
+    if limit > 0 { positions = Array(positions.prefix(limit - 1)) }
+    try frame.charge(positions.count)
     var parts: [ExpressionValue] = []
     var end = 0
-    for place in places {
-      parts.append(string(text[end..<place]))
-      end = place + search.count
+    for offset in positions {
+      parts.append(string(text[end..<offset]))
+      end = offset + search.count
     }
     parts.append(string(text[end...]))
     return .list(ListValue(parts))

@@ -2,14 +2,14 @@ internal import Primitives
 internal import Serialization
 
 /// A stored object as a protobuf answer: its own bytes, with the revision put into its metadata.
-struct RevisedMessage {
+struct VersionedMessage {
   private let bytes: Bytes
-  private let parts: RevisedParts
+  private let parts: VersionedMessageLayout
 
   /// - Parameter content: where the object's message lies in `bytes`.
   init(_ bytes: Bytes, _ content: Range<Int>, revision: Revision) throws(TranscodingError) {
     self.bytes = bytes
-    parts = try RevisedParts(bytes.span, content, revision: revision)
+    parts = try VersionedMessageLayout(bytes.span, content, revision: revision)
   }
 
   /// The length of the message.
@@ -28,7 +28,7 @@ struct RevisedMessage {
 }
 
 /// Where the parts of a stored message lie that is answered with its revision.
-struct RevisedParts {
+struct VersionedMessageLayout {
   private let content: Range<Int>
   /// The object's metadata, with its tag and length; empty, at the beginning, if it has none.
   private var metadata = 0..<0
@@ -93,16 +93,16 @@ struct RevisedParts {
     output.append(bytes, in: before)
     // Two bytes, and at most nineteen digits.
     var text = InlineArray<21, UInt8>(repeating: 0)
-    var place = text.count
+    var offset = text.count
     var rest = revision.rawValue
     repeat {
-      place -= 1
-      text[place] = UInt8(truncatingIfNeeded: rest % 10) + 0x30
+      offset -= 1
+      text[offset] = UInt8(truncatingIfNeeded: rest % 10) + 0x30
       rest /= 10
     } while rest > 0
-    text[place - 1] = UInt8(digitCount)
-    text[place - 2] = UInt8(Self.field << 3 | 2)
-    output.append(text.span, in: place - 2..<text.count)
+    text[offset - 1] = UInt8(digitCount)
+    text[offset - 2] = UInt8(Self.field << 3 | 2)
+    output.append(text.span, in: offset - 2..<text.count)
     output.append(bytes, in: behind)
   }
 }

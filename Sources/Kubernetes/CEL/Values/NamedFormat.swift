@@ -4,7 +4,7 @@ internal import Documents
 /// A form of texts that Kubernetes has a name for.
 ///
 /// Source: "Kubernetes format library" in https://kubernetes.io/docs/reference/using-api/cel.
-public struct TextFormat: Hashable, Sendable {
+public struct NamedFormat: Hashable, Sendable {
   /// The name that expressions use.
   let name: String
 
@@ -82,7 +82,7 @@ public struct TextFormat: Hashable, Sendable {
   private func checkQualifiedName(_ text: String) -> [String] {
     let parts = text.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
     if parts.count > 2 { return ["must have at most one '/'"] }
-    let prefix = TextFormat("dns1123Subdomain")
+    let prefix = NamedFormat("dns1123Subdomain")
     return (parts.count == 2 ? prefix?.errorMessages(parts[0]) ?? [] : [])
       + checkWord(parts.last ?? "")
   }

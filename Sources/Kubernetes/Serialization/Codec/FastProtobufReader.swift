@@ -6,12 +6,12 @@ public import Primitives
 extension Value {
   /// Reads an object of one of Kubernetes' own kinds from the binary form, if it is written as nearly all are.
   /// - Returns: the object without its nulls; nil for all that takes a reader that can complain, or be lenient.
-  public init?(protobuf bytes: Bytes, plainly kind: GroupVersionKind) {
+  public init?(protobuf bytes: Bytes, fastPath kind: GroupVersionKind) {
     guard bytes.starts(with: StorageEnvelope.prefix), let envelope = try? StorageEnvelope(bytes),
       envelope.kind == kind, envelope.encoding.isEmpty, envelope.contentType != "application/json",
       let type = Schema.kubernetes.type(kind)
     else { return nil }
-    var reader = PlainMessageReader(bytes)
+    var reader = FastProtobufReader(bytes)
     guard var object = reader.object(type, in: envelope.content) else { return nil }
     object["apiVersion"] = .string(kind.apiVersion)
     object["kind"] = .string(kind.kind)
@@ -23,9 +23,9 @@ extension Value {
 /// It takes one pass, and nothing is made that is not a part of the object.
 ///
 /// `MessageDecoder` reads all others, and says what is wrong with them.
-struct PlainMessageReader {
+struct FastProtobufReader {
   /// Something is written otherwise, which need not be wrong.
-  struct Peculiarity: Error {}
+  struct NeedsSlowPath: Error {}
 
   private let bytes: Bytes
   private var depth = 0
@@ -40,8 +40,8 @@ struct PlainMessageReader {
 
   /// The object of a kind whose message fills `range`; nil: it takes a reader that can complain.
   mutating func object(_ type: SchemaType, in range: Range<Int>) -> Value.Object? {
-    guard let place = type.builtInIndex else { return nil }
-    return try? readMessage(place, in: range)
+    guard let offset = type.builtInIndex else { return nil }
+    return try? readMessage(offset, in: range)
   }
 
   // MARK: Messages
@@ -65,13 +65,13 @@ struct PlainMessageReader {
 
   private mutating func readMessage(
     _ type: Int, in range: Range<Int>
-  ) throws(Peculiarity) -> Value.Object {
+  ) throws(NeedsSlowPath) -> Value.Object {
     if let part = InjectedValue.find(range, in: bytes.span, type) { return part }
     let fields = types[type]
     // Objects inside others say their kind, which the message does not.
     guard fields.hasMessage, fields.fields.count <= 64, depth == 0 || fields.kind == nil,
       depth < Self.depthMax
-    else { throw Peculiarity() }
+    else { throw NeedsSlowPath() }
     depth += 1
     var parts = Parts()
     parts.members.reserveCapacity(min(fields.fields.count, 8))
@@ -85,22 +85,22 @@ struct PlainMessageReader {
   private mutating func readFields(
     _ fields: SchemaFields, _ start: Int, _ message: Int, in range: Range<Int>,
     into parts: inout Parts
-  ) throws(Peculiarity) {
-    var place = range.lowerBound
-    while place < range.upperBound {
-      let tag = try readVarint(&place, until: range.upperBound)
+  ) throws(NeedsSlowPath) {
+    var offset = range.lowerBound
+    while offset < range.upperBound {
+      let tag = try readVarint(&offset, until: range.upperBound)
       switch numbers.target(tag >> 3, in: message) {
-      case .none: throw Peculiarity()
+      case .none: throw NeedsSlowPath()
       case .message(let inner):
-        guard tag & 7 == 2 else { throw Peculiarity() }
-        let content = try readContent(&place, until: range.upperBound)
+        guard tag & 7 == 2 else { throw NeedsSlowPath() }
+        let content = try readContent(&offset, until: range.upperBound)
         try readFields(fields, start, inner, in: content, into: &parts)
       case .field(let field):
         let bit: UInt64 = 1 &<< UInt64(field)
-        guard parts.named & bit == 0, !fields.isWrapped(field) else { throw Peculiarity() }
+        guard parts.named & bit == 0, !fields.isWrapped(field) else { throw NeedsSlowPath() }
         parts.named |= bit
         let form = forms.all[start + field]
-        guard let value = try readField(form, tag, &place, until: range.upperBound),
+        guard let value = try readField(form, tag, &offset, until: range.upperBound),
           !fields.leavesZeroOut(field) || !value.isZero
         else { continue }
         parts.add(fields.member(at: field, value), bit)
@@ -112,83 +112,83 @@ struct PlainMessageReader {
 
   /// What stands behind a tag, and behind the same tags that follow; nil for what says that there is nothing.
   private mutating func readField(
-    _ form: FlatFieldType, _ tag: UInt64, _ place: inout Int, until end: Int
-  ) throws(Peculiarity) -> Value? {
+    _ form: FlatFieldType, _ tag: UInt64, _ offset: inout Int, until end: Int
+  ) throws(NeedsSlowPath) -> Value? {
     switch form.kind {
     case .list:
       let element = forms.all[Int(form.inner)]
       var elements: [Value] = []
       repeat {
-        guard let value = try readValue(element, tag & 7, &place, until: end) else {
-          throw Peculiarity()
+        guard let value = try readValue(element, tag & 7, &offset, until: end) else {
+          throw NeedsSlowPath()
         }
         elements.append(value)
-      } while try goesOn(tag, &place, until: end)
+      } while try hasNext(tag, &offset, until: end)
       return .array(elements)
     case .map:
       let element = forms.all[Int(form.inner)]
       var members: [Value.Object.Member] = []
       repeat {
-        guard tag & 7 == 2 else { throw Peculiarity() }
-        members.append(try readEntry(element, in: try readContent(&place, until: end)))
-      } while try goesOn(tag, &place, until: end)
-      guard let object = Value.Object(unordered: members) else { throw Peculiarity() }
+        guard tag & 7 == 2 else { throw NeedsSlowPath() }
+        members.append(try readEntry(element, in: try readContent(&offset, until: end)))
+      } while try hasNext(tag, &offset, until: end)
+      guard let object = Value.Object(unordered: members) else { throw NeedsSlowPath() }
       return .object(object)
-    default: return try readValue(form, tag & 7, &place, until: end)
+    default: return try readValue(form, tag & 7, &offset, until: end)
     }
   }
 
   /// Passes the next tag if it is the same one.
-  private func goesOn(
-    _ tag: UInt64, _ place: inout Int, until end: Int
-  ) throws(Peculiarity) -> Bool {
-    if place == end { return false }
-    var next = place
+  private func hasNext(
+    _ tag: UInt64, _ offset: inout Int, until end: Int
+  ) throws(NeedsSlowPath) -> Bool {
+    if offset == end { return false }
+    var next = offset
     guard try readVarint(&next, until: end) == tag else { return false }
-    place = next
+    offset = next
     return true
   }
 
   /// An entry of a map: its key, and then its value.
   private mutating func readEntry(
     _ element: FlatFieldType, in range: Range<Int>
-  ) throws(Peculiarity) -> Value.Object.Member {
-    var place = range.lowerBound
-    guard try readVarint(&place, until: range.upperBound) == 1 << 3 | 2 else {
-      throw Peculiarity()
+  ) throws(NeedsSlowPath) -> Value.Object.Member {
+    var offset = range.lowerBound
+    guard try readVarint(&offset, until: range.upperBound) == 1 << 3 | 2 else {
+      throw NeedsSlowPath()
     }
-    let key = try text(in: try readContent(&place, until: range.upperBound))
-    let tag = try readVarint(&place, until: range.upperBound)
+    let key = try text(in: try readContent(&offset, until: range.upperBound))
+    let tag = try readVarint(&offset, until: range.upperBound)
     guard tag >> 3 == 2,
-      let value = try readValue(element, tag & 7, &place, until: range.upperBound),
-      place == range.upperBound
-    else { throw Peculiarity() }
+      let value = try readValue(element, tag & 7, &offset, until: range.upperBound),
+      offset == range.upperBound
+    else { throw NeedsSlowPath() }
     return .init(key, value)
   }
 
   // MARK: Values
 
   private mutating func readValue(
-    _ form: FlatFieldType, _ wireType: UInt64, _ place: inout Int, until end: Int
-  ) throws(Peculiarity) -> Value? {
+    _ form: FlatFieldType, _ wireType: UInt64, _ offset: inout Int, until end: Int
+  ) throws(NeedsSlowPath) -> Value? {
     switch form.kind {
-    case .boolean: return .bool(try readNumber(wireType, &place, until: end) != 0)
+    case .boolean: return .bool(try readNumber(wireType, &offset, until: end) != 0)
     case .int32:
-      let number = try readNumber(wireType, &place, until: end)
+      let number = try readNumber(wireType, &offset, until: end)
       return .integer(Int64(Int32(truncatingIfNeeded: number)))
     case .int64:
-      return .integer(Int64(bitPattern: try readNumber(wireType, &place, until: end)))
-    case .double, .list, .map, .either: throw Peculiarity()
+      return .integer(Int64(bitPattern: try readNumber(wireType, &offset, until: end)))
+    case .double, .list, .map, .either: throw NeedsSlowPath()
     default:
-      guard wireType == 2 else { throw Peculiarity() }
-      return try readContent(form, in: try readContent(&place, until: end))
+      guard wireType == 2 else { throw NeedsSlowPath() }
+      return try readContent(form, in: try readContent(&offset, until: end))
     }
   }
 
   /// A value whose form is bytes behind a length.
   private mutating func readContent(
     _ form: FlatFieldType, in range: Range<Int>
-  ) throws(Peculiarity) -> Value? {
+  ) throws(NeedsSlowPath) -> Value? {
     switch form.kind {
     case .string: return .string(try text(in: range))
     case .structure: return .object(try readMessage(Int(form.inner), in: range))
@@ -196,14 +196,14 @@ struct PlainMessageReader {
     case .quantity:
       let amount = try text(in: try readSmall(range, content: 1).content)
       if amount.isEmpty { return "0" }
-      guard Quantity(amount) != nil else { throw Peculiarity() }
+      guard Quantity(amount) != nil else { throw NeedsSlowPath() }
       return .string(amount)
     case .intOrString:
       let parts = try readSmall(range, content: 3)
       switch parts.first {
       case 0: return .integer(Int64(Int32(truncatingIfNeeded: parts.second)))
       case 1: return .string(try text(in: parts.content))
-      default: throw Peculiarity()
+      default: throw NeedsSlowPath()
       }
     case .time, .microTime:
       // Go's zero time is an empty message, and means that there is none.
@@ -212,13 +212,13 @@ struct PlainMessageReader {
       let seconds = Int64(bitPattern: parts.first)
       guard Timestamp.range.contains(seconds), parts.second < 1_000_000_000,
         seconds > Timestamp.range.lowerBound
-      else { throw Peculiarity() }
+      else { throw NeedsSlowPath() }
       let stamp = Timestamp(seconds: seconds, nanoseconds: Int32(parts.second))
       return .string(form.kind == .microTime ? stamp.microText : stamp.text)
     case .any:
       let content = Bytes(bytes[try readSmall(range, content: 1).content])
       if content.isEmpty { return nil }
-      guard let value = Value(plainJSON: content), !value.isNull else { throw Peculiarity() }
+      guard let value = Value(plainJSON: content), !value.isNull else { throw NeedsSlowPath() }
       return value
     case .boolean, .int32, .int64, .double, .list, .map, .either:
       fatalError("a \(form.kind) has no length")
@@ -229,16 +229,16 @@ struct PlainMessageReader {
   /// - Parameter content: the number of the field with the bytes; zero: there is none.
   private func readSmall(
     _ range: Range<Int>, content field: UInt64 = 0
-  ) throws(Peculiarity) -> (first: UInt64, second: UInt64, content: Range<Int>) {
+  ) throws(NeedsSlowPath) -> (first: UInt64, second: UInt64, content: Range<Int>) {
     var parts: (first: UInt64, second: UInt64, content: Range<Int>) = (0, 0, 0..<0)
-    var place = range.lowerBound
-    while place < range.upperBound {
-      switch try readVarint(&place, until: range.upperBound) {
-      case 1 << 3: parts.first = try readVarint(&place, until: range.upperBound)
-      case 2 << 3: parts.second = try readVarint(&place, until: range.upperBound)
+    var offset = range.lowerBound
+    while offset < range.upperBound {
+      switch try readVarint(&offset, until: range.upperBound) {
+      case 1 << 3: parts.first = try readVarint(&offset, until: range.upperBound)
+      case 2 << 3: parts.second = try readVarint(&offset, until: range.upperBound)
       case let tag where field > 0 && tag == field << 3 | 2:
-        parts.content = try readContent(&place, until: range.upperBound)
-      default: throw Peculiarity()
+        parts.content = try readContent(&offset, until: range.upperBound)
+      default: throw NeedsSlowPath()
       }
     }
     return parts
@@ -246,56 +246,56 @@ struct PlainMessageReader {
 
   // MARK: Bytes
 
-  private func text(in range: Range<Int>) throws(Peculiarity) -> String {
+  private func text(in range: Range<Int>) throws(NeedsSlowPath) -> String {
     guard let text = try? UTF8Span(validating: bytes.span.extracting(range)) else {
-      throw Peculiarity()
+      throw NeedsSlowPath()
     }
     return String(copying: text)
   }
 
   private func readNumber(
-    _ wireType: UInt64, _ place: inout Int, until end: Int
-  ) throws(Peculiarity) -> UInt64 {
-    guard wireType == 0 else { throw Peculiarity() }
-    return try readVarint(&place, until: end)
+    _ wireType: UInt64, _ offset: inout Int, until end: Int
+  ) throws(NeedsSlowPath) -> UInt64 {
+    guard wireType == 0 else { throw NeedsSlowPath() }
+    return try readVarint(&offset, until: end)
   }
 
   /// Where the bytes lie behind a length.
   @inline(__always)
   private func readContent(
-    _ place: inout Int, until end: Int
-  ) throws(Peculiarity) -> Range<Int> {
-    let count = try readVarint(&place, until: end)
-    guard count <= UInt64(end - place) else { throw Peculiarity() }
-    let start = place
-    place += Int(count)
-    return start..<place
+    _ offset: inout Int, until end: Int
+  ) throws(NeedsSlowPath) -> Range<Int> {
+    let count = try readVarint(&offset, until: end)
+    guard count <= UInt64(end - offset) else { throw NeedsSlowPath() }
+    let start = offset
+    offset += Int(count)
+    return start..<offset
   }
 
   @inline(__always)
-  private func readVarint(_ place: inout Int, until end: Int) throws(Peculiarity) -> UInt64 {
-    guard place < end else { throw Peculiarity() }
-    let byte = bytes[place]
-    place += 1
-    return byte < 0x80 ? UInt64(byte) : try readLongVarint(UInt64(byte & 0x7f), &place, until: end)
+  private func readVarint(_ offset: inout Int, until end: Int) throws(NeedsSlowPath) -> UInt64 {
+    guard offset < end else { throw NeedsSlowPath() }
+    let byte = bytes[offset]
+    offset += 1
+    return byte < 0x80 ? UInt64(byte) : try readLongVarint(UInt64(byte & 0x7f), &offset, until: end)
   }
 
   /// - Parameter start: the lowest bits, which have been read.
   private func readLongVarint(
-    _ start: UInt64, _ place: inout Int, until end: Int
-  ) throws(Peculiarity) -> UInt64 {
+    _ start: UInt64, _ offset: inout Int, until end: Int
+  ) throws(NeedsSlowPath) -> UInt64 {
     var number = start
     var shift: UInt64 = 7
-    while place < end, shift < 64 {
-      let byte = bytes[place]
-      place += 1
+    while offset < end, shift < 64 {
+      let byte = bytes[offset]
+      offset += 1
       // Of the tenth byte one bit is left.
       guard shift < 63 || byte < 2 else { break }
       number |= UInt64(byte & 0x7f) &<< shift
       if byte < 0x80 { return number }
       shift += 7
     }
-    throw Peculiarity()
+    throw NeedsSlowPath()
   }
 }
 
@@ -327,7 +327,7 @@ struct MessageNumbers: Sendable {
       var message = [Target](repeating: .none, count: count)
       for entry in layouts[next].entries {
         switch entry.target {
-        case .field(let place): message[Int(entry.number)] = .field(place)
+        case .field(let offset): message[Int(entry.number)] = .field(offset)
         case .embedded(let inner):
           message[Int(entry.number)] = .message(layouts.count)
           layouts.append(inner)

@@ -5,7 +5,7 @@ internal import Primitives
 ///
 /// Objects of one kind are much alike, those of one workload most of all: what comes again is copied, and neither read nor
 /// written anew.
-struct WrittenParts {
+struct MessageCache {
   /// Whether parts are kept: for one object that is not worth it.
   let isUsed: Bool
 
@@ -26,14 +26,14 @@ struct WrittenParts {
     parts = isUsed ? Array(repeating: Part(), count: Self.count) : []
   }
 
-  private static func place(_ type: Int, _ length: Int) -> Int {
+  private static func slot(_ type: Int, _ length: Int) -> Int {
     (type &* 37 &+ length) & (count - 1)
   }
 
   /// Where the text of a message lies; nil if it has not been written, or not of late.
   @inline(__always)
   func text(of source: Range<Int>, as type: Int, _ bytes: Span<UInt8>) -> Range<Int>? {
-    let part = parts[Self.place(type, source.count)]
+    let part = parts[Self.slot(type, source.count)]
     guard part.type == type, part.source.count == source.count else { return nil }
     var offset = 0
     while offset + 8 <= source.count {
@@ -51,6 +51,6 @@ struct WrittenParts {
 
   /// Keeps where a message lies, and where its text does.
   mutating func note(_ source: Range<Int>, as type: Int, writtenAs text: Range<Int>) {
-    parts[Self.place(type, source.count)] = Part(type: type, source: source, text: text)
+    parts[Self.slot(type, source.count)] = Part(type: type, source: source, text: text)
   }
 }

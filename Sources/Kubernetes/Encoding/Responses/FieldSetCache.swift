@@ -5,8 +5,8 @@ internal import Synchronization
 
 /// Sets of fields that were found plain of late. The objects of a workload have the same ones: to compare them takes a
 /// twentieth of the time that a closer look does.
-final class PlainFieldSets: Sendable {
-  static let shared = PlainFieldSets()
+final class FieldSetCache: Sendable {
+  static let shared = FieldSetCache()
 
   /// Each has a place by its length, which it shares with others: the newest is kept.
   private let sets = Mutex(Array(repeating: Bytes(), count: count))
@@ -17,13 +17,13 @@ final class PlainFieldSets: Sendable {
 
   /// Whether bytes are a set of fields that can be passed on as it is.
   func include(_ bytes: Span<UInt8>, in range: Range<Int>) -> Bool {
-    let place = range.count & (Self.count - 1)
-    let isKnown = sets.withLock { Self.isEqual($0[place], bytes, range) }
+    let index = range.count & (Self.count - 1)
+    let isKnown = sets.withLock { Self.isEqual($0[index], bytes, range) }
     if isKnown { return true }
-    guard FieldSetText.isPlain(bytes, in: range) else { return false }
+    guard FieldSetJSON.isPlain(bytes, in: range) else { return false }
     if range.count <= Self.bytesMax {
       let new = bytes.copy(range)
-      sets.withLock { $0[place] = new }
+      sets.withLock { $0[index] = new }
     }
     return true
   }

@@ -1,7 +1,7 @@
 /// Fills `"%s has %d"` with values.
 ///
 /// Source: "Format" in https://pkg.go.dev/github.com/google/cel-go/ext#Strings.
-enum TextTemplate {
+enum StringFormatter {
   static func fill(
     _ template: String, with arguments: ListValue, _ frame: inout Frame
   ) throws -> String {
@@ -86,7 +86,7 @@ enum TextTemplate {
   }
 
   private static func name(_ number: Double) -> String {
-    ValueText.name(number, infinity: "Infinity", negative: "-Infinity") ?? ""
+    StringConversion.name(number, infinity: "Infinity", negative: "-Infinity") ?? ""
   }
 
   private static func number(
@@ -148,7 +148,7 @@ enum TextTemplate {
       throw failure(
         "string clause can only be used on strings, bools, bytes, ints, doubles, maps, lists, types, "
           + "durations, and timestamps", value)
-    default: return try ValueText.text(value)
+    default: return try StringConversion.text(value)
     }
   }
 

@@ -6,13 +6,13 @@ public import Requests
 extension APIError {
   /// The body that tells a client of the refusal.
   /// - Parameter next: where a list may go on that has become too old; nil if it is no such refusal.
-  public func answer(_ form: ResponseFormat, next: ContinueToken? = nil) -> Bytes {
+  public func responseBody(_ form: ResponseFormat, next: ContinueToken? = nil) -> Bytes {
     var status = status
     if let next, case .object(var members) = status {
       members["metadata"] = .object(["continue": .string(next.text)])
       status = .object(members)
     }
-    return form.answer(status)
+    return form.responseBody(status)
   }
 
   /// A revision is asked for that the store has not reached.

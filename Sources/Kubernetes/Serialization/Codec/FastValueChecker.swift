@@ -6,37 +6,38 @@ extension Value {
   /// An object as a reader of its kind takes it: without nulls. As nearly all objects, it has fields of its kind alone, and each of
   /// its type.
   /// - Returns: nil for all that takes a reader that can complain, or be lenient.
-  public func read(plainly type: SchemaType) -> Value? {
-    guard let place = type.builtInIndex, case .object(let object) = self else { return nil }
-    do throws(PlainValues.Peculiarity) {
-      return try PlainValues().changed(object, place).map(Value.object) ?? self
+  public func read(fastPath type: SchemaType) -> Value? {
+    guard let fieldIndex = type.builtInIndex, case .object(let object) = self else { return nil }
+    do throws(FastValueChecker.NeedsSlowPath) {
+      return try FastValueChecker().changed(object, fieldIndex).map(Value.object) ?? self
     } catch { return nil }
   }
 }
 
 /// Holds values that have been read already against the types of their fields.
-private struct PlainValues {
+private struct FastValueChecker {
   /// Something is written otherwise, which need not be wrong.
-  struct Peculiarity: Error {}
+  struct NeedsSlowPath: Error {}
 
   private let types = KubernetesSchema.shared.types
   private let forms = FlatFieldTypes.kubernetes
 
   /// The object without its nulls; nil if it has none.
   /// - Parameter type: the place of its type in the schema.
-  func changed(_ object: Value.Object, _ type: Int) throws(Peculiarity) -> Value.Object? {
+  func changed(_ object: Value.Object, _ type: Int) throws(NeedsSlowPath) -> Value.Object? {
     let fields = types[type]
     let start = Int(forms.starts[type])
     var members = ChangedMembers(of: object)
     var next = 0
     for index in object.members.indices {
-      guard let place = fields.fieldIndex(of: object.members, at: index, from: &next) else {
-        throw Peculiarity()
+      guard let fieldIndex = fields.fieldIndex(of: object.members, at: index, from: &next) else {
+        throw NeedsSlowPath()
       }
       if object.members[index].value.isNull {
         members.drop(index)
-      } else if let value = try changed(object.members[index].value, forms.all[start + place]) {
-        members.replace(index, with: object.members[index].with(value, at: place))
+      } else if let value = try changed(object.members[index].value, forms.all[start + fieldIndex])
+      {
+        members.replace(index, with: object.members[index].with(value, at: fieldIndex))
       } else {
         members.keep(index)
       }
@@ -44,7 +45,7 @@ private struct PlainValues {
     return members.take()
   }
 
-  private func changed(_ value: Value, _ form: FlatFieldType) throws(Peculiarity) -> Value? {
+  private func changed(_ value: Value, _ form: FlatFieldType) throws(NeedsSlowPath) -> Value? {
     switch (form.kind, value) {
     case (.any, _), (.string, .string), (.boolean, .bool), (.int64, .integer),
       (.double, .integer), (.double, .number), (.intOrString, .string), (.quantity, .integer),
@@ -53,25 +54,26 @@ private struct PlainValues {
     case (.int32, .integer(let number)), (.intOrString, .integer(let number)):
       return try unchanged(Int32(exactly: number) != nil)
     case (.quantity, .string(let text)): return try unchanged(Quantity(text) != nil)
-    case (.bytes, .string(let text)): return try unchanged(Base64.firstFault(in: text) == nil)
+    case (.bytes, .string(let text)):
+      return try unchanged(Base64.firstInvalidOffset(in: text) == nil)
     case (.time, .string(let text)), (.microTime, .string(let text)):
       return try unchanged(Timestamp.isPlain(text, hasMicroseconds: form.kind == .microTime))
     case (.structure, .object(let object)):
       return try changed(object, Int(form.inner)).map(Value.object)
     case (.list, .array(let elements)): return try changed(elements, forms.all[Int(form.inner)])
     case (.map, .object(let object)): return try changed(map: object, forms.all[Int(form.inner)])
-    default: throw Peculiarity()
+    default: throw NeedsSlowPath()
     }
   }
 
-  private func unchanged(_ isPlain: Bool) throws(Peculiarity) -> Value? {
+  private func unchanged(_ isPlain: Bool) throws(NeedsSlowPath) -> Value? {
     if isPlain { return nil }
-    throw Peculiarity()
+    throw NeedsSlowPath()
   }
 
   private func changed(
     _ elements: [Value], _ element: FlatFieldType
-  ) throws(Peculiarity) -> Value? {
+  ) throws(NeedsSlowPath) -> Value? {
     var result: [Value]?
     for index in elements.indices {
       guard let value = try changed(elements[index], element) else { continue }
@@ -83,7 +85,7 @@ private struct PlainValues {
 
   private func changed(
     map object: Value.Object, _ element: FlatFieldType
-  ) throws(Peculiarity) -> Value? {
+  ) throws(NeedsSlowPath) -> Value? {
     var members = ChangedMembers(of: object)
     for index in object.members.indices {
       if let value = try changed(object.members[index].value, element) {

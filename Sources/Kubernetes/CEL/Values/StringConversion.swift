@@ -1,7 +1,7 @@
 internal import Documents
 
 /// Values as texts.
-enum ValueText {
+enum StringConversion {
   /// What `string()` makes of a scalar.
   static func text(_ value: ExpressionValue) throws -> String {
     switch value {
@@ -15,7 +15,7 @@ enum ValueText {
         throw EvaluationError("invalid UTF-8 in bytes, cannot convert to string")
       }
       return text
-    case .timestamp(let moment): return moment.nanoText
+    case .timestamp(let timestamp): return timestamp.nanoText
     case .duration(let nanoseconds): return DurationText.text(nanoseconds)
     case .extended(.address(let address)): return address.text
     case .extended(.range(let range)): return "\(range.address.text)/\(range.length)"
