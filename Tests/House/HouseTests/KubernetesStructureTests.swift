@@ -143,7 +143,7 @@ struct KubernetesStructureTests {
   func resourceComparisons() throws {
     let sources = try Self.sources()
     let builtIn = try #require(sources.first { $0.name == "ResourceType+BuiltIn" })
-    let constants = try Self.captures(#"static let (\w+) = known"#, in: builtIn.code)
+    let constants = try Self.captures(#"static let (\w+) = builtIn"#, in: builtIn.code)
     #expect(constants.contains("pods"))
     let pattern =
       #"((?:isA\(|type [=!]= |type \{\s*case )\.(?:\#(constants.joined(separator: "|")))\b)"#

@@ -37,16 +37,6 @@ extension StoredRecord {
   }
 }
 
-extension ResourceType {
-  /// Returns the built-in resource with this plural name, which must exist.
-  static func builtIn(_ plural: String) -> ResourceType {
-    guard let type = ResourceTable.kubernetes.type(named: plural) else {
-      fatalError("\(plural) is not a built-in resource")
-    }
-    return type
-  }
-}
-
 extension Member {
   /// In whose name objects are written: root's, once etcd's users count.
   var administrator: CommandAuthor {
