@@ -1,19 +1,18 @@
 internal import APIMachinery
 internal import Documents
 
-/// Defaults that depend on other fields, type by type, and fields that an API server drops since their features are off
-/// unless somebody turns them on.
+/// The `computedDefaults` of all strategies, indexed by schema type.
 enum ComputedDefaults {
   typealias Computation = @Sendable (inout Value.Object, DefaultingRoot) -> Void
 
-  /// In the order of the schema's types; nil where nothing is computed.
+  /// Nil for types without computed defaults.
   static let byTypeIndex: [Computation?] = {
     var computations: [String: Computation] = [:]
     for (name, computation) in table { computations[KubernetesSchema.fullName(name)] = computation }
     return KubernetesSchema.shared.types.map { computations[$0.name] }
   }()
 
-  /// The full names of the types that the table knows.
+  /// The full names of the types in the table.
   static var names: [String] { table.map { KubernetesSchema.fullName($0.key) } }
 
   private static let table = Strategies.all.flatMap { Array($0.computedDefaults) }

@@ -1,25 +1,24 @@
-internal import Primitives
 public import APIMachinery
 public import Documents
+internal import Primitives
 
-/// Holds objects of stored definitions to their schema, in the words of the API's own checker.
+/// Validates custom resources against their CRD's schema, with kube-apiserver's messages.
 public struct CustomObjectRules {
   private var errors: [FieldError] = []
 
-  /// Mistakes after which a definition's own rules make no sense.
+  /// The errors after which CEL validation rules are not evaluated.
   private static let blocking: Set<FieldError.Reason> = [
     .notSupported, .required, .tooLong, .tooMany, .typeInvalid,
   ]
 
-  /// All that is wrong with an object.
-  /// - Parameter existing: the object that it replaces; nil if it is new.
+  /// Validates a custom resource. `existing` is the stored object, or nil on create.
   public static func errors(
     in object: Value, replacing existing: Value?, _ type: ResourceType, _ schema: SchemaType
   ) -> [FieldError] {
     var rules = CustomObjectRules()
     rules.checkFields(of: object, schema)
     if let existing, rules.errors.contains(where: isAboutDate) {
-      // Earlier releases took days that no month has. Whoever has one can still change the rest of the object.
+      // Earlier releases accepted impossible dates. An object that was stored with one can still be updated.
       var earlier = CustomObjectRules()
       earlier.checkFields(of: existing, schema)
       let known = Set(earlier.errors)
@@ -80,7 +79,7 @@ public struct CustomObjectRules {
     }
   }
 
-  /// Checks a value and all that is in it. The depth is that of the document, which is bounded.
+  /// Validates a value recursively. The document's depth limit bounds the recursion.
   private mutating func check(_ value: Value, _ schema: Value, _ path: String) {
     if value == .null, schema["nullable"] == true { return }
     let type = schema["type"]?.text ?? ""
@@ -190,7 +189,7 @@ public struct CustomObjectRules {
     }
   }
 
-  /// Checks lists whose elements must differ.
+  /// Checks that the elements of `set` and `map` lists are unique.
   private mutating func checkLists(_ value: Value, _ schema: Value, _ path: String) {
     switch value {
     case .array(let elements):

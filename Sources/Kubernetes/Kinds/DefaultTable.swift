@@ -1,28 +1,26 @@
 internal import APIMachinery
 internal import Documents
 
-/// What the API server fills in where a manifest says nothing, type by type.
+/// The constant defaults of all built-in types, indexed by schema type.
 ///
-/// The schema names the fields that are never absent from an answer, with their zero values; the table has what Kubernetes
-/// sets in code besides, and what its controllers and the tools that read objects rely on.
+/// It combines the zero values of fields that responses never omit, which the schema lists, with the strategies'
+/// `defaults`, which Kubernetes sets in code and on which controllers and clients rely.
 enum DefaultTable {
-  /// A field and what it is by default.
   struct Entry: Sendable {
     var field: String
-    /// The field's place in the type.
     var fieldIndex: Int
     var value: Value
-    /// Whether a zero is something that a manifest says; elsewhere it leaves the field open.
+    /// Whether an explicit zero value is kept. Otherwise it is replaced by the default.
     var keepsZero: Bool
-    /// Whether it holds for pods themselves, and not for what makes pods.
+    /// Whether the default applies to Pods, but not to pod templates.
     var isForPodsOnly = false
-    /// Whether it is a zero value that an API server never leaves out, and no default.
+    /// Whether this is only the zero value of a field that kube-apiserver never omits, and not a real default.
     var isZeroValue = false
-    /// The place of the type if it is a structure without anything in it, which has defaults of its own.
+    /// The type index, if the value is an empty structure, to which that type's defaults apply in turn.
     var structure: Int?
   }
 
-  /// What each type has by default, in the order of its fields; the types in that of the schema.
+  /// The defaults of each type, sorted by field index.
   static let byTypeIndex: [[Entry]] = {
     var special: [String: [(String, Value, Bool)]] = [:]
     for (table, isForPodsOnly) in [(table, false), (Array(PodStrategy.podOnlyDefaults), true)] {
@@ -67,7 +65,7 @@ enum DefaultTable {
     }
   }()
 
-  /// The full names of the types that the table knows.
+  /// The full names of the types in the table.
   static var names: [String] {
     (table.map(\.key) + PodStrategy.podOnlyDefaults.map(\.key)).flatMap { $0.split(separator: " ") }
       .map(KubernetesSchema.fullName).sorted()

@@ -1,11 +1,11 @@
 internal import APIMachinery
 
-/// The rules of single fields, type by type.
+/// The `fieldRules` of all strategies.
 ///
-/// What the schema says needs no entry: a text that is required must not be empty, and one of a few must be one of them.
-/// An entry for such a field stands instead of its list of texts.
+/// Required strings and enumerations come from the schema. An entry for an enumerated field replaces the schema's
+/// values.
 enum FieldRuleTable {
-  /// By the types' full names.
+  /// Keyed by full type name, then by field name.
   static let byType: [String: [String: FieldRule]] = {
     var rules: [String: [String: FieldRule]] = [:]
     for (names, fields) in table {

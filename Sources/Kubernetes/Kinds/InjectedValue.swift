@@ -1,28 +1,28 @@
 internal import APIMachinery
 public import Documents
 
-/// A part that a server puts into all pods as it is: what they tolerate, and the volume with their token. That it keeps the rules,
-/// and how it is written, is found out once, and not for each pod.
+/// A constant that admission injects into every pod: a default toleration or the service account token volume. It is
+/// validated and encoded once instead of once for each pod.
 public struct InjectedValue: Sendable {
-  /// The place of its type in the schema.
+  /// The index of the value's type in the schema.
   public let type: Int
-  /// The part. Its copies are known by where they lie in memory: nothing else ever lies there.
+  /// Copies of the value are recognized by the address of their storage, which is never freed.
   public var value: Value { .object(object) }
   public let object: Value.Object
 
-  /// The position of this part in `all`.
+  /// The index of this value in `all`.
   public let index: Int
 
   private init(_ index: Int, _ type: String, _ object: Value.Object) {
     self.index = index
     self.type = KubernetesSchema.typeIndex(of: type)
     let schema = SchemaType(kubernetes: self.type)
-    // That notes where its fields are found.
+    // Normalizing records the field index hints of the members.
     let value = ObjectDefaults.normalized(.object(object), schema)
     self.object = value.object ?? object
   }
 
-  /// A pod stays for some minutes on a node that does not answer.
+  /// The tolerations that keep a pod on a not-ready or unreachable node for five minutes.
   public static let tolerations = ["not-ready", "unreachable"].enumerated().map { index, taint in
     InjectedValue(
       index, "core.v1.Toleration",
@@ -32,7 +32,7 @@ public struct InjectedValue: Sendable {
       ])
   }
 
-  /// A token that is renewed each hour, the certificate of the API, and the namespace.
+  /// The projected volume with an hourly service account token, the API's CA certificate and the namespace.
   public static let token = InjectedValue(
     tolerations.count, "core.v1.ProjectedVolumeSource",
     [
@@ -58,21 +58,19 @@ public struct InjectedValue: Sendable {
       ]),
     ])
 
-  /// All of them.
   public static let all = tolerations + [token]
 
-  /// Whether there are such parts of a type, for each type in the order of the schema.
+  /// Whether each schema type has an injected value, by type index.
   public static let types: [Bool] = {
     var types = [Bool](repeating: false, count: KubernetesSchema.shared.types.count)
     for part in all { types[part.type] = true }
     return types
   }()
 
-  /// Whether there are such parts of a type.
-  /// - Parameter type: its place in the schema.
+  /// Returns whether the schema type with this index has an injected value.
   public static func exist(of type: Int) -> Bool { types[type] }
 
-  /// The part that an object is; nil: it is none.
+  /// Returns the injected value of which `object` is an unmodified copy.
   public static func find(_ object: Value.Object, _ type: Int) -> InjectedValue? {
     types[type] ? all.first { $0.type == type && $0.object.isCopy(of: object) } : nil
   }

@@ -1,14 +1,13 @@
 public import APIMachinery
 public import Documents
 
-/// What may not change in an object's metadata.
+/// Validates that an update does not change immutable metadata.
 public enum MetadataRules {
   private static let fixed = [
     "name", "namespace", "uid", "creationTimestamp", "deletionTimestamp",
     "deletionGracePeriodSeconds",
   ]
 
-  /// All that a new version of an object changes and must not.
   public static func errors(from old: Value, to new: Value) -> [FieldError] {
     let (old, new) = (old["metadata"], new["metadata"])
     return fixed.compactMap { field in

@@ -2,27 +2,27 @@ public import APIMachinery
 public import Documents
 internal import Primitives
 
-/// Puts an object into the form in which an API server would store it: with defaults, without nulls and without zero
-/// values that say nothing, amounts and times written in their one way.
+/// Defaults and normalizes an object as kube-apiserver does before storing it: it drops nulls and omittable zero
+/// values, and writes Quantities and timestamps in canonical form.
 public struct ObjectDefaults {
 
   private let root: DefaultingRoot
   private var skipsDefaults = false
-  /// Whether amounts become numbers of billionths.
+  /// Whether Quantities are rewritten as integer billionths.
   private var isForComparison = false
   private let types = KubernetesSchema.shared.types
   private let flatTypes = FlatFieldTypes.kubernetes
 
   private init(root: DefaultingRoot) { self.root = root }
 
-  /// An object with and without what an answer never and always has, but without defaults.
+  /// Adds the zero values that responses always have and drops those that they omit, but applies no defaults.
   public static func normalized(_ object: Value, _ type: SchemaType) -> Value {
     var normalizer = ObjectDefaults(root: .other)
     normalizer.skipsDefaults = true
     return normalizer.defaulted(object, .structure(type))
   }
 
-  /// An object in which amounts that are the same are written in the same way, so that it can be compared.
+  /// Normalizes an object for comparison, so that equal Quantities have the same representation.
   static func comparable(_ object: Value, _ type: SchemaType) -> Value {
     var normalizer = ObjectDefaults(root: .other)
     normalizer.skipsDefaults = true
@@ -30,7 +30,6 @@ public struct ObjectDefaults {
     return normalizer.defaulted(object, .structure(type))
   }
 
-  /// Fills an object of a kind that has a schema.
   public static func defaulted(_ object: Value, _ type: SchemaType) -> Value {
     let root: DefaultingRoot =
       switch type.builtInIndex {
@@ -44,13 +43,13 @@ public struct ObjectDefaults {
   private static let podType = KubernetesSchema.typeIndex(of: "core.v1.Pod")
   private static let jobType = KubernetesSchema.typeIndex(of: "batch.v1.Job")
 
-  // MARK: Kubernetes' own types
+  // MARK: Built-in types
 
   private func defaulted(_ object: Value.Object, _ type: Int) -> Value.Object {
     changed(object, type) ?? object
   }
 
-  /// A value with its defaults; nil if it has them, as nearly all of a stored object does: then nothing is made anew.
+  /// Returns the defaulted value; nil if it is unchanged, which is usual for stored objects and avoids allocation.
   private func changed(_ value: Value, _ flatType: FlatFieldType) -> Value? {
     switch (flatType.kind, value) {
     case (.structure, .object(let object)):
@@ -93,10 +92,10 @@ public struct ObjectDefaults {
     var members = ChangedMembers(of: object)
     for index in object.members.indices {
       let old = object.members[index].value
-      // An API server reads null as the zero value of a map's text.
+      // kube-apiserver decodes null in a map as the element type's zero value.
       var value = old.isNull ? element.kind.zero : changed(old, element)
       if element.kind == .quantity {
-        // Lists of resources know nothing smaller than a thousandth.
+        // Quantities in a ResourceList are rounded to thousandths.
         let quantity = Quantity.roundedUpToMilli(value ?? old)
         value = quantity.isIdentical(to: old) ? nil : quantity
       }
@@ -109,7 +108,7 @@ public struct ObjectDefaults {
     return members.take()
   }
 
-  /// - Parameter type: the place of the object's type in the schema.
+  /// - Parameter type: the index of the object's type in the schema.
   private func changed(_ object: Value.Object, _ type: Int) -> Value.Object? {
     if !skipsDefaults, InjectedValue.find(object, type) != nil { return nil }
     let contents = types[type]
@@ -119,7 +118,7 @@ public struct ObjectDefaults {
     var members = ChangedMembers(
       of: object, room: defaults.count + (computation == nil ? 0 : 2))
     var next = 0
-    // Both come in the order of their names.
+    // Members and defaults are both sorted by name.
     var nextDefault = 0
     for index in object.members.indices {
       if object.members[index].value.isNull {
@@ -141,7 +140,7 @@ public struct ObjectDefaults {
       add(defaults, &nextDefault, before: fieldIndex, to: &members, index)
       if nextDefault < defaults.count, defaults[nextDefault].fieldIndex == fieldIndex {
         let value = new ?? object.members[index].value
-        // Here a zero leaves the field open, unless that is its default.
+        // A zero value counts as unset here, and is replaced by a nonzero default.
         if !defaults[nextDefault].keepsZero, value.isZero, applies(defaults[nextDefault]),
           !value.isIdentical(to: defaults[nextDefault].value)
         {
@@ -161,15 +160,15 @@ public struct ObjectDefaults {
     guard let computation else { return changed }
     var result = changed ?? object
     computation(&result, root)
-    // Some set what is there already.
+    // Some computed defaults assign values that the object already has.
     if changed == nil, Value.object(result).isIdentical(to: .object(object)) { return nil }
     return result
   }
 
-  /// Adds defaults of fields that the object does not have.
-  /// - Parameter next: the first one that has not been looked at.
-  /// - Parameter fieldIndex: that of the next field that it has.
-  /// - Parameter index: that of the next member.
+  /// Inserts the defaults of the absent fields that precede a field.
+  /// - Parameter next: the index of the first default that has not been processed.
+  /// - Parameter fieldIndex: the next field that the object has.
+  /// - Parameter index: the member index at which to insert.
   private func add(
     _ defaults: [DefaultTable.Entry], _ next: inout Int, before fieldIndex: Int,
     to members: inout ChangedMembers, _ index: Int
@@ -178,7 +177,7 @@ public struct ObjectDefaults {
       let entry = next
       next += 1
       if !applies(defaults[entry]) { continue }
-      // A structure that is put in has defaults of its own.
+      // An inserted structure gets its own defaults.
       let value = defaults[entry].structure.map { Value.object(defaulted(Value.Object(), $0)) }
       members.insert(
         .init(
@@ -188,14 +187,13 @@ public struct ObjectDefaults {
     }
   }
 
-  /// Whether a default holds for the object.
   private func applies(_ entry: DefaultTable.Entry) -> Bool {
     skipsDefaults ? entry.isZeroValue : !entry.isForPodsOnly || root == .pod
   }
 
-  // MARK: Types of stored definitions
+  // MARK: Custom resources
 
-  /// Texts are kept as they are there, whatever their format says.
+  /// Defaults a value of any type. Strings in custom resources are not canonicalized, whatever their format.
   private func defaulted(_ value: Value, _ type: FieldType) -> Value {
     switch (type, value) {
     case (.structure(let type), .object(let object)):
@@ -229,7 +227,7 @@ public struct ObjectDefaults {
     }
     var result = Value.Object(inOrder: consume members)
     if skipsDefaults { return result }
-    // Definitions say what their kinds have by default.
+    // Applies the defaults that the CRD declares.
     for field in contents.fields where field.openAPI != nil && result[field.name] == nil {
       if let value = field.defaultValue { result[field.name] = defaulted(value, field.type) }
     }
@@ -238,7 +236,7 @@ public struct ObjectDefaults {
 }
 
 extension FieldType {
-  /// Whether a value of it may change when it is filled, in an object of a stored definition.
+  /// Whether defaulting can change a value of this type in a custom resource.
   fileprivate var needsDefaulting: Bool {
     switch self {
     case .structure, .list, .map: true
@@ -248,7 +246,7 @@ extension FieldType {
 }
 
 extension FlatFieldType {
-  /// Whether a value of it may change when it is filled.
+  /// Whether defaulting can change a value of this type.
   fileprivate var needsDefaulting: Bool {
     switch kind {
     case .string, .boolean, .int32, .int64, .double, .intOrString, .microTime, .any: false

@@ -1,14 +1,13 @@
 public import APIMachinery
 public import Documents
 
-/// The rules that an API server has for objects beyond their schema: for all who store objects.
+/// The validation that kube-apiserver applies to objects beyond their schema. Every writer of objects uses it.
 public enum ObjectRules {
 
-  /// All that is wrong with an object whose defaults are filled in; empty if nothing is.
-  /// - Parameter existing: the object that it replaces; nil if it is new.
-  /// - Parameter schema: what objects of the version are made of.
-  /// - Parameter evaluatesRules: whether the rules that a stored definition has for its objects are looked at.
-  /// - Parameter isDefaulted: whether `existing` has the defaults of its kind.
+  /// Validates a defaulted object.
+  /// - Parameter existing: the stored object; nil on create.
+  /// - Parameter evaluatesRules: whether a CRD's CEL validation rules are evaluated.
+  /// - Parameter isDefaulted: whether `existing` is already defaulted.
   public static func errors(
     in object: Value, replacing existing: Value?, _ type: ResourceType, _ schema: SchemaType,
     evaluatesRules: Bool = true, isDefaulted: Bool = false
@@ -23,7 +22,7 @@ public enum ObjectRules {
       let version = existing["apiVersion"]?.text,
       let schema = StorageVersion.schema(of: type, version, in: .kubernetes)
     else { return errors }
-    // What was stored is read with its defaults, too.
+    // kube-apiserver also defaults the stored object when it reads it.
     let defaulted = isDefaulted ? existing : ObjectDefaults.defaulted(existing, schema)
     if !errors.isEmpty, let prefix = type.strategy.ratchetedFieldPrefix {
       let known = Set(RuleChecker.errors(in: defaulted, of: type, schema, isNew: false))
@@ -31,14 +30,14 @@ public enum ObjectRules {
     }
     let changes = updateErrors(from: defaulted, to: object, type)
     if changes.isEmpty { return errors }
-    // An amount that is written in another way is no change.
+    // A Quantity that is only written differently has not changed.
     let (before, after) = (
       ObjectDefaults.comparable(defaulted, schema), ObjectDefaults.comparable(object, schema)
     )
     return updateErrors(from: before, to: after, type).isEmpty ? errors : errors + changes
   }
 
-  /// Whether a selector, as objects have it, takes objects with these labels; no selector takes none.
+  /// Returns whether a `LabelSelector` object matches the labels. A nil selector matches nothing.
   public static func selects(_ selector: Value?, _ labels: Value?) -> Bool {
     RuleChecker.matches(selector, labels)
   }
@@ -52,7 +51,7 @@ public enum ObjectRules {
       + strategy.validateUpdate(from: old, to: new)
   }
 
-  /// Whoever deletes an object waits for its finalizers: no more may come.
+  /// Rejects new finalizers on an object that is being deleted.
   private static func addedFinalizers(_ old: Value?, _ new: Value?) -> [FieldError] {
     guard old?["deletionTimestamp"] != nil else { return [] }
     let known = Set(old?["finalizers"]?.elements ?? [])

@@ -2,8 +2,7 @@ internal import APIMachinery
 internal import Documents
 
 extension RuleChecker {
-  /// All that is wrong with an object.
-  /// - Parameter type: what it is made of.
+  /// Validates an object's metadata and, for a built-in kind, its fields.
   static func errors(
     in object: Value, of type: ResourceType, _ schema: SchemaType, isNew: Bool
   ) -> [FieldError] {
@@ -13,7 +12,7 @@ extension RuleChecker {
     return checker.errors
   }
 
-  /// Checks a value and all that is in it.
+  /// Validates a value recursively.
   mutating func check(_ value: Value, _ type: FieldType) {
     switch (type, value) {
     case (.structure(let type), .object(let object)):
@@ -55,7 +54,7 @@ extension RuleChecker {
     if rules.reportsChildrenFirst { checkFields(object, rules, present) }
   }
 
-  /// - Parameter present: the bits of the fields that there are.
+  /// - Parameter present: the bit mask of the fields that the object has.
   private mutating func checkFields(
     _ object: Value.Object, _ rules: TypeRules, _ present: UInt64
   ) {
@@ -71,11 +70,10 @@ extension RuleChecker {
 }
 
 extension Value.Object {
-  /// The value of a field that the object has.
-  /// - Parameter bit: that of the field among those of its type, of which `present` has the ones that there are.
+  /// Returns the value of a present field, given its bit and the mask of all present fields.
   @inline(__always)
   fileprivate func value(of name: String, _ bit: UInt64, among present: UInt64) -> Value? {
-    // Members come in the order of the fields, if there are no others between them.
+    // Without unknown members, the member's index is the number of present fields before it.
     count == present.nonzeroBitCount
       ? members[(present & (bit &- 1)).nonzeroBitCount].value : self[name]
   }

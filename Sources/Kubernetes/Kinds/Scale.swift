@@ -1,9 +1,9 @@
 public import APIMachinery
 public import Documents
 
-/// How many pods an object asks for, and has, as autoscalers see it: `scale`.
+/// The `scale` subresource: an object's desired and current replica counts.
 public enum Scale {
-  /// What the part shows of an object.
+  /// Returns the `autoscaling/v1` `Scale` of an object.
   public static func of(_ object: Value, _ paths: ScalePaths) -> Value {
     var metadata = Value.Object()
     for field in ["name", "namespace", "uid", "resourceVersion", "creationTimestamp"] {
@@ -25,13 +25,13 @@ public enum Scale {
   private static func selector(of object: Value, _ paths: ScalePaths) -> String {
     if let path = paths.selector { return object.value(at: path)?.text ?? "" }
     let selector = object[path: "spec", "selector"]
-    // A ReplicationController's selector is nothing but labels.
+    // A ReplicationController's selector is a plain map of labels.
     let isOld = object["kind"] == "ReplicationController"
     let text = Cells.selector(isOld ? selector.map { .object(["matchLabels": $0]) } : selector)
     return text.hasPrefix("<") ? "" : text
   }
 
-  /// The object with as many replicas as the part asks for.
+  /// Returns the object with the replica count of a `Scale`.
   public static func applied(
     _ scale: Value, to object: Value, _ paths: ScalePaths, name: String
   ) throws(APIError) -> Value {

@@ -1,15 +1,15 @@
 public import APIMachinery
 public import Documents
 
-/// What an API server says of objects, and what of them it leaves to others.
+/// The fields that the server, not the client, sets.
 public enum ServerFields {
-  /// Metadata that a manifest may say, but only a server sets.
+  /// The metadata fields that are ignored in a manifest.
   public static let names = [
     "creationTimestamp", "deletionGracePeriodSeconds", "deletionTimestamp", "generation",
     "generateName", "managedFields", "resourceVersion", "selfLink", "uid",
   ]
 
-  /// What a generation counts the changes of.
+  /// Returns the part of an object whose changes increment `metadata.generation`.
   public static func counted(_ object: Value) -> Value {
     guard case .object(var object) = object else { return object }
     object["metadata"] = nil
@@ -18,7 +18,7 @@ public enum ServerFields {
     return .object(object)
   }
 
-  /// Whether a create request cannot set the status.
+  /// Returns whether a create request cannot set the status.
   public static func dropsStatus(_ type: ResourceType) -> Bool {
     type.subresources.contains("status") && !type.strategy.keepsStatusOnCreate
   }

@@ -1,12 +1,12 @@
 public import APIMachinery
 public import Documents
 
-/// The conversions between versions that stored objects need.
+/// Converts built-in objects between API versions.
 ///
-/// kube-apiserver stores each kind in one version and reads all of them, so an object for which there is no rule here
-/// stays in its own version.
+/// kube-apiserver stores each kind in one version but decodes all versions, so an object without a conversion here can
+/// stay in its own version.
 public enum StorageVersion {
-  /// The object in the version that kube-apiserver stores; as it is if there is no rule for it.
+  /// Converts an object to another version, or returns it unchanged if there is no such conversion.
   public static func converted(_ object: Value, to apiVersion: String) -> Value {
     if object["apiVersion"]?.text == apiVersion { return object }
     return switch (object["kind"]?.text, object["apiVersion"]?.text, apiVersion) {
@@ -23,13 +23,13 @@ public enum StorageVersion {
     }
   }
 
-  /// Kinds that have the same fields in all versions that are known.
+  /// The kinds that have the same fields in all supported versions.
   static let unchanged: Set<String> = [
     "ClusterTrustBundle", "DeviceTaintRule", "LeaseCandidate", "MutatingAdmissionPolicy",
     "MutatingAdmissionPolicyBinding",
   ]
 
-  /// What a kind is made of in one version; nil if that is not known.
+  /// Returns a kind's schema in a version. A kind in `unchanged` falls back to the schema of another version.
   public static func schema(
     of type: ResourceType, _ apiVersion: String, in schema: Schema
   ) -> SchemaType? {
@@ -49,8 +49,7 @@ public enum StorageVersion {
     return .object(object)
   }
 
-  /// The object in the version that is served, for the kind that is stored in one that no longer is: definitions, which
-  /// kube-apiserver writes as v1beta1.
+  /// Converts a v1beta1 CRD, which kube-apiserver stores but no longer serves, to v1. Other objects are unchanged.
   public static func served(_ object: Value) -> Value {
     guard object["kind"]?.text == "CustomResourceDefinition",
       object["apiVersion"]?.text == "apiextensions.k8s.io/v1beta1",
@@ -96,7 +95,7 @@ public enum StorageVersion {
     return .object(crd)
   }
 
-  /// The core group's event and the other one are one kind under two names.
+  /// Maps the field names of `events.k8s.io` events to those of core events.
   private static let eventNames = [
     "deprecatedCount": "count", "deprecatedFirstTimestamp": "firstTimestamp",
     "deprecatedLastTimestamp": "lastTimestamp", "deprecatedSource": "source",

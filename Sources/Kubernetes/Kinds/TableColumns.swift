@@ -1,9 +1,9 @@
 public import APIMachinery
 internal import Documents
 
-/// The columns of the table that lists a resource.
+/// The columns and cells of a resource's `Table` response.
 public enum TableColumns {
-  /// The columns of a version, or else of the one that is preferred, or of another that says some.
+  /// Returns the columns of a version, or by default those of the most preferred version that declares any.
   public static func definitions(
     _ type: ResourceType, version: String? = nil
   ) -> [ResourceColumn] {
@@ -15,11 +15,9 @@ public enum TableColumns {
     return type.isCustom ? [name] + (declared ?? [age]) : declared ?? [name, age]
   }
 
-  /// What stands in a column.
   public static func cell(of column: ResourceColumn, _ type: ResourceType) -> Cell {
     if let path = column.jsonPath { return customCell(path, column.kind) }
-    // What the schema has and this program does not know how to fill is said to be unknown; a test holds that
-    // there is no such column.
+    // A column that no strategy fills prints `<unknown>`. A test checks that no such column exists.
     return builtInCell(column.name, of: type) ?? { _, _ in Cells.unknown }
   }
 
@@ -34,7 +32,7 @@ public enum TableColumns {
     }
   }
 
-  /// The cell of a column that a definition describes; empty where the object has nothing.
+  /// Returns the cell of a CRD's printer column. The cell is empty if the JSONPath matches nothing.
   private static func customCell(_ path: String, _ kind: ResourceColumn.Kind) -> Cell {
     guard let path = try? JSONPath(relaxed: path) else { return { _, _ in "" } }
     return { object, context in

@@ -1,32 +1,29 @@
 internal import APIMachinery
 internal import Documents
 
-/// The rules of one type. Shared by reference: each object that is checked looks at many.
+/// The validation rules of one schema type. It is a class so that traversing an object copies no rules.
 final class TypeRules: Sendable {
-  /// Rules between fields.
+  /// Validates several fields of a type together.
   typealias Validator = @Sendable (inout RuleChecker, Value) -> Void
 
-  /// The same as it is kept: by itself it would be wrapped each time that it is handed from one generic type to another.
+  /// Wraps the closure, which would otherwise be reabstracted each time it passes through a generic container.
   struct Check: Sendable {
     let body: Validator
   }
 
-  /// A rule of a single field.
   struct Field: Sendable {
     let name: String
     let rule: FieldRule
-    /// The field's bit among those of the type.
+    /// The field's bit in the mask of `SchemaFields.bits`.
     let bit: UInt64
-    /// Whether there is something wrong where there is no value.
     let rejectsAbsence: Bool
   }
 
-  /// Rules of single fields.
   let fields: [Field]
   let crossField: Check?
-  /// Fields in which there are rules.
+  /// The fields whose types have rules at any depth.
   let children: [(name: String, type: FieldType, bit: UInt64)]
-  /// Whether mistakes in the fields are told before those of the type itself.
+  /// Whether errors in nested types are reported before those of the type's own fields.
   let reportsChildrenFirst: Bool
 
   private init(
@@ -39,7 +36,7 @@ final class TypeRules: Sendable {
     self.reportsChildrenFirst = reportsChildrenFirst
   }
 
-  /// In the order of the schema's types; nil where neither the type nor anything in it has rules.
+  /// Nil for types that have no rules, neither their own nor in nested types.
   static let byTypeIndex: [TypeRules?] = {
     let types = KubernetesSchema.shared.types
     let tables = FieldRuleTable.byType
@@ -67,12 +64,12 @@ final class TypeRules: Sendable {
 
   private static let crossFieldTable = Strategies.all.flatMap { Array($0.typeRules) }
 
-  /// The full names of the types that have rules between fields.
+  /// The full names of the types that have cross-field rules.
   static var names: [String] {
     crossFieldTable.flatMap { $0.key.split(separator: " ") }.map(KubernetesSchema.fullName)
   }
 
-  /// Metadata are checked on their own, and a status is for controllers to write.
+  /// Metadata is validated separately, and the status is written by controllers.
   private static func isFollowed(_ field: SchemaField) -> Bool {
     field.name != "metadata" && field.name != "status"
   }
@@ -84,7 +81,7 @@ final class TypeRules: Sendable {
     return isReachable[index]
   }
 
-  /// What the schema says of a type's fields, and what the table says instead or besides.
+  /// Combines the schema's constraints on a type's fields with the strategies' `fieldRules`.
   private static func own(_ type: SchemaFields, _ table: [String: FieldRule]) -> [Field] {
     var rules: [(name: String, rule: FieldRule)] = []
     for field in type.writtenFields {
@@ -108,7 +105,7 @@ final class TypeRules: Sendable {
 }
 
 extension SchemaFields {
-  /// A field's bit among those of the type.
+  /// Returns the field's bit in the mask of `bits(of:)`.
   fileprivate func bit(of name: String) -> UInt64 {
     guard let index = fieldIndex(of: name), index < 64 else {
       fatalError("\(self.name) has no field \(name), or more than bits")

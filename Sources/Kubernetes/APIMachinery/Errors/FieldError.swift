@@ -1,51 +1,40 @@
 public import Documents
 
-/// What is wrong with one field of an object, in the terms in which the Kubernetes API answers.
+/// A validation error of one field, as `field.Error` in apimachinery and as a cause in a `Status`.
 public struct FieldError: Error, Hashable, Sendable, CustomStringConvertible {
-  /// The kinds of mistakes that clients tell apart.
+  /// The cause types that clients distinguish.
   public enum Reason: String, Hashable, Sendable {
-    /// There is no value, and there must be one.
     case required = "FieldValueRequired"
-    /// The value breaks a rule.
     case invalid = "FieldValueInvalid"
-    /// The value is not one of those that are known.
     case notSupported = "FieldValueNotSupported"
-    /// There must be no value, or not this one, because of others.
     case forbidden = "FieldValueForbidden"
-    /// The value occurs before, where each may occur once.
     case duplicate = "FieldValueDuplicate"
-    /// Another manager set the field.
+    /// Another field manager owns the field.
     case managerConflict = "FieldManagerConflict"
-    /// The value has too many bytes.
     case tooLong = "FieldValueTooLong"
-    /// The value is of another type.
     case typeInvalid = "FieldValueTypeInvalid"
-    /// The value names something that is not there.
     case notFound = "FieldValueNotFound"
-    /// No field: the revision that is asked for is still to come.
+    /// Not about a field: the requested resourceVersion is in the future.
     case revisionTooLarge = "ResourceVersionTooLarge"
-    /// The value has more elements than it may.
     case tooMany = "FieldValueTooMany"
-    /// The namespace is being deleted, so that nothing new can be made in it.
     case namespaceTerminating = "NamespaceTerminating"
-    /// No field: a pod stays because too few of its kind would be left.
+    /// Not about a field: the eviction would violate a PodDisruptionBudget.
     case disruptionBudget = "DisruptionBudget"
-    /// It is not about a field at all.
+    /// An internal error, which is not about a field.
     case unexpected = ""
   }
 
-  /// The most mistakes that are told of one object: a long list may have one in each element.
+  /// The most errors that are reported for one object. A long list may have an error in every element.
   public static let countMax = 1_000
 
-  /// What kind of mistake it is.
   public var reason: Reason
-  /// Where, such as `spec.containers[0].image`.
+  /// The field's path, such as `spec.containers[0].image`.
   public var field: String
-  /// What is wrong, in the API's own words: `Invalid value: -1: must be greater than or equal to 0`.
+  /// The message in kube-apiserver's wording: `Invalid value: -1: must be greater than or equal to 0`.
   public var message: String
-  /// What may help whoever wrote the object, beyond what the API says.
+  /// Advice for the manifest's author that kube-apiserver's message does not include.
   public var hint = ""
-  /// The text that is wrong, where the field is the map or the list around it.
+  /// The offending string, which locates the error if `field` names the enclosing map or list.
   var badValue: String?
 
   public init(
@@ -58,24 +47,22 @@ public struct FieldError: Error, Hashable, Sendable, CustomStringConvertible {
     self.badValue = badValue
   }
 
-  /// Says what is wrong with a field.
   public init(_ reason: Reason, _ field: String, _ message: String) {
     self.init(reason: reason, field: field, message: message)
   }
 
-  /// `FIELD: MESSAGE`.
   public var description: String { field.isEmpty ? message : "\(field): \(message)" }
 }
 
 extension FieldError {
-  /// The part of a manifest that the field lies in: the last one on the way that is there, or that names it.
+  /// Returns the position of the field in a manifest, or that of its closest ancestor if the field is absent.
   public func position(in root: Node) -> Position {
     var node = root
     var position = root.position
     for step in Self.steps(of: field) {
       switch node.content {
       case .object(let members):
-        // The API names some fields otherwise than a manifest does.
+        // Errors name some fields differently than manifests do.
         let names = [step, Self.otherNames[step] ?? step]
         guard let member = members.first(where: { names.contains($0.name) }) else {
           return position
@@ -102,7 +89,7 @@ extension FieldError {
 
   private static let otherNames = ["clusterIPs": "clusterIP", "validation": "versions"]
 
-  /// `a.b[c.d][0]` has the steps a, b, c.d and 0.
+  /// Splits a field path: `a.b[c.d][0]` becomes a, b, c.d and 0.
   public static func steps(of field: String) -> [String] {
     var steps: [String] = []
     var step = ""
@@ -119,22 +106,18 @@ extension FieldError {
     return step.isEmpty ? steps : steps + [step]
   }
 
-  /// There is no value, and there must be one.
   public static func required(_ field: String, _ rule: String = "") -> FieldError {
     FieldError(.required, field, rule.isEmpty ? "Required value" : "Required value: \(rule)")
   }
 
-  /// The value breaks a rule.
   public static func invalid(_ field: String, _ value: Value?, _ rule: String) -> FieldError {
     FieldError(.invalid, field, "Invalid value: \(text(value)): \(rule)")
   }
 
-  /// There must be no value, or not this one.
   public static func forbidden(_ field: String, _ rule: String) -> FieldError {
     FieldError(.forbidden, field, "Forbidden: \(rule)")
   }
 
-  /// The value is not one of those that are known.
   public static func unsupported(
     _ field: String, _ value: Value?, _ supported: [String]
   ) -> FieldError {
@@ -143,13 +126,13 @@ extension FieldError {
       .notSupported, field, "Unsupported value: \(text(value)): supported values: \(texts)")
   }
 
-  /// A value as messages show it. The end of a long one would hide what is said about it, and is left out.
+  /// Formats a value for an error message. A long value is truncated so that it does not hide the explanation.
   public static func text(_ value: Value?) -> String {
     if case .string(let text)? = value, text.utf8.count <= 1000 { return GoText.quoted(text) }
     return shortened((value ?? .null).json)
   }
 
-  /// The text that messages show of a value.
+  /// Truncates a formatted value to 1024 bytes.
   public static func shortened(_ text: some Collection<UInt8>) -> String {
     if text.count <= 1024 { return String(decoding: text, as: UTF8.self) }
     return String(decoding: text.prefix(1024), as: UTF8.self) + "..."

@@ -1,8 +1,8 @@
 public import Documents
 
-/// Values as the API shows them where it speaks of its own structures: with Go's names, and with all that is not set.
+/// Formats values as kube-apiserver prints its internal structs in errors: with Go field names and all unset fields.
 public enum GoStruct {
-  /// The fields of a structure in their order, each with what it has when it is not set.
+  /// The fields of a Go struct in declaration order, each with its zero value.
   public struct Structure: Sendable {
     fileprivate let fields: [(name: String, absent: String)]
 
@@ -14,7 +14,6 @@ public enum GoStruct {
     }
   }
 
-  /// The value of a structure as JSON.
   public static func text(_ value: Value, as structure: Structure) -> String {
     let members = structure.fields.map { name, absent in
       let value = value[jsonName(name)].map { String(decoding: $0.goJSON, as: UTF8.self) }
@@ -23,7 +22,7 @@ public enum GoStruct {
     return "{\(members.joined(separator: ","))}"
   }
 
-  /// JSON's name of a field: abbreviations in front are lower case as a whole.
+  /// Returns the JSON name of a Go field. A leading acronym is lowercased as a whole.
   private static func jsonName(_ name: String) -> String {
     let capitals = name.prefix(while: \.isUppercase).count
     let count = capitals > 1 && capitals < name.count ? capitals - 1 : capitals

@@ -1,16 +1,15 @@
 public import Documents
 internal import Primitives
 
-/// The annotation in which an object carries what was applied last, as kubectl writes and reads it.
+/// The annotation in which client-side `kubectl apply` records the last applied configuration.
 public enum LastApplied {
-  /// The annotation's key.
   public static let annotation = "kubectl.kubernetes.io/last-applied-configuration"
 
-  /// Bytes that all annotations of an object may have, as the API bounds them.
+  /// The API's limit on the total size of an object's annotations.
   public static let annotationBytesMax = 256 * 1024
 
-  /// The object with the annotation, which holds what was applied as JSON; without it if it would not fit into what an
-  /// object's annotations may have together, for an API server would refuse every later change.
+  /// Returns the object with `applied` recorded in the annotation. The annotation is omitted if it would exceed
+  /// `annotationBytesMax`, because an API server would then reject every later update.
   public static func annotated(_ object: Value, with applied: Value) -> Value {
     guard case .object(var root) = object, case .object(var metadata)? = root["metadata"] else {
       fatalError("a manifest has no metadata")
@@ -30,10 +29,10 @@ public enum LastApplied {
     return .object(root)
   }
 
-  /// What was applied, in the very bytes that kubectl writes: it compares them.
+  /// Encodes a configuration exactly as kubectl does, because kubectl compares the bytes.
   private static func text(of applied: Value) -> Bytes { noted(applied).goJSON + [0x0a] }
 
-  /// What the annotation says of what was applied, which may have such an annotation itself.
+  /// Returns the configuration to record, which excludes the annotation itself.
   private static func noted(_ applied: Value) -> Value {
     guard case .object(var root) = applied, case .object(var metadata)? = root["metadata"] else {
       fatalError("a manifest has no metadata")
@@ -45,8 +44,8 @@ public enum LastApplied {
     return .object(root)
   }
 
-  /// What was applied last to a stored object; nil if nobody did, or if it cannot be read.
-  /// - Parameter manifest: has the annotation for `applied`. Mostly it is the same, and need not be read.
+  /// Returns the last applied configuration of a stored object; nil if it is absent or unreadable.
+  /// - Parameter manifest: annotated with `applied`. If both annotations are equal, as is usual, parsing is skipped.
   public static func configuration(
     of object: Value, besides manifest: Value, with applied: Value?
   ) -> Value? {
@@ -58,7 +57,7 @@ public enum LastApplied {
     return configuration(of: object)
   }
 
-  /// What was applied last to a stored object; nil if nobody did, or if it cannot be read.
+  /// Returns the last applied configuration of a stored object; nil if it is absent or unreadable.
   public static func configuration(of object: Value) -> Value? {
     guard let text = object[path: "metadata", "annotations", annotation]?.text,
       let value = try? Value(json: Bytes(text.utf8)), value.object != nil
@@ -66,7 +65,7 @@ public enum LastApplied {
     return value
   }
 
-  /// Whether a stored object has been applied from a manifest.
+  /// Returns whether an object has the annotation.
   public static func isIn(_ object: Value) -> Bool {
     object[path: "metadata", "annotations", annotation]?.text != nil
   }

@@ -1,31 +1,29 @@
 internal import Primitives
 
-/// What is not the same twice: the time, and what is made up for an object.
+/// The nondeterministic inputs of a request: the time and randomness.
 public struct RequestStamp: Hashable, Sendable {
   /// Seconds since 1970.
   public var seconds: Int64
-  /// Random bits, from which identifiers and the ends of names are made.
+  /// Unpredictable bits, from which UIDs and generated names are derived.
   public var random: UInt128
 
-  /// Takes the time, and bits that nobody can guess.
   public init(seconds: Int64, random: UInt128) {
     self.seconds = seconds
     self.random = random
   }
 
-  /// What tells an object apart for ever, made of the random bits.
+  /// A value for `metadata.uid`.
   public var uniqueIdentifier: String {
     RequestStamp.uniqueIdentifier(
       UInt64(truncatingIfNeeded: random >> 64), UInt64(truncatingIfNeeded: random))
   }
 
-  /// Letters and digits that make no words, and that nobody takes for one another.
+  /// The alphabet of generated names. It has no vowels and no easily confused characters.
   private static let letters = Array("bcdfghjklmnpqrstvwxz2456789".utf8)
 
-  /// Five random characters, as the API server puts them behind `generateName`.
-  /// - Parameter number: which of several ends it is: each is another one.
+  /// Returns a five-character suffix for `generateName`. Each `number` selects another suffix.
   public func nameSuffix(_ number: Int) -> String {
-    // Multiplying by an odd number mixes the upper half of a product well enough for names.
+    // Multiplication by an odd constant mixes the upper half of the product well enough for names.
     var bits = UInt64(truncatingIfNeeded: random >> 64) &+ UInt64(number)
     bits = (bits ^ UInt64(truncatingIfNeeded: random)) &* 0x9e37_79b9_7f4a_7c15
     bits ^= bits >> 32
@@ -39,9 +37,9 @@ public struct RequestStamp: Hashable, Sendable {
 }
 
 extension RequestStamp {
-  /// The same time with other random bits: others for each number.
+  /// Derives a stamp with the same time and with random bits that differ for each `number`.
   public func numbered(_ number: Int) -> RequestStamp {
-    // Each step can be undone, so that two numbers never lead to the same bits.
+    // Every step is invertible, so two numbers never give the same bits.
     let step: UInt128 = 0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835
     var bits = random &+ UInt128(truncatingIfNeeded: number) &* step
     bits = (bits ^ bits >> 67) &* 0xda94_2042_e4dd_58b5_94d0_49bb_1331_11eb
@@ -49,13 +47,13 @@ extension RequestStamp {
     return RequestStamp(seconds: seconds, random: bits ^ bits >> 64)
   }
 
-  /// The identifier (RFC 9562, version 4) that random bits make.
+  /// Formats random bits as a version 4 UUID (RFC 9562).
   public static func uniqueIdentifier(_ high: UInt64, _ low: UInt64) -> String {
     let high = high & ~0xf000 | 0x4000
     let low = low & ~(3 << 62) | (2 << 62)
     return unsafe String(unsafeUninitializedCapacity: 36) { buffer in
       let text = UnsafeMutableRawBufferPointer(buffer)
-      // Eight digits at a time: where a group has four, those behind it are overwritten.
+      // Writes eight digits at a time. After a group of four, the next write overwrites the surplus.
       func write(_ bits: UInt64, at offset: Int) {
         unsafe text.storeBytes(
           of: digits(of: UInt32(truncatingIfNeeded: bits)), toByteOffset: offset, as: UInt64.self)
@@ -71,10 +69,10 @@ extension RequestStamp {
     }
   }
 
-  /// The eight hexadecimal digits of a number, as they lie in memory.
+  /// Returns the eight hexadecimal digits of a number as ASCII, in memory order.
   private static func digits(of number: UInt32) -> UInt64 {
     let each: UInt64 = 0x0101_0101_0101_0101
-    // A digit in each byte.
+    // Spreads the nibbles, one into each byte.
     var digits = UInt64(number)
     digits = (digits | digits << 16) & 0x0000_ffff_0000_ffff
     digits = (digits | digits << 8) & 0x00ff_00ff_00ff_00ff

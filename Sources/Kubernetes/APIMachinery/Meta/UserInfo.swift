@@ -1,38 +1,29 @@
 public import Documents
 
-/// Who asks, as far as objects keep it.
+/// The identity of the user who sends a request.
 public struct UserInfo: Sendable {
-  /// The name.
   public var name = ""
-  /// What tells users of one name apart.
   public var uid = ""
-  /// The groups that the user is in.
   public var groups: [String] = []
-  /// What else is known, in the order of the names.
+  /// Additional attributes from the authenticator, sorted by name.
   public var extra: [(name: String, values: [String])] = []
 
-  /// Nobody.
   public init() {}
 
-  /// The group of those who may do everything.
+  /// The group whose members bypass authorization.
   public static let administrators = "system:masters"
 
-  /// The groups of those who have said who they are, and of those who have not.
   static let authenticated = "system:authenticated"
   static let unauthenticated = "system:unauthenticated"
 
-  /// Whether nobody refuses what the requester asks for.
   public var isAdministrator: Bool { containsExact(groups, Self.administrators) }
 
-  /// Whether nothing is known of who asks.
   public var isAnonymous: Bool { name == Self.anonymous.name }
 
-  /// Who may do everything.
   public static func administrator(_ name: String) -> UserInfo {
     UserInfo(name, groups: [administrators])
   }
 
-  /// Who has said nothing of himself.
   public static let anonymous: UserInfo = {
     var user = UserInfo()
     user.name = "system:anonymous"
@@ -40,7 +31,7 @@ public struct UserInfo: Sendable {
     return user
   }()
 
-  /// Somebody who has proved who he is, and is in the group of all those as well.
+  /// Creates an authenticated user, and adds the group `system:authenticated`.
   public init(_ name: String, uid: String = "", groups: [String]) {
     self.name = name
     self.uid = uid
@@ -48,8 +39,7 @@ public struct UserInfo: Sendable {
     addAuthenticationGroup()
   }
 
-  /// Puts the requester into the group of all who have said who they are, or of those who have not, unless the groups
-  /// say that already.
+  /// Adds `system:unauthenticated` to an anonymous user, and `system:authenticated` to a user who has neither group.
   public mutating func addAuthenticationGroup() {
     if isAnonymous {
       if !groups.contains(Self.unauthenticated) { groups.append(Self.unauthenticated) }
@@ -58,7 +48,7 @@ public struct UserInfo: Sendable {
     }
   }
 
-  /// As objects say who somebody is.
+  /// The user as an `authentication.k8s.io/v1` `UserInfo`.
   public var value: Value {
     var value = Value.Object()
     if !name.isEmpty { value["username"] = .string(name) }
@@ -72,11 +62,11 @@ public struct UserInfo: Sendable {
 }
 
 extension UserInfo {
-  /// The group of all nodes, and what the names of its members begin with.
+  /// The group of all kubelets.
   public static let nodes = "system:nodes"
   public static let nodeUserPrefix = "system:node:"
 
-  /// The node whose kubelet this is; empty if the name has none, nil if it is no kubelet.
+  /// The name of the kubelet's node, which may be empty; nil if the user is not a kubelet.
   public var node: String? {
     guard name.utf8.starts(with: Self.nodeUserPrefix.utf8), containsExact(groups, Self.nodes) else {
       return nil

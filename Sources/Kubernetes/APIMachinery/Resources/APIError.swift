@@ -1,40 +1,33 @@
 public import Documents
 
-/// Why a request about objects is refused, in the terms in which a Kubernetes API answers.
+/// A failed request, which the Kubernetes API reports as a `Status`.
 ///
 /// Source: `Status` in https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/status.
 public struct APIError: Error, Hashable, Sendable {
   /// The HTTP status.
   public var code: Int
-  /// What programs tell failures apart by, such as `NotFound`.
+  /// The machine-readable reason, such as `NotFound`.
   public var reason: String
-  /// What a person can act on.
   public var message: String
-  /// What it is about; nil where there is nothing to say.
   public var details: Details?
-  /// The texts of `Warning` headers that go with it.
+  /// The `Warning` headers of the response.
   public var warnings: [String] = []
 
-  /// What a failure is about.
+  /// The object that a failure concerns. Empty fields are omitted from the response.
   public struct Details: Hashable, Sendable {
-    /// The name of the object; empty: none.
     public var name = ""
-    /// The API group of its kind; empty for the core one.
     public var group = ""
     /// The resource (`pods`), or for invalid objects the kind (`Pod`).
     public var kind = ""
-    /// The object's identity, where that matters.
     public var uid = ""
-    /// What is wrong in detail: the fields of an invalid object.
+    /// The field errors of an invalid object.
     public var causes: [FieldError] = []
-    /// After how many seconds it may be tried again; 0: nothing is said.
+    /// The seconds after which the client may retry; 0 if unspecified.
     public var retryAfterSeconds: Int64 = 0
 
-    /// Describes nothing yet.
     public init() {}
   }
 
-  /// Describes a refusal.
   public init(_ code: Int, _ reason: String, _ message: String, _ details: Details? = nil) {
     self.code = code
     self.reason = reason
@@ -42,22 +35,20 @@ public struct APIError: Error, Hashable, Sendable {
     self.details = details
   }
 
-  /// A request that makes no sense.
   public static func badRequest(_ message: String) -> APIError {
     APIError(400, "BadRequest", message)
   }
 
-  /// A request's body that is longer than the API reads.
+  /// The request body exceeds the size limit.
   public static func tooLarge(bytesMax: Int) -> APIError {
     APIError(413, "RequestEntityTooLarge", "Request entity too large: limit is \(bytesMax)")
   }
 
-  /// A request that asks for more than a server does at once.
+  /// The request exceeds another limit, such as the number of operations in a patch.
   public static func tooLarge(_ message: String) -> APIError {
     APIError(413, "RequestEntityTooLarge", "Request entity is too large: \(message)")
   }
 
-  /// A body in a form that is not read there.
   public static func unsupportedMediaType(accepted: [String]) -> APIError {
     APIError(
       415, "UnsupportedMediaType",
@@ -65,7 +56,6 @@ public struct APIError: Error, Hashable, Sendable {
         + accepted.joined(separator: ", "))
   }
 
-  /// Something that is allowed to nobody, or not now.
   public static func forbidden(_ type: ResourceType, _ name: String, _ message: String) -> APIError
   {
     APIError(
@@ -73,30 +63,27 @@ public struct APIError: Error, Hashable, Sendable {
       .init(type, name: name))
   }
 
-  /// A failure that the API has no reason for.
+  /// A failure with the empty reason, `StatusReasonUnknown` in apimachinery.
   public static func unknown(_ message: String) -> APIError { APIError(500, "", message) }
 
-  /// What is stored cannot be used.
   public static func internalError(_ message: String) -> APIError {
     var details = Details()
     details.causes = [FieldError(.unexpected, "", message)]
     return APIError(500, "InternalError", "Internal error occurred: \(message)", details)
   }
 
-  /// There is no such object.
   public static func notFound(_ type: ResourceType, _ name: String) -> APIError {
     APIError(
       404, "NotFound", "\(type.qualifiedName) \"\(name)\" not found", .init(type, name: name))
   }
 
-  /// There is such an object already.
   public static func alreadyExists(_ type: ResourceType, _ name: String) -> APIError {
     APIError(
       409, "AlreadyExists", "\(type.qualifiedName) \"\(name)\" already exists",
       .init(type, name: name))
   }
 
-  /// The object is another one than the request thinks.
+  /// A precondition, such as the UID or resourceVersion, does not match the stored object.
   public static func conflict(
     _ type: ResourceType, _ name: String, _ message: String
   ) -> APIError {
@@ -106,16 +93,13 @@ public struct APIError: Error, Hashable, Sendable {
       .init(type, name: name))
   }
 
-  /// The object breaks rules.
-  /// - Parameters:
-  ///   - kind: the kind, as manifests have it.
-  ///   - errors: at least one.
+  /// The object failed validation. `errors` must not be empty.
   public static func invalid(
     group: String, kind: String, name: String, _ errors: [FieldError]
   ) -> APIError {
     var details = Details()
     (details.group, details.kind, details.name, details.causes) = (group, kind, name, errors)
-    // What is said twice is read once.
+    // The message lists each distinct error once.
     var seen: Set<String> = []
     let all = errors.map(\.description).filter { seen.insert($0).inserted }
     let title = group.isEmpty ? kind : "\(kind).\(group)"
@@ -123,7 +107,7 @@ public struct APIError: Error, Hashable, Sendable {
     return APIError(422, "Invalid", "\(title) \"\(name)\" is invalid: \(list)", details)
   }
 
-  /// The answer's body.
+  /// The response body.
   public var status: Value {
     var status: Value.Object = Value.Object()
     status["kind"] = "Status"
@@ -139,7 +123,7 @@ public struct APIError: Error, Hashable, Sendable {
 }
 
 extension APIError.Details {
-  /// Names an object, or a resource where `name` is empty.
+  /// Identifies an object, or a whole resource if `name` is empty.
   public init(_ type: ResourceType, name: String) {
     self.init()
     self.name = name

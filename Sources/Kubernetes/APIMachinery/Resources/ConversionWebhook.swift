@@ -1,17 +1,17 @@
 public import Documents
 
-/// The webhook that brings the objects of a stored definition from one of its versions into another.
+/// The webhook that converts custom resources between the versions of their CRD.
 ///
 /// Source: https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definition-versioning.
 public struct ConversionWebhook: Hashable, Sendable {
-  /// Where it is: a `clientConfig`.
+  /// The webhook's `clientConfig`.
   public let client: Value
-  /// The versions of reviews that it takes, the one that it wants most first.
+  /// The supported versions of `ConversionReview`, in order of preference.
   public let reviewVersions: [String]
-  /// Another one for each change of the definition, whose fields conversions go by as well.
+  /// Changes with every change of the CRD's spec, because conversion results also depend on its schemas.
   public let revision: String
 
-  /// Reads a definition of either form; nil if its versions have the same fields.
+  /// Reads a v1 or v1beta1 CRD; nil unless its conversion strategy is `Webhook`.
   init?(crd: Value) {
     let conversion = crd[path: "spec", "conversion"]
     guard conversion?["strategy"] == "Webhook" else { return nil }

@@ -1,6 +1,5 @@
-/// The syntax of namespaces' names.
 public enum NamespaceName {
-  /// What is wrong with a name, to be read behind it; nil if nothing is.
+  /// Returns why a namespace name is invalid, phrased to follow the name; nil if it is valid.
   public static func errorMessage(_ name: String) -> String? {
     let errorMessages = NameRules.errorMessages(label: name)
     if errorMessages.isEmpty { return nil }
@@ -9,19 +8,18 @@ public enum NamespaceName {
   }
 }
 
-/// The syntax of names, labels and annotations, as the Kubernetes API checks it.
+/// Validates the syntax of names, labels and annotations. `errorMessages` returns an empty array for a valid string.
 public enum NameRules {
-  /// What the names of a kind must be.
+  /// The syntax of a kind's object names.
   public enum Rule: Sendable {
-    /// Labels with dots between them, at most 253 characters (RFC 1123).
+    /// A DNS subdomain: labels separated by dots, at most 253 characters (RFC 1123).
     case subdomain
     /// Lower-case letters, digits and dashes, at most 63 characters (RFC 1123).
     case label
-    /// Anything that can be one part of a path.
+    /// Any string that is valid as one segment of a URL path.
     case pathSegment
   }
 
-  /// What is wrong with a name; empty if nothing is.
   public static func errorMessages(name: String, rule: Rule) -> [String] {
     switch rule {
     case .subdomain: return errorMessages(subdomain: name)
@@ -36,7 +34,7 @@ public enum NameRules {
     unsafe withBytes(text) { unsafe $0.count <= 253 && isLabels($0) }
   }
 
-  /// Asks about the bytes of a text, which as a rule lie in one piece.
+  /// Evaluates a predicate on the contiguous UTF-8 bytes of a string.
   @inline(__always)
   private static func withBytes(
     _ text: String, _ predicate: (UnsafeBufferPointer<UInt8>) -> Bool
@@ -45,9 +43,9 @@ public enum NameRules {
     return text.withUTF8(predicate)
   }
 
-  /// Whether it is labels with dots between them, of whatever length.
+  /// Returns whether the bytes are DNS labels separated by dots. Lengths are not checked.
   private static func isLabels(_ text: some Sequence<UInt8>) -> Bool {
-    // Each label begins and ends with a letter or a digit.
+    // Each label must start and end with a letter or a digit.
     var previous = UInt8(ascii: ".")
     for byte in text {
       switch byte {
@@ -60,7 +58,7 @@ public enum NameRules {
     return isLowerOrDigit(previous)
   }
 
-  /// Whether a text can be the key of a label or an annotation.
+  /// Returns whether a string is valid as the key of a label or an annotation.
   public static func isQualifiedName(_ text: String) -> Bool {
     unsafe withBytes(text) { text in
       guard let slash = unsafe text.firstIndex(of: UInt8(ascii: "/")) else {
@@ -72,7 +70,6 @@ public enum NameRules {
     }
   }
 
-  /// What is wrong with a text that must be a DNS label; empty if nothing is.
   public static func errorMessages(label text: String) -> [String] {
     let isLabel = unsafe withBytes(text) { text in
       unsafe text.count <= 63 && isLabels(text) && !text.contains(UInt8(ascii: "."))
@@ -87,7 +84,7 @@ public enum NameRules {
     return errorMessages
   }
 
-  /// What is wrong with a text that must be a DNS label with a letter in front; empty if nothing is.
+  /// Validates an RFC 1035 label, which must start with a letter.
   public static func errorMessages(label1035 text: String) -> [String] {
     var errorMessages = text.utf8.count > 63 ? ["must be no more than 63 characters"] : []
     let beginsWithLetter = text.utf8.first.map { (0x61...0x7a).contains($0) } ?? false
@@ -97,20 +94,18 @@ public enum NameRules {
     return errorMessages
   }
 
-  /// What is wrong with a text that must be DNS labels with dots between them; empty if nothing is.
   public static func errorMessages(subdomain text: String) -> [String] {
     if unsafe withBytes(text, { unsafe $0.count <= 253 && isLabels($0) }) { return [] }
     return (text.utf8.count > 253 ? ["must be no more than 253 characters"] : [])
       + (isLabels(text.utf8[...]) ? [] : [subdomainRule])
   }
 
-  /// What is wrong with a text that must be a DNS name with `*.` in front; empty if nothing is.
+  /// Validates a DNS subdomain with the prefix `*.`.
   public static func errorMessages(wildcard text: String) -> [String] {
     (text.utf8.count > 253 ? ["must be no more than 253 characters"] : [])
       + (text.hasPrefix("*.") && isLabels(text.utf8.dropFirst(2)) ? [] : [wildcardRule])
   }
 
-  /// What is wrong with the key of a label or an annotation; empty if nothing is.
   public static func errorMessages(qualifiedName text: String) -> [String] {
     if isQualifiedName(text) { return [] }
     let parts = text.split(
@@ -135,7 +130,6 @@ public enum NameRules {
     return errorMessages
   }
 
-  /// What is wrong with the value of a label; empty if nothing is.
   public static func errorMessages(labelValue text: String) -> [String] {
     if text.isEmpty { return [] }
     if unsafe withBytes(text, { unsafe $0.count <= 63 && isWord($0) }) { return [] }
@@ -143,7 +137,6 @@ public enum NameRules {
       + (isWord(text) ? [] : [labelValueRule])
   }
 
-  /// What is wrong with the name of a port; empty if nothing is.
   public static func errorMessages(portName text: String) -> [String] {
     let bytes = text.utf8
     var errorMessages: [String] = []
@@ -164,7 +157,7 @@ public enum NameRules {
     return errorMessages
   }
 
-  /// What is wrong with a name inside a ConfigMap or a Secret; empty if nothing is.
+  /// Validates a key of a ConfigMap or a Secret.
   public static func errorMessages(dataKey text: String) -> [String] {
     let isKey = unsafe withBytes(text) { text in
       unsafe (1...253).contains(text.count) && text[0] != UInt8(ascii: ".")
@@ -181,9 +174,9 @@ public enum NameRules {
     return errorMessages
   }
 
-  // MARK: What the API says of each form
+  // MARK: kube-apiserver's messages
 
-  /// A rule in the API's words, which clients show as they are: with examples, and the pattern that is used.
+  /// Formats a syntax rule as kube-apiserver does, with examples and the regular expression.
   private static func rule(_ text: String, _ pattern: String, _ examples: String...) -> String {
     "\(text) (e.g. " + examples.map { "'\($0)', " }.joined(separator: " or ")
       + "regex used for validation is '\(pattern)')"
@@ -217,7 +210,7 @@ public enum NameRules {
     "a valid config key must consist of alphanumeric characters, '-', '_' or '.'",
     "[-._a-zA-Z0-9]+", "key.name", "KEY_NAME", "key-name")
 
-  /// Whether a text is made of letters, digits, `-`, `_` and `.`, with a letter or digit at both ends.
+  /// Returns whether a string consists of letters, digits, `-`, `_` and `.`, with a letter or digit at both ends.
   public static func isWord(_ text: String) -> Bool { isWord(text.utf8[...]) }
 
   private static func isWord(_ text: some BidirectionalCollection<UInt8>) -> Bool {

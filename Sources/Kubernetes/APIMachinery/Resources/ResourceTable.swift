@@ -1,9 +1,9 @@
 public import Documents
 public import Primitives
 
-/// The kinds that are known: those of Kubernetes, and those that stored definitions add.
+/// The registry of resource types: the built-in ones and those that CRDs add.
 ///
-/// Comparing a table with a copy of it is cheap; else it takes as long as reading the definitions.
+/// Comparing a table with its own copy is O(1). Other comparisons are linear in the size of the CRDs.
 public struct ResourceTable: Equatable, Sendable {
   fileprivate struct Contents: Equatable {
     var types: [ResourceType] = []
@@ -14,9 +14,9 @@ public struct ResourceTable: Equatable, Sendable {
     var byStoragePath: [String: Int] = [:]
   }
 
-  /// Each request hands its table on several times: that counts one reference, and not one for each part.
+  /// Copy-on-write storage. A request passes its table around often, and each copy then costs a single retain.
   ///
-  /// `@unchecked`: only changed while one table alone has it.
+  /// `@unchecked`: it is mutated only while uniquely referenced.
   private final class Shared: @unchecked Sendable {
     var contents: Contents
 
@@ -34,12 +34,11 @@ public struct ResourceTable: Equatable, Sendable {
     left.shared === right.shared || left.shared.contents == right.shared.contents
   }
 
-  /// All types; Kubernetes' own first, custom ones in the order in which they were added.
+  /// The built-in types, followed by the custom types in the order of their registration.
   public var types: [ResourceType] { shared.contents.types }
-  /// What their objects are made of.
   public var schema: Schema { shared.contents.schema }
 
-  /// The kinds of Kubernetes. Cost: built once, about 2 ms with the schema.
+  /// The table of built-in kinds. Cost: built once, about 2 ms including the schema.
   public static let kubernetes = ResourceTable()
 
   /// Kinds that the API serves but never stores.
@@ -58,8 +57,7 @@ public struct ResourceTable: Equatable, Sendable {
     shared = Shared(contents)
   }
 
-  /// Stable versions before beta, beta before alpha, higher numbers first; names of another form come last, in the order
-  /// of their letters.
+  /// Orders versions: stable before beta before alpha, higher numbers first, and other names last, alphabetically.
   public static func isPreferred(_ left: String, _ right: String) -> Bool {
     func rank(_ version: String) -> [Int]? {
       guard version.utf8.first == UInt8(ascii: "v") else { return nil }
@@ -77,9 +75,8 @@ public struct ResourceTable: Equatable, Sendable {
     return second.lexicographicallyPrecedes(first)
   }
 
-  /// Adds the type of a CustomResourceDefinition, or replaces what an earlier one of the same name said.
-  /// - Returns: the type; nil if the definition does not say what is needed, if another one has the kind, or if it would
-  ///   overlap a built-in resource.
+  /// Registers the type of a CRD, replacing that of an earlier CRD with the same name.
+  /// - Returns: nil if the CRD is incomplete, another CRD has the kind, or the type would overlap a built-in resource.
   @discardableResult
   public mutating func define(_ crd: Value) -> ResourceType? {
     guard let type = ResourceType(crd: crd),
@@ -88,13 +85,13 @@ public struct ResourceTable: Equatable, Sendable {
     return change { $0.define(type, crd) }
   }
 
-  /// The built-in resource whose keys or path a custom resource of this name would share.
+  /// Returns the built-in resource whose keys or URL path a custom resource of this name would share.
   public static func builtInType(group: String, plural: String) -> ResourceType? {
     kubernetes.type(ofKey: Bytes("\(ResourceType.root)\(group)/\(plural)/".utf8))
       ?? kubernetes.type(group: group, plural: plural)
   }
 
-  /// The type of a manifest; nil if there is none, or not in this version.
+  /// Returns the type of a manifest; nil if the kind does not exist in this version.
   public func type(apiVersion: String, kind: String) -> ResourceType? {
     let (group, version) = Self.groupAndVersion(apiVersion)
     guard let index = shared.contents.byKind[GroupKind(group: group, kind: kind)],
@@ -103,12 +100,11 @@ public struct ResourceTable: Equatable, Sendable {
     return types[index]
   }
 
-  /// The type that a path of the API names; nil if there is none.
   public func type(group: String, plural: String) -> ResourceType? {
     index(group: group, plural: plural).map { types[$0] }
   }
 
-  /// Where that type stands in `types`. Those of Kubernetes have the same place in every table.
+  /// Returns the type's index in `types`. A built-in type has the same index in every table.
   public func index(group: String, plural: String) -> Int? {
     guard let index = shared.contents.byResource[GroupResource(group: group, plural: plural)],
       isSame(types[index].plural, plural)
@@ -116,15 +112,14 @@ public struct ResourceTable: Equatable, Sendable {
     return index
   }
 
-  /// The type of the object that lies at a key; nil if none is known whose objects do. Of two kinds that share their
-  /// objects it is the older one.
+  /// Returns the type of the object at a storage key. If two kinds share their storage, it returns the older kind.
   public func type(ofKey key: Bytes) -> ResourceType? {
     let slash = UInt8(ascii: "/")
     guard key.starts(with: ResourceType.root.utf8) else { return nil }
     let path = key.dropFirst(ResourceType.root.utf8.count)
     guard let first = path.firstIndex(of: slash) else { return nil }
     let second = path[(first + 1)...].firstIndex(of: slash)
-    // Some kinds share their first folder, as services and their endpoints do.
+    // Some kinds share the first key segment, as Services and Endpoints do.
     for end in [second, first].compactMap(\.self) {
       let name = String(decoding: path[..<end], as: UTF8.self)
       if let index = shared.contents.byStoragePath[name], types[index].storagePath == name {
@@ -134,8 +129,8 @@ public struct ResourceTable: Equatable, Sendable {
     return nil
   }
 
-  /// The type that a word on the command line means: plural, singular, kind or short name, alone or with
-  /// `.group` or `.version.group`; upper and lower case are the same.
+  /// Resolves a resource name as kubectl does: a plural, singular, kind or short name, optionally followed by `.group`
+  /// or `.version.group`. Case is ignored.
   public func type(named word: String) -> ResourceType? {
     let word = word.lowercased()
     if let index = shared.contents.byName[word] { return types[index] }
@@ -149,13 +144,13 @@ public struct ResourceTable: Equatable, Sendable {
     return types[index]
   }
 
-  /// The parts of an `apiVersion`; the group is empty if there is no slash.
+  /// Splits an `apiVersion`. The group is empty if there is no slash.
   public static func groupAndVersion(_ apiVersion: String) -> (group: String, version: String) {
     let parts = apiVersion.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
     return parts.count == 2 ? (String(parts[0]), String(parts[1])) : ("", apiVersion)
   }
 
-  /// Why a manifest has no type, with what may have been meant.
+  /// Explains why a manifest's kind is unknown, with spelling suggestions.
   public func errorMessage(apiVersion: String, kind: String) -> String {
     if Self.unstored.contains(kind) { return "objects of the kind \(kind) are never stored" }
     let title = "there is no kind \(kind) in \(apiVersion)"
@@ -180,7 +175,7 @@ public struct ResourceTable: Equatable, Sendable {
     return title
   }
 
-  /// Why a word on the command line has no type, with what may have been meant.
+  /// Explains why a resource name on the command line is unknown, with spelling suggestions.
   public func errorMessage(word: String) -> String {
     let near = EditDistance.nearest(
       word.lowercased(), among: types.flatMap { [$0.plural] + $0.shortNames })
@@ -190,7 +185,7 @@ public struct ResourceTable: Equatable, Sendable {
 }
 
 extension ResourceTable.Contents {
-  /// Adds a type, or its further version. A name that is taken keeps its meaning.
+  /// Adds a type, or another version of an existing type. A name that is already registered keeps its type.
   fileprivate mutating func add(_ type: ResourceType) {
     if let index = byKind[GroupKind(group: type.group, kind: type.kind)] {
       types[index].versions += type.versions
@@ -210,7 +205,7 @@ extension ResourceTable.Contents {
 
   fileprivate mutating func define(_ type: ResourceType, _ crd: Value) -> ResourceType? {
     if let index = byKind[GroupKind(group: type.group, kind: type.kind)] {
-      // Objects of the other definition lie elsewhere, and stay where they are.
+      // Another CRD that claims this kind stores its objects under other keys, so it must not be replaced.
       guard types[index].isCustom, types[index].storagePath == type.storagePath else { return nil }
       types[index] = type
       byResource[GroupResource(group: type.group, plural: type.plural)] = index
@@ -227,7 +222,7 @@ extension ResourceTable.Contents {
     if type.conversion == nil {
       types[index].defaultingSchema = schemaWithDefaults(type.storageVersion)
     } else {
-      // Those that are no longer served may still lie in the store.
+      // Objects may still be stored in versions that are no longer served.
       let versions = crd.list("spec", "versions").compactMap { $0["name"]?.text }
       let schemas = versions.compactMap { version in
         schemaWithDefaults(type.apiVersion(version)).map { (type.apiVersion(version), $0) }
@@ -247,6 +242,6 @@ private struct GroupResource: Hashable {
   var group: String
   var plural: String
 
-  /// Few groups have resources of one name.
+  /// Hashes only the plural, which is rarely the same in two groups.
   func hash(into hasher: inout Hasher) { hasher.combine(plural) }
 }

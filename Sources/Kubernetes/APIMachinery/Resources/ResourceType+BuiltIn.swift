@@ -4,18 +4,18 @@ extension ResourceType {
     "\($0.group)/\($0.kind)"
   }
 
-  /// Whether both are the same built-in resource, whichever versions are served. Cost: O(1).
+  /// Returns whether both are the same built-in resource, regardless of the served versions. Cost: O(1).
   public func isA(_ other: ResourceType) -> Bool {
     builtInIndex != nil && builtInIndex == other.builtInIndex
   }
 
-  /// Whether this is the resource of events, in either of its two groups.
+  /// Whether this is the `events` resource of either the core group or `events.k8s.io`.
   public var isEvent: Bool { !isCustom && storagePath == Self.events.storagePath }
 
   /// Matches with `isA` in a `switch`.
   public static func ~= (pattern: ResourceType, type: ResourceType) -> Bool { type.isA(pattern) }
 
-  /// One of Kubernetes' own types, which are always there.
+  /// Returns a built-in type. An unknown name is a programming error.
   public static func builtIn(_ name: String) -> ResourceType {
     guard let type = ResourceTable.kubernetes.type(named: name) else {
       fatalError("the table has no \(name)")

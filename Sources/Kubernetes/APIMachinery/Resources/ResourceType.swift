@@ -1,9 +1,8 @@
 public import Documents
 public import Primitives
 
-/// A kind of objects, and where its objects lie in the store.
+/// An API resource: its kind, names, versions and storage keys.
 public struct ResourceType: Hashable, Sendable {
-  /// What is known of a kind.
   private struct Contents: Hashable {
     var group: String = ""
     var versions: [String] = []
@@ -30,12 +29,10 @@ public struct ResourceType: Hashable, Sendable {
     var customScales: [String: ScalePaths] = [:]
   }
 
-  /// Many hold a type, and hand it on with every request; hardly anybody changes one.
+  /// Immutable shared storage, because types are copied with every request and rarely modified.
   private final class Shared: Sendable {
     let contents: Contents
-    /// What the keys of all objects begin with.
     let prefix: Bytes
-    /// What stored objects are made of; nil for kinds that stored definitions make.
     let storageSchema: SchemaType?
     let groupedKind: String
     let builtInIndex: Int?
@@ -67,119 +64,102 @@ public struct ResourceType: Hashable, Sendable {
     hasher.combine(group)
   }
 
-  /// The API group; empty for the core one.
+  /// The API group; empty for the core group.
   public var group: String { shared.contents.group }
-  /// The versions that are known, the first being the one to read and list in.
+  /// The versions of the resource. The first is the preferred version.
   public var versions: [String] {
     get { shared.contents.versions }
     set { change { $0.versions = newValue } }
   }
-  /// The kind, as manifests name it.
   public var kind: String { shared.contents.kind }
   /// The kind with its group in front, such as `apps/Deployment` or `/Pod`.
   public var groupedKind: String { shared.groupedKind }
 
   /// The index of the kind in `builtInKinds`; nil for custom resources.
   public var builtInIndex: Int? { shared.builtInIndex }
-  /// The kind of lists of it.
   public var listKind: String { shared.contents.listKind }
-  /// The name in paths, for many.
   public var plural: String { shared.contents.plural }
-  /// The name for one.
   public var singular: String { shared.contents.singular }
-  /// Further names on the command line.
   public var shortNames: [String] { shared.contents.shortNames }
-  /// Whether objects lie in namespaces.
   public var isNamespaced: Bool { shared.contents.isNamespaced }
-  /// What follows `/registry/`, without a slash at the end.
+  /// The key segment after `/registry/`, without a trailing slash.
   public var storagePath: String { shared.contents.storagePath }
-  /// Parts of an object that are written on their own, such as `status`.
   public var subresources: [String] { shared.contents.subresources }
-  /// The groups of kinds that it belongs to on the command line, such as `all`.
+  /// The kubectl categories that include the resource, such as `all`.
   public var categories: [String] { shared.contents.categories }
-  /// What the API can do with its objects.
   public var verbs: [String] { shared.contents.verbs }
-  /// The `apiVersion` that kube-apiserver stores objects in, whichever version they were sent in.
+  /// The `apiVersion` in which kube-apiserver stores objects.
   public var storageVersion: String { shared.contents.storageVersion }
-  /// Whether kube-apiserver stores objects as protobuf, and their message is known; else as JSON.
+  /// Whether objects are stored as protobuf instead of JSON. It is true only if the schema has their message.
   public var isStoredAsProtobuf: Bool { shared.contents.isStoredAsProtobuf }
-  /// The columns of tables, for each version that says them.
+  /// The table columns, by version.
   public internal(set) var columns: [String: [ResourceColumn]] {
     get { shared.contents.columns }
     set { change { $0.columns = newValue } }
   }
-  /// Whether a stored definition, not Kubernetes itself, makes the kind.
   public var isCustom: Bool { shared.contents.isCustom }
-  /// Whether the definition that makes the kind is to go away together with all objects.
+  /// Whether the type's CRD is being deleted, together with its custom resources.
   public var isTerminating: Bool { shared.contents.isTerminating }
-  /// The parts that each version of a stored definition has.
   private var customSubresources: [String: [String]] { shared.contents.customSubresources }
-  /// The fields of each version of a stored definition that selectors may name.
   private var customSelectors: [String: [String]] { shared.contents.customSelectors }
-  /// What stored objects are made of, if a definition says what they have by default: those that are older than it lack that.
-  /// Nil where a webhook converts objects: then `defaultingSchemas` counts.
+  /// The schema for defaulting on read, if the CRD declares defaults, which older stored objects may lack. It is nil if
+  /// the CRD has a conversion webhook; `defaultingSchemas` applies then.
   public internal(set) var defaultingSchema: SchemaType? {
     get { shared.contents.defaultingSchema }
     set { change { $0.defaultingSchema = newValue } }
   }
-  /// What brings objects of a stored definition into another version; nil if all versions have the same fields.
+  /// The CRD's conversion webhook; nil if all versions have the same fields.
   public var conversion: ConversionWebhook? { shared.contents.conversion }
-  /// The same as `defaultingSchema` for each version, by its `apiVersion`, where a webhook converts objects: what an object lacks
-  /// is filled in before that.
+  /// The `defaultingSchema` of each `apiVersion`, if the CRD has a conversion webhook. Defaulting precedes conversion.
   public internal(set) var defaultingSchemas: [String: SchemaType] {
     get { shared.contents.defaultingSchemas }
     set { change { $0.defaultingSchemas = newValue } }
   }
-  /// Where each version of a stored definition has what `scale` shows.
   private var customScales: [String: ScalePaths] { shared.contents.customScales }
 
-  /// What all keys begin with.
   public static let root = "/registry/"
 
-  /// `group/version`, or `version` in the core group.
+  /// Returns `group/version`, or only `version` in the core group.
   public func apiVersion(_ version: String) -> String {
     group.isEmpty ? version : "\(group)/\(version)"
   }
 
-  /// Whether an API server offers the version by default. Of Kubernetes' kinds it also reads older ones, which have no
-  /// columns.
+  /// Returns whether the version is served by default. Older built-in versions are only decoded, and have no columns.
   public func isServed(_ version: String) -> Bool {
     isCustom ? versions.contains(version) : columns[version] != nil
   }
 
-  /// The fields that selectors may name besides `metadata`, as a stored definition says.
+  /// Returns the CRD's `selectableFields`, which field selectors may use besides the name and namespace.
   public func selectableFields(in version: String) -> [String] { customSelectors[version] ?? [] }
 
-  /// Parts of an object that are written on their own in one version.
   public func subresources(in version: String) -> [String] {
     isCustom ? customSubresources[version] ?? [] : subresources
   }
 
-  /// Where objects have what `scale` shows of them; nil if they do not have that part.
+  /// Returns the fields behind the `scale` subresource; nil if the version lacks that subresource.
   public func scalePaths(in version: String) -> ScalePaths? {
     if isCustom { return customScales[version] }
     return subresources.contains("scale") ? ScalePaths() : nil
   }
 
-  /// What stored objects of one of Kubernetes' own kinds are made of.
+  /// The schema of the storage version; nil for custom resources.
   public var storageSchema: SchemaType? { shared.storageSchema }
 
   /// `plural.group`, or `plural` in the core group.
   public var qualifiedName: String { group.isEmpty ? plural : "\(plural).\(group)" }
 
-  /// How an object is called in messages: `deployment.apps/web`.
+  /// Returns an object's name as kubectl prints it: `deployment.apps/web`.
   public func title(of name: String) -> String {
     (group.isEmpty ? singular : "\(singular).\(group)") + "/" + name
   }
 
-  /// What the keys of all objects begin with, or of those in one namespace.
+  /// Returns the key prefix of all objects, or of those in one namespace.
   public func prefix(namespace: String? = nil) -> Bytes {
     guard isNamespaced, let namespace else { return shared.prefix }
     return key(namespace, "")
   }
 
-  /// The key of one object.
-  /// - Parameter namespace: for kinds in namespaces; others leave it out of the key.
+  /// Returns an object's storage key. `namespace` is ignored for cluster-scoped resources.
   public func key(namespace: String?, name: String) -> Bytes {
     guard isNamespaced else { return key(nil, name) }
     guard let namespace else { fatalError("a \(kind) has no key without a namespace") }
@@ -198,7 +178,7 @@ public struct ResourceType: Hashable, Sendable {
     return key
   }
 
-  /// Namespace and name of the object at a key; nil if the key is none of this kind.
+  /// Returns the namespace and name in a storage key; nil if the key does not belong to this resource.
   public func identity(ofKey key: Bytes) -> (namespace: String?, name: String)? {
     let prefix = prefix()
     guard key.starts(with: prefix),
@@ -209,7 +189,7 @@ public struct ResourceType: Hashable, Sendable {
     return parts.count == 1 ? (nil, parts[0]) : nil
   }
 
-  /// The type that a CustomResourceDefinition makes; nil if the object does not say what is needed.
+  /// Creates the type that a CRD declares; nil if the CRD lacks a group, kind, plural or served version.
   public init?(crd: Value) {
     guard let spec = crd["spec"], let group = spec["group"]?.text,
       let kind = spec[path: "names", "kind"]?.text,
@@ -283,23 +263,20 @@ public struct ResourceType: Hashable, Sendable {
   ]
 }
 
-/// Where objects have what `scale` shows of them, as names of members.
+/// The paths of the fields that the `scale` subresource exposes. The defaults are those of the built-in kinds.
 public struct ScalePaths: Hashable, Sendable {
-  /// How many replicas there are to be.
   public var replicas = ["spec", "replicas"]
-  /// How many there are.
   public var currentReplicas = ["status", "replicas"]
-  /// The selector of their pods, as text; nil for Kubernetes' own kinds, which have it as labels in their spec.
+  /// The path of the serialized label selector; nil for built-in kinds, which use `spec.selector`.
   public var selector: [String]?
 
-  /// The places that Kubernetes' own kinds have.
   init() {}
 
-  /// Reads what a stored definition says.
+  /// Reads `subresources.scale` of a CRD.
   init(_ scale: Value) {
     func path(_ field: String) -> [String]? {
       let names = scale[field]?.text?.split(separator: ".").map(String.init)
-      // No object is deeper.
+      // A longer path could not exist in any object.
       return names.flatMap { $0.count <= DocumentLimits().depth ? $0 : nil }
     }
     replicas = path("specReplicasPath") ?? replicas

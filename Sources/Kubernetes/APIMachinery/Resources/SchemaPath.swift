@@ -1,9 +1,8 @@
 internal import Primitives
 
-/// Follows names of fields through the schema.
+/// Resolves field paths against the schema.
 public enum SchemaPath {
-  /// Why a path is no field whose value can be compared; nil if it is one, or if it is not known what objects of the
-  /// kind are made of.
+  /// Returns why a path does not name a scalar field; nil if it does, or if the kind has no schema.
   public static func errorMessage(
     _ path: [String], type: ResourceType, schema: Schema
   ) -> String? {
@@ -35,7 +34,7 @@ public enum SchemaPath {
     }
   }
 
-  /// What a kind's objects are made of, in the version that is preferred, or another that is known.
+  /// Returns the schema of the most preferred version that has one.
   public static func structure(of type: ResourceType, schema: Schema) -> SchemaType? {
     type.versions.lazy.compactMap {
       schema.type(apiVersion: type.apiVersion($0), kind: type.kind)

@@ -2,12 +2,12 @@ internal import CEL
 public import Documents
 internal import Synchronization
 
-/// The rules (`x-kubernetes-validations`) that a stored definition has for its objects, compiled when they are needed.
+/// The CEL validation rules (`x-kubernetes-validations`) of a CRD's schema, compiled on first use.
 public final class CELValidator: Hashable, Sendable {
   private let schema: Value
   private let compiled = Mutex<SchemaRules?>(nil)
 
-  /// Nil if a schema has no rules, which most have not.
+  /// Returns nil if the schema has no rules, as is usual.
   public init?(_ schema: Value) {
     guard Self.hasRules(schema) else { return nil }
     self.schema = schema
@@ -33,14 +33,14 @@ public final class CELValidator: Hashable, Sendable {
     }
   }
 
-  /// What is wrong with the rules themselves, by fields below the schema.
-  /// - Parameter isMissing: whether functions are meant that are not known here; the definition may be right for others.
+  /// Returns the compilation errors, with field paths relative to the schema.
+  /// - Parameter isMissing: true for only the calls of functions that this server lacks, false for all other errors.
   public func problems(isMissing: Bool) -> [(field: String, message: String)] {
     rules.problems.filter { ($0.missingFunction != nil) == isMissing }
       .map { ($0.path, $0.message) }
   }
 
-  /// What is wrong with an object. What an earlier version of it had wrong already is let pass, as by an API server.
+  /// Evaluates the rules. Violations by unchanged values are ignored, as in kube-apiserver's validation ratcheting.
   public func errors(in object: Value, replacing existing: Value?) -> [FieldError] {
     var budget = CostBudget()
     return rules.violations(
@@ -62,7 +62,7 @@ public final class CELValidator: Hashable, Sendable {
     }
   }
 
-  /// The value that breaks a rule, as messages show it; nothing for maps and lists, which would be long.
+  /// Formats the offending value for a message. Maps and lists are omitted, because they would be long.
   private static func badValue(_ path: RulePath, in object: Value) -> String {
     var value: Value? = object
     for part in path.parts {
@@ -86,14 +86,14 @@ public final class CELValidator: Hashable, Sendable {
   public func hash(into hasher: inout Hasher) { hasher.combine(schema) }
 }
 
-/// The patterns that definitions have for texts.
+/// Caches the compiled regular expressions of the `pattern` constraints in CRDs.
 public enum PatternCache {
-  /// Compiled patterns that are kept. Beyond: all are compiled anew.
+  /// The cache's capacity. A full cache is cleared.
   private static let patternsMax = 1_000
   private static let compiled = Mutex<[String: RegularExpression]>([:])
 
-  /// Whether a part of a text matches; true for a pattern that nobody can read, which an API server would not have
-  /// stored.
+  /// Returns whether the pattern matches anywhere in the string. An invalid pattern, which kube-apiserver would not
+  /// have stored, matches everything.
   public static func matches(_ pattern: String, _ text: String) -> Bool {
     let cached = compiled.withLock { $0[pattern] }
     guard let expression = cached ?? (try? RegularExpression(pattern)) else { return true }

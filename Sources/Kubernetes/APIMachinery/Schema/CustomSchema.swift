@@ -1,14 +1,14 @@
 internal import Documents
 
-/// Makes types of what a CustomResourceDefinition says in OpenAPI.
+/// Builds schema types from the OpenAPI schemas of a CRD.
 ///
-/// Both forms of definitions are read: v1, with a schema for each version, and v1beta1, which kube-apiserver stores and
-/// which may have one schema for all versions.
+/// It reads v1 CRDs, which have a schema for each version, and v1beta1 CRDs, which kube-apiserver stores and which may
+/// have one schema for all versions.
 struct CustomSchema {
-  /// The full name of the type that is being made.
+  /// The full name of the type that is being built.
   private let name: String
 
-  /// The types of a definition's versions, those that are not served included; empty if it does not say enough.
+  /// Returns a type for each version of a CRD, served or not; empty if the CRD lacks a group or kind.
   static func types(of crd: Value) -> [(GroupVersionKind, SchemaType)] {
     guard let spec = crd["spec"], let group = spec["group"]?.text,
       let kind = spec[path: "names", "kind"]?.text
@@ -36,7 +36,7 @@ struct CustomSchema {
     }
   }
 
-  /// The columns that a version's definition asks for; nil if it asks for none.
+  /// Returns the `additionalPrinterColumns` of a version; nil if it has none.
   static func columns(of crd: Value, version: String) -> [ResourceColumn]? {
     let spec = crd["spec"]
     let own = spec?["versions"]?.elements?.first { $0["name"]?.text == version }

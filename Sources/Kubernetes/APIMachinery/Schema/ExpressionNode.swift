@@ -1,11 +1,10 @@
 public import CEL
 public import Documents
 
-/// A value as expressions read it.
+/// Exposes a `Value` to CEL expressions without copying it.
 public struct ExpressionNode: DataNode {
   public let value: Value
 
-  /// Reads a value where it is.
   public init(_ value: Value) { self.value = value }
 
   public var form: DataForm {

@@ -1,9 +1,8 @@
-/// Says what the most used kinds and fields are for, in a sentence or two.
+/// Short documentation of the most common kinds and fields.
 public struct FieldDescriptions: Sendable {
-  /// Those of the program's text.
   public static let kubernetes = FieldDescriptions(data)
 
-  /// By the ends of the types' names, such as `core.v1.PodSpec`.
+  /// Keyed by the short names of types, such as `core.v1.PodSpec`.
   private var types: [String: String] = [:]
   private var fields: [String: [String: String]] = [:]
 
@@ -21,15 +20,13 @@ public struct FieldDescriptions: Sendable {
     }
   }
 
-  /// What a type is for; nil if nothing is written of it.
   public func text(of type: SchemaType) -> String? { types[Self.key(type)] }
 
-  /// What a field is for; nil if nothing is written of it.
   public func text(of field: String, in type: SchemaType) -> String? {
     fields[Self.key(type)]?[field] ?? (type.kind == nil ? nil : text(ofCommonField: field))
   }
 
-  /// What a field is for that all kinds have; nil if it is none.
+  /// Returns the description of a field that all kinds have, such as `metadata`.
   public func text(ofCommonField field: String) -> String? { fields["*"]?[field] }
 
   private static func key(_ type: SchemaType) -> String {
@@ -37,7 +34,7 @@ public struct FieldDescriptions: Sendable {
     return type.name.split(separator: ".").suffix(3).joined(separator: ".")
   }
 
-  /// The names of all types and fields that something is written of.
+  /// The names of all documented types and fields.
   var names: [(type: String, fields: [String])] {
     fields.map { ($0.key, $0.value.keys.sorted()) }.sorted { $0.0 < $1.0 }
   }

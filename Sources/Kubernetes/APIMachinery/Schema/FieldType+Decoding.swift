@@ -2,7 +2,7 @@ public import Documents
 internal import Primitives
 
 extension FieldType {
-  /// Whether lists of it may be packed.
+  /// Whether protobuf encodes the type as a varint, so that a repeated field may be packed.
   public var isVarint: Bool {
     switch self {
     case .boolean, .int32, .int64: true
@@ -10,7 +10,7 @@ extension FieldType {
     }
   }
 
-  /// Whether JSON leaves out its zero.
+  /// Whether JSON omits the type's zero value.
   public var canBeAbsent: Bool {
     switch self {
     case .string, .bytes, .boolean, .int32, .int64, .double: true
@@ -18,12 +18,12 @@ extension FieldType {
     }
   }
 
-  /// What an entry of a map holds that has only a key.
+  /// The value of a map entry that has only a key.
   public var zero: Value? { kind.zero }
 }
 
 extension FlatFieldType.Kind {
-  /// What an entry of a map holds that has only a key.
+  /// The value of a map entry that has only a key.
   public var zero: Value? {
     switch self {
     case .string, .bytes: .string("")
@@ -38,7 +38,7 @@ extension FlatFieldType.Kind {
 }
 
 extension Value {
-  /// Whether it is what Go leaves out.
+  /// Whether this is a scalar zero value, which Go's `omitempty` omits.
   public var isZero: Bool {
     switch self {
     case .string(let text): text.isEmpty

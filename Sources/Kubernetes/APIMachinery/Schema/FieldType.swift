@@ -1,39 +1,32 @@
 public import Documents
 
-/// What a field may hold.
+/// The type of a field's value.
 public indirect enum FieldType: Hashable, Sendable {
-  /// Text.
   case string
-  /// Bytes: text in base64.
+  /// A Base64 string.
   case bytes
-  /// True or false.
   case boolean
-  /// A whole number of 32 bits.
   case int32
-  /// A whole number of 64 bits.
   case int64
-  /// Any number.
   case double
-  /// A whole number of 32 bits, or text.
+  /// A 32-bit integer or a string.
   case intOrString
-  /// An amount such as `100m` or `2Gi`: text, or a number.
+  /// A Quantity such as `100m` or `2Gi`, written as a string or a number.
   case quantity
-  /// A moment to the second: text as in RFC 3339.
+  /// An RFC 3339 timestamp with a precision of seconds.
   case time
-  /// A moment to the microsecond: text as in RFC 3339.
+  /// An RFC 3339 timestamp with a precision of microseconds.
   case microTime
-  /// Whatever it be.
   case any
-  /// A map whose fields are known.
+  /// An object with declared fields.
   case structure(SchemaType)
-  /// Values of one type in order.
   case list(FieldType)
-  /// Values of one type under names of any kind.
+  /// An object with arbitrary keys and values of one type.
   case map(FieldType)
-  /// One or the other; the first is the one for maps.
+  /// One of two types. The first applies to objects, the second to all other values.
   case either(FieldType, FieldType)
 
-  /// The structure that it is, or whose list or map it is.
+  /// The structure type itself, or the structure inside nested lists and maps.
   public var innermostStructure: SchemaType? {
     switch self {
     case .structure(let type): type
@@ -43,7 +36,7 @@ public indirect enum FieldType: Hashable, Sendable {
     }
   }
 
-  /// What a member of a map of this type may hold; nil if that is not known.
+  /// Returns the type of an object's member; nil if the schema does not declare it.
   public func member(_ name: String) -> FieldType? {
     switch self {
     case .structure(let type): type.field(named: name)?.type
@@ -53,7 +46,7 @@ public indirect enum FieldType: Hashable, Sendable {
     }
   }
 
-  /// Whether a stored definition says what a part of such a value is by default.
+  /// Whether a CRD declares a default anywhere inside this type.
   var hasDefaults: Bool {
     switch self {
     case .structure(let type):
@@ -63,7 +56,7 @@ public indirect enum FieldType: Hashable, Sendable {
     }
   }
 
-  /// What the elements of a list of this type may hold; nil if it is none.
+  /// The element type; nil if this is not a list.
   public var element: FieldType? {
     switch self {
     case .list(let element): element
@@ -73,56 +66,52 @@ public indirect enum FieldType: Hashable, Sendable {
   }
 }
 
-/// Which elements of a list are the same one, when two versions of the list come together.
+/// How list elements are identified in a merge (`x-kubernetes-list-type`).
 public enum ListType: Hashable, Sendable {
-  /// None: the list is one value.
+  /// The list is replaced as a whole.
   case atomic
-  /// Those with the same value.
+  /// Elements are identified by their value.
   case set
-  /// Those with the same values under these names.
+  /// Elements are identified by the values of the key fields.
   case map(keys: [String])
 }
 
 /// How a strategic merge patch treats a list or a map.
 public struct PatchStrategy: Hashable, Sendable {
-  /// Whether elements are merged; else the new list or map replaces the old one.
+  /// Whether the value is merged instead of replaced.
   public var merges: Bool
-  /// Whether members that the patch does not name go away.
+  /// Whether members that the patch does not name are removed.
   public var retainsKeys: Bool
-  /// The name whose value tells which elements of a list are the same; nil for lists of scalars and for maps.
+  /// The field that identifies list elements; nil for maps and for lists of scalars.
   public var mergeKey: String?
 }
 
-/// A field of a type.
 public struct SchemaField: Hashable, Sendable {
-  /// The name in JSON and YAML.
   public var name: String
-  /// What it may hold.
   public var type: FieldType
-  /// Whether an object without it is not valid.
   public var isRequired = false
-  /// How two versions of a list come together; nil if nothing is said, which means as one value.
+  /// The list's merge behaviour; nil means atomic.
   public var listType: ListType?
-  /// Whether a map is one value when two versions of it come together.
+  /// Whether a merge replaces the map as a whole.
   public var isAtomicMap = false
-  /// Whether a map is not one value though its type says so.
+  /// Whether the map is merged key by key, although its type is atomic.
   public var isGranularMap = false
-  /// How a strategic merge patch treats it; nil if nothing is said, which means that a list is replaced.
+  /// The field's strategy in a strategic merge patch; nil means that a list is replaced.
   public var patchStrategy: PatchStrategy?
-  /// What the API fills in. A zero value or an empty map says only that the field never is absent from an answer.
+  /// The default. A zero value or an empty map only means that responses never omit the field.
   public var defaultValue: Value?
-  /// The texts that are allowed; empty if all are.
+  /// The allowed strings; empty if any string is allowed.
   public var enumeration: [String] = []
-  /// Whether null is a value of its own; elsewhere null means that the field is absent.
+  /// Whether null is preserved. Otherwise null is equivalent to an absent field.
   public var isNullable = false
-  /// Whether a zero, false or empty text says something else than the absence of the field does.
+  /// Whether 0, false and the empty string differ from an absent field, as for a pointer in Go.
   public var keepsZero = false
-  /// What a stored definition says about the field, for rules that have no place here, such as `pattern`.
+  /// The field's schema in a CRD, for constraints that this struct does not model, such as `pattern`.
   public var openAPI: Value?
-  /// Where it lies in a protobuf message; nil if the type has none.
+  /// The field's protobuf location; nil if the type has no message.
   public var wire: WireField?
 
-  /// Whether Go has it in a structure inside of the one that JSON shows.
+  /// Whether the field belongs to an embedded Go struct, which JSON inlines.
   public var isInInnerStructure: Bool { (wire?.path.count ?? 0) > 1 }
 
   init(_ name: String, _ type: FieldType) {
@@ -131,10 +120,10 @@ public struct SchemaField: Hashable, Sendable {
   }
 }
 
-/// Where a field lies in a protobuf message.
+/// The location of a field in a protobuf message.
 public struct WireField: Hashable, Sendable {
-  /// The field's number, behind the numbers of the messages around it that JSON has no level for.
+  /// The field numbers of the enclosing messages that JSON inlines, followed by the field's own number.
   public var path: [UInt32]
-  /// Whether the list lies in a message of its own, as field 1.
+  /// Whether the list is field 1 of a wrapper message.
   public var isWrapped = false
 }

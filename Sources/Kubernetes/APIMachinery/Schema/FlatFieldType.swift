@@ -1,6 +1,6 @@
-/// What a field of one of Kubernetes' types holds, as plain numbers.
+/// The type of a built-in field, encoded as plain integers.
 ///
-/// Looking at a `FieldType` counts references, which takes longer than most of what is then done with a value.
+/// Inspecting a `FieldType` incurs reference counting, which costs more than most operations on the field's value.
 public struct FlatFieldType: Hashable, Sendable {
   public enum Kind: UInt8, Sendable {
     case string, bytes, boolean, int32, int64, double, intOrString, quantity, time, microTime, any
@@ -8,8 +8,8 @@ public struct FlatFieldType: Hashable, Sendable {
   }
 
   public let kind: Kind
-  /// Of a structure the place of its type in the schema. Of a list or a map the place of what is in it in `FlatFieldTypes.all`, and
-  /// of what is one or the other that of the first, behind which the second comes.
+  /// For a structure, the type's index in the schema. For a list or a map, the element type's index in
+  /// `FlatFieldTypes.all`. For `either`, the index of the first alternative, which the second follows.
   public let inner: Int32
 
   public init(kind: Kind, inner: Int32) {
@@ -18,13 +18,13 @@ public struct FlatFieldType: Hashable, Sendable {
   }
 }
 
-/// The forms of all fields, made when the first object is read. Cost: about 1 ms.
+/// The flat types of all built-in fields, built when the first object is read. Cost: about 1 ms.
 public struct FlatFieldTypes: Sendable {
   public static let kubernetes = FlatFieldTypes(KubernetesSchema.shared.types)
 
-  /// Those of the fields, type by type in the order of the schema, and behind them those of what lists and maps hold.
+  /// The fields of each type in schema order, followed by the element types of lists and maps.
   public private(set) var all: [FlatFieldType] = []
-  /// Where the fields of each type begin.
+  /// The index in `all` of each type's first field.
   public private(set) var starts: [Int32] = []
 
   public init(_ types: [SchemaFields]) {
@@ -66,7 +66,7 @@ public struct FlatFieldTypes: Sendable {
 }
 
 extension FieldType {
-  /// The same without what is in it.
+  /// The case of the type, without its associated values.
   var kind: FlatFieldType.Kind {
     switch self {
     case .string: .string

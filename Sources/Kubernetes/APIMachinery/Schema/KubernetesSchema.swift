@@ -1,20 +1,20 @@
 internal import Documents
 
-/// Kubernetes' own types and resources, read from the text that `scripts/generate-schema` writes.
+/// The built-in types and resources, parsed from the text that `scripts/generate-schema` writes.
 ///
-/// Read as a whole when it is first asked for. Cost: about 2 ms.
+/// The whole schema is parsed on first use. Cost: about 2 ms.
 public final class KubernetesSchema: Sendable {
   public static let shared = KubernetesSchema()
 
-  /// What the text was made from, such as `1.36.2`.
+  /// The Kubernetes release from which the schema was generated, such as `1.36.2`.
   let release: String
-  /// In the order of the text.
+  /// Indexed by `SchemaType.builtInIndex`.
   public let types: [SchemaFields]
-  /// The types of objects.
+  /// The top-level type of each kind.
   let kinds: [GroupVersionKind: SchemaType]
   /// The types by their full names.
   let names: [String: SchemaType]
-  /// A line for each kind and version.
+  /// One entry for each kind and version.
   let resources: [ResourceLine]
 
   public init() {
@@ -34,8 +34,7 @@ public final class KubernetesSchema: Sendable {
     self.names = names
   }
 
-  /// Fields that are left out of answers if they are empty, though the published schema gives them a default as it does
-  /// to those that never are.
+  /// Fields that responses omit when empty, although the published schema gives them a zero default.
   private static let omittedWhenEmpty: [String: Set<String>] = [
     "name": [
       "LocalObjectReference", "ConfigMapEnvSource", "ConfigMapKeySelector", "ConfigMapProjection",
@@ -61,9 +60,9 @@ public final class KubernetesSchema: Sendable {
       hasMessage: type.hasMessage)
   }
 
-  /// Marks the types that hold a marked one, at whatever depth.
-  /// - Parameter marks: in the order of the types.
-  /// - Parameter isFollowed: whether a field counts.
+  /// Extends a set of marked types to all types that contain a marked type at any depth.
+  /// - Parameter marks: one flag for each entry of `types`.
+  /// - Parameter isFollowed: whether containment through a field counts.
   public static func containing(_ marks: [Bool], through isFollowed: (SchemaField) -> Bool)
     -> [Bool]
   {
@@ -85,7 +84,7 @@ public final class KubernetesSchema: Sendable {
     return marks
   }
 
-  /// The place of a type that tables call by the last parts of its package, such as `core.v1.PodSpec`.
+  /// Returns the index of the type with a short name such as `core.v1.PodSpec`.
   public static func typeIndex(of name: String) -> Int {
     guard let index = shared.names[fullName(name)]?.builtInIndex else {
       fatalError("the schema has no type \(name)")
@@ -93,7 +92,7 @@ public final class KubernetesSchema: Sendable {
     return index
   }
 
-  /// The full name of a type that tables call by the last parts of its package, such as `core.v1.PodSpec`.
+  /// Expands a short type name such as `core.v1.PodSpec`.
   public static func fullName(_ name: some StringProtocol) -> String {
     let package =
       switch name.prefix(while: { $0 != "." }) {
@@ -106,7 +105,7 @@ public final class KubernetesSchema: Sendable {
   }
 }
 
-/// A kind in one of its versions, as the text describes it.
+/// One `resource` line of the schema text: a kind in one version.
 struct ResourceLine: Sendable {
   var group: String
   var version: String
@@ -115,14 +114,12 @@ struct ResourceLine: Sendable {
   var singular: String
   var isNamespaced: Bool
   var storagePath: String
-  /// The `apiVersion` that kube-apiserver stores objects in.
   var storedAs: String
-  /// Whether kube-apiserver stores objects as protobuf, and the message is known.
   var isStoredAsProtobuf: Bool
   var shortNames: [String]
   var subresources: [String]
   var categories: [String]
-  /// Empty for the usual ones.
+  /// Empty for the standard verbs.
   var verbs: [String]
   var columns: [ResourceColumn]
 }

@@ -1,30 +1,22 @@
-/// A column of the table that lists objects of a kind.
+/// A column of the `Table` response for a resource.
 public struct ResourceColumn: Hashable, Sendable {
-  /// What a cell holds.
   public enum Kind: String, Hashable, Sendable {
-    /// Text.
     case string
-    /// A whole number.
     case integer
-    /// Any number.
     case number
-    /// True or false.
     case boolean
-    /// A moment, which is shown as an age.
+    /// A timestamp, which is printed as an age.
     case date
   }
 
-  /// The heading.
   public var name: String
-  /// What the cells hold.
   public var kind: Kind
-  /// More about the cells; `name` for the column that is the object's name.
+  /// The OpenAPI format of the cells; `name` for the column with the object's name.
   public var format = ""
-  /// What it shows, for people; empty where nobody has said it.
   public var description = ""
-  /// 0 for columns that are always shown, more for those of wide tables.
+  /// 0 for columns that are always printed, and higher for those of `-o wide`.
   public var priority = 0
-  /// Where the value lies in the object; nil for Kubernetes' own kinds, whose cells are computed.
+  /// The JSONPath of the value; nil for built-in kinds, whose cells are computed.
   public var jsonPath: String?
 
   public init(

@@ -1,9 +1,9 @@
 internal import Documents
 internal import Primitives
 
-/// Reads the text of `KubernetesSchema`: lines of words, in the form that docs/adr/0006-schema.md describes.
+/// Parses the text of `KubernetesSchema`, whose format docs/adr/0006-schema.md describes.
 ///
-/// The text is part of the program, so whatever is wrong with it is an error of the program.
+/// The text is compiled into the program, so a syntax error is fatal.
 struct SchemaParser {
   private(set) var release = ""
   private(set) var types: [SchemaFields] = []
@@ -11,7 +11,7 @@ struct SchemaParser {
 
   private let bytes: Bytes
   private var offset = 0
-  /// The lines of types, with their package, in the order of their places.
+  /// The line and the package of each type, by type index.
   private var lines: [(range: Range<Int>, package: Int)] = []
   private var packages: [(name: String, version: String, types: [String: Int])] = []
 
@@ -23,7 +23,7 @@ struct SchemaParser {
     for line in lines { types.append(type(line.range, package: line.package)) }
   }
 
-  /// Finds the lines, and gives each type its place before any of them is referred to.
+  /// Splits the text into lines and assigns each type its index, so that types can refer to later ones.
   private mutating func index() {
     var start = 0
     while start < bytes.count {
@@ -46,7 +46,7 @@ struct SchemaParser {
     }
   }
 
-  /// The next word of the line, and the space behind it; empty at the end.
+  /// Consumes the next word and the space after it. Returns an empty string at the end of the line.
   private mutating func word(in end: Int) -> String {
     let start = offset
     while offset < end, bytes[offset] != UInt8(ascii: " ") { offset += 1 }
@@ -74,7 +74,7 @@ struct SchemaParser {
       columns: columns)
   }
 
-  /// `Name:type@priority`, of which the last two may lack.
+  /// Parses `Name:type@priority`, where the type and the priority are optional.
   private static func column(_ text: Substring) -> ResourceColumn {
     let parts = text.split(separator: "@")
     let names = parts[0].split(separator: ":")
@@ -129,7 +129,7 @@ struct SchemaParser {
     return field
   }
 
-  /// `=NUMBER/NUMBER^`, up to the colon.
+  /// Parses `=NUMBER/NUMBER^`, up to the colon.
   private mutating func wireField() -> WireField {
     var wire = WireField(path: [])
     while next != UInt8(ascii: ":") {

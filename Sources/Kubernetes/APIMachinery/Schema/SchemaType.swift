@@ -1,13 +1,11 @@
 public import Documents
 
-/// A type of maps: the fields that it may have.
+/// A lightweight handle to an object type, which may be recursive.
 ///
-/// A small handle; types may contain themselves. Comparing two is cheap for Kubernetes' types, O(fields) for others.
+/// Comparison is O(1) for built-in types, and O(fields) for the types of CRDs.
 public struct SchemaType: Hashable, Sendable {
   private enum Storage: Hashable, Sendable {
-    /// The place in `KubernetesSchema`.
     case kubernetes(Int)
-    /// A type that a stored definition makes.
     case custom(SchemaFields)
   }
 
@@ -17,15 +15,13 @@ public struct SchemaType: Hashable, Sendable {
 
   init(custom fields: SchemaFields) { storage = .custom(fields) }
 
-  /// The place in `KubernetesSchema`; nil for types that stored definitions make.
+  /// The index in `KubernetesSchema.types`; nil for the types of CRDs.
   public var builtInIndex: Int? {
     if case .kubernetes(let index) = storage { index } else { nil }
   }
 
-  /// Whether a stored definition makes the type.
   public var isCustom: Bool { builtInIndex == nil }
 
-  /// What it is made of.
   public var contents: SchemaFields {
     switch storage {
     case .kubernetes(let index): KubernetesSchema.shared.types[index]
@@ -36,35 +32,34 @@ public struct SchemaType: Hashable, Sendable {
   /// The full name, such as `io.k8s.api.core.v1.PodSpec`.
   public var name: String { contents.name }
 
-  /// Whether the status is written on its own, as the definition that makes the type says; false for Kubernetes' types.
+  /// Whether the type's CRD enables the `status` subresource; false for built-in types.
   public var hasStatusSubresource: Bool { contents.hasStatusSubresource }
 
   /// The name without its package, such as `PodSpec`.
   public var shortName: String { contents.shortName }
 
-  /// The fields, in the bytewise order of their names: the order of a `Value.Object`.
+  /// The fields, sorted bytewise by name like the members of a `Value.Object`.
   public var fields: [SchemaField] { contents.fields }
 
-  /// The fields in the order in which an API server writes them.
+  /// The fields in the order in which kube-apiserver serializes them.
   public var writtenFields: [SchemaField] { contents.writtenFields }
 
-  /// The field of this name; nil if there is none. Cost: O(log fields).
+  /// Looks up a field. Cost: O(log fields).
   public func field(named name: String) -> SchemaField? {
     let contents = contents
     return contents.fieldIndex(of: name).map { contents.fields[$0] }
   }
 
-  /// What a field of this name may hold; nil if there is none. Cost: O(log fields).
+  /// Looks up a field's type. Cost: O(log fields).
   public func type(ofField name: String) -> FieldType? {
     let contents = contents
     return contents.fieldIndex(of: name).map { contents.fields[$0].type }
   }
 
-  /// The place of a field among `fields`; nil if there is none of this name. Cost: O(log fields).
+  /// Returns a field's index in `fields`. Cost: O(log fields).
   public func index(ofField name: String) -> Int? { contents.fieldIndex(of: name) }
 
-  /// Appends, for each member of an object, the place of its field among `fields`, and -1 for one that the type does not name.
-  /// Cost: O(members and fields).
+  /// Appends the index in `fields` of each member of an object, or -1 if it is unknown. Cost: O(members + fields).
   public func appendFieldIndices(of object: Value.Object, to indices: inout [Int32]) {
     let contents = contents
     let members = object.members
@@ -74,75 +69,67 @@ public struct SchemaType: Hashable, Sendable {
     }
   }
 
-  /// Whether fields that the type does not name are kept as they are.
+  /// Whether unknown fields are preserved instead of pruned.
   public var keepsUnknownFields: Bool { contents.keepsUnknownFields }
 
-  /// The kind of objects that are of this type; nil if it is only a part of others.
+  /// The kind, if this is the type of top-level objects.
   public var kind: GroupVersionKind? { contents.kind }
 
-  /// What a stored definition says about whole objects, in OpenAPI; nil for Kubernetes' types.
+  /// The CRD's `openAPIV3Schema`; nil for built-in types.
   public var openAPI: Value? { contents.openAPI }
 
-  /// Whether a stored definition has rules for its objects beyond their schema.
+  /// Whether the type's CRD has CEL validation rules.
   public var hasRules: Bool { contents.rules != nil }
 
-  /// Whether Kubernetes has a protobuf message for it.
+  /// Whether the type has a protobuf message.
   public var hasMessage: Bool { contents.hasMessage }
 
-  /// Whether objects of the type are one value when two versions of them come together.
+  /// Whether a merge replaces values of this type as a whole.
   public var isAtomic: Bool { contents.isAtomic }
 }
 
-/// A kind with its version.
 public struct GroupVersionKind: Hashable, Sendable {
-  /// As manifests write it: `v1`, `apps/v1`.
+  /// `v1` in the core group, otherwise with the group, as in `apps/v1`.
   public var apiVersion: String
-  /// The kind, as manifests name it.
   public var kind: String
 
-  /// Names a kind.
   public init(apiVersion: String, kind: String) {
     self.apiVersion = apiVersion
     self.kind = kind
   }
 }
 
-/// What a type is made of.
-///
-/// Shared by reference: whoever looks at a value looks at its type, and copies none of its parts.
+/// The contents of a `SchemaType`. It is a class so that traversing a value copies no part of its schema.
 public final class SchemaFields: Sendable {
   public let name: String
-  /// In the bytewise order of their names.
+  /// Sorted bytewise by name.
   public let fields: [SchemaField]
-  /// The places of the fields in the order in which an API server writes them; empty for that of their names.
+  /// Indices into `fields`, in kube-apiserver's serialization order; empty if that is the order of `fields`.
   let writtenOrder: [Int]
   public let keepsUnknownFields: Bool
   public let kind: GroupVersionKind?
   public let hasMessage: Bool
   let hasStatusSubresource: Bool
-  /// The rules that a stored definition has for whole objects.
+  /// The CRD's CEL validation rules. Only the top-level type has them.
   public let rules: CELValidator?
-  /// What a stored definition says about whole objects.
+  /// The CRD's `openAPIV3Schema`. Only the top-level type has it.
   let openAPI: Value?
-  /// Whether objects of the type are one value: the schema says so at each of its fields.
+  /// Whether merges replace values of this type as a whole. The schema marks this on each of the type's fields.
   let isAtomic: Bool
-  /// The beginnings of the fields' names.
+  /// The prefix of each field's name, for fast lookup.
   @usableFromInline let keys: [StringKey]
-  /// What is asked most often about each field.
+  /// The most frequently read properties of each field.
   private let flags: [Flags]
 
   private struct Flags: OptionSet {
     let rawValue: UInt8
 
-    /// Its list lies in a message of its own.
     static let isWrapped = Flags(rawValue: 2)
-    /// It may hold anything.
+    /// The field's type is `any`.
     static let isAny = Flags(rawValue: 4)
-    /// It is a map whose names are free.
+    /// The field is a map with arbitrary keys.
     static let isMap = Flags(rawValue: 8)
-    /// A zero says no more than its absence.
     static let leavesZeroOut = Flags(rawValue: 16)
-    /// Null is a value of its own.
     static let isNullable = Flags(rawValue: 32)
 
     init(rawValue: UInt8) { self.rawValue = rawValue }
@@ -178,28 +165,24 @@ public final class SchemaFields: Sendable {
     flags = fields.map { Flags($0) }
   }
 
-  /// The name without its package.
   public var shortName: String {
     name.lastIndex(of: ".").map { String(name[name.index(after: $0)...]) } ?? name
   }
 
-  /// The fields in the order in which an API server writes them, and tells what is wrong with them.
+  /// The fields in the order in which kube-apiserver serializes and validates them.
   public var writtenFields: [SchemaField] {
     writtenOrder.isEmpty ? fields : writtenOrder.map { fields[$0] }
   }
 
-  /// Whether the list in a field lies in a message of its own.
   public func isWrapped(_ fieldIndex: Int) -> Bool { flags[fieldIndex].contains(.isWrapped) }
 
-  /// Whether a zero in a field says no more than its absence.
   public func leavesZeroOut(_ fieldIndex: Int) -> Bool {
     flags[fieldIndex].contains(.leavesZeroOut)
   }
 
-  /// Whether null is a value of its own in a field.
   public func isNullable(_ fieldIndex: Int) -> Bool { flags[fieldIndex].contains(.isNullable) }
 
-  /// Whether a value says no more than the absence of the field does, so that an API server leaves it out.
+  /// Returns whether kube-apiserver omits the value, because it is equivalent to an absent field.
   public func isOmitted(_ value: Value, at fieldIndex: Int) -> Bool {
     switch value {
     case .array(let elements): elements.isEmpty && !flags[fieldIndex].contains(.isAny)
@@ -208,7 +191,7 @@ public final class SchemaFields: Sendable {
     }
   }
 
-  /// Whether a zero in a field says something else than the absence of the field does.
+  /// Returns whether a zero value of the field is serialized.
   public func showsZero(_ fieldIndex: Int) -> Bool {
     fields[fieldIndex].keepsZero || fields[fieldIndex].defaultValue != nil
   }
@@ -222,7 +205,7 @@ public final class SchemaFields: Sendable {
     let key = StringKey(name)
     guard var fieldIndex = firstFieldIndex(of: key) else { return nil }
     if key.isComplete { return fieldIndex }
-    // Of long names several may begin alike.
+    // Several long names may share a prefix.
     while !isSame(fields[fieldIndex].name, name) {
       fieldIndex += 1
       guard fieldIndex < keys.count, keys[fieldIndex] == key else { return nil }
@@ -230,7 +213,7 @@ public final class SchemaFields: Sendable {
     return fieldIndex
   }
 
-  /// The place of the field whose name lies among other bytes; nil if there is none.
+  /// Returns the index of the field whose name is in a range of `bytes`.
   public func fieldIndex(of name: Range<Int>, in bytes: Span<UInt8>) -> Int? {
     let key = StringKey(bytes, in: name)
     guard var fieldIndex = firstFieldIndex(of: key) else { return nil }
@@ -242,7 +225,7 @@ public final class SchemaFields: Sendable {
     return fieldIndex
   }
 
-  /// A bit for each field that an object has: the first one for the first field. No type of Kubernetes' has more fields than bits.
+  /// Returns a bit mask of the fields that an object has, by field index. No built-in type has more than 64 fields.
   public func bits(of object: Value.Object) -> UInt64 {
     let members = object.members
     var bits: UInt64 = 0
@@ -255,13 +238,13 @@ public final class SchemaFields: Sendable {
     return bits
   }
 
-  /// The place of the field that a member is; nil if there is none of its name. For members in their order.
-  /// - Parameter next: where to look; then where to look for the next one. Zero for the first.
+  /// Returns the field index of a member; nil if it is unknown. Members must be looked up in order.
+  /// - Parameter next: the search cursor, which the call advances. It starts at zero.
   @inlinable @inline(__always)
   public func fieldIndex(
     of members: [Value.Object.Member], at index: Int, from next: inout Int
   ) -> Int? {
-    // Whoever has made the object has found it before.
+    // The code that built the object may have recorded the index.
     let guess = Int(members[index].fieldIndexHint)
     if guess < keys.count, keys[guess] == members[index].key,
       keys[guess].isComplete || isSame(fields[guess].name, members[index].name)
@@ -272,8 +255,7 @@ public final class SchemaFields: Sendable {
     return fieldIndex(of: members[index].name, members[index].key, from: &next)
   }
 
-  /// The place of a field; nil if there is none of this name. For names that are asked for in their order, as members come.
-  /// - Parameter next: where to look; then where to look for the next one. Zero for the first.
+  /// Searches linearly from the cursor `next`, which starts at zero. Names must be looked up in sorted order.
   @usableFromInline @inline(never)
   func fieldIndex(of name: String, _ key: StringKey, from next: inout Int) -> Int? {
     var fieldIndex = next
@@ -284,7 +266,7 @@ public final class SchemaFields: Sendable {
     next = fieldIndex
     if !found { return nil }
     if !key.isComplete {
-      // Of long names several may begin alike.
+      // Several long names may share a prefix.
       while !isSame(fields[fieldIndex].name, name) {
         fieldIndex += 1
         guard fieldIndex < keys.count, keys[fieldIndex] == key else { return nil }
@@ -294,7 +276,7 @@ public final class SchemaFields: Sendable {
     return fieldIndex
   }
 
-  /// The first field whose name has a key; nil if none has.
+  /// Returns the index of the first field with this key, by binary search.
   @inline(__always)
   private func firstFieldIndex(of key: StringKey) -> Int? {
     unsafe keys.withUnsafeBufferPointer { keys in
@@ -320,6 +302,6 @@ extension SchemaFields: Hashable {
         && left.openAPI == right.openAPI
   }
 
-  // Types of one name are seldom different ones.
+  // Different types rarely have the same name.
   public func hash(into hasher: inout Hasher) { hasher.combine(name) }
 }

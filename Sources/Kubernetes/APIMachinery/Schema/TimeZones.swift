@@ -1,11 +1,10 @@
 internal import Primitives
 
-/// The time zones of the IANA database, by which a CronJob may run.
+/// The names in the IANA time zone database, which a CronJob's `timeZone` may use.
 public enum TimeZones {
-  /// Whether there is a zone of this name.
   public static func contains(_ name: String) -> Bool { name == "UTC" || names.contains(name) }
 
-  /// The zone whose name differs least, if little.
+  /// Returns a spelling suggestion for an unknown zone.
   public static func nearest(_ name: String) -> String? {
     EditDistance.nearest(name, among: names.sorted()).first
   }
@@ -20,7 +19,7 @@ public enum TimeZones {
     return names
   }()
 
-  /// An area in front, and its zones; those without an area behind a dash.
+  /// Each line has an area followed by its zones. A dash stands for zones without an area.
   private static let areas = """
     Africa Abidjan Accra Addis_Ababa Algiers Asmara Asmera Bamako Bangui Banjul Bissau Blantyre
     Africa Brazzaville Bujumbura Cairo Casablanca Ceuta Conakry Dakar Dar_es_Salaam Djibouti Douala

@@ -1,17 +1,17 @@
 internal import Glibc
 internal import Synchronization
 
-/// The system's time zone database, for rules that ask what time it is somewhere.
+/// Reads the system's time zone database for CEL's timestamp functions.
 public enum ZoneFiles {
   private static let folder = "/usr/share/zoneinfo/"
-  /// The longest file has some 4 KiB. Beyond: it is none.
+  /// Zone files have at most about 4 KiB. A file that reaches this limit is ignored.
   private static let bytesMax = 65_536
-  /// By name; there are no more than `TimeZones` knows.
+  /// The cache, by zone name. The names in `TimeZones` bound its size.
   private static let files = Mutex<[String: [UInt8]]>([:])
 
-  /// The file of a zone (RFC 9636); nil if there is no such zone, or no database.
+  /// Returns a zone's TZif file (RFC 9636); nil if the zone is unknown or the database is not installed.
   public static func file(of name: String) -> [UInt8]? {
-    // Nothing else is a part of a path.
+    // Accepting only known names prevents path traversal.
     guard TimeZones.contains(name) else { return nil }
     if let cached = files.withLock({ $0[name] }) { return cached }
     guard let file = read(folder + name) else { return nil }

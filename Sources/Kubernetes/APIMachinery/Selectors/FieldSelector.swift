@@ -1,17 +1,15 @@
 public import Documents
 
-/// Which objects are meant, by the values of fields: `status.phase=Running,spec.nodeName!=n1`.
+/// A field selector, such as `status.phase=Running,spec.nodeName!=n1`.
 ///
-/// An API server compares a few fields of each kind; here any field may be named that holds a text, a
-/// number or a truth value. A field that an object does not have compares as the empty text.
+/// kube-apiserver supports only a few fields of each kind, but this type accepts any string, number or boolean field.
+/// An absent field compares as the empty string.
 public struct FieldSelector: Hashable, Sendable {
-  /// All must be fulfilled.
   private let terms: [FieldTerm]
-  /// The fields that are compared, as paths of names.
+  /// The field path of each term.
   public let paths: [[String]]
 
-  /// Parses a selector as kubectl's `--field-selector` takes it: in values, `\,`, `\=` and `\\` stand for the
-  /// character itself.
+  /// Parses the syntax of kubectl's `--field-selector`. In values, a backslash escapes `,`, `=` and `\`.
   public init(_ text: String) throws(SelectionError) {
     terms = try FieldTerm.terms(text)
     paths = terms.map { term in
@@ -22,7 +20,6 @@ public struct FieldSelector: Hashable, Sendable {
     }
   }
 
-  /// Whether an object's fields fulfil all that is asked.
   public func matches(_ object: Value) -> Bool {
     zip(terms, paths).allSatisfy { term, path in
       isSame(Self.text(object, path), term.value) == term.isEqual

@@ -1,22 +1,18 @@
 public import Documents
 
-/// A part of a field selector: `FIELD=VALUE` or `FIELD!=VALUE`.
+/// One requirement of a field selector: `FIELD=VALUE` or `FIELD!=VALUE`.
 public struct FieldTerm: Hashable, Sendable {
-  /// The field, as whoever asks names it.
   public var field: String
-  /// What it is compared with.
   public var value: String
-  /// Whether it must have the value, or must not.
   public var isEqual: Bool
 
-  /// Asks something of a field.
   public init(field: String, value: String, isEqual: Bool) {
     self.field = field
     self.value = value
     self.isEqual = isEqual
   }
 
-  /// Takes a selector apart. In values `\,`, `\=` and `\\` stand for the character itself.
+  /// Parses a field selector. In values, a backslash escapes `,`, `=` and `\`.
   public static func terms(_ selector: String) throws(SelectionError) -> [FieldTerm] {
     var parts: [Substring.UTF8View] = []
     var start = selector.utf8.startIndex
@@ -30,7 +26,7 @@ public struct FieldTerm: Hashable, Sendable {
       isEscaped = byte == UInt8(ascii: "\\") && !isEscaped
     }
     parts.append(selector.utf8[start...])
-    // In this order mistakes are told.
+    // Terms are sorted first, which determines the error that is reported.
     let sorted = parts.filter { !$0.isEmpty }.sorted { $0.lexicographicallyPrecedes($1) }
     var terms: [FieldTerm] = []
     for part in sorted { terms.append(try FieldTerm(part, of: selector)) }

@@ -1,33 +1,29 @@
 public import Documents
 
-/// Which objects are meant, by their labels: `app=web,tier!=db,env in (a,b),!old`.
+/// A label selector, such as `app=web,tier!=db,env in (a,b),!old`.
 public struct LabelSelector: Hashable, Sendable {
-  /// What is asked of one label.
   public enum Requirement: Hashable, Sendable {
     case exists(String)
     case isAbsent(String)
     case isOneOf(String, [String])
-    /// Also an object without the label fulfils it.
+    /// Also matches an object that lacks the label.
     case isNoneOf(String, [String])
     case isGreater(String, Int64)
     case isLess(String, Int64)
   }
 
-  /// All must be fulfilled.
   public let requirements: [Requirement]
 
-  /// Parses a selector as kubectl's `-l` takes it; an empty one means every object.
+  /// Parses the syntax of kubectl's `-l`. An empty selector matches every object.
   public init(_ text: String) throws(SelectionError) {
     var parser = LabelSelectorParser(text)
     requirements = try parser.requirements()
   }
 
-  /// Whether an object's labels fulfil all that is asked.
   public func matches(_ object: Value) -> Bool {
     matches(labels: object[path: "metadata", "labels"])
   }
 
-  /// Whether labels fulfil all that is asked.
   public func matches(labels: Value?) -> Bool {
     requirements.allSatisfy { Self.isFulfilled($0, by: labels) }
   }

@@ -1,6 +1,6 @@
 internal import Documents
 
-/// Takes a label selector apart by kube-apiserver's grammar, with its words where it refuses one.
+/// Parses a label selector with kube-apiserver's grammar and error messages.
 ///
 /// Source: https://kubernetes.io/docs/concepts/overview/working-with-objects/labels.
 struct LabelSelectorParser {
@@ -9,7 +9,7 @@ struct LabelSelectorParser {
     case symbol(String)
     case end
 
-    /// As messages quote it.
+    /// The token as error messages quote it.
     var text: String {
       switch self {
       case .word(let text), .symbol(let text): text
@@ -25,7 +25,7 @@ struct LabelSelectorParser {
   private static let space = Set(" \t\r\n".utf8)
 
   init(_ text: String) {
-    // A zero byte ends the text, as it does for kube-apiserver.
+    // A zero byte terminates the input, as in kube-apiserver.
     var rest = text.utf8.prefix { $0 != 0 }
     while true {
       rest = rest.drop(while: Self.space.contains)
@@ -52,7 +52,6 @@ struct LabelSelectorParser {
     return tokens[index]
   }
 
-  /// What the text asks for.
   mutating func requirements() throws(SelectionError) -> [LabelSelector.Requirement] {
     var requirements: [LabelSelector.Requirement] = []
     while true {

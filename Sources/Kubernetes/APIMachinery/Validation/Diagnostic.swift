@@ -1,22 +1,22 @@
 public import Documents
 
-/// How severe the checks are.
+/// How unknown and duplicate fields are handled: the `fieldValidation` parameter.
 public enum ValidationMode: String, Hashable, Sendable, CaseIterable {
-  /// Whatever is wrong with an object keeps it from being stored.
+  /// The request is rejected.
   case strict
-  /// Fields that the type does not have are named and left out; elements that occur twice are named.
+  /// Unknown fields are dropped. Unknown and duplicate fields cause warnings.
   case warn
-  /// Fields that the type does not have are left out.
+  /// Unknown fields are dropped silently.
   case ignore
 }
 
-/// Something that is wrong with an object, and where.
+/// A problem in a manifest, with its source position.
 public struct Diagnostic: Hashable, Sendable {
   public var position: Position
   public var message: String
-  /// Whether the object can be stored without what was found: only strict validation refuses it.
+  /// Whether only strict validation rejects the object. Other modes drop the offending field.
   public var isStrictOnly = false
-  /// The same in the terms of the API; nil for what it refuses before it looks at single fields.
+  /// The equivalent API error; nil for problems that kube-apiserver rejects while decoding.
   public var cause: FieldError?
 
   public init(
@@ -30,10 +30,8 @@ public struct Diagnostic: Hashable, Sendable {
 }
 
 extension FieldPath {
-  /// Whether it is the object itself.
   var isRoot: Bool { steps.isEmpty }
 
-  /// Whether it leads into the object's status.
   var isInStatus: Bool {
     if case .field("status")? = steps.first { true } else { false }
   }

@@ -1,8 +1,8 @@
 public import Documents
 
-/// What makes an element of a list the same as one of another version of the list.
+/// Computes the keys that identify list elements in a merge.
 public enum ListKeys {
-  /// The values of an element under the list's keys; where a key is absent, what the API fills in for it.
+  /// Returns the values of an element's key fields. An absent field yields its default, unless that is a zero value.
   public static func key(
     of keys: [String], _ type: FieldType, value: (String) -> Value?
   ) -> [Value?] {

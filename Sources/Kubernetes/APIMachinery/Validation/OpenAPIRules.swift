@@ -1,7 +1,7 @@
 internal import Documents
 
 extension SchemaChecker {
-  /// Checks what a stored definition says about a field beyond its type.
+  /// Checks a value against the OpenAPI constraints of its CRD.
   mutating func check(_ node: Node, openAPI rules: Value) {
     if case .scalar(let value) = node.content {
       let violations = OpenAPIViolation.all(inScalar: value, rules)

@@ -1,23 +1,22 @@
 public import Documents
 internal import Primitives
 
-/// Checks the parts of an object against the schema of its kind: types and fields that do not exist; and for kinds that
-/// stored definitions make all that their schemas say. What an API server asks of Kubernetes' own kinds beyond that is in
-/// `RuleChecker`.
+/// Checks a manifest against its kind's schema: value types, unknown fields and, for custom resources, the OpenAPI
+/// constraints. `RuleChecker` has the further validation of built-in kinds.
 public struct SchemaChecker {
   public private(set) var diagnostics: [Diagnostic] = []
   private(set) var path = FieldPath()
-  /// What is said about bytes that are not in base64.
+  /// The advice that is appended to an error about invalid Base64.
   public let bytesHint: String
 
   public init(bytesHint: String = "") { self.bytesHint = bytesHint }
 
-  /// Checks a whole object. Fields that are required in a status are let lack: controllers write them.
+  /// Checks a whole object. Required fields of `status` may be absent, because controllers write them.
   public mutating func check(_ root: Node, as type: SchemaType) {
     checkStructure(root, type)
   }
 
-  /// Checks a part of an object by itself.
+  /// Checks a single top-level field of an object.
   public mutating func check(_ part: Node, as type: SchemaType, at field: String) {
     path.push(.field(field))
     checkStructure(part, type)
@@ -28,7 +27,7 @@ public struct SchemaChecker {
     diagnostics.append(Diagnostic(position: position, message: message, isStrictOnly: isStrictOnly))
   }
 
-  /// Reports what an API server says of a single field.
+  /// Reports a problem that kube-apiserver would return as a field error.
   mutating func report(
     _ reason: FieldError.Reason, _ position: Position, _ message: String, field: String? = nil
   ) {
@@ -36,7 +35,7 @@ public struct SchemaChecker {
     diagnostics.append(Diagnostic(position: position, message: message, cause: cause))
   }
 
-  /// What messages call the place: the path, or the kind at the root.
+  /// Names the current location in messages: the field path, or the kind at the root.
   private func title(_ type: SchemaType) -> String {
     path.isRoot ? "a \(type.kind?.kind ?? type.shortName)" : path.text
   }
@@ -82,7 +81,7 @@ public struct SchemaChecker {
       isStrictOnly: true)
   }
 
-  /// Checks what kind of value it is.
+  /// Checks that a value has the declared type.
   private mutating func check(_ node: Node, _ type: FieldType) {
     switch type {
     case .any: break
@@ -108,7 +107,7 @@ public struct SchemaChecker {
   }
 
   private mutating func checkEntry(_ member: Node.Member, _ type: FieldType) {
-    // An API server reads null as the zero value of a map's text.
+    // kube-apiserver decodes null in a map of strings as the empty string.
     if member.node.isNull, type == .string || type == .bytes { return }
     if type == .string, member.node.text == nil {
       report(
@@ -180,7 +179,7 @@ public struct SchemaChecker {
     }
   }
 
-  /// What a field's entry in the schema says beyond its type.
+  /// Checks a field's constraints besides its type: enumerations, list keys and OpenAPI validations.
   private mutating func checkFurther(_ node: Node, _ field: SchemaField) {
     if !field.enumeration.isEmpty {
       if let text = node.text {
@@ -202,7 +201,7 @@ public struct SchemaChecker {
   }
 
   private mutating func checkAllowed(_ text: String, at position: Position, _ allowed: [String]) {
-    // An empty text is what the API takes for a field that is absent.
+    // The API treats an empty string as an absent field.
     if text.isEmpty || allowed.contains(where: { isSame($0, text) }) { return }
     let near = EditDistance.nearest(text, among: allowed)
     let hint = near.isEmpty || allowed.count <= 4 ? "" : "; did you mean \(near[0])?"

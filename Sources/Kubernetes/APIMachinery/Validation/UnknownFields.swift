@@ -1,7 +1,7 @@
 public import Documents
 
 extension Value {
-  /// The value without what its type does not have.
+  /// Returns the value without the fields that its type does not declare.
   public func pruningUnknownFields(of type: FieldType) -> Value {
     switch (type, self) {
     case (.structure(let type), .object(let object)):

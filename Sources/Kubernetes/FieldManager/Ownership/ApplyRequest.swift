@@ -1,21 +1,21 @@
 internal import APIMachinery
 internal import Documents
 
-/// One configuration that is applied to one object.
+/// One server-side apply of a configuration to an object.
 struct ApplyRequest {
   let configuration: Value
-  /// As it is stored; an empty object if there is none.
+  /// The stored object; an empty object if none exists.
   let live: Value
   let manager: ManagedFields.Manager
   let apiVersion: String
   let time: String
   let schema: ValueSchema
-  /// Fields that the request cannot write.
+  /// The fields that the request cannot write.
   let resetFields: FieldSet
-  /// Nil if all versions have the same fields.
+  /// Nil unless the kind has a conversion webhook.
   var versions: FieldVersions?
 
-  /// The merged object. The managers get and lose what changes.
+  /// Returns the merged object, and updates the field ownership in `managed`.
   func merged(_ managed: inout ManagedFields, force: Bool) throws(APIError) -> Value {
     let former = managed[manager]
     let own = TypedValue.fields(of: configuration, schema).subtractingWhole(resetFields)
@@ -40,7 +40,7 @@ struct ApplyRequest {
     return merged
   }
 
-  /// The merged object without what the manager applied before and does not now.
+  /// Removes the fields that the manager applied before but now omits, unless another manager owns them.
   private func pruned(
     _ merged: Value, _ former: ManagedFields.Entry?, _ managed: ManagedFields
   ) throws(APIError) -> Value {
@@ -55,7 +55,7 @@ struct ApplyRequest {
       ownedBy: managed.entries(in: versions == nil ? nil : former.apiVersion), of: origin, all)
     for apiVersion in versions == nil ? [] : managed.versions where apiVersion != former.apiVersion
     {
-      // Where versions have other fields, those of a manager count in its own.
+      // Versions can have different fields, so each manager's fields are restored in that manager's version.
       guard let whole = try converted(merged, in: apiVersion),
         let part = try converted(rest.object, in: apiVersion)
       else { continue }
@@ -68,15 +68,15 @@ struct ApplyRequest {
     return try converted(pruned, in: apiVersion)?.object ?? merged
   }
 
-  /// An object in one version.
+  /// An object with the schema of its version.
   private struct Versioned {
     var object: Value
     var schema: ValueSchema
 
     var fields: FieldSet { TypedValue.fields(of: object, schema).includingNamedFields(schema) }
 
-    /// Brings fields back that managers own, with all that they lie in.
-    /// - Parameter whole: the object that has them, and `all` its fields.
+    /// Restores the fields that the managers own, together with their parents.
+    /// - Parameter whole: the unpruned object, whose fields are `all`.
     mutating func restore(
       ownedBy managers: [ManagedFields.Entry], of whole: Versioned, _ all: FieldSet
     ) {
@@ -86,10 +86,10 @@ struct ApplyRequest {
     }
   }
 
-  /// An object in another version; nil if there is no such version any more.
+  /// Converts an object; nil if the version no longer exists.
   private func converted(_ object: Value, in apiVersion: String) throws(APIError) -> Versioned? {
     guard let versions else { return Versioned(object: object, schema: schema) }
-    // What is left of an object may have lost its metadata, and webhooks are only sent objects that say who they are.
+    // Pruning may have removed the metadata, but conversion webhooks need the object's name, namespace and UID.
     let named = object.withMetadata { metadata in
       for field in ["name", "namespace", "uid"] where metadata[field] == nil {
         metadata[field] = live[path: "metadata", field]
@@ -100,7 +100,7 @@ struct ApplyRequest {
     }
   }
 
-  /// What kubectl applied on the client and nobody changed since: it may take that over without force.
+  /// Returns the unchanged fields of the last client-side apply, which kubectl may take over without force.
   private func fieldsAppliedByClient() -> FieldSet {
     guard manager.name == "kubectl", let applied = LastApplied.configuration(of: live),
       applied["apiVersion"]?.text == apiVersion,
@@ -113,8 +113,7 @@ struct ApplyRequest {
 }
 
 extension FieldSet {
-  /// The set with all fields around its own that the schema names; elements of lists and members of maps around them do
-  /// not get into it.
+  /// Adds the parents that are named fields in the schema. Parents that are list elements or map entries are not added.
   fileprivate func includingNamedFields(_ schema: ValueSchema) -> FieldSet {
     FieldSet(
       branches.map { branch in
@@ -132,7 +131,7 @@ extension FieldSet {
 }
 
 extension Value {
-  /// The object with a configuration in the annotation in which kubectl remembers what it applied, if it has one.
+  /// Updates the last-applied-configuration annotation, if the object has one.
   func withLastApplied(_ configuration: Value) -> Value {
     guard case .object(var object) = self, case .object(var metadata)? = object["metadata"],
       case .object(var annotations)? = metadata["annotations"],

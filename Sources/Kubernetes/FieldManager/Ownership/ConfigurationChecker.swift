@@ -1,15 +1,15 @@
 internal import APIMachinery
 public import Documents
 
-/// Checks whether a configuration fits the schema, so that it can be merged field by field.
+/// Validates an apply configuration against the schema, so that it can be merged field by field.
 public struct ConfigurationChecker {
   private var path: [PathElement] = []
   private var errorMessages: [String] = []
 
-  /// Complaints that are reported of one configuration.
+  /// Further errors are dropped.
   private static let errorsMax = 100
 
-  /// What is wrong with a configuration, in kube-apiserver's words; nil if nothing is.
+  /// Returns kube-apiserver's message for an invalid configuration; nil if it is valid.
   public static func errorMessage(about configuration: Value, _ schema: ValueSchema) -> String? {
     var checker = ConfigurationChecker()
     checker.check(configuration, schema)
@@ -82,7 +82,7 @@ public struct ConfigurationChecker {
 }
 
 extension ValueSchema {
-  /// The kinds of values that the schema tells apart.
+  /// The value types that structured-merge-diff distinguishes.
   private enum Form {
     case numeric, string, boolean, scalar, list, map, any
   }
@@ -112,7 +112,7 @@ extension ValueSchema {
     }
   }
 
-  /// What is wrong with the kind of a value, in kube-apiserver's words; nil if nothing is.
+  /// Returns kube-apiserver's message for a value of the wrong type; nil if the type matches.
   fileprivate func errorMessage(about value: Value) -> String? {
     switch (form, value) {
     case (_, .null), (.any, _), (.numeric, .integer), (.numeric, .number), (.string, .string),

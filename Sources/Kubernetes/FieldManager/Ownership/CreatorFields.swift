@@ -2,22 +2,22 @@ internal import APIMachinery
 public import Documents
 public import Primitives
 
-/// Writes down which fields the creator of an object owns: all that it has and an empty object would not, as
-/// `FieldOwnership.recorded` finds by comparing the two. Here it takes one pass and no set.
+/// Encodes the `fieldsV1` of an object's creator: all fields that the object has and an empty object lacks.
 ///
-/// Only for Kubernetes' own kinds: their types say which parts of a field are owned by themselves.
+/// It gives the same result as `FieldOwnership.recorded`, but in one pass and without building a `FieldSet`. It
+/// supports only built-in kinds.
 public struct CreatorFields: ~Copyable {
   private var text = TextBuffer(capacity: 1024)
   private let forms = OwnedForms.kubernetes
-  /// The fields that the members of the objects are that are being gone through, one object behind the other.
+  /// A stack with the field index of each member of the objects that are being traversed.
   private var fieldIndices: [Int32] = []
 
   private init() { fieldIndices.reserveCapacity(64) }
 
-  /// The fields as `managedFields` has them in JSON; nil if the creator owns none.
-  /// - Parameter object: with the defaults of its kind, and before the server itself adds something.
-  /// - Parameter position: the place of its type in the schema.
-  /// - Parameter empty: what an object of the kind has that says nothing.
+  /// Returns the `fieldsV1` as JSON; nil if the creator owns no fields.
+  /// - Parameter object: defaulted, but without the fields that the server adds.
+  /// - Parameter position: the index of the object's type in the schema.
+  /// - Parameter empty: the empty object of the kind.
   public static func text(of object: Value, _ position: Int, besides empty: Value) -> Bytes? {
     guard case .object(let members) = object else { return nil }
     var fields = CreatorFields()
@@ -28,28 +28,27 @@ public struct CreatorFields: ~Copyable {
     return fields.text.bytes
   }
 
-  /// What stands where, as far as that decides who owns it.
+  /// The location in the object, as far as it affects ownership.
   private enum Level {
-    /// The object itself.
+    /// The top level.
     case object
-    /// Its metadata.
     case metadata
-    /// Anywhere else.
+    /// Any other nested value.
     case inside
-    /// In a map, where answers do not have the fields that they have elsewhere.
+    /// Inside a map, where responses do not add null fields.
     case map
   }
 
-  /// What of a value can be owned.
+  /// Which parts of a value the creator owns.
   private struct Ownership {
-    /// The value as such.
+    /// Whether the value itself is owned.
     var isMember = true
-    /// What is in it.
+    /// Whether the value's children may be owned.
     var hasParts = true
   }
 
-  /// - Parameter former: what an object that says nothing has in the place of the value; nil: nothing.
-  /// - Returns: nil if nothing can be.
+  /// Returns what the creator owns of a value; nil if it owns nothing.
+  /// - Parameter former: the corresponding value in the empty object, if there is one.
   @inline(__always)
   private static func ownership(
     of value: Value, _ parts: OwnedForms.Parts, besides former: Value?
@@ -69,8 +68,8 @@ public struct CreatorFields: ~Copyable {
     if text.last != UInt8(ascii: "{") { text.append(UInt8(ascii: ",")) }
   }
 
-  /// Adds what is inside of something whose name and opening brace have been written, and the closing one.
-  /// - Parameter start: where that began. If it is not owned, and has nothing inside that is, it goes away.
+  /// Writes the children and the closing brace of a branch whose name and opening brace have been written.
+  /// - Parameter start: the branch's offset. The branch is removed if neither it nor any child is owned.
   private mutating func close(
     _ value: Value, _ parts: OwnedForms.Parts, _ ownership: Ownership, besides former: Value?,
     _ level: Level, since start: Int
@@ -118,7 +117,7 @@ public struct CreatorFields: ~Copyable {
     let base = fieldIndices.count
     forms.types[type].appendFieldIndices(of: object, to: &fieldIndices)
     let start = forms.starts[type]
-    // Those that an answer has as null where the object has nothing come in between.
+    // Absent fields that responses have as null are merged in, in field order.
     let nulls = level == .map ? [] : forms.nullFields[type]
     var next = 0
     let members = object.members
@@ -143,8 +142,7 @@ public struct CreatorFields: ~Copyable {
     fieldIndices.removeLast(members.count)
   }
 
-  /// Adds a field with what is inside it.
-  /// - Parameter former: what an object that says nothing has there; nil: nothing.
+  /// Adds a field and its children. `former` is the corresponding value in the empty object.
   private mutating func add(
     _ field: OwnedForms.Field, _ value: Value, besides former: Value?, _ level: Level
   ) {
@@ -170,7 +168,7 @@ public struct CreatorFields: ~Copyable {
     close(value, field.parts, ownership, besides: former, inner, since: start)
   }
 
-  /// The field's name, which stands in its label between `"f:` and `":{`.
+  /// Extracts the field's name from its label, `"f:NAME":{`.
   private func name(of field: OwnedForms.Field) -> String {
     let label = field.label
     return String(
@@ -196,7 +194,7 @@ public struct CreatorFields: ~Copyable {
     close(member.value, parts, ownership, besides: former, .map, since: start)
   }
 
-  /// Whether a byte stands for itself in any JSON.
+  /// Returns whether a byte needs no escaping in JSON.
   private static func isPlain(_ byte: UInt8) -> Bool {
     (0x20..<0x7f).contains(byte) && byte != UInt8(ascii: "\"") && byte != UInt8(ascii: "\\")
   }
@@ -206,8 +204,7 @@ public struct CreatorFields: ~Copyable {
     text.withUTF8 { unsafe self.text.append($0.span) }
   }
 
-  /// Adds the only element of a list.
-  /// - Parameter list: its place in `forms.lists`.
+  /// Adds the only element of a list. `list` is an index into `forms.lists`.
   private mutating func add(_ element: Value, of list: Int, _ level: Level) {
     let start = text.count
     separate()
@@ -223,8 +220,8 @@ public struct CreatorFields: ~Copyable {
     close(element, parts, Ownership(hasParts: !parts.isEmpty), besides: nil, level, since: start)
   }
 
-  /// Appends what tells an element from others, such as `"k:{\"name\":\"a\"}"`, if that is texts and numbers that nothing in
-  /// them has to be escaped of.
+  /// Appends an element's key, such as `"k:{\"name\":\"a\"}"`. Returns false unless all key values are integers, or
+  /// strings that need no escaping.
   private mutating func appendPlainStep(
     to element: Value, _ labels: [(key: String, text: Bytes)]
   ) -> Bool {
@@ -250,7 +247,7 @@ public struct CreatorFields: ~Copyable {
     return true
   }
 
-  /// Adds the elements of a list in which an object that says nothing has none.
+  /// Adds the elements of a list that has no elements in the empty object.
   private mutating func addElements(
     _ elements: [Value], _ list: OwnedForms.List, _ level: Level
   ) {
@@ -268,7 +265,7 @@ public struct CreatorFields: ~Copyable {
       separate()
       text.appendText(steps[first].text)
       text.append(":{")
-      // Of elements that occur more than once, none can be told from the others.
+      // Elements with duplicate keys are indistinguishable, so their children are not tracked.
       let hasParts = position == first + 1 && !list.element.isEmpty
       close(
         steps[first].element, list.element, Ownership(hasParts: hasParts), besides: nil, level,
@@ -278,7 +275,7 @@ public struct CreatorFields: ~Copyable {
 }
 
 extension Value {
-  /// Whether it is null, or a map or list with nothing in it.
+  /// Whether the value is null, an empty map or an empty list.
   fileprivate var isWithoutParts: Bool {
     switch self {
     case .null: true

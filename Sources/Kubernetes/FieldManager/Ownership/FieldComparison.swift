@@ -1,30 +1,26 @@
 internal import Documents
 
-/// Which fields differ between two versions of an object.
+/// The fields that were removed, modified or added between two states of an object.
 public struct FieldComparison {
-  /// Fields that only the first version has.
   private(set) var removed = FieldSet()
-  /// Fields that both have, with different values.
   private(set) var modified = FieldSet()
-  /// Fields that only the second version has.
   private(set) var added = FieldSet()
 
-  /// What became of a field itself.
+  /// The change to a field itself, as opposed to its children.
   private enum Change {
     case removed, modified, added
   }
 
-  /// Compares two versions. Cost: O(values of both).
+  /// Cost: O(size of both values).
   init(_ before: Value, _ after: Value, _ schema: ValueSchema) {
     self = Self.compared(before, after, schema).inside
   }
 
   private init() {}
 
-  /// All fields that differ.
   var all: FieldSet { modified.union(added).union(removed) }
 
-  /// Without some fields and all inside them.
+  /// Returns the comparison without the given fields and their children.
   func excluding(_ fields: FieldSet) -> FieldComparison {
     var rest = self
     rest.removed = removed.subtractingWhole(fields)
@@ -35,7 +31,7 @@ public struct FieldComparison {
 
   private typealias Result = (own: Change?, inside: FieldComparison)
 
-  /// Puts the results for the parts of a value together. Few parts differ, and the others cost nothing.
+  /// Collects the results for a value's children. Unchanged children, which are the majority, allocate nothing.
   private struct Parts {
     var removed: [FieldSet.Branch] = []
     var modified: [FieldSet.Branch] = []
@@ -53,7 +49,7 @@ public struct FieldComparison {
     }
   }
 
-  /// - Parameter isInOrder: whether the parts were added in their order.
+  /// - Parameter isInOrder: whether the children were added in sorted order.
   private init(_ parts: Parts, isInOrder: Bool) {
     func fields(_ branches: [FieldSet.Branch]) -> FieldSet {
       isInOrder ? FieldSet(inOrder: branches) : FieldSet(branches)
@@ -63,7 +59,7 @@ public struct FieldComparison {
     added = fields(parts.added)
   }
 
-  /// At least one version is there.
+  /// At least one of the two values must be present.
   private static func compared(
     _ before: Value?, _ after: Value?, _ schema: ValueSchema
   ) -> Result {
@@ -76,11 +72,11 @@ public struct FieldComparison {
       inside.removed = fields(in: before, schema)
       return (.removed, inside)
     }
-    // Most of an object stays as it is, and need not be looked up in the schema.
+    // Most of an object is unchanged, and needs no schema lookup.
     if before.isIdentical(to: after) { return (nil, inside) }
     let parts = schema.parts(of: after)
     if before != .null, after != .null, schema.parts(of: before) != parts {
-      // A value of another kind: what was inside it is gone.
+      // The value changed its type, so all of its old children are removed.
       inside.removed = fields(in: before, schema)
       inside.added = fields(in: after, schema)
       return (.modified, inside)
@@ -105,7 +101,7 @@ public struct FieldComparison {
     return (nil, FieldComparison(results, isInOrder: parts == .members))
   }
 
-  /// All fields inside a value that only one version has.
+  /// Returns all fields inside a value that was added or removed.
   private static func fields(in value: Value, _ schema: ValueSchema) -> FieldSet {
     if isEmptyOrNull(value) { return FieldSet() }
     switch schema.parts(of: value) {
@@ -137,7 +133,7 @@ public struct FieldComparison {
     }
   }
 
-  /// Elements that occur more than once are compared as a whole, for none can be told from the others.
+  /// Compares keyed lists. Elements with duplicate keys are indistinguishable, and are compared as one atomic group.
   private static func elements(
     _ before: KeyedElements, _ after: KeyedElements, _ schema: ValueSchema
   ) -> Parts {

@@ -2,32 +2,27 @@ public import APIMachinery
 public import Documents
 internal import Serialization
 
-/// Who set which fields: `metadata.managedFields`.
+/// Tracks field ownership in `metadata.managedFields`, and implements server-side apply.
 ///
 /// Source: https://kubernetes.io/docs/reference/using-api/server-side-apply.
 public enum FieldOwnership {
-  /// The object with `managedFields` brought up to date after an ordinary create, update or patch.
+  /// Updates `managedFields` after a create, an update, or a patch other than apply.
   ///
-  /// What is new or different since `before` belongs to the manager, and no longer to others. A client may hand in the
-  /// list itself: an empty list, or one with an empty entry, ends the bookkeeping until something is applied.
-  /// - Parameters:
-  ///   - after: with the defaults of its kind, but before the server itself adds something (cluster IPs, volumes of
-  ///     tokens): nobody owns that.
-  ///   - before: as it is stored; nil if the object is new.
-  ///   - manager: the request's `fieldManager`, else what its `User-Agent` has in front of the first slash.
-  ///   - subresource: what is written, such as `status` or `scale`; empty for the object itself.
-  ///   - apiVersion: the version that the object is in.
-  ///   - time: now, as in `2006-01-02T15:04:05Z`.
-  ///   - schema: what the kind is made of; nil if that is not known.
-  ///   - areFilled: whether both have all that an answer has, but for what is null there.
-  ///   - elsewhere: the same change in versions that have other fields.
+  /// The manager takes ownership of the added and modified fields. A client may also send `managedFields` itself. An
+  /// empty list, or a list with one empty entry, stops the tracking until the next apply.
+  /// - Parameter after: defaulted, but without the unowned values that the server adds, such as ClusterIPs.
+  /// - Parameter before: the stored object; nil on create.
+  /// - Parameter subresource: empty for the main resource.
+  /// - Parameter time: the current time, as in `2006-01-02T15:04:05Z`.
+  /// - Parameter areDefaulted: whether both objects already have all fields of a response, except null fields.
+  /// - Parameter otherVersions: the same change in the API versions that have different fields.
   public static func recorded(
     _ after: Value, replacing before: Value?, manager: String, subresource: String,
     apiVersion: String, time: String, schema: SchemaType?, areDefaulted: Bool = false,
     otherVersions: [String: FieldComparison] = [:]
   ) -> Value {
     let stored = before?["metadata"]?["managedFields"]
-    // Most requests hand in what they have found. It does not count as a part of the object.
+    // Most requests send `managedFields` back unchanged, so the comparison finds no difference in it.
     let isUnchanged = Value.areIdentical(stored, after["metadata"]?["managedFields"])
     func normalize(_ object: Value) -> Value {
       normalized(
@@ -38,7 +33,7 @@ public enum FieldOwnership {
     ).excluding(ResetFields.of(schema, subresource))
     let manager = ManagedFields.Manager(
       manager, applies: false, apiVersion: apiVersion, subresource: subresource)
-    // A kube-apiserver books what is scaled without a time.
+    // kube-apiserver records writes to `scale` without a timestamp.
     let time = subresource == "scale" ? nil : time
     if isUnchanged, otherVersions.isEmpty, let time,
       let updated = StoredManagedFields(stored)?.noting(changes, by: manager, time: time)
@@ -53,16 +48,13 @@ public enum FieldOwnership {
     return after.withManagedFields(managed.value)
   }
 
-  /// Server-side apply: the merged object with its new `managedFields`, before defaults and validation.
+  /// Performs a server-side apply, and returns the merged object before defaulting and validation.
   ///
-  /// What the manager applied before and no longer names goes away, unless somebody else owns it.
-  /// - Parameters:
-  ///   - configuration: all that the manager wants.
-  ///   - live: as it is stored; nil if there is no such object yet.
-  ///   - force: whether fields that others set are taken from them.
-  ///   - versions: nil if all versions have the same fields.
-  /// - Throws: the conflicts as kube-apiserver words them, unless `force`; what is wrong with a configuration that does
-  ///   not fit the schema.
+  /// Fields that the manager applied before and now omits are removed, unless another manager owns them.
+  /// - Parameter live: the stored object; nil if none exists.
+  /// - Parameter force: whether the manager takes ownership of conflicting fields.
+  /// - Parameter versions: nil unless the kind has a conversion webhook.
+  /// - Throws: the conflicts unless `force` is set, or an error if the configuration does not match the schema.
   public static func applied(
     _ configuration: Value, to live: Value?, manager: String, force: Bool, subresource: String,
     apiVersion: String, time: String, schema: SchemaType?, versions: FieldVersions? = nil
@@ -70,7 +62,7 @@ public enum FieldOwnership {
     try check(configuration, live, apiVersion, schema)
     var managed = ManagedFields(live?["metadata"]?["managedFields"]) ?? ManagedFields()
     if managed.entries.isEmpty, let live {
-      // Whatever is there belongs to whoever put it there.
+      // The existing fields of an untracked object are attributed to a placeholder manager.
       let changes = FieldComparison(
         owned(.emptyObject, schema), owned(live, schema), ValueSchema(schema))
       managed.record(
@@ -85,13 +77,12 @@ public enum FieldOwnership {
       apiVersion: apiVersion, time: time, schema: ValueSchema(schema),
       resetFields: ResetFields.of(schema, subresource), versions: versions)
     let merged = try request.merged(&managed, force: force)
-    // Whoever goes back to applying on the client finds what was applied here.
+    // Keeps the annotation current, so that the user can return to client-side apply.
     return (manager == "kubectl" ? merged.withLastApplied(configuration) : merged)
       .withManagedFields(managed.value)
   }
 
-  /// The object that is to be written, with the times of the former one if nothing else is new: such a write changes
-  /// nothing, and need not happen.
+  /// Restores the old `managedFields` if only their timestamps differ, so that the write is detected as a no-op.
   public static func keepingTimes(_ after: Value, of before: Value) -> Value {
     let former = before["metadata"]?["managedFields"]
     guard after.isIdentical(toAllButManagersOf: before),
@@ -102,20 +93,20 @@ public enum FieldOwnership {
     return after.withManagedFields(former)
   }
 
-  /// What is known of the owners before a change; nil if nothing is booked, and nothing is to be.
+  /// Returns the entries to which a change is applied; nil if the object's fields are not tracked.
   private static func managedFields(
     _ after: Value, replacing before: Value?, _ subresource: String
   ) -> ManagedFields? {
     let former = ManagedFields(before?["metadata"]?["managedFields"]) ?? ManagedFields()
     var managed = former
-    // Only those who write the object itself may change the list.
+    // Only writes to the main resource may replace the list.
     if subresource.isEmpty, let given = after["metadata"]?["managedFields"]?.elements {
       if given.isEmpty || given == [.emptyObject] {
         managed = ManagedFields()
       } else if let stored = before?["metadata"]?["managedFields"],
         stored.isIdentical(to: .array(given))
       {
-        // Most requests hand in what they have found.
+        // Most requests send the list back unchanged.
       } else if let read = ManagedFields(.array(given)) {
         managed = read
       }
@@ -123,12 +114,11 @@ public enum FieldOwnership {
     return before != nil && managed.entries.isEmpty ? nil : managed
   }
 
-  /// An object in the form in which versions of it are compared.
+  /// Returns an object in the form used for comparison: normalized, and without `managedFields`.
   private static func owned(_ object: Value, _ schema: SchemaType?) -> Value {
     normalized(object.withManagedFields(nil), schema)
   }
 
-  /// - Parameter isDefaulted: whether the object has the defaults of its kind.
   private static func normalized(
     _ object: Value, _ schema: SchemaType?, isDefaulted: Bool = false
   ) -> Value {
@@ -137,12 +127,12 @@ public enum FieldOwnership {
     return schema.isCustom ? object : ResponseForm.completed(object, schema)
   }
 
-  /// What is compared with a new object.
+  /// Returns the empty object with which a new object is compared.
   public static func emptyObject(_ schema: SchemaType?) -> Value {
     schema?.builtInIndex.flatMap { emptyObjects[$0] } ?? owned(.emptyObject, schema)
   }
 
-  /// In the order of the schema's types; nil for those that are only parts of objects.
+  /// Indexed by schema type; nil for types that are not top-level kinds.
   private static let emptyObjects: [Value?] = Schema.types.map {
     $0.kind == nil ? nil : Value.emptyObject.inResponseForm($0)
   }
@@ -170,7 +160,7 @@ public enum FieldOwnership {
 }
 
 extension Value {
-  /// Whether two objects differ in nothing but who has set their fields.
+  /// Returns whether two objects are identical apart from `managedFields`.
   fileprivate func isIdentical(toAllButManagersOf other: Value) -> Bool {
     guard case .object(let own) = self, case .object(let others) = other,
       own.count == others.count
@@ -187,7 +177,7 @@ extension Value {
     }
   }
 
-  /// The object with another `managedFields`, or with none.
+  /// Replaces or removes `managedFields`.
   fileprivate func withManagedFields(_ managedFields: Value?) -> Value {
     guard let metadata = self["metadata"], managedFields != nil || metadata["managedFields"] != nil
     else { return self }

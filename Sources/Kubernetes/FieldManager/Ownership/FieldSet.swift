@@ -1,10 +1,10 @@
 internal import Documents
 
-/// A set of fields of an object.
+/// A set of field paths, like `fieldpath.Set` in structured-merge-diff.
 ///
-/// A tree of steps: that a field is in the set says nothing of the fields inside it, and the other way round.
+/// It is a trie of path elements. The membership of a field is independent of that of its children.
 public struct FieldSet: Sendable {
-  /// A field, and those inside it.
+  /// A field and its children.
   struct Branch: Sendable {
     var element: PathElement
     /// Whether the field itself is in the set.
@@ -12,13 +12,12 @@ public struct FieldSet: Sendable {
     var inside = FieldSet()
   }
 
-  /// Ordered by their steps; none is empty.
+  /// Sorted by path element. No branch is empty.
   private(set) var branches: [Branch] = []
 
-  /// A set without fields.
   public init() {}
 
-  /// Makes a set of branches in any order, with different steps.
+  /// Creates a set from branches in any order. Their path elements must be distinct.
   init(_ branches: [Branch]) {
     self.branches = branches.filter { $0.isMember || !$0.inside.isEmpty }
     let indices = self.branches.indices.dropFirst()
@@ -27,10 +26,10 @@ public struct FieldSet: Sendable {
     }
   }
 
-  /// Makes a set of branches that are in order, none of them empty.
+  /// Creates a set from branches that are sorted and not empty.
   init(inOrder branches: [Branch]) { self.branches = branches }
 
-  /// Names fields by their paths, such as `metadata.name`.
+  /// Creates a set from paths of field names, such as `["metadata", "name"]`.
   init(paths: [[String]]) {
     for path in paths {
       guard let last = path.last else { continue }
@@ -44,7 +43,7 @@ public struct FieldSet: Sendable {
 
   var isEmpty: Bool { branches.isEmpty }
 
-  /// The branch with this step. Cost: O(log branches).
+  /// Looks up a branch. Cost: O(log branches).
   subscript(element: PathElement) -> Branch? {
     var low = 0
     var high = branches.count
@@ -57,7 +56,7 @@ public struct FieldSet: Sendable {
     return nil
   }
 
-  /// The fields that are in either. Cost: O(fields of both).
+  /// Cost: O(fields of both sets).
   func union(_ other: FieldSet) -> FieldSet {
     if isEmpty { return other }
     if other.isEmpty { return self }
@@ -83,7 +82,7 @@ public struct FieldSet: Sendable {
     return result
   }
 
-  /// The fields that are in any of some sets. Cost: O(n log sets) for n fields.
+  /// Cost: O(n log sets) for n fields in total.
   static func union(of sets: some Collection<FieldSet>) -> FieldSet {
     guard let first = sets.first else { return FieldSet() }
     if sets.count == 1 { return first }
@@ -91,7 +90,7 @@ public struct FieldSet: Sendable {
     return union(of: sets.prefix(half)).union(union(of: sets.dropFirst(half)))
   }
 
-  /// The fields that are in both. Cost: O(n log m) for n fields here and m there.
+  /// Cost: O(n log m) for n fields in this set and m in the other.
   func intersection(_ other: FieldSet) -> FieldSet {
     FieldSet(
       branches.compactMap { branch in
@@ -102,8 +101,7 @@ public struct FieldSet: Sendable {
       })
   }
 
-  /// The fields that are not in another set. Those inside a field of that set stay, unless it has them as well.
-  /// Cost: O(n log m) for n fields here and m there.
+  /// Removes the other set's members, but not their children. Cost: O(n log m), as for `intersection`.
   func subtracting(_ other: FieldSet) -> FieldSet {
     if other.isEmpty { return self }
     return FieldSet(
@@ -115,7 +113,7 @@ public struct FieldSet: Sendable {
       })
   }
 
-  /// The fields that are neither in another set nor inside fields of it.
+  /// Removes the other set's members together with their children.
   func subtractingWhole(_ other: FieldSet) -> FieldSet {
     if other.isEmpty { return self }
     return FieldSet(
@@ -128,7 +126,7 @@ public struct FieldSet: Sendable {
       })
   }
 
-  /// The paths of all fields as messages have them: those at one level before those inside them.
+  /// The paths of all members as messages print them. The members of one level precede their children.
   var titles: [String] {
     var titles: [String] = []
     collect(into: &titles, prefix: "")
@@ -144,13 +142,13 @@ public struct FieldSet: Sendable {
 }
 
 extension FieldSet {
-  /// Reads a set as `managedFields` holds it. Steps of kinds that are not known are left out.
+  /// Parses `fieldsV1`. Path elements of unknown types are skipped.
   init(fieldsV1 object: Value.Object) {
     var seen: Set<PathElement> = []
     self.init(
       object.members.compactMap { member in
         guard let element = PathElement(member.name) else { return nil }
-        // Names of fields are written in one way only.
+        // Only keys and values can have several spellings, so field names need no check for duplicates.
         if case .field = element {} else if !seen.insert(element).inserted { return nil }
         let inside = member.value.object ?? Value.Object()
         let fields = FieldSet(fieldsV1: inside)
@@ -159,7 +157,7 @@ extension FieldSet {
       })
   }
 
-  /// The set as `managedFields` holds it: a map for each field, in which a dot says that the field itself is meant.
+  /// The set as `fieldsV1`: nested maps, in which the key `.` marks a field with children as a member itself.
   var fieldsV1: Value { .object(members(hasDot: false)) }
 
   private func members(hasDot: Bool) -> Value.Object {

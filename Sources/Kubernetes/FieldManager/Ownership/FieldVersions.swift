@@ -3,17 +3,17 @@ public import Documents
 public import Requests
 internal import Serialization
 
-/// Shows objects in the versions in which managers have booked their fields, for kinds whose versions have other fields.
+/// Converts objects to the API versions of their field managers, for kinds with a conversion webhook.
 ///
-/// A change takes fields away from a manager if it changes them in the manager's own version.
+/// A manager loses a field if a write changes that field in the manager's own version.
 public struct FieldVersions {
   private let target: WriteTarget
-  /// The part of the object that is written; empty for the object itself.
+  /// Empty for the main resource.
   private let subresource: String
-  /// Whether the request is refused if a webhook cannot show the object in some version.
+  /// Whether a failed conversion fails the request.
   private let isNeeded: Bool
 
-  /// Nil if all versions have the same fields.
+  /// Returns nil if the kind has no conversion webhook.
   public init?(_ target: WriteTarget, _ subresource: String?, isNeeded: Bool = true) {
     if target.type.conversion == nil { return nil }
     self.target = target
@@ -21,12 +21,12 @@ public struct FieldVersions {
     self.isNeeded = isNeeded
   }
 
-  /// Objects in a version, and what that is made of; nil if there is no such version any more.
+  /// Returns the converted objects and the version's schema; nil if the version no longer exists.
   func converted(
     _ objects: [Value], in apiVersion: String
   ) throws(APIError) -> (objects: [Value], schema: SchemaType)? {
     let type = target.type
-    // Clients may write down managers with any version, also of another group that has such a kind.
+    // Clients can write entries with any `apiVersion`, even one of another group that has the same kind.
     guard ResourceTable.groupAndVersion(apiVersion).group == type.group,
       let schema = target.kinds.schema.type(apiVersion: apiVersion, kind: type.kind)
     else { return nil }
@@ -35,8 +35,7 @@ public struct FieldVersions {
     return (result, schema)
   }
 
-  /// What a change is in the versions of managers who have booked their fields in another one than the request speaks; those
-  /// in which the object cannot be shown are left out.
+  /// Compares two objects in each manager's version other than the request's. Unavailable versions are omitted.
   public func changes(
     from old: Value, to new: Value, for managers: [String]
   ) throws(APIError) -> [String: FieldComparison] {

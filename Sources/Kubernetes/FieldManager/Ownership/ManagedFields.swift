@@ -1,15 +1,15 @@
 public import Documents
 
-/// Who set which fields of an object: `metadata.managedFields`.
+/// The decoded `metadata.managedFields` of an object.
 public struct ManagedFields {
-  /// Who sets fields. Fields are booked for each such combination.
+  /// The identity of a field manager. Each distinct value has its own entry.
   public struct Manager: Hashable {
     var name: String
-    /// Whether it says all that it wants (server-side apply), not only what it changes.
+    /// Whether the operation is `Apply` instead of `Update`.
     var applies = false
-    /// The version that it writes in; empty if it applies, for then it has one set for all versions.
+    /// The version of an `Update` manager. It is empty for `Apply`, where one entry covers all versions.
     var apiVersion = ""
-    /// The part of the object that it writes, such as `status`; empty for the object itself.
+    /// Empty for the main resource.
     var subresource = ""
 
     public init(_ name: String, applies: Bool, apiVersion: String, subresource: String) {
@@ -19,7 +19,7 @@ public struct ManagedFields {
       self.subresource = subresource
     }
 
-    /// Reads whose fields an entry of the list has; nil if it does not say that.
+    /// Reads the manager of an entry; nil if the entry is malformed.
     init?(_ entry: Value) {
       guard let operation = entry["operation"]?.text, ["Apply", "Update"].contains(operation),
         let apiVersion = entry["apiVersion"]?.text, !apiVersion.isEmpty,
@@ -30,23 +30,22 @@ public struct ManagedFields {
         subresource: entry["subresource"]?.text ?? "")
     }
 
-    /// How conflicts name it.
+    /// The manager as conflict messages print it.
     var title: String {
       var title = Value.string(name).jsonText
       if !subresource.isEmpty { title += " with subresource \"\(subresource)\"" }
       return applies ? title : "\(title) using \(apiVersion)"
     }
 
-    /// What messages are ordered by.
+    /// The sort key of conflict messages.
     var key: [String] { [name, applies ? "Apply" : "Update", apiVersion, subresource] }
   }
 
-  /// The fields of one manager.
   public struct Entry {
     public var manager: Manager
-    /// The version that the fields are named in.
+    /// The API version to which the field paths refer.
     public var apiVersion: String
-    /// When it changed something last; nil if that is not known.
+    /// The time of the manager's last change; nil if none was recorded.
     public var time: String?
     public var fields: FieldSet
 
@@ -58,18 +57,16 @@ public struct ManagedFields {
     }
   }
 
-  /// One for each manager.
   var entries: [Entry] = []
 
-  /// Entries of managers that do not apply; older ones are put together.
+  /// The limit on `Update` entries. Beyond it, the oldest entries are merged.
   static let updatersMax = 10
-  /// The manager that has what older ones changed.
+  /// The name of the manager that owns the merged entries.
   private static let formerManager = "ancient-changes"
 
-  /// Nobody has set anything.
   init() {}
 
-  /// Reads what an object says; nil if it cannot be read.
+  /// Decodes `managedFields`; nil if an entry is malformed.
   init?(_ value: Value?) {
     var indexByKey: [Manager: Int] = [:]
     for element in value?.elements ?? [] {
@@ -87,14 +84,14 @@ public struct ManagedFields {
     }
   }
 
-  /// The list as an object holds it; nil if it is empty.
+  /// The encoded list; nil if there are no entries.
   var value: Value? { entries.isEmpty ? nil : Self.list(entries.map(\.value)) }
 
-  /// Puts entries in their order: those who apply first, then the oldest.
+  /// Sorts encoded entries: `Apply` before `Update`, then the oldest first.
   static func list(_ entries: [Value]) -> Value {
     if entries.count < 2 { return .array(entries) }
     func key(_ entry: Value) -> [String] {
-      // "Apply" comes before "Update".
+      // "Apply" sorts before "Update".
       ["operation", "time", "manager", "apiVersion", "subresource"].map { entry[$0]?.text ?? "" }
     }
     return .array(
@@ -103,22 +100,19 @@ public struct ManagedFields {
         .map(\.1))
   }
 
-  /// The same without the times of changes.
   var withoutTimes: ManagedFields {
     var rest = self
     for index in rest.entries.indices { rest.entries[index].time = nil }
     return rest
   }
 
-  /// The versions in which fields are booked.
   var versions: [String] { Set(entries.map(\.apiVersion)).sorted() }
 
-  /// The entries of one version; nil: all.
+  /// Returns the entries of one API version, or all entries for nil.
   func entries(in apiVersion: String?) -> [Entry] {
     entries.filter { apiVersion == nil || $0.apiVersion == apiVersion }
   }
 
-  /// The entry of a manager, or nil.
   subscript(manager: Manager) -> Entry? {
     get { entries.first { $0.manager == manager } }
     set {
@@ -132,8 +126,8 @@ public struct ManagedFields {
     }
   }
 
-  /// Books a change: what is new or different belongs to whoever made it, and no longer to others.
-  /// - Parameter otherVersions: the same change in versions that have other fields.
+  /// Records an update: the manager takes ownership of the added and modified fields.
+  /// - Parameter otherVersions: the same change in the API versions that have different fields.
   mutating func record(
     _ changes: FieldComparison, otherVersions: [String: FieldComparison] = [:], by manager: Manager,
     apiVersion: String, time: String?
@@ -148,8 +142,8 @@ public struct ManagedFields {
     mergeOldest()
   }
 
-  /// Takes the fields of a change away from all managers but one.
-  /// - Parameter otherVersions: the same change in versions that have other fields.
+  /// Removes the changed fields from all managers except `exception`.
+  /// - Parameter otherVersions: the same change in the API versions that have different fields.
   mutating func take(
     _ changes: FieldComparison, _ otherVersions: [String: FieldComparison], from exception: Manager?
   ) {
@@ -161,7 +155,7 @@ public struct ManagedFields {
     entries.removeAll { $0.fields.isEmpty }
   }
 
-  /// Puts the oldest entries of managers that do not apply together, one for each version, until few are left.
+  /// Merges the oldest `Update` entries into one entry for each API version, to stay within `updatersMax`.
   private mutating func mergeOldest() {
     let updaters = entries.filter { !$0.manager.applies }.sorted {
       ($0.time ?? "", $0.manager.name) < ($1.time ?? "", $1.manager.name)
@@ -191,10 +185,10 @@ public struct ManagedFields {
     }
   }
 
-  /// Fields that nobody owns: the server sets them, or they say which object it is.
+  /// The fields that are never owned, because the server sets them or they identify the object.
   static let unowned = FieldSet(
     paths: unownedFields.map { [$0] } + unownedMetadata.map { ["metadata", $0] })
-  /// Those of the object itself, of which one has others in it that are owned.
+  /// The unowned top-level fields. The children of `metadata` can still be owned.
   static let unownedFields = ["apiVersion", "kind", "metadata"]
   static let unownedMetadata = [
     "name", "namespace", "creationTimestamp", "selfLink", "uid", "clusterName", "generation",
@@ -203,7 +197,7 @@ public struct ManagedFields {
 }
 
 extension ManagedFields.Entry {
-  /// The entry as an object holds it.
+  /// The encoded `ManagedFieldsEntry`.
   public var value: Value {
     var value = Value.Object()
     value.set(

@@ -3,57 +3,56 @@ internal import Documents
 internal import Primitives
 internal import Serialization
 
-/// Which parts of values can be owned on their own: what `ValueSchema` says of Kubernetes' own types, as plain numbers.
+/// The `ValueSchema` of all built-in types, flattened into index tables for `CreatorFields`.
 ///
-/// Made when the first object is created. Cost: about 2 ms.
+/// It is built when the first object is created. Cost: about 2 ms.
 struct OwnedForms: Sendable {
   static let kubernetes = OwnedForms()
 
   enum Parts: Sendable {
-    /// None: it is owned as a whole.
+    /// The value is atomic.
     case none
-    /// The fields of the type at this place of the schema.
+    /// A structure, with the index of its type in the schema.
     case fields(Int32)
-    /// The members of a map, whose form is at this place of `inner`.
+    /// A map, with the index of its values' entry in `inner`.
     case members(Int32)
-    /// The elements of the list at this place of `lists`.
+    /// An associative list, with its index in `lists`.
     case elements(Int32)
   }
 
   struct Field: Sendable {
-    /// `"f:NAME":{`, as a part of `text`.
+    /// The range of `"f:NAME":{` in `text`.
     let label: Range<Int32>
     let parts: Parts
     let marks: Marks
   }
 
-  /// What the name of a field means in an object itself, or in its metadata.
+  /// The special meanings of a field's name at the top level or in `metadata`.
   struct Marks: OptionSet {
     let rawValue: UInt8
 
     static let isStatus = Marks(rawValue: 1)
     static let isMetadata = Marks(rawValue: 2)
-    /// Nobody owns it as a field of an object.
+    /// The field is never owned at the top level.
     static let isUnowned = Marks(rawValue: 4)
-    /// Nobody owns it as a field of metadata.
+    /// The field is never owned in `metadata`.
     static let isUnownedMetadata = Marks(rawValue: 8)
   }
 
-  /// A list whose elements are told apart by the values under some names, or by themselves.
+  /// An associative list. Its elements are identified by `keys`, or by their values if there are no keys.
   struct List: Sendable {
     let element: Parts
     let schema: ValueSchema
     let keys: [String]
-    /// The same in their order, and as they stand in a text in quotes.
+    /// The sorted keys, each with its escaped form inside a JSON string.
     let labels: [(key: String, text: Bytes)]
   }
 
-  /// Kubernetes' types.
   let types = Schema.types
-  /// Where the fields of each type begin.
+  /// The index in `fields` of each type's first field.
   private(set) var starts: [Int] = []
   private(set) var fields: [Field] = []
-  /// The fields of each type that are null in an answer where an object has nothing, by their places.
+  /// For each type, the indices of the fields that responses have as null when they are absent.
   private(set) var nullFields: [[Int32]] = []
   private(set) var inner: [Parts] = []
   private(set) var lists: [List] = []
@@ -105,6 +104,5 @@ struct OwnedForms: Sendable {
 }
 
 extension OwnedForms.Parts {
-  /// Whether there are none.
   var isEmpty: Bool { if case .none = self { true } else { false } }
 }

@@ -1,13 +1,13 @@
 internal import APIMachinery
 internal import Documents
 
-/// Fields that a configuration would change though others set them.
+/// The fields that an apply would change although other managers own them.
 struct OwnershipConflicts {
-  /// For each manager, its fields. Never empty.
+  /// The conflicting fields of each manager. Never empty.
   private var fields: [(manager: ManagedFields.Manager, fields: FieldSet)] = []
 
-  /// Looks for fields of others among those that a configuration changes; nil if there are none.
-  /// - Parameter otherVersions: the same change in versions that have other fields.
+  /// Finds the conflicts of an apply; nil if there are none.
+  /// - Parameter otherVersions: the same change in the API versions that have different fields.
   init?(
     _ changes: FieldComparison, _ otherVersions: [String: FieldComparison],
     of applier: ManagedFields.Manager, with managed: ManagedFields
@@ -21,7 +21,7 @@ struct OwnershipConflicts {
     if fields.isEmpty { return nil }
   }
 
-  /// The conflicts that are not about some fields; nil if there are none.
+  /// Returns the conflicts outside the allowed fields; nil if none remain.
   func excluding(_ allowed: FieldSet) -> OwnershipConflicts? {
     var rest = self
     rest.fields = fields.map { ($0.manager, $0.fields.subtracting(allowed)) }
@@ -29,7 +29,7 @@ struct OwnershipConflicts {
     return rest.fields.isEmpty ? nil : rest
   }
 
-  /// The refusal, in kube-apiserver's words.
+  /// The `Conflict` error, with kube-apiserver's message.
   var error: APIError {
     let conflicts =
       fields.sorted {

@@ -1,19 +1,17 @@
 internal import Documents
 
-/// A step from a map or list to one of its parts.
+/// One element of a field path, like `fieldpath.PathElement` in structured-merge-diff.
 enum PathElement: Sendable {
-  /// A member of a map.
   case field(String)
-  /// The element of a list that has these values under these names.
+  /// An element of an associative list, identified by the values of its key fields.
   case key(Value.Object)
-  /// The element of a list that is this value.
+  /// An element of a set, identified by its value.
   case value(Value)
-  /// The element of a list at this place.
   case index(Int)
 
-  /// Reads a step as `managedFields` writes it; nil for steps of a kind that is not known.
+  /// Parses a key of `fieldsV1`; nil if its type is unknown or it is malformed.
   init?(_ text: String) {
-    // As bytes: an accent at the beginning of the name would be one character with the colon.
+    // Compares bytes, because a combining mark at the start of the name would form one `Character` with the colon.
     if text.utf8.starts(with: "f:".utf8) {
       self = .field(String(decoding: text.utf8.dropFirst(2), as: UTF8.self))
       return
@@ -33,7 +31,7 @@ enum PathElement: Sendable {
     }
   }
 
-  /// The step as `managedFields` writes it, such as `f:spec` or `k:{"name":"a"}`.
+  /// The key in `fieldsV1`, such as `f:spec` or `k:{"name":"a"}`.
   var text: String {
     switch self {
     case .field(let name): "f:" + name
@@ -43,7 +41,7 @@ enum PathElement: Sendable {
     }
   }
 
-  /// The step in messages, such as `.spec` or `[name="a"]`.
+  /// The element as messages print it, such as `.spec` or `[name="a"]`.
   var title: String {
     func text(_ value: Value) -> String { value.jsonText }
     switch self {
@@ -62,7 +60,7 @@ extension PathElement: Comparable {
 
   static func < (left: PathElement, right: PathElement) -> Bool { left.order(to: right) < 0 }
 
-  /// Negative, zero or positive, as a step comes before, with or behind another.
+  /// Returns a negative number, zero or a positive number if this element sorts before, with or after the other.
   func order(to other: PathElement) -> Int {
     switch (self, other) {
     case (.field(let name), .field(let other)): Self.order(name, other)
@@ -97,7 +95,7 @@ extension PathElement: Comparable {
     return left.count - right.count
   }
 
-  /// Numbers come before texts, and these before everything else.
+  /// Numbers sort before strings, and strings before all other values.
   private static func order(_ left: Value, _ right: Value) -> Int {
     switch (left, right) {
     case (.integer(let number), .integer(let other)): number < other ? -1 : number == other ? 0 : 1
@@ -124,7 +122,7 @@ extension PathElement: Comparable {
 }
 
 extension PathElement: Hashable {
-  // Texts with the same bytes have the same hash; that others may have it as well does no harm.
+  // Equality is bytewise. Canonically equivalent strings also get the same hash, which is harmless.
   func hash(into hasher: inout Hasher) {
     switch self {
     case .field(let name): hasher.combine(name)

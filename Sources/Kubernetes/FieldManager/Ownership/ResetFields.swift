@@ -2,10 +2,9 @@ public import APIMachinery
 public import Documents
 internal import Kinds
 
-/// Fields that a request leaves as they are, whatever it says, so that nobody owns them by it.
+/// The fields that a write cannot change and therefore never owns, like `GetResetFields` in kube-apiserver.
 public enum ResetFields {
-  /// What requests for an object of a kind, or for a part of it, do not write.
-  /// - Parameter subresource: the part; empty for the object itself.
+  /// - Parameter subresource: empty for the main resource.
   static func paths(_ schema: SchemaType?, _ subresource: String) -> [[String]] {
     guard let schema, schema.kind != nil else { return [] }
     if schema.isCustom {
@@ -16,19 +15,18 @@ public enum ResetFields {
     return subresource.isEmpty ? usual.paths : subresource == "status" ? [["spec"]] : []
   }
 
-  /// The same as a set.
   static func of(_ schema: SchemaType?, _ subresource: String) -> FieldSet {
     let paths = paths(schema, subresource)
     return paths == usual.paths ? usual.fields : FieldSet(paths: paths)
   }
 
-  /// Those of most requests.
+  /// The reset fields of most writes.
   private static let usual = (paths: [["status"]], fields: FieldSet(paths: [["status"]]))
 
-  /// Whether requests for objects of a kind leave out no more than those of most kinds.
+  /// Returns whether writes to the kind's main resource reset exactly `status`.
   public static func areUsual(_ schema: SchemaType) -> Bool { paths(schema, "") == usual.paths }
 
-  /// What a request wants with these fields as they were.
+  /// Returns the proposed object with the reset fields restored from the old object.
   public static func kept(
     _ proposed: Value, from old: Value, _ schema: SchemaType?, _ subresource: String
   ) -> Value {

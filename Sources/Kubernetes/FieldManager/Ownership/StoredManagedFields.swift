@@ -1,11 +1,11 @@
 internal import Documents
 
-/// `metadata.managedFields` as an object holds it, for changes of fields that their manager has set before. Nearly all changes are
-/// such, as those of leases and states: then a time changes and nothing else, and the sets of fields need not be read.
+/// A fast path for updates of fields that their manager already owns, such as Lease renewals and status updates. Only a
+/// timestamp changes then, so the field sets are not decoded.
 struct StoredManagedFields {
   private let entries: [Value]
 
-  /// Nil if there are none, or so many that some may have to be put together.
+  /// Returns nil if there are no entries, or so many that some may have to be merged.
   init?(_ list: Value?) {
     guard let entries = list?.elements, !entries.isEmpty,
       entries.count <= ManagedFields.updatersMax
@@ -13,8 +13,7 @@ struct StoredManagedFields {
     self.entries = entries
   }
 
-  /// The list after a change.
-  /// - Returns: nil if the change makes a field somebody else's, or nobody's.
+  /// Returns the updated list; nil if the change affects the ownership of any field.
   func noting(_ changes: FieldComparison, by manager: ManagedFields.Manager, time: String) -> Value?
   {
     let fields = changes.modified.union(changes.added)
@@ -39,7 +38,7 @@ struct StoredManagedFields {
     return hasEntry ? ManagedFields.list(entries) : nil
   }
 
-  /// - Parameter owned: fields as the list holds them.
+  /// Returns whether the encoded `fieldsV1` in `owned` contains all the fields.
   private static func has(_ owned: Value.Object, all fields: FieldSet) -> Bool {
     fields.branches.allSatisfy { branch in
       guard let inside = owned[branch.element.text]?.object else { return false }
@@ -54,7 +53,7 @@ struct StoredManagedFields {
     }
   }
 
-  /// Whether a field itself is meant, and not only what is inside it.
+  /// Returns whether an encoded field is itself a member, and not only the parent of members.
   private static func isMember(_ inside: Value.Object) -> Bool {
     inside.isEmpty || inside["."] != nil
   }

@@ -1,8 +1,8 @@
 public import Documents
 
-/// Values as a tree of parts that different managers may own.
+/// Schema-aware operations on values, like those of `typed.TypedValue` in structured-merge-diff.
 public enum TypedValue {
-  /// The fields that a configuration sets: its leaves, and the elements of its lists.
+  /// Returns the fields that a configuration sets: its leaves, map entries and associative list elements.
   static func fields(of value: Value, _ schema: ValueSchema) -> FieldSet {
     switch (schema.parts(of: value), value) {
     case (.members, .object(let object)):
@@ -26,16 +26,16 @@ public enum TypedValue {
     }
   }
 
-  /// Whether a field is in the set though the schema names it: it has no parts, or says that it has none.
+  /// Returns whether a named field is itself a member of the set, because its value is atomic, null or an empty map.
   private static func isLeaf(_ value: Value, _ schema: ValueSchema) -> Bool {
     if value == .null || value == .emptyObject { return true }
     return schema.parts(of: value) == .none
   }
 
-  /// A configuration merged into an object.
+  /// Merges a configuration into a stored value.
   ///
-  /// Maps are merged member by member. Lists whose elements are parts come in the configuration's order; what only the
-  /// object has stays in front of the next element that both have.
+  /// Maps are merged key by key. Associative lists take the configuration's order, and an element that only the stored
+  /// list has stays before the next element that both lists have.
   public static func merged(_ own: Value, into stored: Value, _ schema: ValueSchema) -> Value {
     let parts = schema.parts(of: own == .null ? stored : own)
     guard parts != .none, parts == schema.parts(of: stored) else { return own }
@@ -52,7 +52,7 @@ public enum TypedValue {
       return .object(Value.Object(ordered: members))
     case (.elements(let keys), .array(let stored), .array(let own)) where !(stored + own).isEmpty:
       return .array(merged(own, into: stored, schema, keys))
-    // Null is a map or list without anything, so it changes nothing.
+    // Null counts as an empty map or list, so it changes nothing.
     case (.members, .object(let object), .null) where !object.isEmpty: return stored
     case (.elements, .array(let elements), .null) where !elements.isEmpty: return stored
     default: return own
@@ -69,14 +69,14 @@ public enum TypedValue {
     var result: [Value] = []
     result.reserveCapacity(own.count + stored.count)
     var position = 0
-    /// Puts in what only the object has, up to an element that both have.
+    /// Appends the elements that only the stored list has, up to the given common element.
     func advance(to step: PathElement?) {
       while position < stored.count, step == nil || theirs[position] != step {
         if !ownSteps.contains(theirs[position]) { result.append(stored[position]) }
         position += 1
       }
     }
-    // The next element that both have, for each place in the configuration.
+    // For each index in the configuration, the next element that both lists have.
     var shared: [PathElement?] = Array(repeating: nil, count: own.count)
     for index in own.indices.reversed() {
       let isShared = mine[index].map { counterparts[$0] != nil } ?? false
@@ -88,7 +88,7 @@ public enum TypedValue {
         result.append(value)
         continue
       }
-      // Of elements that occur more than once none can be told to be meant.
+      // If the stored list has the key several times, the match is ambiguous and nothing is merged.
       result.append(known.count > 1 ? value : merged(value, into: known[0], schema.element))
       if position < stored.count { position += 1 }
     }
@@ -96,7 +96,7 @@ public enum TypedValue {
     return result
   }
 
-  /// A value without some fields; null if nothing is left of a map or list.
+  /// Removes fields from a value. A map or list that becomes empty is replaced by null.
   static func removing(_ fields: FieldSet, from value: Value, _ schema: ValueSchema) -> Value {
     switch (schema.parts(of: value), value) {
     case (.members, .object(let object)) where !object.isEmpty:
@@ -122,16 +122,16 @@ public enum TypedValue {
   }
 }
 
-/// The elements of a list by the steps to them.
+/// The elements of an associative list, grouped by path element.
 struct KeyedElements {
-  /// In the order in which the steps occur first.
+  /// In order of first occurrence.
   private(set) var groups: [(element: PathElement, values: [Value])] = []
-  /// Where each step is among them; nil as long as they are so few that comparing is faster than hashing.
+  /// The index of each group; nil while there are so few groups that a linear search is faster than hashing.
   private var indexByKey: [PathElement: Int]?
 
   private static let comparedMax = 8
 
-  /// Elements to which there is no step are left out.
+  /// Elements without a valid key are skipped.
   init(_ elements: [Value], _ schema: ValueSchema, _ keys: [String]) {
     groups.reserveCapacity(elements.count)
     for value in elements {
@@ -153,6 +153,5 @@ struct KeyedElements {
     indexByKey.map { $0[element] } ?? groups.firstIndex { $0.element == element }
   }
 
-  /// The elements with a step; nil if there are none.
   subscript(element: PathElement) -> [Value]? { position(of: element).map { groups[$0].values } }
 }

@@ -1,33 +1,33 @@
 public import APIMachinery
 public import Documents
 
-/// What a schema says of a value for the question which of its parts can be owned on their own.
+/// The merge schema of a value, which determines the parts that can be owned separately.
 public enum ValueSchema: Sendable {
-  /// A value of one of Kubernetes' own types, or a custom resource as a whole.
+  /// A value of a built-in type, or a whole custom resource.
   case typed(FieldType, ListType?, isAtomic: Bool?)
-  /// A value inside a custom resource, as the definition describes it in OpenAPI.
+  /// A value inside a custom resource, with its OpenAPI schema.
   case openAPI(Value, keepsUnknownFields: Bool)
-  /// Anything, owned as a whole.
+  /// An untyped atomic value.
   case opaque
-  /// Anything. Members of maps are owned on their own, lists as a whole.
+  /// An untyped value whose maps are granular and whose lists are atomic.
   case free
 
-  /// Which parts a value has.
+  /// The separately owned children of a value.
   public enum Parts: Equatable {
-    /// None: it is owned as a whole.
+    /// The value is atomic.
     case none
-    /// The members of a map.
+    /// The members of a granular map or structure.
     case members
-    /// The elements of a list, known by their values under some names, or by themselves if there are none.
+    /// The elements of an associative list, identified by `keys`, or by their values if there are no keys.
     case elements(keys: [String])
   }
 
-  /// Describes the objects of a kind; nil if it is not known what they are made of.
+  /// Creates the schema of a kind's objects. A kind without a type is `free`.
   public init(_ type: SchemaType?) {
     self = type.map { .typed(.structure($0), nil, isAtomic: nil) } ?? .free
   }
 
-  /// What is said of the fields of Kubernetes' types, in the order of the schema.
+  /// The schemas of all built-in fields, by type index and field index.
   static let fields: [[ValueSchema]] = Schema.types.map { $0.fields.map(ValueSchema.init) }
 
   private init(_ field: SchemaField) {
@@ -43,7 +43,6 @@ public enum ValueSchema: Sendable {
     self = .typed(field.type, listType, isAtomic: isAtomic)
   }
 
-  /// Which parts a value has that is described so.
   public func parts(of value: Value) -> Parts {
     switch self {
     case .opaque: return .none
@@ -86,7 +85,7 @@ public enum ValueSchema: Sendable {
     schema["x-kubernetes-preserve-unknown-fields"] == true
   }
 
-  /// What the schema says of a member of a map, and whether it names that member; nil if there may be none of the name.
+  /// Returns a member's schema and whether it is a named field instead of a map entry; nil if it is not allowed.
   public func member(_ name: String) -> (schema: ValueSchema, isNamed: Bool)? {
     switch self {
     case .opaque: return (.opaque, false)
@@ -115,7 +114,6 @@ public enum ValueSchema: Sendable {
     }
   }
 
-  /// What the schema says of the elements of a list.
   public var element: ValueSchema {
     switch self {
     case .typed(.list(let element), _, _): .typed(element, nil, isAtomic: nil)
@@ -126,7 +124,6 @@ public enum ValueSchema: Sendable {
     }
   }
 
-  /// What a member has where a value does not say it.
   private func defaultValue(of name: String) -> Value? {
     switch self {
     case .typed(.structure(let type), _, _): type.field(named: name)?.defaultValue
@@ -135,7 +132,7 @@ public enum ValueSchema: Sendable {
     }
   }
 
-  /// The step to an element of a list whose elements are parts; nil if it has nothing by which it is known.
+  /// Returns the path element of an associative list's element; nil if the element has no valid key.
   func step(to element: Value, keys: [String]) -> PathElement? {
     if keys.isEmpty {
       switch element {

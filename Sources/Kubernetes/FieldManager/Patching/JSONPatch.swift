@@ -1,12 +1,11 @@
 public import APIMachinery
 public import Documents
 
-/// Steps that change one place of an object each (RFC 6902).
+/// A JSON Patch (RFC 6902).
 ///
-/// Where kube-apiserver takes more than the RFC allows, so does this: `replace` may name a member that is not there,
-/// `test` finds null where there is nothing, and indices may count from a list's end.
+/// It has kube-apiserver's extensions of the RFC: `replace` may name an absent member, `test` treats an absent member
+/// as null, and negative indices count from the end of a list.
 public struct JSONPatch: Sendable {
-  /// A step as it was sent.
   private struct Operation: Sendable {
     var operation: String
     var path: String?
@@ -14,16 +13,15 @@ public struct JSONPatch: Sendable {
     var value: Value
   }
 
-  /// Steps that one patch may have.
+  /// The limit on the operations in one patch.
   static let stepsMax = 10_000
 
   private static let members = ["from", "op", "path", "value"]
 
   private var steps: [Operation] = []
-  /// Complaints about members that steps do not have.
+  /// The error messages for unknown fields in the operations.
   private(set) var unknownMembers: [String] = []
 
-  /// A patch that changes nothing.
   public init() {}
 
   public init(_ body: Value) throws(APIError) {
@@ -62,11 +60,11 @@ public struct JSONPatch: Sendable {
     )
   }
 
-  /// The maps and lists on the way to the places that the steps name, as maps of one another.
+  /// The containers along the paths of all operations, as a tree of nested maps.
   var changedMaps: Value {
     var maps = Value.emptyObject
     for path in steps.flatMap({ [$0.path, $0.from] }).compactMap(\.self) {
-      // Steps that need no `from` may have one nevertheless, which leads anywhere.
+      // An operation that ignores `from` may still have one, with an arbitrary value.
       guard let pointer = try? JSONPointer(path), pointer.steps.count <= PatchedDocument.depthMax
       else { continue }
       maps = maps.including(pointer.steps.dropLast())
@@ -74,11 +72,9 @@ public struct JSONPatch: Sendable {
     return maps
   }
 
-  /// Whether it changes nothing.
   public var isEmpty: Bool { steps.isEmpty }
 
-  /// The object after all steps.
-  /// - Throws: if one of them does not fit; the object stays as it was.
+  /// Applies all operations, or throws if one of them fails.
   func applied(to object: Value) throws(APIError) -> Value {
     var document = PatchedDocument(object)
     for step in steps { try Self.take(step, in: &document) }
@@ -103,16 +99,15 @@ public struct JSONPatch: Sendable {
     }
   }
 
-  /// A step that does not fit an object.
+  /// The failure of one operation.
   public struct OperationError: Error {
-    /// Whether it only looks whether there is a value.
+    /// Whether the operation is a `test`.
     public let isTest: Bool
-    /// Which one it is, for whoever wrote the patch.
+    /// A message that names the operation and its path.
     public let message: String
   }
 
-  /// The same for a patch that does not come with the request: whoever wrote it is told more than kube-apiserver tells
-  /// its clients.
+  /// Applies a patch from an admission webhook or policy. Unlike a client's patch, a failure names the operation.
   public func applied(checking object: Value) throws(OperationError) -> Value {
     var document = PatchedDocument(object)
     for step in steps {
@@ -131,16 +126,16 @@ public struct JSONPatch: Sendable {
 }
 
 extension Value {
-  /// Maps of one another, with one more way into them.
+  /// Adds a path to a tree of nested maps.
   fileprivate func including(_ names: ArraySlice<String>) -> Value {
     guard let name = names.first else { return self }
     return with(name, (self[name] ?? .emptyObject).including(names.dropFirst()))
   }
 }
 
-/// The place that a step names (RFC 6901).
+/// A JSON Pointer (RFC 6901).
 struct JSONPointer {
-  /// Names and indices; empty for the whole document.
+  /// The reference tokens; empty for the whole document.
   let steps: [String]
 
   init(_ text: String) throws(APIError) {
@@ -149,7 +144,7 @@ struct JSONPointer {
       return
     }
     let parts = text.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
-    // What stands in front of the first slash is not looked at.
+    // Text before the first slash is ignored.
     guard parts.count > 1 else { throw .patchFailed }
     steps = parts.dropFirst().map(Self.unescaped)
   }
@@ -179,7 +174,7 @@ struct JSONPointer {
 }
 
 extension APIError {
-  /// A step that does not fit the object: kube-apiserver does not say which, or why.
+  /// The error for a failed operation. kube-apiserver reveals neither the operation nor the reason.
   static var patchFailed: APIError {
     APIError(
       422, "Invalid", "the server rejected our request due to an error in our request", .init())

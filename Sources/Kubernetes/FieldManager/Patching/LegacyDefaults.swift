@@ -2,14 +2,13 @@ internal import APIMachinery
 internal import Documents
 internal import Kinds
 
-/// Defaults that earlier releases wrote into what makes pods, where an API server writes none.
+/// Removes the defaults that earlier releases wrote into pod and job templates, but kube-apiserver does not.
 ///
-/// Only values are taken away that pods get in any case, that the manifest did not name, and that no API server's
-/// `managedFields` give to anybody.
+/// A value is removed only if pods get it by default anyway, the last applied manifest did not set it, and the object
+/// has no `managedFields`.
 enum LegacyDefaults {
 
-  /// The object without them.
-  /// - Parameter original: what was applied last.
+  /// - Parameter original: the last applied configuration.
   static func removed(from existing: Value, _ original: Value?, _ type: ResourceType) -> Value {
     guard let original, existing[path: "metadata", "managedFields"] == nil,
       let path = type.strategy.podTemplatePath, type.strategy.hasMutableTemplate
@@ -23,7 +22,7 @@ enum LegacyDefaults {
     }
   }
 
-  /// Changes what lies at a path in an object and in what was applied.
+  /// Transforms the value at a path, given the value at the same path in the applied configuration.
   private static func changed(
     _ value: Value, _ applied: Value, _ path: ArraySlice<String>, _ change: (Value, Value) -> Value
   ) -> Value {
@@ -39,7 +38,7 @@ enum LegacyDefaults {
     "suspend": false, "podReplacementPolicy": "TerminatingOrFailed",
   ]
 
-  /// The members that have a default's value and were not applied go away.
+  /// Removes the members that have their default value and were not applied.
   private static func without(
     _ defaults: Value.Object, in value: Value, _ applied: Value
   ) -> Value {

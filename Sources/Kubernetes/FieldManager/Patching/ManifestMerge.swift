@@ -2,13 +2,12 @@ public import APIMachinery
 public import Documents
 internal import Kinds
 
-/// What a manifest makes of an object that is there, by the rules of `kubectl apply`.
+/// Merges a manifest into an existing object by the rules of client-side `kubectl apply`.
 public enum ManifestMerge {
-  /// The object with what the manifest says; what belongs to others stays.
-  /// - Parameter manifest: as `LastApplied.annotated` has it.
-  /// - Parameter existing: in the manifest's version.
-  /// - Parameter schema: what objects of the version are made of; nil if that is not known.
-  /// - Parameter applied: what the annotation was made of, if that is known.
+  /// Returns the merged object. Fields that other writers set are kept.
+  /// - Parameter manifest: the result of `LastApplied.annotated`.
+  /// - Parameter existing: the stored object in the manifest's version.
+  /// - Parameter applied: the configuration in the manifest's annotation, if the caller has it.
   public static func merged(
     _ manifest: Value, into existing: Value, _ type: ResourceType, _ schema: SchemaType?,
     applying applied: Value? = nil
@@ -25,7 +24,7 @@ public enum ManifestMerge {
       return merged
     }
     if !LastApplied.isIn(manifest), case .object(var annotations)? = metadata["annotations"] {
-      // What an earlier, shorter manifest said is no longer what was applied last.
+      // The manifest is too large for the annotation, so the annotation of an earlier apply is stale.
       annotations[LastApplied.annotation] = nil
       metadata["annotations"] = annotations.isEmpty ? nil : .object(annotations)
       object["metadata"] = .object(metadata)
@@ -34,8 +33,7 @@ public enum ManifestMerge {
     return .object(object)
   }
 
-  /// What a manifest's object asks for: nothing that only a server sets, nothing of a status that controllers write, and
-  /// texts as data.
+  /// Removes a manifest's server-owned metadata and status, and normalizes write-only fields such as `stringData`.
   private static func desiredState(_ value: Value, _ type: ResourceType) -> Value {
     guard case .object(var object) = value else { return value }
     if case .object(var metadata)? = object["metadata"] {

@@ -1,8 +1,8 @@
 internal import Documents
 
-/// The patch that looks like what it changes (RFC 7386).
+/// A JSON Merge Patch (RFC 7386).
 enum MergePatch {
-  /// The object with the patch's values; what is null in the patch goes away. Cost: O(members).
+  /// Applies the patch, in which null removes a member. Cost: O(members).
   static func merged(_ patch: Value.Object, into object: Value.Object) -> Value.Object {
     if patch.count <= fewMembers { return changed(object, by: patch) }
     var members: [Value.Object.Member] = []
@@ -21,7 +21,7 @@ enum MergePatch {
 
   private static let fewMembers = 4
 
-  /// The same for a patch of few members, which touches no others.
+  /// Applies a small patch without visiting the object's other members.
   private static func changed(_ object: Value.Object, by patch: Value.Object) -> Value.Object {
     var changed = object
     for member in patch.members {
@@ -37,8 +37,7 @@ enum MergePatch {
 }
 
 extension Value {
-  /// The value without members that are null, at whatever depth: there is nothing that they could remove. Kubernetes
-  /// looks for them in lists as well, other than the RFC.
+  /// The value without null members at any depth. Unlike the RFC, Kubernetes also removes them inside lists.
   var withoutNullMembers: Value {
     switch self {
     case .array(let elements): return .array(elements.map(\.withoutNullMembers))

@@ -3,41 +3,37 @@ public import Documents
 public import Primitives
 public import Requests
 
-/// A change that a client sends instead of the whole object.
+/// The parsed body of a PATCH request.
 ///
 /// Source: https://kubernetes.io/docs/reference/using-api/api-concepts/#patch-and-apply.
 public struct ObjectPatch: Sendable {
-  /// How the change is written down: the media type that a request names.
+  /// The patch types, by media type.
   public enum Kind: String, Hashable, Sendable, CaseIterable {
-    /// Steps that change one place each (RFC 6902).
+    /// JSON Patch (RFC 6902).
     case json = "application/json-patch+json"
-    /// An object with the new values, and null for what goes away (RFC 7386).
+    /// JSON Merge Patch (RFC 7386).
     case merge = "application/merge-patch+json"
-    /// The same, but lists are merged as the schema says.
+    /// A merge patch that merges lists by the schema's patch strategies.
     case strategic = "application/strategic-merge-patch+json"
-    /// All that one manager wants of the object.
+    /// Server-side apply.
     case apply = "application/apply-patch+yaml"
   }
 
-  /// How the change is written down.
   public let kind: Kind
-  /// The change as it was sent. For `apply` it is what `FieldOwnership.applied` takes.
+  /// The patch document. For `apply`, it is the configuration for `FieldOwnership.applied`.
   public let body: Value
-  /// What was tolerated in the body: names that occur twice, and steps with more members than they have.
+  /// The strict decoding errors: duplicate fields, and unknown fields in JSON Patch operations.
   public private(set) var errorMessages: [String] = []
-  /// The steps of a JSON patch; empty for all others.
+  /// The operations of a JSON Patch; empty for the other patch types.
   private let steps: JSONPatch
 
-  /// Reads the body of a request.
-  /// - Parameter contentType: the header.
-  /// - Parameter isCustom: whether a stored definition makes the kind.
-  /// - Throws: `UnsupportedMediaType` for another content type, or one that the kind does not have; else as the other
-  ///   initialiser.
+  /// Parses a request body.
+  /// - Throws: `UnsupportedMediaType` if the kind does not support the content type, or the errors of `init(_:_:)`.
   public init(
     contentType: String, _ bytes: Bytes, isCustom: Bool = false
   ) throws(APIError) {
     let kind = Kind(rawValue: MediaRange.name(ofContent: contentType))
-    // Strategic patches need the schema's strategies, which definitions cannot say.
+    // Strategic merge patches need patch strategies, which CRDs cannot declare.
     guard let kind, !isCustom || kind != .strategic else {
       if isCustom {
         throw .unsupportedMediaType(
@@ -71,8 +67,8 @@ public struct ObjectPatch: Sendable {
     }
   }
 
-  /// Checks the shape of a patch, not whether it fits an object.
-  /// - Throws: a `BadRequest` for a body of another shape; `RequestEntityTooLarge` for more than 10,000 steps.
+  /// Validates the structure of a patch, independently of any object.
+  /// - Throws: `BadRequest` for a malformed patch, or `RequestEntityTooLarge` for more than 10,000 operations.
   public init(_ kind: Kind, _ body: Value) throws(APIError) {
     self.kind = kind
     self.body = body
@@ -95,13 +91,9 @@ public struct ObjectPatch: Sendable {
     }
   }
 
-  /// The object with the patch in it, as it was written: before defaults and checks.
-  ///
-  /// Not for `apply` patches: what they change depends on who owns what, see `FieldOwnership.applied`.
-  /// - Parameters:
-  ///   - object: as an answer would show it.
-  ///   - schema: what its kind is made of; nil if that is not known.
-  /// - Throws: where the patch does not fit the object, in kube-apiserver's words.
+  /// Returns the patched object, before defaulting and validation. For `apply`, use `FieldOwnership.applied` instead.
+  /// - Parameter object: in the form of a response.
+  /// - Throws: kube-apiserver's error if the patch cannot be applied.
   public func applied(to object: Value, schema: SchemaType?) throws(APIError) -> Value {
     guard let original = object.object else { return object }
     let patch = body.object ?? Value.Object()
@@ -115,12 +107,12 @@ public struct ObjectPatch: Sendable {
     }
   }
 
-  /// The maps that the patch goes into, as maps of one another: kube-apiserver writes them otherwise afterwards.
+  /// The maps that the patch modifies, as a tree. kube-apiserver serializes these maps differently afterwards.
   public var changedMaps: Value { kind == .json ? steps.changedMaps : body }
 }
 
 extension WriteOptions {
-  /// Holds what is said to what a patch may say.
+  /// Validates `fieldManager` and `force` for a patch type.
   public func check(_ patch: ObjectPatch.Kind) throws(APIError) {
     let error: FieldError
     if patch == .apply {

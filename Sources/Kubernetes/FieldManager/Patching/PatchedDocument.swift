@@ -1,26 +1,22 @@
 internal import APIMachinery
 internal import Documents
 
-/// A document while a JSON patch changes it.
-///
-/// Each step changes it in place. After a step that throws it is of no use.
+/// A document that JSON Patch operations modify in place. It is unusable after an operation throws.
 struct PatchedDocument {
   private(set) var root: Value
-  /// Bytes that further copies may add.
   private var copiedBytesLeft = Self.copiedBytesMax
-  /// Values that further steps may shift or look through.
   private var workLeft = Self.workMax
 
-  /// Bytes that all copies of a patch may add: copies of copies double.
+  /// The limit on the bytes that all `copy` operations add. Copies of copies grow exponentially.
   static let copiedBytesMax = 3 * 1024 * 1024
-  /// Values that a patch may shift in lists and maps, or move: each step at the front of a long list shifts all of it.
+  /// The limit on the values that a patch shifts or moves. Each insertion at the front of a list shifts the whole list.
   static let workMax = 100_000_000
-  /// Maps and lists inside one another: what was moved into itself often enough could not be read again.
+  /// The limit on nesting. Repeated moves could otherwise build a document that is too deep to parse again.
   static let depthMax = DocumentLimits().depth
 
   init(_ root: Value) { self.root = root }
 
-  /// Puts a value into a map, or into a list in front of an index.
+  /// Sets a member of a map, or inserts into a list before an index.
   mutating func add(_ value: Value, at pointer: JSONPointer) throws(APIError) {
     try add(value, Extent(value), at: pointer)
   }
@@ -46,7 +42,7 @@ struct PatchedDocument {
     try spend(shifted)
   }
 
-  /// Takes a value away, and gives it.
+  /// Removes a value and returns it.
   mutating func remove(at pointer: JSONPointer) throws(APIError) -> Value {
     let (value, shifted) = try Self.change(
       &root, pointer.steps[...],
@@ -63,7 +59,7 @@ struct PatchedDocument {
     return value
   }
 
-  /// Puts a value in the place of another. A member need not be there before.
+  /// Replaces a value. An absent member of a map is added.
   mutating func replace(by value: Value, at pointer: JSONPointer) throws(APIError) {
     if pointer.steps.isEmpty {
       root = value
@@ -81,13 +77,12 @@ struct PatchedDocument {
       })
   }
 
-  /// Throws if there is another value.
+  /// Throws unless the value at the pointer equals `value`.
   func test(_ value: Value, at pointer: JSONPointer) throws(APIError) {
     let existing = pointer.steps.isEmpty ? root : try existing(at: pointer) ?? .null
     guard existing.isIdentical(to: value) else { throw .patchFailed }
   }
 
-  /// Moves or copies a value.
   mutating func transfer(
     from source: JSONPointer, to target: JSONPointer, keepsSource: Bool
   ) throws(APIError) {
@@ -102,7 +97,7 @@ struct PatchedDocument {
     try add(value, extent, at: target)
   }
 
-  /// What lies at a place; nil if a map there has no such member.
+  /// Returns the value at a pointer; nil if the last step names an absent member of a map.
   private func existing(at pointer: JSONPointer) throws(APIError) -> Value? {
     guard let name = pointer.steps.last else { throw .patchFailed }
     var container = root
@@ -121,7 +116,7 @@ struct PatchedDocument {
     }
   }
 
-  /// A place in a list; negative ones count from its end.
+  /// Parses a list index. A negative index counts from the end.
   private static func index(_ name: String, in count: Int) throws(APIError) -> Int {
     guard let number = Int(name), (-count..<count).contains(number) else { throw .patchFailed }
     return number < 0 ? number + count : number
@@ -134,9 +129,9 @@ struct PatchedDocument {
     }
   }
 
-  /// Gives the map or list that holds the last of the steps to the closure that may change it.
+  /// Calls `inMap` or `inList` with the container of the last step.
   ///
-  /// Every container on the way is taken out of the one around it, so that it is changed in place and not copied.
+  /// Each container on the path is moved out of its parent first, so that it is mutated in place and not copied.
   private static func change<Result>(
     _ value: inout Value, _ steps: ArraySlice<String>,
     inMap: (inout Value.Object, String) throws(APIError) -> Result,
@@ -176,14 +171,14 @@ struct PatchedDocument {
 }
 
 extension Value {
-  /// The members of a map, in whose place null is left: whoever has them alone changes them without a copy.
+  /// Moves the map out and leaves null, so that the caller can mutate it without a copy.
   fileprivate mutating func takenObject() -> Value.Object {
     let object = object ?? Value.Object()
     self = .null
     return object
   }
 
-  /// The elements of a list, likewise.
+  /// Moves the list out and leaves null, so that the caller can mutate it without a copy.
   fileprivate mutating func takenElements() -> [Value] {
     let elements = elements ?? []
     self = .null
@@ -191,13 +186,12 @@ extension Value {
   }
 }
 
-/// How large a value is. Cost: O(values) to find out.
+/// The size of a value. Cost: O(values) to compute.
 private struct Extent {
-  /// Scalars, maps and lists.
+  /// The number of scalars, maps and lists.
   var values = 1
-  /// Maps and lists inside one another.
   var depth = 0
-  /// About as many bytes as it has as JSON.
+  /// The approximate size as JSON.
   var bytes = 0
 
   init(_ value: Value) {

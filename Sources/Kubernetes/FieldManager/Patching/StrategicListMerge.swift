@@ -1,18 +1,16 @@
 internal import APIMachinery
 internal import Documents
 
-/// Merges a list of a strategic patch into the list that an object has.
+/// Merges one list of a strategic merge patch into the stored list.
 struct StrategicListMerge {
-  /// The member whose value tells which elements are the same; nil for lists of scalars.
+  /// The merge key; nil for lists of scalars.
   let key: String?
-  /// Whether elements are merged; else the patch's list replaces the other.
+  /// Whether elements are merged. Otherwise the patch's list replaces the stored list.
   let merges: Bool
-  /// The list's type.
   let type: FieldType
 
-  /// The merged list: the patch's elements in their order, and between them the others where they were.
-  /// - Parameter order: the order of all elements that whoever made the patch knew; nil for that of the patch.
-  /// Cost: O(elements).
+  /// Returns the patch's elements in their order, interleaved with the remaining stored elements. Cost: O(elements).
+  /// - Parameter order: the `$setElementOrder` list; nil for the order of the patch.
   func merged(
     _ patch: [Value], into stored: [Value], order: [Value]?
   ) throws(APIError) -> [Value] {
@@ -42,7 +40,7 @@ struct StrategicListMerge {
     }
   }
 
-  /// Whether the elements are maps; all must be alike.
+  /// Returns whether the elements are maps. Throws unless all elements have the same type.
   private static func isOfMaps(_ stored: [Value], _ patch: [Value]) throws(APIError) -> Bool {
     let types = Set((stored + patch).lazy.map(GoText.type))
     if types.contains("[]interface {}") { throw .patchFailed }
@@ -59,8 +57,7 @@ struct StrategicListMerge {
     return elements.filter { seen.insert($0).inserted }
   }
 
-  /// Carries out what elements with a directive ask for.
-  /// - Returns: the patch's other elements, and what is left of the stored ones.
+  /// Executes the `$patch` directives, and returns the patch's other elements and the remaining stored elements.
   private func withoutDirectives(
     _ patch: [Value], _ stored: [Value], _ key: String
   ) throws(APIError) -> (patch: [Value], stored: [Value]) {
@@ -85,7 +82,7 @@ struct StrategicListMerge {
     return (elements, stored.filter { element in element[key].map(deleted.contains) != true })
   }
 
-  /// The value that tells which element of the other list is the same.
+  /// Returns the value of an element's merge key, or the element itself in a list of scalars.
   private static func identity(of element: Value, _ key: String?) throws(APIError) -> Value {
     guard let key else { return element }
     guard let value = element[key] else {
@@ -94,7 +91,7 @@ struct StrategicListMerge {
     return value
   }
 
-  /// The elements of a patch must come in the order that the patch asks for.
+  /// Checks that the patch's elements appear in the order of `$setElementOrder`.
   private func check(_ elements: [Value], _ order: [Value], _ key: String?) throws(APIError) {
     guard !elements.isEmpty, !order.isEmpty else { return }
     var rest = elements[...]
@@ -110,8 +107,8 @@ struct StrategicListMerge {
         + "doesn't match $setElementOrder list:\n\(GoText.text(.array(order)))\n")
   }
 
-  /// The elements in the order that is asked for: the patch's, and where it has none, those that say no more than which
-  /// stored element is meant.
+  /// Arranges the patch's elements in the requested order. A stored element that only the order names is represented by
+  /// a stub with just its merge key.
   private func arranged(
     _ elements: [Value], _ order: [Value]?, among stored: [Value], _ key: String
   ) throws(APIError) -> [Value] {

@@ -1,22 +1,21 @@
 internal import APIMachinery
 internal import Documents
 
-/// A merge patch that merges lists element by element where the schema says how, and that holds directives: members
-/// whose names begin with a dollar sign, which say what to do with the map or list beside them.
+/// A merge patch that merges lists by the schema's patch strategies, and supports directives: members whose names start
+/// with a dollar sign.
 ///
 /// Source: `sig-api-machinery/strategic-merge-patch.md` in https://github.com/kubernetes/community.
 enum StrategicMergePatch {
-  /// `$patch`: whether the map around it replaces or deletes what it is merged into.
+  /// Replaces or deletes the map that contains it.
   static let directive = "$patch"
-  /// `$retainKeys`: the only members that the map may have afterwards.
+  /// Lists the only members that the map keeps.
   private static let retainedNames = "$retainKeys"
-  /// `$setElementOrder/NAME`: the order of a list's elements.
+  /// `$setElementOrder/NAME` gives the order of a list's elements.
   private static let order = "$setElementOrder/"
-  /// `$deleteFromPrimitiveList/NAME`: what a list of scalars loses.
+  /// `$deleteFromPrimitiveList/NAME` gives the values to remove from a list of scalars.
   private static let deletion = "$deleteFromPrimitiveList/"
 
-  /// The object with the patch applied.
-  /// - Parameter type: what the schema says of both; nil if nothing.
+  /// Applies the patch to an object. `type` is nil if the object has no schema.
   static func merged(
     _ patch: Value.Object, into object: Value.Object, _ type: FieldType?
   ) throws(APIError) -> Value.Object {
@@ -60,13 +59,13 @@ enum StrategicMergePatch {
     }
   }
 
-  /// A `$patch` that says something else.
+  /// Returns the error for an unsupported value of `$patch`.
   static func unknown(_ directive: Value, in patch: Value.Object) -> APIError {
     .unknown(
       "unknown patch type: \(GoText.text(directive)) in map: \(GoText.text(.object(patch)))")
   }
 
-  /// One member of both sides; nil if it goes away.
+  /// Merges one member; nil if it is removed.
   private static func merged(
     _ own: Value?, into stored: Value?, order: Value?, _ field: Field
   ) throws(APIError) -> Value? {
@@ -96,7 +95,7 @@ enum StrategicMergePatch {
     return elements
   }
 
-  /// A value that is put where there was none: directives in it have nothing to work on. Nil if it is one itself.
+  /// Strips the directives from a newly added value; nil if the value itself is a map with `$patch`.
   static func withoutDirectives(_ value: Value) -> Value? {
     switch value {
     case .array(let elements): return .array(elements.compactMap(withoutDirectives))
@@ -117,7 +116,7 @@ enum StrategicMergePatch {
       && (name == retainedNames || name.hasPrefix(order) || name.hasPrefix(deletion))
   }
 
-  /// A patch's own members, and its directives.
+  /// The members of a patch, split into values and directives.
   private struct Parts {
     var values: [Value.Object.Member] = []
     var orders: [String: Value] = [:]
@@ -148,7 +147,7 @@ enum StrategicMergePatch {
     private static let badNames = APIError.badRequest("invalid patch format of retainKeys")
   }
 
-  /// What the schema says of a member.
+  /// The type and the patch strategy of a member.
   private struct Field {
     var type: FieldType?
     var strategy: PatchStrategy?

@@ -1,17 +1,18 @@
 public import APIMachinery
 public import Documents
 
-/// Brings together what a manifest says, what it said when it was applied last, and what is stored.
+/// The three-way merge of client-side apply, between the last applied, the modified and the current object.
 ///
-/// What the manifest names becomes so; what it named before and no longer names goes away; everything else belongs to
-/// others and stays. How lists come together is told by the schema (docs/adr/0009-merge.md); for kinds that have none,
-/// and for custom resources, lists are single values, as in a JSON merge patch (RFC 7386).
+/// The manifest's fields are set, fields that were removed from the manifest are deleted, and all other fields are
+/// kept. The schema determines how lists are merged (docs/adr/0009-merge.md). In custom resources and in kinds without
+/// a schema, lists are atomic, as in a JSON Merge Patch (RFC 7386).
 struct ThreeWayMerge {
-  /// Whether lists are merged element by element where the schema says how.
+  /// Whether lists are merged by the schema's patch strategies.
   private let isStrategic: Bool
 
-  /// - Parameter original: what was applied last; nil if that is not known, so that nothing goes away.
-  /// - Parameter modified: what the manifest says now; nulls in it say that a field must not be there.
+  /// - Parameter original: the last applied configuration; nil if it is unknown, in which case no omitted field is
+  ///   deleted.
+  /// - Parameter modified: the manifest, in which null deletes a field.
   static func merged(
     original: Value?, modified: Value, current: Value, type: SchemaType?, isCustom: Bool
   ) -> Value {
@@ -31,7 +32,7 @@ struct ThreeWayMerge {
     result.reserveCapacity(max(modified.count, current.count))
     var left = modified.members[...]
     var right = current.members[...]
-    // Both are in the order of their names.
+    // Both member lists are sorted by name.
     while let name = Self.least(left.first?.name, right.first?.name) {
       let own = left.first.flatMap { isSame($0.name, name) ? $0.value : nil }
       let stored = right.first.flatMap { isSame($0.name, name) ? $0.value : nil }
@@ -39,7 +40,7 @@ struct ThreeWayMerge {
       if stored != nil { right.removeFirst() }
       if let own {
         if own == .null {
-          // What was null before as well asks for nothing new: what is there is what an API server made of it.
+          // A null that was also in the last applied configuration is not a change, so the server's default is kept.
           if let stored, original?[name] == .null { result.append(.init(name, stored)) }
           continue
         }
@@ -61,13 +62,13 @@ struct ThreeWayMerge {
     return isOrdered(right, before: left) ? right : left
   }
 
-  /// What the schema knows of a member: a field, or the values of a map.
+  /// The schema of a member: a structure's field, or a map's value type.
   private enum MemberSchema {
     case field(FieldReference)
     case value(FieldType)
   }
 
-  /// A field, of which only the parts are copied that somebody asks for.
+  /// Refers to a schema field, so that only the properties in use are copied.
   private struct FieldReference {
     let contents: SchemaFields
     let index: Int
@@ -118,7 +119,7 @@ struct ThreeWayMerge {
     }
   }
 
-  /// Two versions of one element of a list.
+  /// Merges one list element.
   private func merged(
     element original: Value?, _ modified: Value, _ current: Value, _ field: FieldReference
   ) -> Value {
@@ -130,7 +131,7 @@ struct ThreeWayMerge {
       ? Self.retaining(own, merged, stored) : .object(merged)
   }
 
-  /// Where members exclude one another, those that the manifest does not name go away with the first change.
+  /// Implements `retainKeys`: if the merge changes the map, members that the manifest omits are removed.
   private static func retaining(
     _ own: Value.Object, _ merged: Value.Object, _ stored: Value.Object
   ) -> Value {
@@ -139,7 +140,7 @@ struct ThreeWayMerge {
     return Value.Object(unordered: kept).map(Value.object) ?? .object(merged)
   }
 
-  /// Under which names the elements of a list are known; nil if the list is one value.
+  /// Returns the keys that identify a list's elements; empty for a set, and nil for an atomic list.
   private static func identity(of field: FieldReference) -> [String]? {
     if let strategy = field.patchStrategy {
       guard strategy.merges else { return nil }
@@ -154,19 +155,18 @@ struct ThreeWayMerge {
   }
 }
 
-/// Brings lists together whose elements are known by their values, or by some of their members.
+/// Merges lists whose elements are identified by key fields or by their values.
 public struct ListMerge {
-  /// The members that tell which elements are the same; empty if the elements themselves do.
+  /// The key fields; empty if elements are identified by their values.
   let keys: [String]
   let type: FieldType
 
-  /// Merges lists of a type by the values that their elements have under some names; by the elements if there are none.
   public init(keys: [String], type: FieldType) {
     self.keys = keys
     self.type = type
   }
 
-  /// An element's key, and how many with that key came before.
+  /// An element's key, and the number of earlier elements with the same key.
   private struct Key: Hashable {
     var values: [Value?]
     var occurrence: Int
@@ -182,8 +182,8 @@ public struct ListMerge {
     }
   }
 
-  /// The manifest's elements in its order, and between them those of others, each in front of the first element that
-  /// it stood in front of before.
+  /// Returns the elements of `modified` in order. Each element that another writer added is inserted before the first
+  /// common element that it preceded in `current`.
   public func merged<Failure>(
     original: [Value], modified: [Value], current: [Value],
     _ merge: (Value?, Value, Value) throws(Failure) -> Value

@@ -21,7 +21,7 @@ struct CustomResourceDefinitionStrategy: ResourceStrategy {
     keepStoredVersions(&object)
   }
 
-  /// Warns of CEL rules that call functions which this server lacks.
+  /// Warns about CEL rules that call functions which this server lacks.
   func warnings(for object: Value, isNew: Bool) -> [String] {
     StoredCRDs.missingFunctions(in: object).map(\.description)
   }
@@ -65,7 +65,7 @@ struct CustomResourceDefinitionStrategy: ResourceStrategy {
 
   var typeRules: TypeChecks { ["apiextensions.v1.CustomResourceDefinition": { $0.checkCRD($1) }] }
 
-  /// Once an object was stored in a version, there may be objects in it.
+  /// Adds the storage version to `status.storedVersions`, which keeps every version in which objects may be stored.
   private func keepStoredVersions(_ crd: inout Value.Object) {
     let stored = storedVersions(crd["spec"])
     let known = crd["status"]?["storedVersions"]?.elements ?? []
@@ -77,7 +77,7 @@ struct CustomResourceDefinitionStrategy: ResourceStrategy {
     (spec?["versions"]?.elements ?? []).filter { $0["storage"] == true }.compactMap { $0["name"] }
   }
 
-  /// A definition whose names nobody else has is served at once.
+  /// Accepts the CRD's names and marks it as established, so that it is served immediately.
   private func establish(crd: inout Value.Object, now: Value) {
     func condition(_ type: Value, _ reason: Value, _ message: Value) -> Value {
       .object([

@@ -2,7 +2,7 @@ public import APIMachinery
 public import Documents
 
 extension RuleChecker {
-  /// What is wrong with the names of a CRD, of which its keys and paths are made.
+  /// Validates the names of a CRD, from which its storage keys and URL paths are built.
   public static func nameErrors(in crd: Value) -> [FieldError] {
     var checker = RuleChecker(root: crd, kind: "", isNew: false)
     checker.checkNameAndGroup(crd)
@@ -49,7 +49,7 @@ extension RuleChecker {
     checkConversion(spec["conversion"] ?? .emptyObject)
   }
 
-  /// The API names these fields as they are in the older version of definitions.
+  /// Validates `spec.conversion`. Errors use the v1beta1 field names, as in kube-apiserver.
   private mutating func checkConversion(_ conversion: Value) {
     let (clientField, versionsField) = (
       "spec.conversion.webhookClientConfig", "spec.conversion.conversionReviewVersions"
@@ -107,14 +107,14 @@ extension RuleChecker {
       if !names.insert(text).inserted {
         duplicate("spec.versions[\(index)].name", .string(text))
       }
-      // The first one stands in a field of its own as well.
+      // kube-apiserver also validates the first version as the v1beta1 field `spec.version`.
       let errorMessages = text.isEmpty ? [] : NameRules.errorMessages(label1035: text)
       invalid("spec.versions[\(index)].name", text, errorMessages)
       if index == 0 { invalid("spec.version", text, errorMessages) }
     }
   }
 
-  /// Versions without what is the same in all of them, which the API keeps in one place.
+  /// Removes the fields that are equal in all versions, which kube-apiserver moves to the top level of `spec`.
   private static func withoutShared(_ versions: [Value]) -> [Value] {
     let shared = ["schema", "subresources", "additionalPrinterColumns", "selectableFields"]
       .filter { field in versions.allSatisfy { $0[field] == versions[0][field] } }
@@ -130,7 +130,7 @@ extension RuleChecker {
     for (index, schema) in schemas.enumerated() where schema == nil {
       required("spec.versions[\(index)].schema.openAPIV3Schema")
     }
-    // What is the same in all versions, the API keeps and names once.
+    // kube-apiserver reports errors in a schema that all versions share only once, under `spec.validation`.
     let isShared = schemas.allSatisfy { $0 == schemas[0] }
     for (index, schema) in schemas.enumerated() where index == 0 || !isShared {
       guard let schema else { continue }
@@ -151,7 +151,7 @@ extension RuleChecker {
     }
   }
 
-  /// What leaves open which fields the objects of a definition have.
+  /// Returns why the schemas of a CRD are not structural.
   static func structureErrors(in crd: Value) -> [FieldError] {
     var checker = RuleChecker(root: crd, kind: "", isNew: false)
     if crd[path: "spec", "preserveUnknownFields"] == true {
@@ -165,7 +165,7 @@ extension RuleChecker {
     return checker.errors
   }
 
-  /// Every part of a schema says its type, so that an API server can tell what belongs to an object.
+  /// Checks that a schema is structural: every node declares its type, which pruning requires.
   private mutating func checkStructure(_ schema: Value, at base: String, isRoot: Bool = false) {
     let type = schema["type"]?.text ?? ""
     let isOpen =
@@ -197,7 +197,7 @@ extension RuleChecker {
     }
   }
 
-  /// What a value is, if it is not of the type that a schema names.
+  /// Returns the JSON type of a value if it differs from the type that the schema declares.
   private static func mismatch(_ value: Value, _ type: String, _ schema: Value) -> String? {
     let found =
       switch value {
@@ -213,7 +213,7 @@ extension RuleChecker {
     return found == "null" && schema["nullable"] == true ? nil : found
   }
 
-  /// The rule that a complaint is about.
+  /// Returns the CEL validation rule that contains the field at a path in a schema.
   private static func rule(at field: String, in schema: Value) -> Value {
     var value = schema
     for step in FieldError.steps(of: field).dropLast() {

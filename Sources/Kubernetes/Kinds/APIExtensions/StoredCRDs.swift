@@ -8,7 +8,7 @@ public import Primitives
 /// its conversion webhook, and deleted with it.
 public enum StoredCRDs {
 
-  /// Why a CRD must not be served; nil if its names are valid and its keys overlap no other resource.
+  /// Returns why a CRD must not be served; nil if its names are valid and its keys overlap no other resource.
   ///
   /// A valid group and plural contain no slash and are part of the CRD's own key, so no two CRDs share keys. The group's
   /// dot keeps them apart from the allocators' keys below `/registry/ranges/`.
@@ -23,7 +23,7 @@ public enum StoredCRDs {
     }
   }
 
-  /// Whether a CRD's name and key are those that follow from its plural and group.
+  /// Returns whether a CRD's name and key are those that follow from its plural and group.
   public static func isAtOwnKey(_ crd: Value, _ key: Bytes) -> Bool {
     let name = crd.text("spec", "names", "plural") + "." + crd.text("spec", "group")
     let type = ResourceTable.kubernetes.type(named: "customresourcedefinitions")
@@ -31,7 +31,7 @@ public enum StoredCRDs {
       && type?.key(namespace: nil, name: name) == key
   }
 
-  /// Rules of a definition that cannot be evaluated here; another server may know their functions.
+  /// Returns the CEL rules that call functions which this server lacks. Another API server may support them.
   public static func missingFunctions(in crd: Value) -> [FieldError] {
     crd.list("spec", "versions").enumerated().flatMap { index, version in
       let rules = version[path: "schema", "openAPIV3Schema"].flatMap(CELValidator.init)

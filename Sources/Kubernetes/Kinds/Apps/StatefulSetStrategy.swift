@@ -14,7 +14,7 @@ struct StatefulSetStrategy: ResourceStrategy {
       "persistentVolumeClaimRetentionPolicy", "minReadySeconds", "volumeClaimTemplates",
     ]
     var changed = changedFields(old["spec"], new["spec"], except: changeable)
-    // A server books a status in claims, which nobody asked for.
+    // The status of claim templates is ignored, because the server defaults it.
     let claims = { (set: Value) in
       set.list("spec", "volumeClaimTemplates").map { claim -> Value in
         guard case .object(var object) = claim else { return claim }
@@ -74,7 +74,7 @@ struct StatefulSetStrategy: ResourceStrategy {
 
   var typeRules: TypeChecks { ["apps.v1.StatefulSetSpec": { $0.checkStatefulSet($1) }] }
 
-  /// Claims say their kind, which the API server tells inside of a stateful set as well.
+  /// Sets `apiVersion` and `kind` in the claim templates, as kube-apiserver's responses have them.
   private func setClaimTemplateKinds(_ set: inout Value.Object) {
     guard let claims = set["volumeClaimTemplates"]?.elements else { return }
     set["volumeClaimTemplates"] = .array(

@@ -2,8 +2,8 @@ internal import APIMachinery
 internal import Documents
 
 extension RuleChecker {
-  /// Checks a selector against the labels of the pods that are made.
-  /// - Parameter isStrict: whether a selector that takes all objects is refused.
+  /// Validates a workload's selector against the labels of its pod template.
+  /// - Parameter isStrict: whether an empty selector is rejected.
   mutating func checkWorkload(_ spec: Value, isStrict: Bool) {
     let labels = spec[path: "template", "metadata", "labels"]
     let selector = spec["selector"]
@@ -21,7 +21,7 @@ extension RuleChecker {
     checkLongRunningPods(spec["template"])
   }
 
-  /// Which labels of a selector the pods lack.
+  /// Returns a hint that lists the selector's labels that the pod template lacks.
   static func difference(_ selector: Value?, _ labels: Value?) -> String {
     let missing = (selector?["matchLabels"]?.object?.members ?? [])
       .filter { labels?[$0.name] != $0.value }.map { "\($0.name)=\($0.value.text ?? "")" }
@@ -39,12 +39,12 @@ extension RuleChecker {
       }
   }
 
-  /// Whether it is a count or a share of zero.
+  /// Returns whether an int-or-percent value is absent, `0` or `0%`.
   static func isZeroOrUnset(_ value: Value?) -> Bool {
     value == nil || value == 0 || value?.text.map { Int($0.dropLast()) == 0 } ?? false
   }
 
-  /// Whether a selector asks for nothing, which would take all objects.
+  /// Returns whether a selector has no requirements, and so matches all objects.
   static func isEmptySelector(_ selector: Value) -> Bool {
     selector["matchLabels"] == nil && selector["matchExpressions"] == nil
   }

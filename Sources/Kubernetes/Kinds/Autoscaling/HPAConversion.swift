@@ -1,19 +1,19 @@
 internal import Documents
 
-/// The two versions of a HorizontalPodAutoscaler.
+/// Converts a HorizontalPodAutoscaler between `autoscaling/v1` and `autoscaling/v2`.
 ///
-/// The older one has fields for the use of processors alone; whatever else the newer one says lies in annotations there, as
-/// JSON. Source: https://kubernetes.io/docs/reference/kubernetes-api/workload-resources/horizontal-pod-autoscaler-v1.
+/// v1 has fields only for CPU utilization, and keeps the other v2 fields as JSON in round-trip annotations.
+/// Source: https://kubernetes.io/docs/reference/kubernetes-api/workload-resources/horizontal-pod-autoscaler-v1.
 enum HPAConversion {
   private static let prefix = "autoscaling.alpha.kubernetes.io/"
 
-  /// What an annotation of an `autoscaling/v1` object says.
+  /// Decodes a round-trip annotation of a v1 object.
   private static func roundTripValue(_ name: String, of hpa: Value.Object) -> Value? {
     hpa["metadata"]?["annotations"]?[prefix + name]?.text
       .flatMap { try? Value(json: Array($0.utf8)) }
   }
 
-  /// Has an `autoscaling/v1` object go by the use of processors if it says nothing else to go by.
+  /// Defaults a v1 object without any metric to a CPU utilization target of 80%.
   static func defaultTarget(_ hpa: inout Value.Object) {
     guard case .object(var spec)? = hpa["spec"], spec["targetCPUUtilizationPercentage"] == nil,
       (roundTripValue("metrics", of: hpa)?.elements ?? []).isEmpty
@@ -22,7 +22,7 @@ enum HPAConversion {
     hpa["spec"] = .object(spec)
   }
 
-  /// An `autoscaling/v1` object as `autoscaling/v2`.
+  /// Converts from v1 to v2.
   static func newer(_ hpa: Value) -> Value {
     guard case .object(var object) = hpa else { return hpa }
     let roundTrip = object
@@ -55,7 +55,7 @@ enum HPAConversion {
     return annotated(object, [:])
   }
 
-  /// An `autoscaling/v2` object as `autoscaling/v1`.
+  /// Converts from v2 to v1.
   static func older(_ hpa: Value) -> Value {
     guard case .object(var object) = hpa else { return hpa }
     var roundTrip: [String: Value] = [:]
@@ -93,7 +93,7 @@ enum HPAConversion {
     return annotated(object, roundTrip)
   }
 
-  /// The object with these notes instead of those that it has.
+  /// Replaces the object's round-trip annotations.
   private static func annotated(_ object: Value.Object, _ roundTrip: [String: Value]) -> Value {
     guard case .object(var metadata)? = object["metadata"] else { return .object(object) }
     var object = object
@@ -117,13 +117,13 @@ enum HPAConversion {
     ])
   }
 
-  /// The use of processors in percent, if a metric is about that.
+  /// Returns the utilization percentage of a CPU metric; nil for other metrics.
   private static func percentage(_ metric: Value, _ key: String) -> Value? {
     guard metric["type"] == "Resource", metric["resource"]?["name"] == "cpu" else { return nil }
     return metric["resource"]?[key]?["averageUtilization"]
   }
 
-  /// A metric in the words of the other version.
+  /// Converts a metric to the field names of the other version.
   /// - Parameter key: `target` in a spec, `current` in a status.
   private static func renamed(_ metric: Value, _ key: String, toNewer: Bool) -> Value {
     guard let type = metric["type"]?.text, let first = type.first,
@@ -153,7 +153,7 @@ enum HPAConversion {
     ])
   }
 
-  /// The names of a metric's fields in both versions.
+  /// Returns the v1 name and the v2 path of each field of a metric.
   private static func names(_ type: String, _ key: String) -> [(String, [String])] {
     let metric = [("metricName", ["metric", "name"])]
     switch type {

@@ -99,7 +99,7 @@ extension RuleChecker {
     }
   }
 
-  /// Where a metric of each type has its contents.
+  /// The field that holds the source of each metric type.
   private static let metricSources = [
     "Object": "object", "Pods": "pods", "Resource": "resource", "External": "external",
     "ContainerResource": "containerResource",
@@ -143,7 +143,7 @@ extension Cells {
     "Replicas": { object, _ in String(object.number("status", "currentReplicas")) },
   ]
 
-  /// Each metric as it is and as it should be; two, and how many more.
+  /// Prints the first two metrics as `current/target`, followed by the number of further metrics.
   private static func targets(_ object: Value) -> String {
     var texts: [String] = []
     let metrics = object.list("spec", "metrics")
@@ -167,7 +167,7 @@ extension Cells {
     guard ["External", "Pods", "Object", "Resource", "ContainerResource"].contains(type) else {
       return "<unknown type>"
     }
-    // The member is called as the type, with a small letter in front.
+    // The source field is named after the metric type, with a lower-case initial.
     let member = (type.first.map { String($0).lowercased() } ?? "") + type.dropFirst()
     let wanted = metric[path: member, "target"]
     let current = status?[path: member, "current"]

@@ -1,4 +1,4 @@
-/// When a CronJob runs: five fields, or a word such as `@daily`.
+/// Validates a CronJob's schedule: five cron fields, or a descriptor such as `@daily`.
 enum CronSchedule {
   private static let words: Set<String> = [
     "@yearly", "@annually", "@monthly", "@weekly", "@daily", "@midnight", "@hourly",
@@ -10,7 +10,7 @@ enum CronSchedule {
     (0, 6, ["sun", "mon", "tue", "wed", "thu", "fri", "sat"]),
   ]
 
-  /// What is wrong with a schedule, in the API's words; nil if nothing is.
+  /// Returns why a schedule is invalid; nil if it is valid.
   static func errorMessage(_ text: String) -> String? {
     if words.contains(text) { return nil }
     if text.hasPrefix("@every ") {

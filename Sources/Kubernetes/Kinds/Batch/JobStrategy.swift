@@ -30,7 +30,7 @@ struct JobStrategy: ResourceStrategy {
     var errors: [FieldError] = []
     let before = old["spec"]
     let after = new["spec"]
-    // The number of indexes may follow the number of pods.
+    // An elastic Indexed Job may change `completions` together with `parallelism`.
     let isElastic =
       after?["completionMode"] == "Indexed" && after?["completions"] == after?["parallelism"]
     if before?["completions"] != after?["completions"], !isElastic {
@@ -149,7 +149,7 @@ extension RuleChecker {
     }
   }
 
-  /// The selector follows from the job's identity, so that no two jobs share their pods.
+  /// Checks that the selector is derived from the Job's UID, unless it is manual, so that no two Jobs share pods.
   private mutating func checkGeneratedSelector(_ spec: Value) {
     let labels = spec[path: "template", "metadata", "labels"]
     let selector = spec["selector"]
@@ -172,12 +172,12 @@ extension RuleChecker {
   }
 }
 
-/// The labels by which a Job knows its pods; the shorter names are older.
+/// The labels by which a Job selects its pods. The unprefixed names are legacy labels.
 enum JobSelector {
   static let identityLabels = ["controller-uid", "batch.kubernetes.io/controller-uid"]
   static let nameLabels = ["job-name", "batch.kubernetes.io/job-name"]
 
-  /// Adds selector and labels to a Job that has an identity, unless it brings its own.
+  /// Generates the selector and the template's labels from the Job's UID, unless `manualSelector` is set.
   static func generate(_ job: inout Value.Object) {
     guard case .object(var spec)? = job["spec"], spec["manualSelector"] != .bool(true),
       let identity = job["metadata"]?["uid"], let name = job["metadata"]?["name"]
@@ -186,7 +186,7 @@ enum JobSelector {
     var metadata = template["metadata"]?.object ?? Value.Object()
     var labels = metadata["labels"]?.object ?? Value.Object()
     for label in nameLabels { labels[label] = name }
-    // A label that somebody wrote stays, and is refused.
+    // A label that the user set is kept, so that validation can reject it.
     for label in identityLabels where labels[label] == nil { labels[label] = identity }
     metadata["labels"] = .object(labels)
     template["metadata"] = .object(metadata)
@@ -201,7 +201,7 @@ enum JobSelector {
     job["spec"] = .object(spec)
   }
 
-  /// A Job without labels of its own shows those of its pods.
+  /// Defaults a Job's labels to those of its pod template.
   static func shareLabels(_ job: inout Value.Object) {
     guard case .object(var metadata)? = job["metadata"], metadata["labels"] == nil else { return }
     metadata["labels"] = job["spec"]?[path: "template", "metadata", "labels"]

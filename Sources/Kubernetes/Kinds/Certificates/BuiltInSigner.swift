@@ -1,31 +1,30 @@
 internal import APIMachinery
 public import Certificates
 
-/// The signers of Kubernetes whose certificates members make, and what each of them takes.
+/// The Kubernetes signers for which members issue certificates, and the requests that each accepts.
 ///
-/// Source: "Kubernetes signers" in
-/// https://kubernetes.io/docs/reference/access-authn-authz/certificate-signing-requests; the complaints are those of a
-/// kube-controller-manager.
+/// The error messages are those of kube-controller-manager. Source: "Kubernetes signers" in
+/// https://kubernetes.io/docs/reference/access-authn-authz/certificate-signing-requests.
 public enum BuiltInSigner: String, Sendable {
-  /// For users of this API.
+  /// Client certificates for users of the API.
   case user = "kubernetes.io/kube-apiserver-client"
-  /// For kubelets, by which this API knows them.
+  /// Client certificates for kubelets.
   case kubelet = "kubernetes.io/kube-apiserver-client-kubelet"
-  /// For kubelets too, by which their own clients know them.
+  /// Serving certificates for kubelets.
   case kubeletServer = "kubernetes.io/kubelet-serving"
 
-  /// What the certificates are good for.
+  /// The extended key usage of the issued certificates.
   public var usage: CertificateDescription.Usage { self == .kubeletServer ? .server : .client }
 
-  /// What a key may be for, in the words of the API and in those of certificates.
+  /// Maps the API's names of key usages to their X.509 names.
   public static let keyUsages: KeyValuePairs = [
     "digital signature": "digitalSignature", "key encipherment": "keyEncipherment",
   ]
   private static let nodes = UserInfo.nodes
   private static let nodeUserPrefix = UserInfo.nodeUserPrefix
 
-  /// Why a request is not signed, though it was approved; nil if it is.
-  /// - Parameter usages: what the certificate is to be good for, in the words of the API.
+  /// Returns why the signer rejects an approved request; nil if it accepts it.
+  /// - Parameter usages: the request's `spec.usages`.
   public func errorMessage(about request: CertificateRequest, usages: [String]) -> String? {
     if request.hasSeveralCommonNames { return "subject has more than one common name" }
     return switch self {
@@ -45,7 +44,7 @@ public enum BuiltInSigner: String, Sendable {
     if !usages.contains(needed) {
       return "missing required usage for client certificate: \(needed)"
     }
-    // Those that came in by another door were not looked at.
+    // A request that was written through the etcd API has not passed admission, which checks this too.
     return SigningRequest.isForAdministrator(request) ? SigningRequest.administratorMessage : nil
   }
 

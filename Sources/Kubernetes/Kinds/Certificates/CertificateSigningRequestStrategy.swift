@@ -44,7 +44,7 @@ struct CertificateSigningRequestStrategy: ResourceStrategy {
 }
 
 extension RuleChecker {
-  /// What a certificate may be for, as the certificates API names it.
+  /// The valid values of `spec.usages`.
   private static let usages = [
     "any", "cert sign", "client auth", "code signing", "content commitment", "crl sign",
     "data encipherment", "decipher only", "digital signature", "email protection", "encipher only",

@@ -3,7 +3,7 @@ public import Certificates
 public import Documents
 public import Primitives
 
-/// A `CertificateSigningRequest`: who wants which certificate, and what became of that.
+/// A typed view of a `CertificateSigningRequest`.
 ///
 /// Source: https://kubernetes.io/docs/reference/access-authn-authz/certificate-signing-requests.
 public struct SigningRequest {
@@ -13,31 +13,29 @@ public struct SigningRequest {
 
   public init(_ object: Value) { self.object = object }
 
-  /// Who is to sign; nil: nobody here.
+  /// The requested signer; nil if it is not built in.
   public var signer: BuiltInSigner? { BuiltInSigner(rawValue: object.text("spec", "signerName")) }
 
-  /// The certificate, in PEM; empty if there is none.
+  /// The issued certificate in PEM; empty if none has been issued.
   public var certificate: Bytes { Base64.decoded(object.text("status", "certificate")) ?? [] }
 
-  /// What was decided, and what came of it.
   public var conditions: [Value] { object.list("status", "conditions") }
 
-  /// Whether there is a condition of a type.
   public func has(_ condition: String) -> Bool {
     conditions.contains { $0.text("type") == condition }
   }
 
-  /// Whether somebody has approved it, and nothing has come of that.
+  /// Whether the request is approved, and neither denied, failed nor issued.
   public var needsSigning: Bool {
     has("Approved") && !has("Denied") && !has("Failed") && certificate.isEmpty
   }
 
-  /// What was sent.
+  /// Parses `spec.request`.
   public func request() throws(CertificateError) -> CertificateRequest {
     try CertificateRequest(pem: Base64.decoded(object.text("spec", "request")) ?? [])
   }
 
-  /// Whether a request would make somebody an administrator, which nobody can take back.
+  /// Returns whether a request names the group `system:masters`, whose access cannot be revoked.
   public static func isForAdministrator(_ request: CertificateRequest) -> Bool {
     containsExact(request.organizations, UserInfo.administrators)
   }

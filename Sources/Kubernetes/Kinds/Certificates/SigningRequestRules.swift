@@ -3,14 +3,14 @@ internal import Certificates
 import Documents
 internal import Primitives
 
-/// What a `CertificateSigningRequest` may say beyond its fields, and who may decide what about it.
+/// Validates the PEM data and the status transitions of a `CertificateSigningRequest`.
 enum SigningRequestRules {
-  /// Conditions that are decisions: they come with the part `approval` alone.
+  /// The conditions that only the `approval` subresource may add.
   private static let decisions = ["Approved", "Denied"]
-  /// Conditions that are never taken back, nor anything but true.
+  /// The conditions that cannot be removed, and whose status must be `True`.
   private static let final = decisions + ["Failed"]
 
-  /// What is wrong with a new request.
+  /// Validates the PKCS #10 request of a new object.
   static func errors(in object: Value) -> [FieldError] {
 
     do throws(CertificateError) {
@@ -19,15 +19,15 @@ enum SigningRequestRules {
     } catch { return [.invalid("spec.request", "", error.description)] }
   }
 
-  // MARK: Decisions
+  // MARK: Status updates
 
-  /// The request with another status, whose decisions stay as they were.
+  /// Applies a write to the `status` subresource, which preserves the `Approved` and `Denied` conditions.
   static func changed(_ proposed: Value, from old: Value, _ now: Value) -> Value {
     var conditions = proposed.list("status", "conditions")
     for type in decisions {
       let before = old.list("status", "conditions").filter { $0.text("type") == type }
       let indices = conditions.indices.filter { conditions[$0].text("type") == type }
-      // Whoever adds one, or takes one away, is refused for that.
+      // An added or removed condition is left for validation to reject.
       guard before.count == indices.count else { continue }
       for (index, condition) in zip(indices, before) { conditions[index] = condition }
     }
@@ -36,7 +36,7 @@ enum SigningRequestRules {
     return withTimestamps(proposed.with("spec", old["spec"]).with("status", status), from: old, now)
   }
 
-  /// The request with the times that its conditions lack.
+  /// Fills in the missing timestamps of the conditions.
   static func withTimestamps(_ request: Value, from old: Value, _ now: Value) -> Value {
     let before = old.list("status", "conditions")
     let conditions = request.list("status", "conditions").map { condition -> Value in
@@ -58,8 +58,7 @@ enum SigningRequestRules {
     return request.with("status", status)
   }
 
-  /// What is wrong with a change of what was decided.
-  /// - Parameter subresource: the part of the object that is written.
+  /// Validates a change of the status through a subresource.
   static func errors(
     from old: Value, to new: Value, subresource: String?
   ) -> [FieldError] {
@@ -90,7 +89,7 @@ enum SigningRequestRules {
     return errors
   }
 
-  /// Why a text is no chain of certificates. The messages about PEM are those of a kube-apiserver.
+  /// Returns why PEM data is not a certificate chain, with kube-apiserver's messages.
   private static func errorMessage(aboutCertificates text: Bytes) -> String? {
     let blocks = PEMBlock.all(in: text)
     for block in blocks {

@@ -29,11 +29,11 @@ extension RuleChecker {
     let bytes =
       texts.reduce(0) { $0 + ($1.value.text?.utf8.count ?? 0) }
       + binaries.reduce(0) { $0 + Base64.byteCount($1.value.text ?? "") }
-    // The API has no name for the object as a whole.
+    // kube-apiserver reports this error with an empty field path, which prints as `[]`.
     if bytes > Self.dataBytesMax { tooLong("[]", bytesMax: Self.dataBytesMax) }
   }
 
-  /// What the contents of a ConfigMap or a Secret may have together.
+  /// The limit on the total size of the values in a ConfigMap or a Secret.
   static let dataBytesMax = 1024 * 1024
 
   mutating func checkDataKey(_ name: String, in field: String) {

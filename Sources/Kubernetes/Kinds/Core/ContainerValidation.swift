@@ -28,7 +28,7 @@ extension RuleChecker {
     }
   }
 
-  /// Whether a character that begins or ends with a byte may be a space.
+  /// Returns whether a character that starts or ends with this UTF-8 byte could be whitespace.
   private static func mayBeSpace(_ byte: UInt8?) -> Bool {
     byte.map { $0 <= UInt8(ascii: " ") || $0 >= 0x80 } ?? false
   }
@@ -58,7 +58,7 @@ extension RuleChecker {
       {
         invalid("\(base).mountPath", .string(path), "must be unique")
       }
-      // The API names these two without the mount's number.
+      // kube-apiserver's errors for these two fields omit the mount's index.
       for field in ["subPath", "subPathExpr"] {
         check(mount[field], .relativePath, at: "volumeMounts.\(field)")
       }
@@ -95,7 +95,7 @@ extension RuleChecker {
     }
   }
 
-  /// Fields of a pod that others may refer to by name; the second ones the API knows, but takes nowhere.
+  /// The pod fields that the downward API supports. kube-apiserver recognizes `otherPodFields`, but rejects them.
   private static let podFields = [
     "metadata.name", "metadata.namespace", "metadata.uid", "spec.nodeName",
     "spec.serviceAccountName", "status.hostIP", "status.hostIPs", "status.podIP", "status.podIPs",
@@ -140,7 +140,7 @@ extension RuleChecker {
     checkHandler(probe, ["exec", "httpGet", "tcpSocket", "grpc"])
   }
 
-  /// - Parameter names: the ways to do it, of which there must be one.
+  /// Checks that exactly one of the handler types in `names` is set.
   mutating func checkHandler(_ handler: Value, _ names: [String]) {
     let found = names.filter { handler[$0] != nil }
     if found.isEmpty { required("", "must specify a handler type") }

@@ -42,7 +42,7 @@ extension RuleChecker {
 
   private mutating func checkEndpointAddress(_ text: String, at field: String) {
     guard let address = IPAddress(text) else {
-      // The API says it once for the form, and once for the range.
+      // kube-apiserver reports two errors: one from the syntax check and one from the range check.
       invalid(field, .string(text), IPAddressText.rule)
       return invalid(field, .string(text), "must be a valid IP address")
     }

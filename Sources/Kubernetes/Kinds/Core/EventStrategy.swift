@@ -22,7 +22,7 @@ struct EventStrategy: ResourceStrategy {
     ]
   }
 
-  /// Both groups' events lie in the store as the core group's.
+  /// Returns the selectable fields. The paths are those of the core group, in which all events are stored.
   private func eventFields(object: String, controller: String) -> [String: SelectableField] {
     var fields = selectable("reason", "type")
     for name in [
@@ -55,7 +55,7 @@ extension RuleChecker {
     checkSubject(event, "regarding")
   }
 
-  /// Events lie beside what they are about; those about the cluster lie in a few namespaces.
+  /// Checks that an event is in its object's namespace, or in `default` or `kube-system` if the object has none.
   private mutating func checkSubject(_ event: Value, _ field: String) {
     let own = event[path: "metadata", "namespace"]?.text ?? ""
     let namespace = event[path: field, "namespace"]
@@ -70,7 +70,7 @@ extension RuleChecker {
 }
 
 extension Cells {
-  /// Events of both groups lie in the store under the same keys, and may have the names of either.
+  /// The cells accept the field names of both groups, which share their storage.
   fileprivate static let eventCells: [String: Cell] = [
     "Last Seen": { object, context in EventTimes(object).last(context) },
     "First Seen": { object, context in EventTimes(object).first(context) },
@@ -109,7 +109,7 @@ extension Cells {
   }
 }
 
-/// When an event was seen, and how often: said in different fields by different versions of the API.
+/// The timestamps and the count of an event, which the API versions keep in different fields.
 public struct EventTimes {
   let firstTime: Value?
   public let lastTime: Value?

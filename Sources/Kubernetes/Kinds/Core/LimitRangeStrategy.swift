@@ -12,7 +12,7 @@ struct LimitRangeStrategy: ResourceStrategy {
   var fieldRules: FieldRules { ["core.v1.LimitRangeItem": ["type": .custom]] }
   var typeRules: TypeChecks { ["core.v1.LimitRangeSpec": { $0.checkLimitRange($1) }] }
 
-  /// For containers, what is not said follows from what is.
+  /// Derives a container's missing default limits and requests from the other bounds.
   private func defaultLimits(_ item: inout Value.Object) {
     guard item["type"] == "Container" else { return }
     func fill(_ field: String, from other: String) {
@@ -55,7 +55,7 @@ extension RuleChecker {
         names.insert(member.name)
         quantities[list, default: [:]][member.name] = Quantity(member.value.text ?? "")
         if type != "PersistentVolumeClaim" {
-          // Types that others add, such as `openshift.io/Image`, limit more than containers use.
+          // Third-party limit types, such as `openshift.io/Image`, limit more than container resources.
           let use: ResourceUse = type == "Pod" || type == "Container" ? .container : .quota
           checkResourceName(member.name, use, at: "\(list)[\(member.name)]")
         }
@@ -71,7 +71,7 @@ extension RuleChecker {
     let titles = [
       "min": "min", "max": "max", "defaultRequest": "default request", "default": "default",
     ]
-    // What is named first must not be more than the second. The API blames the third for it, and shows the fourth.
+    // The first value must not exceed the second. The error names the third field and shows the fourth value.
     let order = [
       ("min", "max", "min", "min"),
       ("min", "defaultRequest", "defaultRequest", "defaultRequest"),

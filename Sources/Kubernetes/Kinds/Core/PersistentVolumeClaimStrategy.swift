@@ -47,7 +47,7 @@ struct PersistentVolumeClaimStrategy: ResourceStrategy {
 
   var typeRules: TypeChecks { ["core.v1.PersistentVolumeClaimSpec": { $0.checkClaim($1) }] }
 
-  /// A claim's source is kept in an old and in a new field, and only some kinds fit the old one.
+  /// Keeps `dataSource` and `dataSourceRef` in sync. The older `dataSource` allows only claims and snapshots.
   private func syncDataSource(_ object: inout Value.Object) {
     guard case .object(var spec)? = object["spec"] else { return }
     func isKnown(_ source: Value?) -> Bool {
@@ -73,7 +73,7 @@ extension RuleChecker {
     checkAccessModes(spec, "at least 1 access mode is required")
     let size = spec[path: "resources", "requests", "storage"]
     if size == nil {
-      // The API names it so, without the requests between.
+      // kube-apiserver's error omits `requests` from the path.
       required("resources[storage]")
     } else if let size, let quantity = Quantity(size.text ?? ""), quantity.billionths <= 0 {
       invalid("resources[storage]", size, "must be greater than zero")
@@ -86,7 +86,7 @@ extension Cells {
   fileprivate static let persistentVolumeClaimCells: [String: Cell] = [
     "Status": { object, _ in phase(object) },
     "Volume": { object, _ in object.text("spec", "volumeName") },
-    // What the volume has, not what was asked for.
+    // The bound volume's capacity, not the requested size.
     "Capacity": { object, _ in
       isBound(object) ? object.text("status", "capacity", "storage", or: "0") : ""
     },

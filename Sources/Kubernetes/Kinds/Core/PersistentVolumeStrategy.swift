@@ -124,14 +124,14 @@ extension Cells {
     isDeleted(object) ? "Terminating" : object.text("status", "phase", or: "Pending")
   }
 
-  /// An annotation says it where the field did not exist yet.
+  /// Returns the storage class. The legacy beta annotation takes precedence over the field.
   static func storageClass(_ object: Value) -> String {
     object.text(
       "metadata", "annotations", "volume.beta.kubernetes.io/storage-class",
       or: object.text("spec", "storageClassName"))
   }
 
-  /// The modes' short names, each once, in the order of the API server.
+  /// Abbreviates access modes, without duplicates and in kube-apiserver's order.
   static func modes(_ modes: [Value]) -> String {
     let given = modes.compactMap(\.text)
     return [

@@ -29,21 +29,21 @@ extension Cells {
   ]
 }
 
-/// What a pod's containers add up to: the one word that stands for its state, and how many are ready.
+/// Summarizes a pod's containers for the columns `Status`, `Ready` and `Restarts`.
 public struct PodSummary {
-  /// The state as one word, such as `Running`, `CrashLoopBackOff`, `Init:0/2`, `Terminating`.
+  /// The status, such as `Running`, `CrashLoopBackOff`, `Init:0/2` or `Terminating`.
   public private(set) var reason: String
   private(set) var ready = 0
   private(set) var containers: Int
   private(set) var restarts: Int64 = 0
-  /// When a container ended last that was started again, in seconds since 1970.
+  /// The latest termination time of a restarted container, in seconds since 1970.
   private(set) var lastRestart: Int64?
 
   private var sidecarRestarts: Int64 = 0
   private var lastSidecarRestart: Int64?
 
   public init(_ pod: Value) {
-    // A pod that no controller has seen yet waits.
+    // A pod without a status counts as pending.
     let phase = pod.text("status", "phase", or: "Pending")
     reason = pod.text("status", "reason", or: phase)
     if pod.list("status", "conditions").contains(where: {
@@ -64,7 +64,7 @@ public struct PodSummary {
     }
   }
 
-  /// - Returns: whether a container is still at work, or has failed, that runs before the others.
+  /// Summarizes the init containers, and returns whether one of them is unfinished or has failed.
   private mutating func summarizeInitial(_ pod: Value, count: Int, sidecars: [String]) -> Bool {
     for (index, status) in pod.list("status", "initContainerStatuses").enumerated() {
       let isSidecar = sidecars.contains(status.text("name"))

@@ -57,7 +57,7 @@ extension PodStrategy {
         if volume.count == (volume["name"] == nil ? 0 : 1) { volume["emptyDir"] = .emptyObject }
       },
       "core.v1.PodStatus": { status, _ in
-        // The single address is the first of the list, and counts where they differ.
+        // `podIP` is the first element of `podIPs`, and takes precedence if they differ.
         if let address = status["podIP"], status["podIPs"]?.elements?.first?["ip"] != address {
           status["podIPs"] = .array([.object(["ip": address])])
         }
@@ -65,7 +65,7 @@ extension PodStrategy {
     ]
   }
 
-  /// Images without a tag, or with `latest`, are pulled anew each time.
+  /// Defaults the pull policy: `Always` for an image with `latest` or no tag and no digest, otherwise `IfNotPresent`.
   private func defaultPullPolicy(
     _ object: inout Value.Object, _ field: String, _ imageField: String
   ) {
@@ -77,7 +77,7 @@ extension PodStrategy {
     var image = image
     return image.withUTF8 { bytes in
       if unsafe bytes.contains(UInt8(ascii: "@")) { return true }
-      // The tag is behind the first colon of the last part of the path.
+      // The tag follows the first colon in the last path segment.
       var end = bytes.count
       while unsafe end > 0 && bytes[end - 1] == UInt8(ascii: "/") { end -= 1 }
       var start = end
@@ -88,7 +88,6 @@ extension PodStrategy {
     }
   }
 
-  /// What a container may use at most is what it asks for, unless it says how much.
   private func defaultRequestsToLimits(_ resources: inout Value.Object) {
     guard let limits = resources["limits"]?.object else { return }
     var requests = resources["requests"]?.object ?? Value.Object()
@@ -106,7 +105,7 @@ extension PodStrategy {
   }
 
   private func defaultPod(_ pod: inout Value.Object, isPod: Bool) {
-    // The old name of the field is kept equal to the new one.
+    // The deprecated `serviceAccount` is kept equal to `serviceAccountName`.
     if let account = pod["serviceAccountName"] ?? pod["serviceAccount"] {
       for name in ["serviceAccountName", "serviceAccount"]
       where pod[name]?.isIdentical(to: account) != true {

@@ -120,7 +120,7 @@ struct PodStrategy: ResourceStrategy {
     return isPending ? .pending(pod) : .immediate(pod)
   }
 
-  /// A pod as to be stopped within its time; nil if that is so already, and the request asks for no less.
+  /// Starts or shortens a pod's graceful deletion; nil if it is terminating and the grace period does not shrink.
   private func terminating(_ pod: Value, _ context: DeletionContext) -> Value? {
     let requested = context.gracePeriodSeconds.map { $0 < 0 ? 1 : $0 }
     if let end = pod[path: "metadata", "deletionTimestamp"]?.text {
@@ -130,7 +130,7 @@ struct PodStrategy: ResourceStrategy {
         return nil
       }
       let times = Timestamp.range
-      // An end that is the last moment there is says nothing of the beginning.
+      // A deletionTimestamp that was capped at the maximum does not reveal when the deletion started.
       let isKnown = times.lowerBound..<times.upperBound ~= seconds
       return pod.withMetadata {
         $0["deletionTimestamp"] =
@@ -154,7 +154,7 @@ struct PodStrategy: ResourceStrategy {
     }
   }
 
-  /// Complains of containers for a look into a pod that go away, or are others than they were.
+  /// Rejects the removal or modification of existing ephemeral containers.
   private func validateEphemeralContainers(from old: Value, to new: Value) -> [FieldError] {
     let containers = byName(new.list("spec", "ephemeralContainers"))
     return old.list("spec", "ephemeralContainers").compactMap { container in
@@ -172,7 +172,7 @@ struct PodStrategy: ResourceStrategy {
     Dictionary(containers.map { ($0.text("name"), $0) }) { first, _ in first }
   }
 
-  /// A pod with other amounts for its containers.
+  /// Applies a write to the `resize` subresource, which changes only `resources` and `resizePolicy`.
   private func resized(_ old: Value, _ proposed: Value) -> Value {
     guard var spec = old["spec"] else { return old }
     for list in ["containers", "initContainers"] {
@@ -190,14 +190,14 @@ struct PodStrategy: ResourceStrategy {
     return old.with("spec", spec)
   }
 
-  /// Admission puts these back whenever they are missing.
+  /// Restores the tolerations that the admission plugin `DefaultTolerationSeconds` would add again.
   private func keepTolerations(_ pod: inout Value.Object, of old: Value) {
     keepSpecElements(&pod, "tolerations", of: old) {
       ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"].contains($0.text("key"))
     }
   }
 
-  /// AppArmor's profiles were annotations before they were fields.
+  /// Copies the legacy AppArmor annotations to `securityContext.appArmorProfile`.
   private func convertAppArmorAnnotations(_ pod: inout Value.Object) {
     let prefix = "container.apparmor.security.beta.kubernetes.io/"
     let annotations = (pod["metadata"]?["annotations"]?.object?.members ?? [])
@@ -231,7 +231,7 @@ struct PodStrategy: ResourceStrategy {
     }
   }
 
-  /// How a node treats a pod when memory gets short: by whether it says what it needs, and no more.
+  /// Computes a pod's QoS class from its CPU and memory requests and limits.
   private func qualityOfService(_ spec: Value?) -> String {
     var parts = (spec?["containers"]?.elements ?? []) + (spec?["initContainers"]?.elements ?? [])
     if let own = spec?["resources"], own != .emptyObject { parts = [.object(["resources": own])] }
@@ -248,7 +248,7 @@ struct PodStrategy: ResourceStrategy {
     return hasResources ? (isGuaranteed ? "Guaranteed" : "Burstable") : "BestEffort"
   }
 
-  /// Whose pod it is never changes.
+  /// Rejects adding, changing or removing the mirror pod annotation.
   private func validateMirrorAnnotation(_ old: Value, _ new: Value) -> [FieldError] {
     let mark = PodTemplates.mirrorAnnotation
     let path = ["metadata", "annotations", mark]

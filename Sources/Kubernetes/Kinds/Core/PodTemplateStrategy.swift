@@ -11,7 +11,7 @@ struct PodTemplateStrategy: ResourceStrategy {
 }
 
 extension RuleChecker {
-  /// Labels and annotations that pods get; the API names them without the metadata around them.
+  /// Validates a template's labels and annotations. kube-apiserver's errors omit `metadata` from their paths.
   mutating func checkTemplateMetadata(_ template: Value) {
     checkLabels(template[path: "metadata", "labels"], at: "labels")
     checkAnnotations(template[path: "metadata", "annotations"], at: "annotations")

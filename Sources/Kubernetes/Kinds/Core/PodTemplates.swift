@@ -1,12 +1,12 @@
 internal import APIMachinery
 public import Documents
 
-/// Finds the pod spec in a Pod or a workload, and warns of deprecated and duplicate fields in it.
+/// Finds the pod spec in a Pod or a workload, and warns about deprecated and duplicate fields in it.
 public enum PodTemplates {
   /// The annotation of a mirror pod, which represents a kubelet's static pod.
   public static let mirrorAnnotation = "kubernetes.io/config.mirror"
 
-  /// A pod, or what an object makes pods of, and where its spec stands; nil for other objects.
+  /// Returns the Pod itself or a workload's pod template, with the field path of its spec; nil for other objects.
   public static func pod(in object: Value) -> (pod: Value, path: String)? {
     if object["kind"] == "Pod" { return (object, "spec") }
     guard let spec = object["spec"] else { return nil }
@@ -17,7 +17,7 @@ public enum PodTemplates {
     return nil
   }
 
-  /// What an API server warns of in objects of its own kinds.
+  /// Returns kube-apiserver's warnings about duplicate environment variables, ports and image pull secrets.
   static func duplicateWarnings(in object: Value) -> [FieldError] {
     guard let (owner, path) = pod(in: object), let pod = owner["spec"] else { return [] }
     var warnings: [FieldError] = []
@@ -51,7 +51,7 @@ public enum PodTemplates {
     return warnings
   }
 
-  /// The elements that have the same values as one before them, with the place of that.
+  /// Returns the index of each element that repeats the given fields of an earlier one, with that earlier index.
   private static func repeated(_ list: Value?, _ fields: [String]) -> [(index: Int, first: Int)] {
     guard let elements = list?.elements, elements.count > 1 else { return [] }
     var seen: [[Value?]: Int] = [:]
@@ -63,7 +63,7 @@ public enum PodTemplates {
     return repeated
   }
 
-  /// Kinds of volumes that no kubelet mounts any more, and since when.
+  /// The in-tree volume plugins that Kubernetes has removed, with their warnings.
   private static let removedVolumePlugins: KeyValuePairs<String, String> = [
     "cephfs": "deprecated in v1.28, non-functional in v1.31+",
     "flocker": "deprecated in v1.22, non-functional in v1.25+",
@@ -78,13 +78,13 @@ public enum PodTemplates {
   static func warnings(
     forVolume volume: Value, _ path: @autoclosure () -> String
   ) -> [String] {
-    // One has a name and a source.
+    // Fast path for the most common volumes, which have only a name and one of these sources.
     if volume.object?.count ?? 0 <= 2, volume["projected"] != nil || volume["configMap"] != nil {
       return []
     }
     let path = path()
     return removedVolumePlugins.filter { volume[$0.key] != nil }.map { name, reason in
-      // The API names this one otherwise than manifests do.
+      // kube-apiserver's warning spells this field differently than manifests do.
       "\(path).\(name == "storageos" ? "storageOS" : name): \(reason)"
     }
   }
@@ -116,7 +116,7 @@ public enum PodTemplates {
     return warnings
   }
 
-  /// Nobody can have a part of a byte.
+  /// Warns about fractional byte quantities.
   private static func quantities(
     _ container: Value, _ path: @autoclosure () -> String
   ) -> [String] {

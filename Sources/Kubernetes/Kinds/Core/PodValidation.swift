@@ -3,7 +3,7 @@ internal import Documents
 
 extension RuleChecker {
   mutating func checkPod(_ spec: Value) {
-    // A StatefulSet makes volumes of its claims.
+    // A StatefulSet's pods get a volume for each claim template.
     let claims = kind == "apps/StatefulSet" ? root.list("spec", "volumeClaimTemplates") : []
     let volumes = (spec["volumes"]?.elements ?? []).compactMap { $0["name"]?.text }
     pod = PodScope(
@@ -51,7 +51,7 @@ extension RuleChecker {
     }
   }
 
-  /// A port of the host belongs to one container, and equals the container's own where both share the network.
+  /// Checks that host ports are unique and, with `hostNetwork`, equal to their container ports.
   private mutating func checkPorts(_ spec: Value) {
     var seen: Set<String> = []
     each("containers", of: spec) { checker, _, container in
@@ -114,7 +114,7 @@ extension RuleChecker {
     }
   }
 
-  /// Profiles that lie on the node need to be named.
+  /// Checks that `localhostProfile` is set if and only if the profile's type is `Localhost`.
   mutating func checkProfile(_ profile: Value, _ title: String) {
     let isLocal = profile["type"] == "Localhost"
     if isLocal, profile["localhostProfile"] == nil {
@@ -197,7 +197,7 @@ extension RuleChecker {
     }
   }
 
-  /// Pods that somebody keeps running start again whenever they end.
+  /// Checks that a workload's pods always restart and have no `activeDeadlineSeconds`.
   mutating func checkLongRunningPods(_ template: Value?) {
     let spec = template?["spec"]
     if let policy = spec?["restartPolicy"], policy != "Always" {

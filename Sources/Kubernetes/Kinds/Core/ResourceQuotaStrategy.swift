@@ -28,7 +28,7 @@ extension RuleChecker {
     checkScopes(ofQuota: spec)
   }
 
-  /// Scopes whose objects belong to no class.
+  /// The scopes that take no values, and so allow only the operator `Exists`.
   private static let classless: Set<String> = [
     "BestEffort", "CrossNamespacePodAffinity", "NotBestEffort", "NotTerminating", "Terminating",
   ]
@@ -45,7 +45,7 @@ extension RuleChecker {
     let field = "scopeSelector.matchExpressions"
     let expressions = spec["scopeSelector"]?["matchExpressions"]?.elements ?? []
     let texts = expressions.map { GoStruct.text($0, as: .scopeRequirement) }
-    // It stands in each message.
+    // Every error repeats the selector, so it is truncated once.
     let selector = FieldError.shortened(
       "{\"MatchExpressions\":[\(texts.joined(separator: ","))]}".utf8)
     for expression in expressions {
@@ -91,7 +91,7 @@ extension RuleChecker {
     }
   }
 
-  /// Resources of its own that can be limited for the objects in a scope.
+  /// The standard resources that a quota can limit, by scope.
   private static let limitable: [String: Set<String>] = {
     let ofPods: Set<String> = [
       "cpu", "limits.cpu", "limits.memory", "memory", "pods", "requests.cpu", "requests.memory",
@@ -103,7 +103,7 @@ extension RuleChecker {
     ]
   }()
 
-  /// Of the objects in a scope only some resources can be limited.
+  /// Checks that a quota limits only resources that its scope supports.
   private mutating func checkResources(
     in scope: String, of spec: Value, _ field: String, shown text: String
   ) {
@@ -114,7 +114,7 @@ extension RuleChecker {
     }
   }
 
-  /// Whether quotas know a resource by a name of its own, and not as one that others add or as the number of a kind's objects.
+  /// Returns whether a name is a standard quota resource, as opposed to an extended resource or a `count/` name.
   private static func isStandardQuotaResource(_ name: String) -> Bool {
     standardResources.contains(name) && name != "storage" || isHugePages(name)
       || name.hasPrefix("requests.hugepages-")

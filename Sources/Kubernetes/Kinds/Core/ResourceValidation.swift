@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 
 extension RuleChecker {
-  /// Resources that have a meaning of their own, and no domain in their name.
+  /// The standard container resources, whose names have no domain prefix.
   static let containerResources: Set<String> = ["cpu", "ephemeral-storage", "memory"]
 
   static let standardResources: Set<String> = containerResources.union([
@@ -12,18 +12,18 @@ extension RuleChecker {
     "limits.cpu", "limits.memory", "limits.ephemeral-storage",
   ])
 
-  /// Those that are counted.
+  /// The object-count resources, whose quantities must be integers.
   static let counted: Set<String> = [
     "pods", "services", "replicationcontrollers", "resourcequotas", "secrets", "configmaps",
     "persistentvolumeclaims", "services.nodeports", "services.loadbalancers",
   ]
 
-  /// Where a resource is named.
+  /// The context in which a resource name is validated.
   enum ResourceUse: String {
     case container, quota
   }
 
-  /// Whether a resource is one that others add, such as `example.com/gpu`.
+  /// Returns whether a name is that of an extended resource, such as `example.com/gpu`.
   static func isExtended(_ name: String) -> Bool {
     name.utf8.contains(UInt8(ascii: "/")) && !name.contains("kubernetes.io/")
       && !name.hasPrefix("requests.")

@@ -42,7 +42,7 @@ struct SecretStrategy: ResourceStrategy {
 }
 
 extension RuleChecker {
-  /// What a Secret of a type must hold.
+  /// The required keys of each Secret type.
   private static let secretKeys: [String: [String]] = [
     "kubernetes.io/tls": ["tls.crt", "tls.key"], "kubernetes.io/ssh-auth": ["ssh-privatekey"],
     "kubernetes.io/dockerconfigjson": [".dockerconfigjson"],

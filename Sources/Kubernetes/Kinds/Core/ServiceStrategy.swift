@@ -89,8 +89,8 @@ struct ServiceStrategy: ResourceStrategy {
 
   var typeRules: TypeChecks { ["core.v1.ServiceSpec": { $0.checkService($1) }] }
 
-  /// Fills in what follows from the addresses that a service names. One that names none is one of IPv4, as on a server with
-  /// one range of IPv4; which address it gets is for an API server to say.
+  /// Defaults `clusterIPs`, `ipFamilies` and `ipFamilyPolicy` from the requested ClusterIPs. A Service that requests
+  /// none defaults as in a single-stack IPv4 cluster. No address is allocated here.
   private func defaultIPFamilies(_ service: inout Value.Object) {
     guard case .object(var spec)? = service["spec"], spec["type"] != "ExternalName" else { return }
     let address = spec["clusterIP"] ?? spec["clusterIPs"]?.elements?.first
@@ -115,7 +115,7 @@ struct ServiceStrategy: ResourceStrategy {
     service["spec"] = .object(spec)
   }
 
-  /// Takes away what a service needed while it was reached from outside, and nobody changed since.
+  /// Clears the NodePort and load balancer fields that the new type does not use, unless the update changes them.
   private func dropExternalAccessFields(_ spec: inout Value.Object, from old: Value) {
     let isReachable = spec["type"] == "NodePort" || spec["type"] == "LoadBalancer"
     if !isReachable {
@@ -143,10 +143,10 @@ struct ServiceStrategy: ResourceStrategy {
     for field in fields where spec[field] == old[field] { spec[field] = nil }
   }
 
-  /// Keeps what a server has given a service and its manifest does not name.
+  /// Restores the allocated ClusterIPs and NodePorts that an update omits.
   private func keepAllocatedFields(_ service: inout Value.Object, from old: Value) {
     guard case .object(var spec)? = service["spec"], let before = old["spec"] else { return }
-    // The single address is the first of the list: whoever changes only one of them means both.
+    // `clusterIP` is the first element of `clusterIPs`, so an update of only `clusterIP` changes both.
     if let address = spec["clusterIP"], address != before["clusterIP"],
       let list = spec["clusterIPs"]?.elements, spec["clusterIPs"] == before["clusterIPs"]
     {
@@ -236,7 +236,7 @@ extension Cells {
     "Selector": { object, _ in labels(object[path: "spec", "selector"]) },
   ]
 
-  /// The addresses of load balancers, cut off where there is no room.
+  /// Formats the load balancer's ingress addresses, truncated to 16 characters unless the table is wide.
   static func balancers(_ object: Value, _ context: CellContext) -> String {
     let addresses = Set(
       object.list("status", "loadBalancer", "ingress").map {

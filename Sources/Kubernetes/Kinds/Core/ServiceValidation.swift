@@ -43,7 +43,7 @@ extension RuleChecker {
   private mutating func checkExternalName(_ spec: Value) {
     var name = spec["externalName"]?.text ?? ""
     if name.isEmpty { return required("externalName") }
-    // A final dot says that the name is complete.
+    // A trailing dot marks a fully qualified name.
     if name.hasSuffix(".") { name.removeLast() }
     invalid("externalName", name, NameRules.errorMessages(subdomain: name))
     if spec["clusterIPs"] != nil || spec["clusterIP"] != nil {
@@ -75,7 +75,7 @@ extension RuleChecker {
     checkDualStack(listed)
   }
 
-  /// A service has one address of each family at most, and a headless one has none.
+  /// Checks that a Service has at most one ClusterIP of each IP family, and none if it is headless.
   private mutating func checkDualStack(_ addresses: [Value]) {
     if addresses.count < 2 { return }
     let list = Value.array(addresses)
@@ -101,7 +101,7 @@ extension RuleChecker {
         duplicate("ports[\(index)].name", .string(name))
       }
       if !seen.insert([port["protocol"], port["port"]]).inserted {
-        // Only what must differ is shown.
+        // The error shows only the fields that must be unique.
         let key = Value.object(["protocol": port["protocol"] ?? "", "port": port["port"] ?? 0])
         report(
           .duplicate, "ports[\(index)]",
@@ -130,13 +130,12 @@ extension RuleChecker {
 }
 
 extension Value {
-  /// Whether a service with this `spec` has a port of the nodes at which load balancers ask for its health.
+  /// Whether a Service with this `spec` needs a `healthCheckNodePort`.
   public var hasHealthCheckPort: Bool {
     self["type"] == "LoadBalancer" && self["externalTrafficPolicy"] == "Local"
   }
 }
 extension String {
-  /// The text without spaces around it.
   fileprivate var trimmed: String {
     var text = self[...]
     while text.first == " " { text.removeFirst() }

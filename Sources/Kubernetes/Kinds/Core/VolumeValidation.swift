@@ -26,13 +26,13 @@ extension RuleChecker {
     }
   }
 
-  /// The fields of a volume that are no source of it.
+  /// The fields of a volume that are not volume sources.
   private static let settings: Set<String> = [
     "name", "accessModes", "capacity", "claimRef", "mountOptions", "nodeAffinity",
     "persistentVolumeReclaimPolicy", "storageClassName", "volumeAttributesClassName", "volumeMode",
   ]
 
-  /// The order in which the API looks at sources; it blames the later ones. Others follow by their names.
+  /// The order in which kube-apiserver checks volume sources. It reports all but the first. Others follow by name.
   private static let sourceOrder = ["emptyDir", "hostPath", "gitRepo"]
 
   private static let accessModes = [

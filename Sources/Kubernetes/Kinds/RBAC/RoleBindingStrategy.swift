@@ -61,7 +61,7 @@ extension RuleChecker {
       switch subject["kind"]?.text ?? "" {
       case "ServiceAccount":
         if !group.isEmpty { checker.unsupported("apiGroup", .string(group), [""]) }
-        // In a RoleBinding it is an account of the binding's own namespace.
+        // In a RoleBinding, the namespace defaults to that of the binding.
         if !isNamespaced, Value.isMissing(subject["namespace"]) { checker.required("namespace") }
       case "User", "Group":
         if group != Self.rbacGroup {

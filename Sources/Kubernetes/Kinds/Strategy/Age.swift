@@ -1,6 +1,6 @@
-/// How long ago something was, as kubectl says it.
+/// Formats durations as kubectl prints ages.
 enum Age {
-  /// Seconds as `45s`, `3m10s`, `26h`, `2d4h`, `400d`: two units at most, fewer as it grows.
+  /// Formats seconds as `45s`, `3m10s`, `26h`, `2d4h` or `400d`. Longer durations get less precision.
   static func text(_ seconds: Int64) -> String {
     if seconds < -1 { return "<invalid>" }
     if seconds < 0 { return "0s" }

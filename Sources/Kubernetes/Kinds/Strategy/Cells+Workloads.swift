@@ -1,7 +1,7 @@
 internal import Documents
 
 extension Cells {
-  /// The columns about the pods that a kind makes.
+  /// The columns that describe a workload's pod template.
   static let template: [String: Cell] = [
     "Containers": { object, _ in names(object.list("spec", "template", "spec", "containers")) },
     "Images": { object, _ in images(object.list("spec", "template", "spec", "containers")) },
@@ -9,7 +9,7 @@ extension Cells {
   ]
 
   static let replicas: [String: Cell] = [
-    // One is wanted where nothing is said.
+    // `spec.replicas` defaults to 1.
     "Desired": { object, _ in String(object.number("spec", "replicas", or: 1)) },
     "Current": { object, _ in String(object.number("status", "replicas")) },
     "Ready": { object, _ in String(object.number("status", "readyReplicas")) },

@@ -1,72 +1,66 @@
 internal import APIMachinery
 internal import Documents
 
-/// What a field's value must be beyond its type.
+/// A constraint on the value of a single field.
 public indirect enum FieldRule: Hashable, Sendable {
-  /// There must be one, and no empty text.
+  /// The field is required and must not be an empty string.
   case present
-  /// The rules between fields say all of it, whatever the schema says.
+  /// Disables the schema's constraints for the field, because a rule in `typeRules` validates it.
   case custom
-  /// One of a few texts, or none.
+  /// One of the given strings, or unset.
   case oneOf([String])
-  /// One of a few texts, and none is not one of them.
+  /// One of the given strings. An unset field is invalid.
   case alwaysOneOf([String])
-  /// A list of texts of which each is one of a few; the list as a whole is named if not.
+  /// A list whose elements are among the given strings. Errors name the list.
   case listOf([String])
-  /// The same, naming the element.
+  /// Like `listOf`, but errors name the element.
   case eachOf([String])
-  /// A list with something in it.
   case nonEmptyList
-  /// A number that is at least zero.
   case nonNegative
-  /// A number that is more than zero.
   case positive
-  /// A number in this range.
+  /// An integer in this closed range.
   case within(Int64, Int64)
-  /// How much something counts: 1 to 100.
+  /// A scheduling weight from 1 to 100.
   case weight
-  /// A text that is there, and a name with an optional DNS name in front.
+  /// A required qualified name.
   case topologyKey
-  /// 1 to 65535.
+  /// A port number from 1 to 65535.
   case port
-  /// The same; zero means that there is none.
+  /// Like `port`, but zero is reported as a missing value.
   case presentPort
-  /// 1 to 65535, or the name of a port.
+  /// A port number or a port name.
   case portOrName
   /// At most 15 lower-case letters, digits and dashes, with a letter.
   case portName
-  /// Lower-case letters, digits and dashes, at most 63.
+  /// A DNS label (RFC 1123), or unset.
   case label
-  /// Labels with dots between them.
+  /// A DNS subdomain (RFC 1123), or unset.
   case subdomain
-  /// The same, and no text is a wrong one.
+  /// A DNS subdomain. An unset field is invalid.
   case alwaysSubdomain
-  /// A name with an optional DNS name in front; no text is a wrong one.
+  /// A name with an optional DNS subdomain prefix. An unset field is invalid.
   case qualifiedName
-  /// Keys and values of labels.
+  /// A map with valid label keys and values.
   case labels
-  /// The name of an environment variable.
   case variableName
-  /// The name of an entry of a ConfigMap or a Secret.
+  /// A key of a ConfigMap or a Secret.
   case dataKey
-  /// A path that begins with a slash.
   case absolutePath
-  /// A relative path that does not climb.
+  /// A relative path without `..` segments.
   case relativePath
-  /// A path without "..".
+  /// A path without `..` segments.
   case noBacksteps
-  /// The permissions of a file.
+  /// File permissions from 0 to 0777.
   case fileMode
-  /// An IPv4 or IPv6 address; no text is a wrong one.
+  /// An IPv4 or IPv6 address. An unset field is invalid.
   case address
-  /// A number that is at least zero, or a share such as `25%`.
+  /// A non-negative integer, or a percentage such as `25%`.
   case intOrPercent
-  /// The same, and no more than `100%`.
+  /// Like `intOrPercent`, but at most `100%`.
   case intOrCappedPercent
-  /// Amounts that are at least zero.
   case quantities
 
-  /// Whether it says itself what is wrong where there is no text.
+  /// Whether the rule reports an empty or absent string itself, which replaces the schema's `Required` error.
   var checksEmptyString: Bool {
     switch self {
     case .custom, .alwaysOneOf, .alwaysSubdomain, .qualifiedName, .address, .topologyKey: true
@@ -76,7 +70,7 @@ public indirect enum FieldRule: Hashable, Sendable {
 }
 
 extension FieldRule {
-  /// Whether there is something wrong where there is no value.
+  /// Whether the rule must also run for an absent field.
   var rejectsAbsence: Bool {
     switch self {
     case .present, .nonEmptyList, .port, .presentPort, .portOrName, .positive, .weight: true
@@ -86,7 +80,6 @@ extension FieldRule {
 }
 
 extension RuleChecker {
-  /// Checks a single field.
   mutating func check(_ value: Value?, _ rule: FieldRule, at field: String) {
     switch rule {
     case .custom: break
@@ -214,7 +207,7 @@ extension RuleChecker {
     }
   }
 
-  /// Whether a text has two dots in a row, without which there is no way up.
+  /// Returns whether a string contains `..`. This cheap test avoids splitting most paths.
   private static func hasDots(_ text: String) -> Bool {
     var last: UInt8 = 0
     for byte in text.utf8 {
@@ -224,7 +217,7 @@ extension RuleChecker {
     return false
   }
 
-  /// Keys and values of labels; what is wrong is told of the labels as a whole, as the API does.
+  /// Validates label keys and values. Errors name the whole map, as in kube-apiserver.
   mutating func checkLabels(_ labels: Value?, at field: String) {
     for label in labels?.object?.members ?? [] {
       invalid(field, label.name, NameRules.errorMessages(qualifiedName: label.name))

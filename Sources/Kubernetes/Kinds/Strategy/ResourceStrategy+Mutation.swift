@@ -15,7 +15,7 @@ extension ResourceStrategy {
     object["metadata"] = .object(metadata)
   }
 
-  /// Keeps elements of a list that a manifest does not name.
+  /// Restores the old elements of a list in `spec` that match `isKept` and whose `key` the new list lacks.
   func keepSpecElements(
     _ object: inout Value.Object, _ field: String, of old: Value, where isKept: (Value) -> Bool
   ) {

@@ -11,7 +11,7 @@ extension ResourceStrategy {
     ]
   }
 
-  /// The fields of a part of an object that differ, those that may left out.
+  /// Returns the sorted names of the members that differ between two objects, except the changeable ones.
   func changedFields(
     _ old: Value?, _ new: Value?, except changeable: Set<String>
   ) -> [String] {

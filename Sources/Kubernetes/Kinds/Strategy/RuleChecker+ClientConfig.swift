@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 
 extension RuleChecker {
-  /// Where something outside of the API server is called.
+  /// Validates the `clientConfig` of a webhook.
   mutating func checkClientConfig(_ client: Value, at field: String) {
     let address = client["url"]?.text
     if (address == nil) == (client["service"] == nil) {

@@ -2,7 +2,6 @@ internal import APIMachinery
 internal import Documents
 
 extension RuleChecker {
-  /// Bytes that all annotations of an object may have.
   static let annotationBytesMax = LastApplied.annotationBytesMax
 
   mutating func checkMetadata(_ nameRule: NameRules.Rule) {
@@ -17,7 +16,7 @@ extension RuleChecker {
     if kind == "batch/CronJob", name.utf8.count > 52 {
       invalid("metadata.name", .string(name), "must be no more than 52 characters")
     }
-    // A Job's labels are those of its pods, where it has none of its own; there they are checked.
+    // A Job's labels default to those of its pod template, and are then validated there.
     let labels = metadata["labels"]
     if labels != root[path: "spec", "template", "metadata", "labels"] || kind != "batch/Job" {
       checkLabels(labels, at: "metadata.labels")
@@ -94,7 +93,7 @@ extension RuleChecker {
     forbidden("values", "may not be specified when `operator` is 'Exists' or 'DoesNotExist'")
   }
 
-  /// Whether a selector takes objects with these labels; no selector takes none.
+  /// Returns whether a label selector matches the labels. A nil selector matches nothing.
   static func matches(_ selector: Value?, _ labels: Value?) -> Bool {
     guard let selector else { return false }
     let wanted = selector["matchLabels"]?.object?.members ?? []

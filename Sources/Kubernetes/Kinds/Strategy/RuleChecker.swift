@@ -1,20 +1,18 @@
 internal import APIMachinery
 internal import Documents
 
-/// Checks objects of Kubernetes' own kinds against the rules that an API server has in code.
+/// Validates defaulted objects of built-in kinds against the rules that kube-apiserver implements in code.
 ///
-/// The rules stand beside the schema, type by type: single fields in `FieldRuleTable`, what fields have to do with one
-/// another in the functions that `TypeRules` names. Objects are checked with their defaults filled in.
+/// Strategies declare the rules by schema type: `fieldRules` for single fields, and `typeRules` for several fields.
 public struct RuleChecker {
   private(set) var errors: [FieldError] = []
   var path = FieldPath()
-  /// The object itself.
+  /// The top-level object.
   let root: Value
-  /// Its kind, with the group in front: `apps/Deployment`, `/Pod`.
+  /// The object's kind with its group: `apps/Deployment`, `/Pod`.
   let kind: String
-  /// Whether it replaces no other: some rules are for new objects alone.
+  /// Whether the object is being created. Some rules apply only then.
   let isNew: Bool
-  /// What rules of a pod's parts need to know of the pod.
   var pod = PodScope()
 
   init(root: Value, kind: String, isNew: Bool) {
@@ -23,14 +21,14 @@ public struct RuleChecker {
     self.isNew = isNew
   }
 
-  /// Looks at parts of a value, whose fields are then named from there.
+  /// Runs `body` with the steps appended to the current field path.
   mutating func inside(_ steps: FieldPath.Step..., body: (inout RuleChecker) -> Void) {
     for step in steps { path.push(step) }
     body(&self)
     for _ in steps { path.pop() }
   }
 
-  /// Names fields from the object itself, wherever the checker stands.
+  /// Runs `body` with an empty field path, so that errors name fields from the top-level object.
   mutating func outside(_ body: (inout RuleChecker) -> Void) {
     let base = path
     path = FieldPath()
@@ -38,7 +36,7 @@ public struct RuleChecker {
     path = base
   }
 
-  /// Looks at each element of a list.
+  /// Runs `body` for each element of a list, with the element as the current field path.
   mutating func each(
     _ field: String, of value: Value, _ body: (inout RuleChecker, Int, Value) -> Void
   ) {
@@ -47,9 +45,9 @@ public struct RuleChecker {
     }
   }
 
-  // MARK: What is wrong
+  // MARK: Reporting errors
 
-  /// - Parameter field: from where the checker stands; empty for that itself.
+  /// - Parameter field: relative to the current field path; empty for the current field itself.
   mutating func report(
     _ reason: FieldError.Reason, _ field: String, _ message: String, hint: String = "",
     badValue: Value? = nil
@@ -73,7 +71,7 @@ public struct RuleChecker {
       badValue: value)
   }
 
-  /// - Parameter text: the value as the API shows it.
+  /// - Parameter text: the value, already formatted for the message.
   mutating func invalid(_ field: String, shown text: String, _ detail: String) {
     report(.invalid, field, "Invalid value: \(text): \(detail)")
   }
@@ -98,7 +96,7 @@ public struct RuleChecker {
     unsupported(field, shown: FieldError.text(value), supported, badValue: value)
   }
 
-  /// - Parameter text: the value as the API shows it.
+  /// - Parameter text: the value, already formatted for the message.
   mutating func unsupported(
     _ field: String, shown text: String, _ supported: [String], badValue: Value? = nil
   ) {
@@ -109,9 +107,9 @@ public struct RuleChecker {
   }
 }
 
-/// What rules of a pod's parts need to know of the pod.
+/// The context that the validation of containers needs from the enclosing pod spec.
 struct PodScope {
-  /// The names of its volumes.
+  /// The names of the pod's volumes.
   var volumes: Set<String> = []
   var graceSeconds: Int64 = 30
 }

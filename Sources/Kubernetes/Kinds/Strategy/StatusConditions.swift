@@ -1,17 +1,17 @@
 public import Documents
 
-/// The conditions in an object's status, each of which keeps the time since which it is so.
+/// Edits `status.conditions`. A condition's `lastTransitionTime` changes only when its status does.
 public struct StatusConditions {
   public private(set) var conditions: [Value]
   private let time: Value
 
-  /// - Parameter time: now, as objects write it.
+  /// - Parameter time: the current time, as a timestamp string.
   public init(of object: Value, time: Value) {
     conditions = object.list("status", "conditions")
     self.time = time
   }
 
-  /// Says what is the case; a condition that is new comes last.
+  /// Updates a condition, or appends it if it is new.
   public mutating func set(_ type: String, _ isTrue: Bool, _ reason: String, _ message: String) {
     let status: Value = isTrue ? "True" : "False"
     let index = conditions.firstIndex { $0["type"]?.text == type }
@@ -31,15 +31,13 @@ public struct StatusConditions {
     }
   }
 
-  /// Takes a condition away.
   public mutating func remove(_ type: String) { conditions.removeAll { $0["type"]?.text == type } }
 
-  /// Whether a condition is known to be true.
   public func isTrue(_ type: String) -> Bool {
     conditions.contains { $0["type"]?.text == type && $0["status"] == "True" }
   }
 
-  /// The object with these conditions.
+  /// Returns the object with these conditions.
   public func applied(to object: Value) -> Value {
     let status = (object["status"] ?? .emptyObject)
       .with("conditions", conditions.isEmpty ? nil : .array(conditions))

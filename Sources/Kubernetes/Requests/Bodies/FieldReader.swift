@@ -2,45 +2,44 @@ public import APIMachinery
 public import Documents
 internal import Primitives
 
-/// Turns what a client wrote into an object of its kind, and says what does not belong there in the words of Go's reader,
-/// which clients compare and people know.
+/// Decodes a parsed request body against its kind's schema. Errors use the wording of Go's decoders, because clients
+/// match on it.
 public struct FieldReader {
-  /// A value that cannot be read at all.
+  /// A value that cannot be decoded.
   public struct Failure: Error {
-    /// What is wrong, for a person.
     public var message: String
   }
 
-  /// Whose words are used for values of a wrong type.
+  /// The Go decoder whose messages are used for type mismatches.
   public enum Wording {
-    /// Those of the reader of JSON.
+    /// `encoding/json`.
     case json
-    /// Those of what makes objects of maps, as strategic patches do.
+    /// apimachinery's unstructured converter, which strategic merge patches use.
     case maps
   }
 
   public let wording: Wording
-  /// Fields that the kind does not have, and those that occur twice.
+  /// The strict decoding errors: unknown and duplicate fields.
   public private(set) var strictMessages: [String] = []
-  /// The first value of a wrong type; the rest is read nevertheless, as another mistake may weigh more.
+  /// The first type mismatch. Decoding continues after it, because other errors take precedence.
   private var firstMismatch: String?
-  /// Whether 1.0 is no whole number. An API server reads objects of stored definitions without types at first, where it is one.
+  /// Whether 1.0 is rejected as an integer. kube-apiserver accepts it in custom resources, which it decodes untyped.
   private var rejectsFractions = true
   private var steps: [Step] = []
 
   private enum Step {
-    /// What the schema says of a field is looked up when somebody complains: most objects are read without.
+    /// The field's schema is looked up only to format an error, which most objects do not have.
     case field(String, of: SchemaType)
     case other(String)
     case element(Int)
   }
 
-  /// More complaints than anybody reads are not collected.
+  /// Further strict decoding errors are dropped.
   private static let strictErrorsMax = 100
 
   public init(_ wording: Wording = .json) { self.wording = wording }
 
-  /// The paths of all fields that occur before, in a document of which no more is known.
+  /// Returns an error message for each duplicate field in a document without a schema.
   public static func repeatedFields(in written: OrderedValue) -> [String] {
     var reader = FieldReader()
     reader.findRepeated(in: written)
@@ -67,8 +66,7 @@ public struct FieldReader {
     }
   }
 
-  /// Reads a whole object.
-  /// - Returns: the object without unknown fields.
+  /// Decodes a whole object, and drops its unknown fields.
   public mutating func read(
     _ written: OrderedValue, as type: SchemaType
   ) throws(Failure) -> Value {
@@ -84,7 +82,7 @@ public struct FieldReader {
     _ written: OrderedValue, _ type: SchemaType
   ) throws(Failure) -> Value {
     guard case .object(let members) = written else { return mismatch(written, .structure(type)) }
-    // What a stored definition says of its fields is checked later: these objects have no types in Go.
+    // Custom resources have no Go types. Their fields are validated against the CRD later.
     let isBuiltIn = !type.isCustom
     var result: [Value.Object.Member] = []
     result.reserveCapacity(members.count)
@@ -132,7 +130,7 @@ public struct FieldReader {
     return .object(Value.Object(keepingLast: result))
   }
 
-  /// The places of members whose names occurred before. Most maps are so small that comparing is faster than hashing.
+  /// Returns the indices of members that repeat an earlier name. For small maps, comparing is faster than hashing.
   private static func repeated(_ members: [OrderedValue.Member]) -> Set<Int> {
     if members.count <= 16 {
       var duplicates: Set<Int> = []
@@ -148,7 +146,7 @@ public struct FieldReader {
       members.indices.filter { !names.insert(Array(members[$0].name.utf8)).inserted })
   }
 
-  /// A null in a list or a map is the zero value of its type.
+  /// Decodes an element of a list or a map. In built-in types, null becomes the zero value.
   private mutating func readElement(
     _ written: OrderedValue, _ type: FieldType, isBuiltIn: Bool
   ) throws(Failure) -> Value {
@@ -246,9 +244,9 @@ public struct FieldReader {
     return digits.isEmpty || !rest.isEmpty ? quantityForm : "unable to parse quantity's suffix"
   }
 
-  // MARK: Complaints
+  // MARK: Errors
 
-  /// Notes a value of another type than its field's; its own stands for it until the error is told.
+  /// Records a type mismatch, and returns null as a placeholder until the error is thrown.
   private mutating func mismatch(_ written: OrderedValue, _ type: FieldType) -> Value {
     if firstMismatch == nil, wording == .maps {
       firstMismatch = Self.conversionFailure(written, type)
@@ -262,7 +260,7 @@ public struct FieldReader {
     return .null
   }
 
-  /// The field that is being read, or whose list or map is.
+  /// The innermost schema field on the current path.
   private var currentField: (field: SchemaField, owner: SchemaType)? {
     for step in steps.reversed() {
       if case .field(let name, let owner) = step {
@@ -272,13 +270,13 @@ public struct FieldReader {
     return nil
   }
 
-  /// Go names the structure that has the field, then all fields on the way there.
+  /// The field's name in Go's errors: the owning struct, followed by the path from the root.
   private var goPath: String? {
     guard let owner = currentField?.owner else { return nil }
     var names: [String] = []
     for step in steps {
       guard case .field(let name, let type) = step else { continue }
-      // In objects of stored definitions only parts have types, and each is read by itself.
+      // In a custom resource only embedded built-in values have Go types, and each is decoded separately.
       if type.isCustom {
         names = []
         continue
@@ -309,8 +307,8 @@ public struct FieldReader {
     }
   }
 
-  /// What Go's reader of JSON calls a value.
-  /// - Parameter isNumeric: whether a number was wanted: then it says which one it has found.
+  /// Returns the name that `encoding/json` gives to a value in errors.
+  /// - Parameter isNumeric: whether a number was expected. The name then includes the number.
   static func name(of written: OrderedValue, isNumeric: Bool = false) -> String {
     switch written {
     case .array: return "array"
@@ -318,7 +316,7 @@ public struct FieldReader {
     case .scalar(let value):
       let name = GoText.jsonKind(of: value)
       guard isNumeric, name == "number" else { return name }
-      // Only a fraction or an exponent can be wrong about a whole number that is not too large.
+      // An integral value that was written with a fraction or an exponent is shown with `.0`.
       let isWhole = value.integerValue == nil && written.value.integerValue != nil
       return "number \(value.jsonText)\(isWhole ? ".0" : "")"
     }

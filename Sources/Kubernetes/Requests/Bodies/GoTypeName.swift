@@ -1,8 +1,8 @@
 internal import APIMachinery
 
-/// The names that Go's types have, which the API tells whoever sends a value of another type.
+/// The Go type names that appear in kube-apiserver's decoding errors.
 enum GoTypeName {
-  /// The name of the type that a field, or what is in it, must have.
+  /// Returns the Go type of a field, or of an element inside it.
   static func text(of type: FieldType, in field: SchemaField?, of owner: SchemaType?) -> String {
     switch type {
     case .string:
@@ -28,12 +28,12 @@ enum GoTypeName {
     }
   }
 
-  /// Go's packages are called by the version of their API.
+  /// Returns the type's Go package, which is named after the API version.
   private static func package(of type: SchemaType) -> Substring {
     type.name.split(separator: ".").dropLast().last ?? "v1"
   }
 
-  /// The structures inside of a type whose fields JSON shows as the type's own.
+  /// Returns the embedded Go structs whose fields JSON inlines into a type.
   static func innerStructures(of type: SchemaType) -> [String] {
     switch type.shortName {
     case "Volume": ["VolumeSource"]
@@ -47,7 +47,7 @@ enum GoTypeName {
     }
   }
 
-  /// Texts that have types of their own: `TYPE.FIELD` and the name.
+  /// The named Go string types, keyed by `TYPE.FIELD`.
   private static let texts: [String: String] = {
     var names: [String: String] = [:]
     for line in table.split(separator: "\n") {
@@ -57,7 +57,7 @@ enum GoTypeName {
     return names
   }()
 
-  /// The name of a type, and the fields that have it.
+  /// Each line has a Go type, followed by the fields of that type.
   private static let table = """
     PullPolicy Container.imagePullPolicy EphemeralContainer.imagePullPolicy
     PullPolicy ImageVolumeSource.pullPolicy

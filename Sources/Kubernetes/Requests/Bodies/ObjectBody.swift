@@ -3,30 +3,27 @@ public import Documents
 public import Primitives
 internal import Serialization
 
-/// What a request carries: an object of the kind that its path asks for.
+/// A decoded request body: an object of the kind that the request's path implies.
 public struct ObjectBody: Hashable, Sendable {
-  /// The object, without fields that its kind does not have.
+  /// The object without unknown fields.
   public var object: Value
-  /// What was tolerated, for `Warning` headers.
+  /// The `Warning` headers for unknown and duplicate fields.
   public var warnings: [String] = []
 
-  /// Bytes that a body may have.
   public static let bytesMax = 3 * 1024 * 1024
 
-  /// What request bodies are read within.
   public static let limits: DocumentLimits = {
     var limits = DocumentLimits()
     limits.bytes = bytesMax
     return limits
   }()
 
-  /// Kinds that several versions have, whose messages are the same everywhere.
+  /// The kinds that exist in several API versions with the same protobuf message.
   private static let shared: Set<String> = ["DeleteOptions", "Eviction"]
 
-  /// Reads a body.
-  /// - Parameter kind: what it must be. An object that does not say its kind or version is taken for one.
-  /// - Parameter kinds: the kinds that are known.
-  /// - Parameter validation: what becomes of fields that the kind does not have, and of those that occur twice.
+  /// Decodes a request body.
+  /// - Parameter kind: the expected kind, which is also the default for a missing `kind` or `apiVersion`.
+  /// - Parameter validation: how unknown and duplicate fields are handled.
   public init(
     _ bytes: Bytes, _ encoding: ObjectEncoding = .json, as kind: GroupVersionKind,
     kinds: ResourceTable, validation: ValidationMode = .warn
@@ -45,7 +42,7 @@ public struct ObjectBody: Hashable, Sendable {
     }
   }
 
-  /// Reads a body of which there may be something to say.
+  /// Decodes a body on the slow path, which reports errors and warnings.
   init(
     validating bytes: Bytes, _ encoding: ObjectEncoding, as kind: GroupVersionKind,
     kinds: ResourceTable, _ validation: ValidationMode
@@ -63,7 +60,7 @@ public struct ObjectBody: Hashable, Sendable {
     } catch {
       throw Self.unusable(named, as: kind, error.message)
     }
-    // What the binary form holds beyond the kind's fields nobody complains of.
+    // Unknown fields in protobuf are dropped silently.
     if encoding != .protobuf, !reader.strictMessages.isEmpty {
       switch validation {
       case .strict:
@@ -80,7 +77,7 @@ public struct ObjectBody: Hashable, Sendable {
     object = .object(members)
   }
 
-  /// An object of which there is nothing to say; nil: it has to be looked at more closely.
+  /// Decodes JSON on the fast path; nil if the body needs the slow path, which reports errors and warnings.
   static func plain(
     _ bytes: Bytes, as kind: GroupVersionKind, _ kinds: ResourceTable
   ) -> Value? {
@@ -131,7 +128,7 @@ public struct ObjectBody: Hashable, Sendable {
         + "(\(summary(bytes)))")
   }
 
-  /// An object in protobuf whose envelope names the group that is meant, where that makes no difference.
+  /// Rewrites the protobuf envelope of a kind in `shared` to the expected API version.
   private static func renamed(
     _ bytes: Bytes, as kind: GroupVersionKind
   ) throws(CodecError) -> Bytes {
@@ -144,7 +141,7 @@ public struct ObjectBody: Hashable, Sendable {
     return renamed
   }
 
-  /// The beginning of a body that nobody can read: JSON as it is, all else in hexadecimal digits.
+  /// Returns the start of an undecodable body for an error message: JSON as text, anything else in hexadecimal.
   private static func summary(_ bytes: Bytes) -> String {
     if bytes.isEmpty { return "<empty>" }
     let start = bytes.prefix(30)
@@ -155,7 +152,7 @@ public struct ObjectBody: Hashable, Sendable {
     return start.count < bytes.count ? text + " ..." : text
   }
 
-  /// The kind that an object says it is, with what is asked for where it says nothing.
+  /// Returns the body's `apiVersion` and `kind`, each defaulting to the expected value.
   private static func named(
     _ written: OrderedValue, _ bytes: Bytes, as kind: GroupVersionKind
   ) throws(APIError) -> GroupVersionKind {
@@ -197,7 +194,7 @@ public struct ObjectBody: Hashable, Sendable {
     }
   }
 
-  /// Why objects of one kind cannot stand for those of another; nil if they are of one.
+  /// Returns why an object of the kind `named` cannot be handled as `kind`; nil if the kinds have the same name.
   public static func errorMessage(
     about named: GroupVersionKind, as kind: GroupVersionKind, _ kinds: ResourceTable
   ) -> String? {
@@ -215,7 +212,7 @@ public struct ObjectBody: Hashable, Sendable {
 }
 
 extension ObjectBody {
-  /// The kind that the body of a request must be.
+  /// Returns the kind that the body of a request must have.
   public static func bodyKind(
     of type: ResourceType, version: String, subresource: String?
   ) -> GroupVersionKind {

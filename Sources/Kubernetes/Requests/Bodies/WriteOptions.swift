@@ -2,55 +2,48 @@ public import APIMachinery
 public import Documents
 public import Primitives
 
-/// What a request that changes objects says beside the object.
+/// The `CreateOptions`, `UpdateOptions`, `PatchOptions` or `DeleteOptions` of a request.
 public struct WriteOptions: Sendable {
-  /// What becomes of the objects that belong to a deleted one.
+  /// What happens to the dependents of a deleted object.
   public enum PropagationPolicy: String, Hashable, Sendable {
-    /// They are deleted after it.
+    /// Dependents are deleted after their owner.
     case background = "Background"
-    /// They are deleted before it.
+    /// Dependents are deleted before their owner.
     case foreground = "Foreground"
-    /// They stay.
     case orphan = "Orphan"
   }
 
-  /// Only tells what would happen.
   public var isDryRun = false
-  /// Under which name the request's fields are booked; empty if nothing is said.
+  /// The `fieldManager` parameter; empty if unset.
   public var fieldManager = ""
-  /// The program that asks, as the header `User-Agent` has it.
   public var userAgent = ""
-  /// What becomes of fields that the kind does not have.
   public var fieldValidation = ValidationMode.warn
-  /// The same in the words of the request; empty if it says nothing.
+  /// The `fieldValidation` parameter as it was sent; empty if unset.
   public private(set) var rawFieldValidation = ""
-  /// Whether fields are taken from other managers; nil if nothing is said.
+  /// The `force` parameter of server-side apply; nil if unset.
   public var isForced: Bool?
-  /// The identity that the object must have.
+  /// The UID precondition.
   public var uid: String?
-  /// The version that the object must have.
+  /// The resourceVersion precondition.
   public var resourceVersion: String?
-  /// What becomes of the objects that belong to a deleted one; nil: what is usual for the kind.
+  /// Nil for the kind's default policy.
   public var propagationPolicy: PropagationPolicy?
-  /// The older way to say that: whether they stay.
+  /// The deprecated predecessor of `propagationPolicy`.
   public var orphansDependents: Bool?
-  /// How long a pod may take to stop; nil: as long as it says itself.
+  /// Nil for the pod's own `terminationGracePeriodSeconds`.
   public var gracePeriodSeconds: Int64?
-  /// Who asks.
   public var requester = UserInfo()
 
-  /// Bytes that the name of a manager may have.
   private static let managerBytesMax = 128
 
   private static let validationModes: [String: ValidationMode] = [
     "Ignore": .ignore, "Strict": .strict, "Warn": .warn,
   ]
 
-  /// Asks for nothing special.
   public init() {}
 
-  /// Reads a request's parameters.
-  /// - Parameter kind: what they are called in errors: `CreateOptions`, `UpdateOptions`, `PatchOptions`, `DeleteOptions`.
+  /// Parses the query parameters of a request.
+  /// - Parameter kind: the name of the options in errors, such as `CreateOptions`.
   public init(_ parameters: [QueryParameters.Parameter], kind: String) throws(APIError) {
     if parameters.isEmpty {
       self.init()
@@ -70,7 +63,7 @@ public struct WriteOptions: Sendable {
     try self.init(.object(fields), kind: kind)
   }
 
-  /// Reads the body of a request to delete something.
+  /// Decodes the body of a DELETE request.
   public init(deletion body: Bytes, contentType: String = "") throws(APIError) {
     let kind = GroupVersionKind(apiVersion: "v1", kind: "DeleteOptions")
     let read = try ObjectBody(
@@ -78,7 +71,7 @@ public struct WriteOptions: Sendable {
     try self.init(read.object, kind: kind.kind)
   }
 
-  /// Reads how to delete something, where another body says that.
+  /// Reads the `DeleteOptions` that are embedded in another body, such as an Eviction.
   public init(deletion options: Value) throws(APIError) {
     try self.init(options, kind: "DeleteOptions")
   }
@@ -126,7 +119,7 @@ public struct WriteOptions: Sendable {
     }
   }
 
-  /// The name under which the request's fields are booked: that of the program where nothing is said.
+  /// The field manager to record in managedFields. It defaults to the `User-Agent` up to the first slash.
   public var manager: String {
     if !fieldManager.isEmpty { return fieldManager }
     var manager = ""

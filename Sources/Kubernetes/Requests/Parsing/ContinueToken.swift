@@ -2,32 +2,28 @@ public import APIMachinery
 internal import Documents
 public import Primitives
 
-/// Where a list goes on that was answered in parts, in the form that kube-apiserver gives it, so that a client can go on
-/// with either server.
+/// The position in a paginated list. The format is kube-apiserver's, so a client can continue with either server.
 public struct ContinueToken: Hashable, Sendable {
-  /// The revision that the first part was read at; nil for the newest one.
+  /// The revision at which the first page was read; nil for the latest revision.
   public var revision: Revision?
-  /// The first key that is meant, behind what all keys of the list begin with.
+  /// The first key of the next page, relative to the list's key prefix.
   public var start: String
 
   private static let version = "meta.k8s.io/v1"
 
-  /// Goes on at a key.
   public init(revision: Revision?, start: String) {
     self.revision = revision
     self.start = start
   }
 
-  /// Goes on behind the last object of a part.
-  /// - Parameter key: its key.
-  /// - Parameter prefix: what all keys of the list begin with.
+  /// Creates the token that continues after the last key of a page.
   public init(after key: Bytes, prefix: Bytes, revision: Revision) {
     invariant(key.starts(with: prefix), "a key lies outside of the list")
     self.revision = revision
     start = String(decoding: key[prefix.count...], as: UTF8.self) + "\0"
   }
 
-  /// Reads a token that a client sends back.
+  /// Parses the `continue` parameter.
   public init(_ text: String) throws(APIError) {
     let json = try Self.decoded(text)
     guard let value = try? Value(json: json) else {
@@ -47,7 +43,7 @@ public struct ContinueToken: Hashable, Sendable {
     self.revision = revision > 0 ? Revision(revision) : nil
     self.start =
       String(start.utf8.first == UInt8(ascii: "/") ? start.utf8.dropFirst() : start.utf8[...]) ?? ""
-    // Nothing may lead out of the list.
+    // The key must not escape the list's prefix.
     let parts = self.start.utf8.split(
       separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
     guard
@@ -61,13 +57,13 @@ public struct ContinueToken: Hashable, Sendable {
     .badRequest("invalid continue token: continue key is not valid\(reason)")
   }
 
-  /// Base64 for URLs, without padding.
+  /// Decodes unpadded URL-safe Base64.
   private static func decoded(_ text: String) throws(APIError) -> Bytes {
     let digits = text.utf8.map { byte -> UInt8 in
       switch byte {
       case UInt8(ascii: "-"): UInt8(ascii: "+")
       case UInt8(ascii: "_"): UInt8(ascii: "/")
-      // These have no meaning here, or stand for something else.
+      // These characters are invalid here, but the standard decoder would accept them.
       case UInt8(ascii: "+"), UInt8(ascii: "/"), UInt8(ascii: "="), 0x0a, 0x0d: UInt8(ascii: "!")
       default: byte
       }
@@ -82,12 +78,12 @@ public struct ContinueToken: Hashable, Sendable {
     return bytes
   }
 
-  /// The same place in the newest state: for clients that would rather go on than begin anew when the revision is gone.
+  /// The same position at the latest revision, for clients that continue inconsistently after a compaction.
   public var atLatestRevision: ContinueToken { ContinueToken(revision: nil, start: start) }
 
-  /// The token as clients carry it.
+  /// The encoded token.
   public var text: String {
-    // That server puts a slash in front where a revision is meant, and reads both.
+    // kube-apiserver writes a leading slash if the token has a revision, and reads both forms.
     let path = (revision == nil ? "" : "/") + start
     let start = String(decoding: Value.string(path).goJSON, as: UTF8.self)
     let json = #"{"v":"\#(Self.version)","rv":\#(revision?.rawValue ?? -1),"start":\#(start)}"#
@@ -102,7 +98,6 @@ public struct ContinueToken: Hashable, Sendable {
     return String(decoding: encoded, as: UTF8.self)
   }
 
-  /// The first key that is meant.
-  /// - Parameter prefix: what all keys of the list begin with.
+  /// Returns the first key of the next page, given the list's key prefix.
   public func key(prefix: Bytes) -> Bytes { prefix + Bytes(start.utf8) }
 }

@@ -2,44 +2,39 @@ public import APIMachinery
 internal import Documents
 public import Primitives
 
-/// What a list or a watch is asked for.
+/// The options of a list or watch request.
 ///
 /// Source: `ListOptions` in https://kubernetes.io/docs/reference/kubernetes-api/common-parameters/common-parameters, and
-/// https://kubernetes.io/docs/reference/using-api/api-concepts for what versions mean.
+/// https://kubernetes.io/docs/reference/using-api/api-concepts for the semantics of resourceVersion.
 public struct ListOptions: Hashable, Sendable {
-  /// Which state of the store is meant.
+  /// The revision that the request reads.
   public enum Consistency: Hashable, Sendable {
-    /// The newest one, with all that was written before the request came.
+    /// The latest revision: a linearizable read.
     case newest
-    /// Any that is not older than a revision; zero: any at all.
+    /// Any revision from this one on. Zero allows any revision.
     case notOlderThan(Revision)
-    /// One revision.
     case exactly(Revision)
   }
 
-  /// Which objects are meant.
   public var selector: ObjectSelector
-  /// The most objects of one answer; zero: all.
+  /// The page size; zero for no limit.
   public var limit: Int64 = 0
-  /// Where an earlier answer ended; nil for the beginning.
+  /// The `continue` token; nil for the first page.
   public var start: ContinueToken?
-  /// Which state is listed, or which one a watch begins behind.
+  /// The revision that a list reads, or after which a watch starts.
   public var consistency = Consistency.newest
-  /// Whether changes are wanted instead of a list.
   public var isWatch = false
-  /// Whether a watch wants to be told from time to time how far it is.
+  /// The `allowWatchBookmarks` parameter.
   public var allowsBookmarks = false
-  /// Whether a watch begins with the objects that there are.
+  /// Whether a watch starts with an `ADDED` event for each existing object.
   public var sendsInitialEvents = false
-  /// Whether a bookmark says where the objects end that there were.
+  /// Whether a bookmark marks the end of the initial events.
   public var marksInitialEvents = false
-  /// After how many seconds a watch or a list ends; nil if the client says nothing.
+  /// The client's timeout for the watch or list; nil if unset.
   public var timeoutSeconds: Int64?
 
-  /// Reads the options of a query, in the order in which kube-apiserver does, so that of several mistakes the same one is
-  /// told.
-  /// - Parameter version: the version of the kind that the path names.
-  /// - Parameter path: where the request goes: an old path may mean a watch, and a single object.
+  /// Parses a query in kube-apiserver's order, so that a query with several errors gets the same response.
+  /// - Parameter path: a legacy `/watch/` path implies a watch, and may name a single object.
   public init(
     _ query: QueryParameters, _ type: ResourceType, version: String, path: ObjectPath? = nil
   ) throws(APIError) {
@@ -83,27 +78,27 @@ public struct ListOptions: Hashable, Sendable {
     }
     let revision = try Self.revision(version)
     if isWatch {
-      // Without a version, or from any, a watch begins with what there is.
+      // With an unset or zero resourceVersion, a watch starts with the existing objects.
       sendsInitialEvents = query.flag("sendInitialEvents") ?? ((revision ?? .zero) == .zero)
       marksInitialEvents = sendsInitialEvents && allowsBookmarks
       consistency = revision.map(Consistency.notOlderThan) ?? .newest
       return
     }
     guard let revision else { return }
-    // What comes from any state comes out of a cache, and whole.
+    // kube-apiserver serves resourceVersion 0 from its watch cache, which ignores the limit.
     if revision == .zero { limit = 0 }
     let isExact =
       query["resourceVersionMatch"] == "Exact"
-      // A part of a list at a version is a part of the list at just that version.
+      // A paginated list with a resourceVersion and no resourceVersionMatch reads exactly that revision.
       || ((query["resourceVersionMatch"] ?? "").isEmpty && limit > 0 && revision > .zero)
     consistency = isExact ? .exactly(revision) : .notOlderThan(revision)
   }
 
-  /// A version as a revision of the store; nil for an empty text.
+  /// Parses a resourceVersion; nil for an empty string.
   public static func revision(_ version: String) throws(APIError) -> Revision? {
     if version.isEmpty { return nil }
     if version.utf8.first != UInt8(ascii: "+"), let number = UInt64(version) {
-      // A watch begins with the next one, so that there must be one.
+      // A watch starts at the next revision, which must not overflow.
       return Revision(min(Int64(clamping: number), .max - 1))
     }
     throw .badRequest(
@@ -111,7 +106,7 @@ public struct ListOptions: Hashable, Sendable {
         + GoText.errorMessage(number: version, "ParseUint"))
   }
 
-  /// What does not go together.
+  /// Validates the combination of the parameters.
   private static func errors(_ query: QueryParameters, isWatch: Bool) -> [FieldError] {
     let match = query["resourceVersionMatch"] ?? ""
     let initial = query["sendInitialEvents"]

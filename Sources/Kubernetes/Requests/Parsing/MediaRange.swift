@@ -1,18 +1,18 @@
-/// One of the forms that a client accepts: a part of the header `Accept` (RFC 9110, section 12.5.1).
+/// One media range of an `Accept` header (RFC 9110, section 12.5.1).
 public struct MediaRange: Hashable, Sendable {
   /// `application`, or `*`.
   var type: String
   /// `json`, or `*`.
   public var subtype: String
-  /// What is asked besides, such as `as=Table`; without the quality.
+  /// The parameters other than `q`, such as `as=Table`.
   public var parameters: [QueryParameters.Parameter] = []
-  /// How much it is wanted, up to 1000.
+  /// The `q` weight, in thousandths.
   var quality = 1000
 
-  /// The most ranges of one header that are looked at.
+  /// Further ranges in a header are ignored.
   private static let rangesMax = 64
 
-  /// What a header asks for, the most wanted first.
+  /// Parses an `Accept` header, and returns its ranges in order of preference.
   public static func ranges(_ header: String) -> [MediaRange] {
     let ranges = header.utf8.split(separator: UInt8(ascii: ","), maxSplits: rangesMax)
       .prefix(rangesMax).compactMap(MediaRange.init)
@@ -24,9 +24,9 @@ public struct MediaRange: Hashable, Sendable {
     }.map(\.element)
   }
 
-  /// The media type that a header `Content-Type` names, without what else it says.
+  /// Returns the lower-case media type of a `Content-Type` header, without its parameters.
   public static func name(ofContent header: String) -> String {
-    // Most headers are nothing but a name.
+    // Most headers have no parameters and need no copy.
     let isName = header.utf8.allSatisfy {
       $0 > 0x20 && $0 < 0x7f && $0 != UInt8(ascii: ";") && !(0x41...0x5a).contains($0)
     }
@@ -41,7 +41,7 @@ public struct MediaRange: Hashable, Sendable {
     guard let name = parts.first else { return nil }
     let names = name.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
     type = String(names[0])
-    // A lone star stands for everything.
+    // A lone `*` means `*/*`.
     subtype = names.count == 2 ? String(names[1]) : type == "*" ? "*" : ""
     for part in parts.dropFirst() {
       let pair = part.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
@@ -61,7 +61,6 @@ public struct MediaRange: Hashable, Sendable {
     return String(decoding: text, as: UTF8.self)
   }
 
-  /// Whether it takes in a form.
   public func accepts(_ encoding: ObjectEncoding) -> Bool {
     if type == "*" { return subtype == "*" }
     return type == "application" && (subtype == "*" || subtype == encoding.subtype)

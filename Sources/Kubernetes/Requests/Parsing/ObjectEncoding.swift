@@ -1,16 +1,12 @@
 public import APIMachinery
 
-/// How objects are written in requests and answers.
+/// The serialization format of a request or response body.
 public enum ObjectEncoding: Hashable, Sendable {
-  /// Text (RFC 8259).
   case json
-  /// Text in which people write manifests.
   case yaml
-  /// The binary form of Kubernetes' own kinds.
   case protobuf
 
-  /// Those that a kind has, the usual one first.
-  /// - Parameter isCustom: whether a stored definition makes the kind, which then has no binary form.
+  /// Returns the formats that a kind supports, the default first. Custom resources do not support protobuf.
   public static func all(isCustom: Bool) -> [ObjectEncoding] {
     isCustom ? texts : everything
   }
@@ -26,7 +22,6 @@ public enum ObjectEncoding: Hashable, Sendable {
     }
   }
 
-  /// As headers name it.
   public var mediaType: String {
     switch self {
     case .json: "application/json"
@@ -35,8 +30,7 @@ public enum ObjectEncoding: Hashable, Sendable {
     }
   }
 
-  /// The one that a request's `Content-Type` names; nothing means JSON.
-  /// - Parameter isCustom: whether a stored definition makes the kind.
+  /// Parses a request's `Content-Type`. An empty header means JSON.
   public init(contentType: String, isCustom: Bool = false) throws(APIError) {
     let supported = Self.all(isCustom: isCustom)
     if let encoding = supported.first(where: { $0.mediaType == contentType }) {

@@ -1,31 +1,29 @@
 public import APIMachinery
 internal import Documents
 
-/// The objects of a resource, one of them, or a part of one.
+/// A parsed resource path: a collection, a single object, or a subresource.
 public struct ObjectPath: Hashable, Sendable {
-  /// What is served there.
   public var resource: ServedResource
-  /// The namespace; nil for kinds of the cluster, and for all namespaces at once.
+  /// Nil for cluster-scoped resources, and for requests across all namespaces.
   public var namespace: String?
-  /// The object; nil for all of them.
+  /// Nil for a collection.
   public var name: String?
-  /// The part of the object, such as `status`.
   public var subresource: String?
-  /// What follows `proxy`, as it stands in the request.
+  /// The rest of the path after `proxy`, not decoded.
   public var proxiedPath = ""
-  /// Whether it is an old path, which means a watch by itself.
+  /// Whether this is a legacy `/watch/` path.
   public var isWatch = false
 
-  /// Reads what follows the version: `namespaces/NAMESPACE/RESOURCE/NAME/PART` and shorter forms.
+  /// Parses the path after the version: `namespaces/NAMESPACE/RESOURCE/NAME/SUBRESOURCE` or a shorter form.
   init(
     group: String, version: String, first: String, _ parts: inout PathParts,
     _ table: ResourceTable
   ) throws(APIError) {
-    // Put together at the end, so that it is not copied.
+    // The properties are assigned at the end, which avoids copies.
     var (namespace, name, subresource) = (nil as String?, nil as String?, nil as String?)
     var (plural, proxiedPath) = (first, "")
     if first == "namespaces", let named = try parts.next() {
-      // `namespaces/NAME` and its own parts are about the namespace, all else about what lies in it.
+      // `namespaces/NAME` and its subresources address the Namespace itself. Other paths address objects in it.
       let next = try parts.next()
       if let next, !group.isEmpty || !isSame(next, "finalize") && !isSame(next, "status") {
         namespace = named
@@ -45,7 +43,7 @@ public struct ObjectPath: Hashable, Sendable {
         group: group, version: version, resource: plural, subresource: subresource)
     else { throw .unknownResource }
     if subresource == "proxy" { proxiedPath = parts.takeRest() }
-    // An older path for the same: there the body names the pod.
+    // `bindings` is the legacy path of `pods/binding`, where the body names the pod.
     if name == nil, resource.name == "bindings",
       let binding = table.served(
         group: "", version: version, resource: "pods", subresource: "binding")
@@ -53,7 +51,7 @@ public struct ObjectPath: Hashable, Sendable {
       resource = binding
       subresource = "binding"
     }
-    // One object of a namespaced kind lies in a namespace, and nothing else does.
+    // A namespaced object needs a namespace, and a cluster-scoped resource must not have one.
     guard parts.isAtEnd, resource.isNamespaced || namespace == nil,
       !resource.isNamespaced || namespace != nil || name == nil
     else { throw .unknownResource }
@@ -61,9 +59,9 @@ public struct ObjectPath: Hashable, Sendable {
     (self.subresource, self.proxiedPath) = (subresource, proxiedPath)
   }
 
-  /// What a method does there.
-  /// - Parameter isWatch: whether the query asks for a watch.
-  /// - Throws: if the method is not for this path.
+  /// Returns the API verb of an HTTP method on this path.
+  /// - Parameter isWatch: whether the query has the `watch` parameter.
+  /// - Throws: `MethodNotAllowed`, or `NotFound` if the path supports no method at all.
   public func verb(method: String, isWatch: Bool = false) throws(APIError) -> Verb {
     func isServed(_ verb: Verb?) -> Bool { verb.map(resource.serves) ?? false }
     if let verb = meaning(of: method, isWatch), isServed(verb) { return verb }
@@ -73,7 +71,7 @@ public struct ObjectPath: Hashable, Sendable {
     throw isAnyServed ? .methodNotAllowed : .unknownResource
   }
 
-  /// What a method would do there; nil if it makes no sense.
+  /// Maps an HTTP method to a verb, whether or not the resource supports it; nil if the path's form rules it out.
   private func meaning(of method: String, _ isWatch: Bool) -> Verb? {
     if self.isWatch { return method == "GET" ? .watch : nil }
     let isOne = subresource != nil || name != nil
@@ -89,32 +87,22 @@ public struct ObjectPath: Hashable, Sendable {
   }
 }
 
-/// What a request does, in the words of roles.
+/// An API verb, as RBAC rules name it.
 public enum Verb: String, Hashable, Sendable {
-  /// Reads one object.
   case get
-  /// Reads several.
   case list
-  /// Follows changes.
   case watch
-  /// Makes an object, or asks a question.
   case create
-  /// Replaces an object.
   case update
-  /// Changes a part of an object.
   case patch
-  /// Deletes an object.
   case delete
-  /// Deletes several.
   case deleteCollection = "deletecollection"
 }
 
 extension APIError {
-  /// Nothing is served at the path.
   public static let unknownResource = APIError(
     404, "NotFound", "the server could not find the requested resource", Details())
 
-  /// Something is served at the path, but not for this method.
   public static let methodNotAllowed = APIError(
     405, "MethodNotAllowed", "the server does not allow this method on the requested resource",
     Details())

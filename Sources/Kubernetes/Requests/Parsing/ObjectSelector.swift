@@ -3,19 +3,17 @@ public import Documents
 internal import Kinds
 public import Serialization
 
-/// Which objects of a kind a list or a watch is about.
+/// The label and field selectors of a list or watch request.
 public struct ObjectSelector: Hashable, Sendable {
-  /// By their labels.
   public private(set) var labels: LabelSelector
-  /// By their fields: all must be fulfilled.
   private var fields: [Requirement]
-  /// How the objects lie in the store; nil if they do not as protobuf.
+  /// The protobuf layout of the stored objects; nil if they are not stored as protobuf.
   private let stored: StoredForm?
 
   fileprivate struct Requirement: Hashable, Sendable {
     var term: FieldTerm
     var field: SelectableField
-    /// The fields on the way to each place, as they lie in the stored protobuf; nil where that is not known.
+    /// The location of each of the field's paths in the stored protobuf; nil if one of them cannot be resolved.
     var lookups: [MessageLookup]?
   }
 
@@ -34,16 +32,14 @@ public struct ObjectSelector: Hashable, Sendable {
     }
   }
 
-  /// Whether every object is meant.
   public var selectsAll: Bool { labels.requirements.isEmpty && fields.isEmpty }
 
-  /// The only name that an object can have that is meant; nil if there may be several.
+  /// The name that the selector requires in `metadata.name`; nil if it requires none.
   public var singleName: String? {
     fields.first { $0.term.isEqual && $0.field.paths == [["metadata", "name"]] }?.term.value
   }
 
-  /// Whether an object is meant.
-  /// - Parameter object: in the version in which it is stored.
+  /// - Parameter object: in its storage version.
   public func matches(_ object: Value) -> Bool {
     labels.matches(object)
       && fields.allSatisfy { requirement in
@@ -51,9 +47,9 @@ public struct ObjectSelector: Hashable, Sendable {
       }
   }
 
-  /// Whether the object of a record is meant. Of protobuf only the fields are read that matter.
+  /// Matches a stored record. For protobuf, only the selected fields are decoded.
   ///
-  /// What cannot be read is meant, so that whoever answers it says why it cannot.
+  /// An undecodable record matches, so that encoding the response reports the error.
   public func matches(_ record: StoredRecord) -> Bool {
     if selectsAll { return true }
     if fields.allSatisfy({ $0.lookups != nil }),

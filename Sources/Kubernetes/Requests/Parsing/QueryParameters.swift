@@ -1,26 +1,21 @@
 public import APIMachinery
 internal import Documents
 
-/// What stands behind the question mark of a request.
+/// The parsed query string of a request.
 public struct QueryParameters: Hashable, Sendable {
-  /// A name and its value.
   public struct Parameter: Hashable, Sendable {
-    /// The name.
     public var name: String
-    /// What it is set to; empty if nothing is said.
     public var value: String
 
-    /// Puts a name and its value together.
     public init(_ name: String, _ value: String) {
       self.name = name
       self.value = value
     }
   }
 
-  /// All pairs, in their order.
   public private(set) var all: [Parameter] = []
 
-  /// Reads a query; what cannot be decoded is passed over, as other servers do.
+  /// Parses a query string, and skips parameters that cannot be decoded.
   public init(_ query: String) {
     if query.isEmpty { return }
     for part in query.utf8.split(separator: UInt8(ascii: "&")) {
@@ -35,22 +30,21 @@ public struct QueryParameters: Hashable, Sendable {
     }
   }
 
-  /// The value of a name, of several the first; nil if the query does not have it.
+  /// The first value of a parameter.
   public subscript(name: String) -> String? { all.first { $0.name == name }?.value }
 
-  /// Whether something is asked for.
-  /// - Returns: nil if the query does not have the name.
+  /// Returns a boolean parameter; nil if it is absent.
   public func flag(_ name: String) -> Bool? { self[name].map(Self.isTrue) }
 
-  /// Anything but `0` and `false` asks for something, even nothing behind the name.
+  /// Every value except `0` and `false` is true, including the empty string.
   static func isTrue(_ value: String) -> Bool { value != "0" && value.lowercased() != "false" }
 
-  /// What a selector asks of fields; nothing if it cannot be read, which is refused later.
+  /// The terms of `fieldSelector`; empty if it is invalid, which is rejected later.
   public var selectedFields: [FieldTerm] {
     self["fieldSelector"].flatMap { try? FieldTerm.terms($0) } ?? []
   }
 
-  /// The only object that a selector leaves, by its name; empty if it leaves several.
+  /// The name that `fieldSelector` requires in `metadata.name`; empty if it requires none.
   var selectedName: String { Self.name(selectedBy: selectedFields) }
 
   public static func name(selectedBy terms: [FieldTerm]) -> String {
@@ -59,7 +53,7 @@ public struct QueryParameters: Hashable, Sendable {
     return isInPath ? name : ""
   }
 
-  /// A whole number; nil if the query does not have the name.
+  /// Parses an integer parameter; nil if it is absent.
   func number(_ name: String) throws(APIError) -> Int64? {
     guard let text = self[name] else { return nil }
     return try Self.number(text)

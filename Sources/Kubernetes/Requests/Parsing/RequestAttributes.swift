@@ -1,40 +1,38 @@
 internal import Documents
 
-/// What a request asks for in the words of roles: what is decided by who may do what.
+/// The attributes of a request on which authorization decides.
 ///
-/// They are read from the method and the path alone. So a refusal tells nobody whether there is such a resource, or whether
-/// the method would make sense there.
+/// They are derived from the request line without looking up the resource, so a denial does not reveal whether the
+/// resource exists or supports the method.
 ///
 /// Source: https://kubernetes.io/docs/reference/access-authn-authz/authorization, "Request attributes".
 public struct RequestAttributes: Hashable, Sendable {
-  /// What is to be done; for paths that are no objects' the method in small letters.
+  /// The API verb, or the lower-case HTTP method for a non-resource request.
   public private(set) var verb: String
-  /// Decoded.
+  /// The percent-decoded path.
   public let path: String
   public private(set) var group = ""
-  /// Empty for paths that are no objects', like the others.
   public private(set) var version = ""
   public private(set) var namespace = ""
-  /// Empty for paths that are no objects'.
+  /// Empty for a non-resource request, as are the group, version, namespace and name.
   public private(set) var resource = ""
   public private(set) var name = ""
-  /// The part of the object, such as `status`.
   public private(set) var subresource = ""
-  /// Whether it is a call of the etcd API. Its path is the method, also where it is about objects.
+  /// Whether this is an etcd API request. `path` is then the gRPC method, even if the request addresses objects.
   public private(set) var isEtcdCall = false
 
   private static let verbs = [
     "DELETE": "delete", "GET": "get", "HEAD": "get", "PATCH": "patch", "POST": "create",
     "PUT": "update",
   ]
-  /// What everybody may get, with or without a name.
+  /// The paths that any client may get, even anonymously.
   private static let publicPaths: Set<String> = [
     "/healthz", "/livez", "/readyz", "/version", "/version/",
   ]
 
-  /// What a call of the etcd API asks for.
+  /// Creates the attributes of an etcd API request.
   /// - Parameter method: `/package.Service/Method`.
-  /// - Parameter resource: whose objects it is about; empty if it is about none.
+  /// - Parameter resource: the resource whose keys the request addresses; empty if there is none.
   public init(
     call method: String, verb: String, group: String = "", resource: String = "",
     namespace: String = "", name: String = ""
@@ -46,15 +44,15 @@ public struct RequestAttributes: Hashable, Sendable {
     (self.namespace, self.name) = (namespace, name)
   }
 
-  /// What stands for all groups and all resources, where a call is about several.
+  /// The wildcard group or resource of an etcd API request whose key range spans several.
   public static let all = "*"
 
-  /// - Parameter path: as it was sent.
+  /// - Parameter path: not yet percent-decoded.
   public init(method: String, path: String, _ query: QueryParameters) {
     self.path = (try? PercentEncoding.decoded(path[...])) ?? path
     verb = method.lowercased()
     var parts = Self.parts(of: self.path)[...]
-    // Above a version there are documents.
+    // Paths that end at or before the version are discovery documents, which are non-resource requests.
     switch parts.first {
     case "api" where parts.count > 2:
       version = parts[1]
@@ -93,6 +91,6 @@ public struct RequestAttributes: Hashable, Sendable {
       .map { String(Substring($0)) }
   }
 
-  /// Whether everybody may do it.
+  /// Whether the request needs no authorization.
   public var isPublic: Bool { verb == "get" && Self.publicPaths.contains(path) }
 }

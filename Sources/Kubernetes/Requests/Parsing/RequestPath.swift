@@ -1,19 +1,19 @@
 public import APIMachinery
 internal import Documents
 
-/// What the path of a request means.
+/// The route of a request path.
 public enum RequestPath: Hashable, Sendable {
-  /// The objects of a resource, one of them, or a part of one.
+  /// A collection, a single object, or a subresource.
   case objects(ObjectPath)
-  /// A document about the API itself.
+  /// A discovery, version or OpenAPI document.
   case document(APIDocument)
-  /// Nothing that belongs to the API of objects: what no other part of a server knows either is answered with plain text.
+  /// A path outside the Kubernetes API. If no other handler serves it, the response is a plain-text error.
   case other
 
-  /// Reads a path as it stands in a request, without its query.
+  /// Parses a request path without its query.
   ///
-  /// Each part is decoded for itself, so that an escaped slash stays in its part and ends in a refusal.
-  /// - Throws: if the path cannot be decoded, or lies in a group of Kubernetes and nothing is there.
+  /// Each segment is decoded separately, so an escaped slash cannot split a segment, and is rejected.
+  /// - Throws: if the path cannot be decoded, or names an unknown resource in a built-in group.
   public init(_ path: String, in table: ResourceTable) throws(APIError) {
     var parts = PathParts(path)
     switch try parts.next() {
@@ -74,16 +74,16 @@ public enum RequestPath: Hashable, Sendable {
       path.isWatch = true
       return .objects(path)
     } catch {
-      // Where only stored definitions make the group, nobody else looks after its paths.
+      // In a group without built-in resources, an unknown path falls through to the generic 404 response.
       if error == .unknownResource, table.isCustom(group: group) { return .other }
       throw error
     }
   }
 }
 
-/// A document about the API itself.
+/// A discovery, version or OpenAPI document.
 public enum APIDocument: Hashable, Sendable {
-  /// `/`: all paths.
+  /// `/`: the list of all paths.
   case paths
   /// `/version`.
   case version
@@ -93,27 +93,27 @@ public enum APIDocument: Hashable, Sendable {
   case groups
   /// `/apis/GROUP`.
   case group(String)
-  /// `/api/VERSION` and `/apis/GROUP/VERSION`; the group is empty for the core one.
+  /// `/api/VERSION` and `/apis/GROUP/VERSION`. The core group's name is empty.
   case resources(group: String, version: String)
   /// `/openapi/v2`.
   case openAPIv2
-  /// `/openapi/v3`: where the parts lie.
+  /// `/openapi/v3`: the index of the documents.
   case openAPIv3Paths
-  /// `/openapi/v3/PATH`: what lies at a path, such as `apis/apps/v1`.
+  /// `/openapi/v3/PATH`: the document of one path, such as `apis/apps/v1`.
   case openAPIv3(String)
 }
 
-/// The parts of a path between its slashes, decoded one after the other.
+/// Iterates over the segments of a path, and percent-decodes each.
 struct PathParts {
   private let bytes: [UInt8]
-  /// Where the next part begins, and where the last one ends.
+  /// The offset of the next segment.
   private var offset: Int
   private let end: Int
   private(set) var isAtEnd: Bool
 
   private static let slash = UInt8(ascii: "/")
 
-  /// A slash at the end says nothing.
+  /// A trailing slash is ignored.
   init(_ path: String) {
     bytes = Array(path.utf8)
     offset = bytes.first == Self.slash ? 1 : 0
@@ -121,19 +121,19 @@ struct PathParts {
     isAtEnd = offset == end
   }
 
-  /// What is left, as it stands in the request.
+  /// Consumes the rest of the path without decoding it.
   mutating func takeRest() -> String {
     defer { isAtEnd = true }
     return isAtEnd ? "" : String(decoding: bytes[offset...], as: UTF8.self)
   }
 
-  /// The next part; nil at the end.
+  /// Returns the next segment; nil at the end.
   mutating func next() throws(APIError) -> String? {
     if isAtEnd { return nil }
     var stop = offset
     var isEscaped = false
     var text = unsafe bytes.withUnsafeBufferPointer { bytes in
-      // `end` is at most their number.
+      // `end` never exceeds `bytes.count`.
       while stop < end, unsafe bytes[stop] != Self.slash {
         if unsafe bytes[stop] == UInt8(ascii: "%") { isEscaped = true }
         stop += 1
@@ -143,7 +143,7 @@ struct PathParts {
     }
     if stop < end { offset = stop + 1 } else { isAtEnd = true }
     if isEscaped { text = try Self.decoded(text) }
-    // No object can be called so, and in a path it would mean another place.
+    // Empty segments, dot segments and slashes are not valid names, and could address another key.
     guard !text.isEmpty, text.utf8.count > 2 || text != "." && text != "..",
       !isEscaped || !text.utf8.contains(Self.slash)
     else { throw .unknownResource }
@@ -163,7 +163,7 @@ struct PathParts {
 }
 
 extension ResourceTable {
-  /// Whether stored definitions alone make a group.
+  /// Returns whether a group has no built-in resources.
   fileprivate func isCustom(group: String) -> Bool {
     !ServedResource.virtualResources.contains { $0.group == group }
       && types.allSatisfy { $0.group != group || $0.isCustom }

@@ -1,8 +1,7 @@
 public import APIMachinery
 
 extension ResourceTable {
-  /// The groups besides the core one with their versions, in the order in which clients prefer them: Kubernetes' own, then
-  /// those that stored definitions make.
+  /// The named API groups with their versions, in discovery order: built-in groups by priority, then others by name.
   public var servedGroups: [(name: String, versions: [String])] {
     var versions: [String: Set<String>] = [:]
     for resource in ServedResource.virtualResources where !resource.group.isEmpty {

@@ -3,32 +3,26 @@ internal import Documents
 internal import Primitives
 public import Serialization
 
-/// A resource, or a part of one, that can be asked for: what a line of discovery's documents says.
+/// A resource or subresource that the API serves, as discovery lists it.
 ///
-/// Shared by reference, for each request has one and hands it on.
+/// It is a class because every request passes one around.
 public final class ServedResource: Sendable {
-  /// The API group; empty for the core one.
   public let group: String
-  /// The version.
   public let version: String
   /// The name in paths, such as `pods` or `pods/status`.
   public let name: String
-  /// The name for one; empty for parts.
+  /// Empty for subresources.
   public let singular: String
-  /// Whether its objects lie in namespaces.
   public let isNamespaced: Bool
-  /// What is sent and answered.
+  /// The kind of the request and response bodies.
   public let kind: GroupVersionKind
-  /// What can be done.
   public let verbs: [String]
   private let verbSet: VerbSet
-  /// Further names on the command line.
   public let shortNames: [String]
-  /// The groups of kinds that it belongs to on the command line.
   public let categories: [String]
-  /// The kind whose objects it is about; nil for what is only asked and never stored.
+  /// The type of the stored objects; nil for virtual resources.
   public let type: ResourceType?
-  /// How its objects are stored, if their bytes lead to the answer; nil for parts of them too.
+  /// The protobuf layout, if responses can be encoded directly from the stored bytes; nil for subresources.
   public let stored: StoredForm?
 
   /// `group/version`, or `version` in the core group.
@@ -51,7 +45,6 @@ public final class ServedResource: Sendable {
       ? nil : StoredForm(type, servedAs: version)
   }
 
-  /// A part of a resource.
   init(_ type: ResourceType, _ version: String, subresource: String) {
     let special = Self.parts["\(type.plural)/\(subresource)"]
     group = type.group
@@ -72,7 +65,7 @@ public final class ServedResource: Sendable {
     stored = nil
   }
 
-  /// Something that is asked and never stored.
+  /// Creates a virtual resource, which has no storage.
   private init(
     _ apiVersion: String, _ name: String, _ kind: String, isNamespaced: Bool = false,
     verbs: [String] = ["create"], shortNames: [String] = []
@@ -92,10 +85,9 @@ public final class ServedResource: Sendable {
     stored = nil
   }
 
-  /// Whether a verb makes sense here.
   func serves(_ verb: Verb) -> Bool { verbSet.contains(VerbSet(verb)) }
 
-  /// What a client is told that uses a resource which is about to go; nil if it stays.
+  /// The warning for clients that use a deprecated resource.
   public var deprecation: String? {
     guard group.isEmpty else { return nil }
     if isSame(name, "componentstatuses") { return "v1 ComponentStatus is deprecated in v1.19+" }
@@ -108,7 +100,7 @@ public final class ServedResource: Sendable {
   private static let changeVerbs = ["get", "patch", "update"]
   private static let proxyVerbs = ["create", "delete", "get", "patch", "update"]
 
-  /// Parts whose verbs or kind are not those of `status`.
+  /// The subresources whose verbs or kind differ from those of `status`.
   private static let parts: [String: (kind: GroupVersionKind?, verbs: [String])] = [
     "namespaces/finalize": (nil, ["update"]),
     "nodes/proxy": (core("NodeProxyOptions"), proxyVerbs),
@@ -129,13 +121,13 @@ public final class ServedResource: Sendable {
     GroupVersionKind(apiVersion: "v1", kind: kind)
   }
 
-  /// Each of Kubernetes' own types in its served versions, in the order of the table of them. Made once: a request needs
-  /// one of them, and no definition changes them.
+  /// The served versions of each built-in type, indexed like `ResourceTable.types`. CRDs cannot change them, so they
+  /// are built once and shared by all requests.
   fileprivate static let builtIn: [[ServedResource]] = ResourceTable.kubernetes.types.map {
     type in type.versions.filter(type.isServed).map { ServedResource(type, $0) }
   }
 
-  /// What is asked and never stored.
+  /// The resources without storage, such as reviews.
   static let virtualResources: [ServedResource] = [
     .init("v1", "bindings", "Binding", isNamespaced: true),
     .init(
@@ -166,7 +158,7 @@ extension ServedResource: Hashable {
 }
 
 extension ResourceTable {
-  /// What a path means that names a resource, or a part of one; nil if nothing of the kind is served.
+  /// Looks up a resource or subresource; nil if it is not served.
   public func served(
     group: String, version: String, resource: String, subresource: String? = nil
   ) -> ServedResource? {
@@ -186,7 +178,7 @@ extension ResourceTable {
       ? ServedResource(type, version, subresource: subresource) : nil
   }
 
-  /// All resources of a version with their parts, in the order of their names; empty if the version is not served.
+  /// Returns the resources and subresources of a group version, sorted by name; empty if it is not served.
   public func served(group: String, version: String) -> [ServedResource] {
     var resources = ServedResource.virtualResources.filter {
       $0.group == group && $0.version == version
@@ -200,7 +192,6 @@ extension ResourceTable {
     return resources.sorted { $0.name < $1.name }
   }
 
-  /// Whether anything is served in a group.
   public func serves(group: String) -> Bool {
     ServedResource.virtualResources.contains { $0.group == group }
       || types.contains { type in

@@ -1,10 +1,10 @@
 internal import Documents
 
-/// The verbs that nearly all requests and rules have, as bits.
+/// The standard API verbs as a bit set.
 public struct VerbSet: OptionSet, Hashable, Sendable {
   public let rawValue: UInt16
 
-  /// Every verb, also those that have no bit.
+  /// The wildcard, which also stands for the verbs that have no bit.
   public static let all = VerbSet(rawValue: .max)
 
   private static let names = [
@@ -13,13 +13,12 @@ public struct VerbSet: OptionSet, Hashable, Sendable {
 
   public init(rawValue: UInt16) { self.rawValue = rawValue }
 
-  /// The bit of a verb; none if it is not a usual one.
+  /// Creates an empty set for a nonstandard verb.
   public init(_ verb: String) {
     let index = Self.names.firstIndex { isSame($0, verb) }
     rawValue = index.map { 1 << UInt16($0) } ?? 0
   }
 
-  /// The bit of what a request does.
   public init(_ verb: Verb) {
     let index: UInt16 =
       switch verb {
@@ -35,7 +34,7 @@ public struct VerbSet: OptionSet, Hashable, Sendable {
     self.init(rawValue: 1 << index)
   }
 
-  /// Those of a rule.
+  /// Creates the set for the verbs of a rule, where `*` means all verbs.
   public init(_ verbs: [String]) {
     self = containsExact(verbs, "*") ? .all : verbs.reduce([]) { $0.union(VerbSet($1)) }
   }

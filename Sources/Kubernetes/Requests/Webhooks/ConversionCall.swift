@@ -2,26 +2,25 @@ internal import APIMachinery
 internal import Documents
 public import Primitives
 
-/// Objects of one kind that the webhook of their definition is to bring into another version.
+/// A request to a CRD's conversion webhook to convert objects to another version.
 ///
 /// Source: https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definition-versioning.
 public struct ConversionCall: WebhookRequest {
-  /// The objects as they are. Never empty.
+  /// The objects to convert. Never empty.
   let objects: [Value]
-  /// The version that they are wanted in.
+  /// The desired API version.
   let apiVersion: String
   let type: ResourceType
-  /// What objects of that version are made of; nil if nobody knows.
+  /// The schema of the desired version; nil if it has none.
   let schema: SchemaType?
-  /// The version of the review.
+  /// The version of `ConversionReview` to send.
   let reviewVersion: String
-  /// What the answer has to name.
+  /// The request's UID, which the response must repeat.
   let uid: String
-  /// Where the webhook is.
   public let address: WebhookAddress
 
-  /// - Parameter stamp: has random bits that are others for each call.
-  /// - Throws: if the webhook takes no review that is known.
+  /// - Parameter stamp: must have different random bits for each call.
+  /// - Throws: if the webhook accepts neither v1 nor v1beta1 reviews.
   init(
     _ objects: [Value], _ type: ResourceType, to apiVersion: String, _ schema: Schema,
     at stamp: RequestStamp
@@ -38,13 +37,11 @@ public struct ConversionCall: WebhookRequest {
     address = WebhookAddress(webhook.client)
   }
 
-  /// Seconds that it has for an answer.
   public var timeoutSeconds: Int64 { ObjectLimits.conversionSeconds }
 
-  /// What tells the webhook apart from all others.
   public var webhookIdentity: String { "CustomResourceDefinition/\(type.qualifiedName)" }
 
-  /// What the webhook is sent: a `ConversionReview`. Cost: O(objects).
+  /// The `ConversionReview` to send. Cost: O(objects).
   public var body: Bytes {
     var text = Bytes(
       #"{"kind":"ConversionReview","apiVersion":"apiextensions.k8s.io/\#(reviewVersion)","#.utf8)
@@ -52,13 +49,13 @@ public struct ConversionCall: WebhookRequest {
       #""request":{"uid":"\#(uid)","desiredAPIVersion":"\#(apiVersion)","objects":["#.utf8)
     for (index, object) in objects.enumerated() {
       if index > 0 { text.append(UInt8(ascii: ",")) }
-      // The store says which revision it is, not the object.
+      // The resourceVersion is the store's revision, and not part of the stored object.
       text += object.withMetadata { $0["resourceVersion"] = nil }.goJSON
     }
     return text + Bytes("]}}".utf8)
   }
 
-  /// Whether an answer to the one question is an answer to the other.
+  /// Returns whether both calls convert the same objects to the same version, so that one reply serves both.
   func isSame(as other: ConversionCall) -> Bool {
     apiVersion == other.apiVersion && type == other.type && objects.count == other.objects.count
       && zip(objects, other.objects).allSatisfy { $0.isIdentical(to: $1) }

@@ -3,17 +3,17 @@ public import Documents
 internal import Kinds
 internal import Serialization
 
-/// What came of a conversion.
+/// The validated result of a call to a conversion webhook.
 public struct ConversionReply: Sendable {
-  /// Why there are no objects, by the names that kube-apiserver's metrics have.
+  /// The failure types, named as in kube-apiserver's metrics.
   public enum Failure: String, Sendable {
-    /// The webhook gave no answer.
+    /// The call failed, or its response could not be parsed.
     case call = "conversion_webhook_call_failure"
-    /// It answered something else, or that it could not do it.
+    /// The review is malformed or reports a failure.
     case response = "conversion_webhook_malformed_response_failure"
-    /// It answered with more objects or fewer.
+    /// The response has the wrong number of objects.
     case count = "conversion_webhook_partial_response_failure"
-    /// It answered with objects that are others than those that it got.
+    /// A converted object is invalid, or is not the object that was sent.
     case object = "conversion_webhook_invalid_converted_object_failure"
   }
 
@@ -28,12 +28,12 @@ public struct ConversionReply: Sendable {
   }
 
   let call: ConversionCall
-  /// The objects in the version that was wanted, in the order in which they were sent; or what is answered instead.
+  /// The converted objects in the order of the request, or the error for the client.
   public let objects: Result<[Value], APIError>
-  /// Why there are none; nil if there are.
+  /// Nil if the conversion succeeded.
   public let failure: Failure?
 
-  /// Reads an answer. Cost: O(its length).
+  /// Parses and validates a webhook's response. Cost: O(response size).
   public init(_ reply: WebhookResponse, to call: ConversionCall) {
     self.call = call
     do throws(Problem) {
@@ -46,7 +46,7 @@ public struct ConversionReply: Sendable {
     }
   }
 
-  // MARK: The answer
+  // MARK: The review
 
   private static func objects(
     in reply: WebhookResponse, to call: ConversionCall
@@ -71,9 +71,9 @@ public struct ConversionReply: Sendable {
     return objects
   }
 
-  /// Why a review holds no objects; nil if it may.
+  /// Returns why a review is malformed or failed; nil if it reports success.
   private static func errorMessage(about review: Value, to call: ConversionCall) -> String? {
-    // Nobody has ever held answers of the older version to all this.
+    // For compatibility, the kind and UID of v1beta1 responses are not checked.
     let isChecked = call.reviewVersion == "v1"
     let version = review.text("apiVersion")
     if isChecked, version != "apiextensions.k8s.io/v1" || review["kind"] != "ConversionReview" {
@@ -95,7 +95,7 @@ public struct ConversionReply: Sendable {
 
   // MARK: Objects
 
-  /// An object as the webhook has made it, which may change no more of the metadata than labels and annotations.
+  /// Validates and prunes a converted object. Of the metadata, a webhook may change only labels and annotations.
   private static func completed(
     _ converted: Value, _ index: Int, _ call: ConversionCall
   ) throws(Problem) -> Value {
@@ -129,8 +129,7 @@ public struct ConversionReply: Sendable {
           + error.message)
     }
     guard let schema = call.schema else { return converted.with("metadata", metadata) }
-    // Fields that the version does not have are left out, as from every other object, and nulls that say nothing: programs
-    // written in Go send many.
+    // Prunes unknown fields, as for any other object, and the redundant nulls that webhooks written in Go send.
     var reader = FieldReader()
     do throws(FieldReader.Failure) {
       return try reader.read(OrderedValue(converted.with("metadata", nil)), as: schema)
@@ -142,7 +141,7 @@ public struct ConversionReply: Sendable {
     let message: String
   }
 
-  /// The metadata of the object that was sent, with the labels and annotations of the one that came back.
+  /// Returns the original metadata with the converted object's labels and annotations.
   private static func metadata(
     of converted: Value, _ original: Value, _ call: ConversionCall
   ) throws(MetadataProblem) -> Value {

@@ -2,19 +2,20 @@ public import APIMachinery
 public import Documents
 public import Serialization
 
-/// The part that conversions have in the plan of one request.
+/// Tracks the webhook conversions that planning one write needs.
 ///
-/// A plan that needs one is worth nothing before it has come, and is made again then: up to there it becomes the same one.
+/// Planning is synchronous. If a conversion is missing, the plan is discarded, the webhook is called, and planning
+/// starts again. It is deterministic, so it requests the same conversion and finds the reply.
 ///
-/// Used by one thread, for one plan.
+/// `@unchecked`: one thread uses an instance, for one plan.
 public final class PlannedConversions: @unchecked Sendable {
-  /// What has been converted for the request.
+  /// The replies that the request has received so far.
   private let replies: [ConversionReply]
   private let stamp: RequestStamp
   private let schema: Schema
-  /// What has to be converted before the plan can be made.
+  /// The call that must complete before the write can be planned.
   public private(set) var pendingCall: ConversionCall?
-  /// What is answered because something could not be converted.
+  /// The error for the client if a required conversion failed.
   public private(set) var failure: APIError?
 
   public init(_ replies: [ConversionReply], _ stamp: RequestStamp, _ schema: Schema) {
@@ -23,20 +24,19 @@ public final class PlannedConversions: @unchecked Sendable {
     self.schema = schema
   }
 
-  /// Objects in another version.
-  /// - Parameter isNeeded: whether the request is refused if they cannot be converted.
-  /// - Throws: if that is not known yet, so that the plan does not count, or has failed.
+  /// Returns the converted objects from an earlier reply, or records the call in `pendingCall` and throws.
+  /// - Parameter isNeeded: whether a failed conversion fails the request.
   func converted(
     _ objects: [Value], _ type: ResourceType, to apiVersion: String, isNeeded: Bool = true
   ) throws(APIError) -> [Value] {
     do throws(APIError) {
-      // Numbers from here on belong to nothing else that the request makes up.
+      // No other random value of the request is derived from numbers this high.
       let call = try ConversionCall(
         objects, type, to: apiVersion, schema, at: stamp.numbered(1 << 33 + replies.count))
       if let reply = replies.last(where: { $0.call.isSame(as: call) }) {
         return try reply.objects.get()
       }
-      // One at a time: what is asked for next may have come of this one.
+      // Only the first missing call is recorded, because later calls may depend on its result.
       pendingCall = pendingCall ?? call
     } catch {
       if isNeeded { failure = failure ?? error }
@@ -47,17 +47,16 @@ public final class PlannedConversions: @unchecked Sendable {
 }
 
 extension ResourceType {
-  /// An object in another version of its kind; as it is where that has no place for it.
-  /// - Parameter conversions: those of the plan that needs it.
-  /// - Throws: if a webhook has to be asked first, or has failed: whoever makes the plan looks there.
+  /// Converts an object to another version of its kind, or returns it unchanged if there is no such conversion.
+  /// - Throws: if a webhook call is pending or has failed. The planner finds the details in `conversions`.
   func converted(
     _ object: Value, to apiVersion: String, by conversions: PlannedConversions?
   ) throws(APIError) -> Value {
     try converted([object], to: apiVersion, by: conversions)[0]
   }
 
-  /// The same for several, all of one version.
-  /// - Parameter isNeeded: whether the request is refused if they cannot be converted.
+  /// Converts several objects, which must all have the same version.
+  /// - Parameter isNeeded: whether a failed conversion fails the request.
   public func converted(
     _ objects: [Value], to apiVersion: String, by conversions: PlannedConversions?,
     isNeeded: Bool = true
@@ -70,7 +69,7 @@ extension ResourceType {
 }
 
 extension StoredRecord {
-  /// The same for whoever makes a plan, in which a webhook may have to convert the object first.
+  /// Decodes the record in a version while a write is planned, which may require a call to the conversion webhook.
   public func object(
     _ type: ResourceType, in apiVersion: String, by conversions: PlannedConversions?,
     readAs stored: StoredValue? = nil

@@ -4,21 +4,21 @@ internal import Kinds
 public import Primitives
 internal import Serialization
 
-/// Brings what lies in the store into the version that somebody reads, for kinds whose definition has a webhook do that.
+/// Converts stored custom resources to the requested version on reads, if their CRD has a conversion webhook.
 ///
-/// Afterwards records are as if they had been stored in that version, and complete, so that answers, selectors and tables
-/// are made of them as of all others.
+/// The results are defaulted and look as if they had been stored in that version, so responses, selectors and tables
+/// need no special handling.
 public struct RecordConversion: Sendable {
-  /// Values on their way into the version.
+  /// A batch of stored values that are being converted.
   public struct Batch: Sendable {
-    /// What takes the place of each; nil: it stays as it is, or a webhook has to be asked.
+    /// The new value at each index; nil if the value is unchanged or awaits the webhook.
     public fileprivate(set) var replacements: [Bytes?]
-    /// What it has to be asked; nil: nothing.
+    /// The webhook call; nil if the batch needs none.
     public fileprivate(set) var call: ConversionCall?
-    /// Which values the call is about.
+    /// The indices of the values that the call converts.
     fileprivate var indices: [Int] = []
 
-    /// The same with what came of the call.
+    /// Returns the replacements including the webhook's results.
     public func replacements(with reply: ConversionReply) throws(APIError) -> [Bytes?] {
       var all = replacements
       for (index, object) in zip(indices, try reply.objects.get()) { all[index] = object.json }
@@ -29,11 +29,11 @@ public struct RecordConversion: Sendable {
   private let type: ResourceType
   private let apiVersion: String
   private let schema: Schema
-  /// The version as it stands in an object's JSON.
+  /// The target `apiVersion` as a JSON string.
   private let name: Bytes
 
-  /// Nil if all versions of the kind have the same fields.
-  /// - Parameter version: the one that is wanted, without its group.
+  /// Returns nil if the kind has no conversion webhook.
+  /// - Parameter version: the target version, without its group.
   public init?(_ type: ResourceType, version: String, in kinds: ResourceTable) {
     if type.conversion == nil { return nil }
     self.type = type
@@ -42,27 +42,26 @@ public struct RecordConversion: Sendable {
     name = Value.string(apiVersion).json
   }
 
-  /// What tells conversions apart that may lead to different objects.
+  /// A key that differs between conversions that may give different results.
   public var identity: String { "\(type.conversion?.revision ?? "") \(type.kind).\(apiVersion)" }
 
-  /// Whether objects usually lie in the store in another version, so that a webhook has to be asked.
+  /// Whether the target differs from the storage version, so that most objects need the webhook.
   public var expectsWebhook: Bool { apiVersion != type.storageVersion }
 
-  /// Whether a value is another one afterwards.
+  /// Returns whether conversion or defaulting may change a stored value.
   public func changes(_ value: Bytes) -> Bool {
     type.defaultingSchemas[apiVersion] != nil || !isInTargetVersion(value)
   }
 
-  /// Whether a webhook has to be asked about a value.
   public func needsWebhook(_ value: Bytes) -> Bool { !isInTargetVersion(value) }
 
-  /// Begins with some values. Cost: for those that change O(their length).
-  /// - Parameter stamp: has random bits that are others for each call.
+  /// Defaults the values and prepares the webhook call. Cost: O(size) for each value that changes.
+  /// - Parameter stamp: must have different random bits for each call.
   public func batch(_ values: [Bytes], at stamp: RequestStamp) throws(APIError) -> Batch {
     var batch = Batch(replacements: Array(repeating: nil, count: values.count))
     var objects: [Value] = []
     for (index, value) in values.enumerated() where changes(value) {
-      // What cannot be read is for those to tell who write the answer.
+      // An undecodable value is left for the response encoder to report.
       guard let object = StoredValue(value).object.map(type.defaulted) else { continue }
       if object["apiVersion"]?.text == apiVersion {
         batch.replacements[index] = object.json
@@ -77,14 +76,14 @@ public struct RecordConversion: Sendable {
     return batch
   }
 
-  /// Whether an object is in the version already, as far as that is seen without reading it.
+  /// Returns whether a stored object has the target `apiVersion`, without decoding the object.
   private func isInTargetVersion(_ value: Bytes) -> Bool {
     var scanner = JSONScanner(value, in: value.indices)
     var isInTargetVersion = false
     _ = scanner.skipMembers { scanner, member in
       let start = scanner.offset
       guard scanner.skipValue() else { return false }
-      // It comes first as a rule.
+      // `apiVersion` is usually the first member.
       guard value[member].elementsEqual("apiVersion".utf8) else { return true }
       isInTargetVersion = value[start..<scanner.offset] == name[...]
       return false
@@ -94,7 +93,7 @@ public struct RecordConversion: Sendable {
 }
 
 extension ResourceType {
-  /// An object of a definition whose versions differ, with what its version has by default.
+  /// Applies the defaults of the object's own version, for a CRD with a conversion webhook.
   func defaulted(_ object: Value) -> Value {
     defaultingSchemas[object.text("apiVersion")].map { ObjectDefaults.defaulted(object, $0) }
       ?? object

@@ -3,18 +3,18 @@ public import Documents
 public import Primitives
 public import Serialization
 
-/// Where a webhook is, and how it is known.
+/// The parsed `clientConfig` of a webhook: its endpoint and CA bundle.
 public struct WebhookAddress: Hashable, Sendable {
   private struct Service: Hashable {
     var namespace: String
     var name: String
   }
 
-  /// The host, and the port if one is named: what requests are addressed to.
+  /// The HTTP authority of requests: the host and an optional port.
   public let authority: String
-  /// The certificates of the authorities by which it is known, in PEM; empty: those that the system trusts.
+  /// The CA certificates in PEM; empty for the system's trust roots.
   public let caBundle: Bytes
-  /// The service behind which it is; nil: the host leads to it.
+  /// The webhook's Service; nil if it is configured with a URL.
   private let service: Service?
   private let host: String
   private let port: Int
@@ -23,7 +23,6 @@ public struct WebhookAddress: Hashable, Sendable {
   private static let services = ResourceType.builtIn("services")
   private static let slices = ResourceType.builtIn("endpointslices")
 
-  /// Reads a `clientConfig`.
   public init(_ client: Value) {
     caBundle = Base64.decoded(client.text("caBundle")) ?? []
     if let reference = client["service"] {
@@ -41,15 +40,15 @@ public struct WebhookAddress: Hashable, Sendable {
     (authority, host, port, path) = (address.authority, address.host, address.port, address.path)
   }
 
-  /// The name that the certificate must have, where it is not that of the host that is connected to.
+  /// The TLS server name, if it differs from the host that is dialed.
   public var serverName: String? { service == nil ? nil : host }
 
-  /// The path of a request, which tells how long an answer is waited for.
+  /// Returns the request path with the `timeout` parameter.
   public func path(timeoutSeconds: Int64) -> String { "\(path)?timeout=\(timeoutSeconds)s" }
 
   // MARK: Services
 
-  /// Keys of the records that tell where it is; one that ends with a slash stands for all behind it.
+  /// The keys of the records that `resolve` needs. A key that ends with a slash is a prefix.
   public var requiredKeys: [Bytes] {
     guard let service else { return [] }
     return [
@@ -58,11 +57,11 @@ public struct WebhookAddress: Hashable, Sendable {
     ]
   }
 
-  /// Where to connect to.
+  /// Returns the host and port to dial.
   ///
-  /// A service's endpoints are asked themselves: its own address leads somewhere only where a kube-proxy is.
-  /// - Parameter records: those of `requiredKeys`.
-  /// - Parameter random: chooses one of several endpoints.
+  /// A Service resolves to one of its ready endpoints, because its ClusterIP works only on hosts that run kube-proxy.
+  /// - Parameter records: the records at `requiredKeys`.
+  /// - Parameter random: selects one of several endpoints.
   public func resolve(
     _ records: [StoredRecord], random: UInt64
   ) throws(WebhookFailure) -> (host: String, port: Int) {
@@ -92,14 +91,13 @@ public struct WebhookAddress: Hashable, Sendable {
   }
 }
 
-/// Why a webhook has given no answer that counts.
+/// The reason why a webhook call gave no usable response.
 public struct WebhookFailure: Error, Hashable, Sendable {
-  /// What happened, in the words that people know from kube-apiserver.
+  /// The message in kube-apiserver's wording.
   public let message: String
-  /// The HTTP status that stands for it, as kube-apiserver counts it.
+  /// The HTTP status code that kube-apiserver attributes to the failure.
   public let code: Int
 
-  /// Says what happened.
   public init(_ message: String) { self.init(message, code: 400) }
 
   public init(_ message: String, code: Int) {
@@ -109,6 +107,6 @@ public struct WebhookFailure: Error, Hashable, Sendable {
 }
 
 extension StoredRecord {
-  /// The object in the record; nil if there is none that can be read.
+  /// The decoded object; nil if the record is undecodable.
   fileprivate var read: Value? { StoredValue(value).object }
 }

@@ -1,13 +1,11 @@
 public import Primitives
 
-/// Something that a webhook is asked.
+/// A request to an admission or conversion webhook.
 public protocol WebhookRequest: Sendable {
-  /// Where the webhook is.
   var address: WebhookAddress { get }
-  /// Seconds that it has for an answer.
   var timeoutSeconds: Int64 { get }
-  /// What tells the webhook apart from all others.
+  /// A key that identifies the webhook among all others.
   var webhookIdentity: String { get }
-  /// What it is sent, as JSON. Cost: O(objects).
+  /// The JSON request body. Cost: O(objects).
   var body: Bytes { get }
 }

@@ -1,25 +1,24 @@
 public import Documents
 public import Primitives
 
-/// What came of a call.
+/// The outcome of an HTTP request to a webhook.
 public enum WebhookResponse: Sendable {
-  /// The webhook answered, whatever that says.
+  /// The webhook responded, with any status.
   case response(status: Int, isText: Bool, body: Bytes)
-  /// There was no answer, for a reason in Go's words: `dial tcp 127.0.0.1:443: connect: connection refused`.
+  /// The request failed, with Go's message: `dial tcp 127.0.0.1:443: connect: connection refused`.
   case none(String)
-  /// There can be none, as the configuration cannot be used.
+  /// No request was sent, because the client configuration is invalid.
   case unusable(String)
 }
 
 extension WebhookResponse {
-  /// The length of its body; zero without one.
+  /// The size of the response body; zero if there is no response.
   public var byteCount: Int {
     if case .response(_, _, let body) = self { body.count } else { 0 }
   }
 
-  /// The review that the webhook has sent back.
-  /// - Parameter title: what the message of a failed call begins with.
-  /// - Throws: why there is none.
+  /// Parses the review in the response, or throws if the call failed.
+  /// - Parameter title: the prefix of the error message.
   public func document(orFailing title: String) throws(WebhookFailure) -> Value {
     switch self {
     case .unusable(let reason): throw WebhookFailure("could not get REST client: \(reason)")
@@ -42,12 +41,12 @@ extension WebhookResponse {
   private static let limits: DocumentLimits = {
     var limits = DocumentLimits()
     limits.bytes = ObjectLimits.webhookAnswerBytes
-    // Objects may be as deep as whole documents, and lie within one here.
+    // The review wraps objects that may themselves have the maximum depth.
     limits.depth += 3
     return limits
   }()
 
-  /// What clients written in Go say of an answer without an object.
+  /// Returns client-go's message for an error response that is not a `Status`.
   private static func message(of status: Int, _ text: String) -> String {
     switch status {
     case 400: return "the server rejected our request for an unknown reason"

@@ -4,10 +4,9 @@ internal import Kinds
 public import Primitives
 public import Serialization
 
-/// Which object a request is about, in which version, and how it lies in the store.
+/// The object that a write request addresses, and its conversion to and from the stored form.
 public struct WriteTarget: Sendable {
-  /// What stays the same while a request is worked on: the target is handed on again and again, and counts one reference for
-  /// all of it.
+  /// The fields that are constant during a request. They share one box, so that copying a target costs one retain.
   private final class Frame: Sendable {
     let type: ResourceType
     let version: String
@@ -29,15 +28,13 @@ public struct WriteTarget: Sendable {
   }
 
   private var frame: Frame
-  /// The namespace; nil for kinds of the cluster.
+  /// Nil for cluster-scoped resources.
   public var namespace: String?
-  /// The name.
   public var name: String
-  /// When it happens.
   public var stamp: RequestStamp
-  /// How the plan gets objects into other versions, if a webhook does that.
+  /// The webhook conversions of the current plan, if the kind has a conversion webhook.
   public var conversions: PlannedConversions?
-  /// Whether the object stays in the version that it lies in.
+  /// Whether the object is written in its currently stored version instead of the storage version.
   public var keepsVersion = false
 
   public init(
@@ -50,35 +47,30 @@ public struct WriteTarget: Sendable {
     self.stamp = stamp
   }
 
-  /// The kind.
   public var type: ResourceType { frame.type }
-  /// The version that the request speaks.
+  /// The version in the request's path.
   public var version: String { frame.version }
-  /// The same as objects write it.
   public var apiVersion: String { frame.apiVersion }
 
-  /// What objects of the version are made of; nil if nobody knows.
+  /// The schema of the request's version; nil if it has none.
   public var schema: SchemaType? { frame.schema }
-  /// The kinds that are known.
   public var kinds: ResourceTable {
     get { frame.kinds }
     set { frame = Frame(frame.type, frame.version, newValue, frame.options) }
   }
-  /// What the request says beside the object.
   public var options: WriteOptions {
     get { frame.options }
     set { frame = Frame(frame.type, frame.version, frame.kinds, newValue) }
   }
 
-  /// The object's key.
   public var key: Bytes { type.key(namespace: namespace, name: name) }
 
-  /// The time, as objects write it.
+  /// The time of the request, as a timestamp string.
   public var time: Value { .string(Timestamp.text(stamp.seconds)) }
 
-  /// Holds what a request knows of the object against the object.
-  /// - Parameter name: what is compared.
-  /// - Parameter wanted: what the request says; empty: nothing.
+  /// Checks a precondition against the stored object, and throws `Conflict` if it fails.
+  /// - Parameter name: the precondition's name in the message.
+  /// - Parameter wanted: the required value; empty if the request has no such precondition.
   public func check(_ name: String, _ wanted: String, _ found: String) throws(APIError) {
     if wanted.isEmpty || wanted == found { return }
     throw .conflict(
@@ -90,8 +82,7 @@ public struct WriteTarget: Sendable {
 
   // MARK: The stored form
 
-  /// The same for whoever changes no more than metadata: in the version that a record is in, so that no webhook has to
-  /// convert the object.
+  /// Returns a target in the record's stored version, so that a write of only metadata needs no conversion webhook.
   public func keepingVersion(of record: StoredRecord?) -> WriteTarget {
     guard type.conversion != nil, let record,
       let apiVersion = StoredValue(record.value).object?["apiVersion"]?.text,
@@ -105,13 +96,12 @@ public struct WriteTarget: Sendable {
     return target
   }
 
-  /// An object in another version.
   public func converted(_ object: Value, to apiVersion: String) throws(APIError) -> Value {
     try type.converted(object, to: apiVersion, by: conversions)
   }
 
-  /// The object in a record, in the request's version and with its defaults.
-  /// - Parameter stored: what the record's value was read as, if it has been read.
+  /// Decodes a record, converts it to the request's version, and applies the defaults.
+  /// - Parameter stored: the record's value, if the caller has already decoded it.
   public func read(
     _ record: StoredRecord, readAs stored: StoredValue? = nil
   ) throws(APIError) -> Value {
@@ -122,15 +112,15 @@ public struct WriteTarget: Sendable {
     return schema.map { ObjectDefaults.defaulted(object, $0) } ?? object
   }
 
-  /// An object as it is to lie in the store.
-  /// - Parameter old: the record that it replaces; nil if it is new.
+  /// Encodes an object for storage.
+  /// - Parameter old: the record that is replaced; nil on create.
   public func stored(_ object: Value, replacing old: StoredRecord? = nil) throws(APIError) -> Bytes
   {
     try stored(object, losing: old.map { StoredValue($0.value).issues } ?? [])
   }
 
-  /// - Parameter issues: what could not be read of the object that it replaces.
-  /// - Parameter fields: those of the creator, if the object's own entry does not name them.
+  /// - Parameter issues: the fields of the old record that could not be decoded. Any such field fails the write.
+  /// - Parameter fields: the creator's `fieldsV1`, if the object's managedFields entry omits it.
   public func stored(
     _ object: Value, losing issues: [FieldIssue], ownedBy fields: Bytes? = nil
   ) throws(APIError) -> Bytes {
@@ -157,30 +147,29 @@ public struct WriteTarget: Sendable {
     return encoded.bytes
   }
 
-  /// Whether an object says what another one says, which has its defaults.
+  /// Returns whether an object equals the already defaulted `other`, before or after defaulting.
   public func isSame(_ object: Value, _ other: Value) -> Bool {
     if object.isIdentical(to: other) { return true }
     return schema.map { ObjectDefaults.defaulted(object, $0).isIdentical(to: other) } ?? false
   }
 
-  // MARK: Ownership
+  // MARK: Responses
 
-  /// What a request's path shows of an object.
-  /// - Parameter subresource: the part that it names; nil for the object as a whole.
+  /// Returns the object as a subresource presents it: a `Scale` for `scale`, otherwise the whole object.
   public func view(_ subresource: String?, of object: Value) -> Value {
     let paths = subresource == "scale" ? type.scalePaths(in: version) : nil
     return paths.map { Scale.of(object, $0) } ?? inResponseForm(object)
   }
 
-  /// An object as it is answered: with the fields that an answer always has.
+  /// Returns the object with the fields that responses never omit.
   public func inResponseForm(_ object: Value) -> Value {
     responseSchema.map { ResponseForm.completed(object, $0) } ?? object
   }
 
-  /// The type whose objects have such fields; nil if there are none.
+  /// The schema that lists the fields which responses never omit; nil for kinds that are stored as JSON.
   public var responseSchema: SchemaType? { type.isStoredAsProtobuf ? schema : nil }
 
-  /// The object is refused for what is wrong with its fields.
+  /// Returns the `Invalid` error for an object that failed validation.
   public func invalid(_ errors: [FieldError], _ object: Value? = nil) -> APIError {
 
     .invalid(
